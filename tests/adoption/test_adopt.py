@@ -10,10 +10,10 @@ import yaml
 import pkgupdate
 from pkgupdate.sources.addresses import parse_source
 from pkgupdate.upstream.address import parse_address
-from tests.cli.test_schemas import validated_json
 from tests.support.adoption import resource
 from tests.support.example import git
 from tests.support.forks import config_map
+from tests.support.json_output import validated_json
 
 
 def bundle(step, **data):

@@ -1,6 +1,5 @@
 """A copy that a tool wrote is updated to what the same tool would write next."""
 
-import os
 import shlex
 import subprocess
 from pathlib import Path
@@ -9,19 +8,17 @@ import pytest
 import yaml
 
 from pkgupdate.adoption.rendered_file import output_of_file
-from tests.adoption.test_scan import commands, write
-from tests.adoption.test_well_known import TABLE, known, manifest, shop  # noqa: F401
 from tests.support.adoption import resource
-from tests.support.conda_programs import program
-from tests.support.helm_repository import helm_repository
+from tests.support.generated_copies import charts, crd, documents
+from tests.support.known_upstreams import TABLE, known, manifest, shop  # noqa: F401
+from tests.support.scanning import commands, write
 from tests.support.web_server import web_server
+
+__all__ = ["charts"]
+
 
 FLUX = "flux-system"
 OLD_FLUX = ("v2.6.0", "v2.6.1", "v2.7.1", "v2.7.2")
-
-
-def documents(text):
-    return {(d["kind"], d["metadata"]["name"]): d for d in yaml.safe_load_all(text) if d}
 
 
 def flux(version, components, *, is_export, namespace=FLUX):
@@ -242,10 +239,6 @@ def test_each_download_in_a_folder_gets_a_command(fork):
     ]
 
 
-def crd(name):
-    return manifest(f"CustomResourceDefinition/{name}.example.com")
-
-
 @pytest.mark.parametrize(
     ("crd_source", "output"),
     [
@@ -258,15 +251,6 @@ def crd(name):
 def test_helms_comments_show_whether_crds_were_included(crd_source, output):
     template = f"---\n# Source: app/templates/b.yaml\n{resource('b')}"
     assert output_of_file(f"---\n# Source: {crd_source}\n{crd('a')}{template}") == output
-
-
-@pytest.fixture
-def charts(fork, tmp_path, monkeypatch):
-    monkeypatch.setenv("PATH", str(Path(program("helm")).parent), prepend=os.pathsep)
-    for name in ("CONFIG", "CACHE", "DATA"):
-        monkeypatch.setenv(f"HELM_{name}_HOME", str(tmp_path / "helm"))
-    with helm_repository(tmp_path) as repository:
-        yield repository
 
 
 @pytest.mark.slow

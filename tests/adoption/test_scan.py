@@ -4,13 +4,13 @@ import json
 import shlex
 import socket
 from importlib.resources import files
-from pathlib import Path
 
 import jsonschema
 import pytest
 
 from tests.support.adoption import resource
 from tests.support.example import git
+from tests.support.scanning import commands, proposed, write
 
 RAW = "https://raw.githubusercontent.com/acme/shop"
 RELEASE = "https://github.com/acme/shop/releases/download"
@@ -31,27 +31,6 @@ metadata:
   name: a
 """
 RENDERED = f"# Source: shop/templates/web.yaml\n{WEB}  helm.sh/chart: shop-2.1.0\n"
-
-
-def write(fork, contents, message="Add"):
-    for name, text in contents.items():
-        Path(name).parent.mkdir(parents=True, exist_ok=True)
-        Path(name).write_bytes(text if isinstance(text, bytes) else text.encode())
-    git(fork.local, "add", "-A")
-    git(fork.local, "commit", "-qm", message)
-
-
-def commands(fork, *words):
-    return [
-        line.removeprefix("pkgupdate adopt ")
-        for line in fork.ok("adopt", "--scan", "-q", *words).splitlines()
-    ]
-
-
-def proposed(fork):
-    """Unlike `commands`, this reads the JSON output."""
-    proposals = json.loads(fork.ok("adopt", "--scan", "--format=json"))["proposals"]
-    return [shlex.join(proposal["command"][2:]) for proposal in proposals]
 
 
 CASES = {

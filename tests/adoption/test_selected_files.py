@@ -6,9 +6,9 @@ import pytest
 import yaml
 
 import pkgupdate
-from tests.cli.test_schemas import validated_json
 from tests.support.adoption import annotations, resource
 from tests.support.example import git
+from tests.support.json_output import validated_json
 
 POD = (
     "apiVersion: v1\nkind: Pod\nmetadata:\n  name: pod\n"

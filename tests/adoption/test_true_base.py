@@ -2,17 +2,19 @@
 
 import random
 from pathlib import Path
-from urllib.error import HTTPError
 
 import pytest
 import yaml
 
 import pkgupdate
-from tests.adoption.test_generated_copies import documents
-from tests.adoption.test_scan import write
 from tests.support.adoption import annotations
+from tests.support.generated_copies import documents
+from tests.support.release_assets import RELEASES, assets
+from tests.support.scanning import write
 
-RELEASES = "https://github.com/o/r/releases"
+__all__ = ["assets"]
+
+
 KUSTOMIZATION = "apiVersion: kustomize.config.k8s.io/v1beta1\nkind: Kustomization\nresources: []\n"
 STYLES = {
     "block": yaml.safe_dump,
@@ -55,25 +57,6 @@ def joined(resources, style="block"):
 
 def split(resources, style="block"):
     return {f"{r['kind']}-{r['metadata']['name']}.yaml": STYLES[style](r) for r in resources}
-
-
-@pytest.fixture
-def assets(fork, monkeypatch):
-    """Maps each release of `RELEASES` to the text of its download, or to an HTTP status."""
-    published = {}
-
-    def download(_, url, name):
-        answer = published.get(url.split("/")[-2], 404)
-        if isinstance(answer, int):
-            raise HTTPError(url, answer, "refused", None, None)
-        return answer.encode()
-
-    monkeypatch.setenv("GIT_CONFIG_COUNT", "1")
-    monkeypatch.setenv("GIT_CONFIG_KEY_0", f"url.file://{fork.upstream}.insteadOf")
-    monkeypatch.setenv("GIT_CONFIG_VALUE_0", "https://github.com/o/r")
-    monkeypatch.setenv("PKGUPDATE_LOOK_UP_RELEASES", "false")
-    monkeypatch.setattr("pkgupdate.sources.url.UrlSource._download", download)
-    return published
 
 
 @pytest.mark.parametrize("seed", range(4))

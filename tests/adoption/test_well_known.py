@@ -12,43 +12,17 @@ import pytest
 
 import pkgupdate
 import pkgupdate.adoption.scan  # a first import under the fixture `known` would keep its table
-from pkgupdate.adoption.well_known import KnownUpstream, known_upstreams, recognize, rendered_chart
+from pkgupdate.adoption.well_known import known_upstreams, recognize, rendered_chart
 from pkgupdate.errors import UpstreamError
 from pkgupdate.upstream.repository import Upstream
-from tests.adoption.test_scan import commands, proposed, write
 from tests.support.adoption import resource
+from tests.support.known_upstreams import REPO, TABLE, known, manifest, shop
+from tests.support.scanning import commands, proposed, write
 
-REPO = "https://github.com/acme/shop"
+__all__ = ["known"]
+
+
 METALLB = "https://github.com/metallb/metallb.git"
-TABLE = "pkgupdate.adoption.well_known.known_upstreams"
-
-
-def manifest(key, image="", labels=""):
-    kind, name = key.split("/")
-    container = f"spec:\n  containers:\n  - name: main\n    image: {image}\n" if image else ""
-    return f"apiVersion: v1\nkind: {kind}\nmetadata:\n  name: {name}\n{labels}{container}"
-
-
-def shop(version, *extra):
-    documents = [manifest("Deployment/shop", f"acme/shop:{version}"), *map(resource, ("a", *extra))]
-    return "---\n".join(documents)
-
-
-@pytest.fixture
-def known(fork, monkeypatch):
-    """The table has one add-on, with two variants and a decoy in a folder for tests."""
-    for version in ("v1.0.0", "v1.1.0"):
-        variants = {"one.yaml": shop(version), "ha.yaml": shop(version, "b")}
-        fork.release(variants | {"test/one.yaml": shop(version)}, version)
-    row = KnownUpstream(
-        "shop", REPO, ["Deployment/shop"], ["acme/shop"], ["p/one.yaml", "p/*.yaml"]
-    )
-    monkeypatch.setattr(TABLE, lambda: [row])
-    monkeypatch.setenv("GIT_CONFIG_COUNT", "2")
-    for number, suffix in enumerate(("", ".git")):
-        monkeypatch.setenv(f"GIT_CONFIG_KEY_{number}", f"url.file://{fork.upstream}.insteadOf")
-        monkeypatch.setenv(f"GIT_CONFIG_VALUE_{number}", REPO + suffix)
-    return row
 
 
 @pytest.mark.parametrize("row", known_upstreams(), ids=lambda row: row.name)

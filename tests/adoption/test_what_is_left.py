@@ -11,10 +11,10 @@ from pkgupdate.journal.journal import apply_changes
 from pkgupdate.operations.adopt.all_copies import adopt_sure_copies, plan_suggestion
 from pkgupdate.operations.adopt.scan import ScanReport, scan_for_copies
 from pkgupdate.planning.update_options import PackageSettings, RunOptions
-from tests.adoption.test_scan import commands, write
-from tests.adoption.test_well_known import REPO, TABLE, known, manifest, shop  # noqa: F401
 from tests.support.adoption import resource
 from tests.support.example import git
+from tests.support.known_upstreams import REPO, TABLE, known, manifest, shop  # noqa: F401
+from tests.support.scanning import commands, write
 
 
 @pytest.mark.parametrize(

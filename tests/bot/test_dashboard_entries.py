@@ -6,7 +6,7 @@ from pkgupdate.bot.dashboard_entries import entry_for
 from pkgupdate.bot.states import UpdateState
 from pkgupdate.bot.summary import Outcome
 from pkgupdate.merge.warnings import MergeWarning
-from tests.report.test_first_screen import deployment, report_of
+from tests.support.reports import deployment, report_of
 
 
 @pytest.mark.parametrize("state", [UpdateState.IN_REVIEW, UpdateState.PUSHED])

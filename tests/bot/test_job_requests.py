@@ -6,19 +6,14 @@ from pathlib import Path
 import pytest
 
 from pkgupdate.bot.hosts.host import Description
+from tests.support.auto_merge import AUTO, merging
 from tests.support.example import git
 from tests.support.forks import POLICY, Fork, config_map
 
-AUTO = "--auto-merge=squash"
+__all__ = ["merging"]
+
 
 pytestmark = pytest.mark.usefixtures("host")
-
-
-@pytest.fixture
-def merging(runner, host):
-    """The pull request for v1.1.0 waits for its checks."""
-    runner.publish("v1.1.0")
-    assert "1 merging" in runner.job(AUTO)
 
 
 def set_policy(runner, text):

@@ -7,6 +7,7 @@ import pytest
 
 from pkgupdate.builds import check, comparison, kustomize
 from tests.support.conda_programs import program
+from tests.support.crds import crd, database
 from tests.support.upstream_repo import git
 
 WEB = """apiVersion: apps/v1
@@ -268,8 +269,6 @@ def test_overlay_that_omits_a_new_file_is_reported(site):
 
 
 def test_custom_resource_of_an_overlay_is_checked_against_the_new_crd(site):
-    from tests.package.checks.test_crds import crd, database
-
     site.prepare(
         BASE | {"crd.yaml": crd("{size: {type: integer}}")},
         {"crd.yaml": crd("{size: {type: integer, minimum: 2}}")},

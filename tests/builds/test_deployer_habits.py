@@ -3,7 +3,7 @@
 import pytest
 
 from pkgupdate.builds.gitops import GitOpsOverlays
-from tests.builds.test_gitops import BASE, NEW_TAG, RENAMED, WEB, argo, builds, flux
+from tests.support.deployers import BASE, NEW_TAG, RENAMED, WEB, argo, builds, flux
 from tests.support.upstream_repo import git
 
 OLD = {"prod/kustomization.yaml": "bases: [../base]\npatches: [p.yaml]\n", "prod/p.yaml": WEB}

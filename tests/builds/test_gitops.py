@@ -12,43 +12,23 @@ from pkgupdate.builds.inputs import find_build_inputs
 from pkgupdate.builds.kustomize import Builder
 from pkgupdate.builds.usage import disk_reader
 from tests.support.conda_programs import program
+from tests.support.deployers import (
+    BASE,
+    NEW_TAG,
+    PLAIN,
+    RENAMED,
+    URL,
+    WEB,
+    argo,
+    builds,
+    flux,
+    resource,
+)
 from tests.support.example import git
 from tests.support.forks import config_map
 
-WEB = """\
-apiVersion: apps/v1
-kind: Deployment
-metadata:
-  name: web
-spec:
-  replicas: 1
-  template:
-    spec:
-      containers:
-      - {name: web, image: "example.com/web:1"}
-"""
-PLAIN = {"web.yaml": WEB}
-BASE = PLAIN | {"kustomization.yaml": "resources: [web.yaml]\n"}
-RENAMED = {"web.yaml": WEB.replace("name: web\n", "name: server\n")}
-NEW_TAG = {"web.yaml": WEB.replace("web:1", "web:2")}
 SCALE = "- {op: replace, path: /spec/replicas, value: 5}"
 PATCHES = [{"target": {"kind": "Deployment", "name": "web"}, "patch": SCALE}]
-URL = "https://git.example.com/team/config.git"
-
-
-def resource(version, kind, spec, name="app"):
-    head = f"apiVersion: {version}\nkind: {kind}\nmetadata:\n  name: {name}\n"
-    return f"{head}spec: {json.dumps(spec)}\n"
-
-
-def flux(path="./base", source="GitRepository", **spec):
-    spec |= {"path": path, "sourceRef": {"kind": source, "name": "app"}}
-    return {"prod/app.yaml": resource("kustomize.toolkit.fluxcd.io/v1", "Kustomization", spec)}
-
-
-def argo(path="base", url=URL, directory=None, **kustomize):
-    source = {"repoURL": url, "path": path, "kustomize": kustomize, "directory": directory}
-    return {"prod/app.yaml": resource("argoproj.io/v1alpha1", "Application", {"source": source})}
 
 
 def generator(*copies, folder="prod", source="GitRepository"):
@@ -60,10 +40,6 @@ def generator(*copies, folder="prod", source="GitRepository"):
     }
     text = resource("source.extensions.fluxcd.io/v1beta1", "ArtifactGenerator", spec)
     return {f"{folder}/artifacts.yaml": text}
-
-
-def builds(site):
-    return {build["path"]: build["status"] for build in site.report()["builds"]}
 
 
 def lost_overrides(site, build):

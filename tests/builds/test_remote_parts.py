@@ -4,19 +4,13 @@ import json
 
 import pytest
 
-from tests.builds.test_gitops import BASE, NEW_TAG, RENAMED, argo
+from tests.support.deployers import BASE, NEW_TAG, REMOTE, RENAMED, argo, kustomization
 from tests.support.forks import POLICY
-
-REMOTE = "https://downloads.invalid/queue.yaml"
 
 
 def patch(name, version="apps/v1", kind="Deployment"):
     resource = {"apiVersion": version, "kind": kind, "metadata": {"name": name}}
     return {"patch": json.dumps(resource | {"spec": {"replicas": 3}})}
-
-
-def kustomization(folder, **fields):
-    return {f"{folder}/kustomization.yaml".lstrip("/"): json.dumps(fields)}
 
 
 def with_neighbour(**fields):

@@ -2,8 +2,7 @@
 
 import pytest
 
-from tests.builds.test_gitops import WEB
-from tests.builds.test_remote_parts import REMOTE, kustomization
+from tests.support.deployers import REMOTE, WEB, kustomization
 
 TOOL = WEB.replace("web", "tool").replace(":1", ":7")
 OLD = {"web.yaml": WEB, "tool.yaml": TOOL}

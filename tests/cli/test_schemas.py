@@ -1,30 +1,16 @@
 """The JSON output of each command matches its published schema."""
 
-import json
-from importlib.resources import files
 from pathlib import Path
-from typing import Any
 
 import jsonschema
 import pytest
 
 from pkgupdate.report.as_json import API_VERSION
 from tests.support.example import git
+from tests.support.json_output import SCHEMAS, validated_json
 from tests.support.program import Run
 
 PAGE = Path(__file__).parents[2] / "docs" / "json.md"
-SCHEMAS = {
-    path.name.removesuffix(".json"): json.loads(path.read_text())
-    for path in files("pkgupdate.report.schemas").iterdir()
-    if path.name.endswith(".json")
-}
-
-
-def validated_json(text: str) -> dict[str, Any]:
-    """Parse JSON output and validate it against its schema."""
-    data: dict[str, Any] = json.loads(text)
-    jsonschema.Draft202012Validator(SCHEMAS[data["kind"]]).validate(data)
-    return data
 
 
 @pytest.mark.parametrize("kind", SCHEMAS)

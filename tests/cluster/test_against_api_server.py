@@ -14,31 +14,9 @@ import yaml
 
 from pkgupdate import Kind, merge_yaml
 from pkgupdate.cli import main
+from tests.support.valid_edits import EDITS, dump, edited
 
-EDITS = Path(__file__).parents[2] / "testdata" / "valid-edits.yaml"
 PAIRS = int(os.environ.get("API_SERVER_PAIRS", "1000"))
-
-
-def edited(topic, edit):
-    """Apply `{path: value}` to a topic's resource. Null deletes; the step `+` appends."""
-    resource = json.loads(json.dumps({"metadata": {"name": "web"}} | topic["base"]))
-    for path, value in json.loads(json.dumps([*topic.get("with", {}).items(), *edit.items()])):
-        *steps, last = f"{topic.get('at', '')}.{path}".strip(".").split(".")
-        node = resource
-        for step in steps:
-            node = node[int(step)] if isinstance(node, list) else node.setdefault(step, {})
-        key = int(last) if last.isdigit() else last
-        if key == "+":
-            node.append(value)
-        elif value is None:
-            del node[key]
-        else:
-            node[key] = value
-    return resource
-
-
-def dump(resource):
-    return yaml.dump(resource, Dumper=getattr(yaml, "CSafeDumper", yaml.SafeDumper))
 
 
 def verdicts(server, topics, prefix):

@@ -8,10 +8,10 @@ import pytest
 import yaml
 
 from pkgupdate.sources.helm_chart import builtin_api_versions
-from tests.sources.test_charts_and_artifacts import programs
-from tests.sources.test_generators_and_urls import change, documents
 from tests.support.command_fixtures import fork, isolated_home, run
 from tests.support.helm_repository import helm_repository
+from tests.support.registry_fixtures import programs
+from tests.support.sources import change, documents
 
 __all__ = ["fork", "isolated_home", "programs", "run"]
 pytestmark = pytest.mark.slow

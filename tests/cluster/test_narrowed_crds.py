@@ -6,8 +6,8 @@ import time
 import pytest
 import yaml
 
-from tests.package.checks.test_crds import SCHEMA_CASES, crd, database
 from tests.support.conda_programs import program
+from tests.support.crds import SCHEMA_CASES, crd, database
 from tests.support.schema_cases import FIELD_SCHEMAS, field_cases
 
 CRDS = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions"

@@ -6,7 +6,7 @@ from pathlib import Path
 import pytest
 
 from tests.bot.conftest import host, isolated_home, run, runner  # noqa: F401
-from tests.bot.test_job_requests import AUTO, merging  # noqa: F401
+from tests.support.auto_merge import AUTO, merging  # noqa: F401
 
 RECORDED = Path(__file__).parents[2] / "testdata/releases/pull-requests-2e63077a.json"
 """For the same repository as `merging`, after the event that is the key and one more run."""

@@ -9,9 +9,9 @@ from pkgupdate.kptfile.rewrite import set_tracking
 from pkgupdate.onboarding.generated import marked
 from pkgupdate.onboarding.jobs import plan_jobs
 from pkgupdate.onboarding.requirement import choose_requirement
-from tests.adoption.test_generated_copies import charts, crd, documents  # noqa: F401
 from tests.support.adoption import resource
 from tests.support.command_fixtures import fork, isolated_home, run  # noqa: F401
+from tests.support.generated_copies import charts, crd, documents  # noqa: F401
 
 CHECK = ".github/workflows/package-check.yml"
 JOB = """\

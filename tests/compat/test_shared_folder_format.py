@@ -2,9 +2,9 @@
 
 from pathlib import Path
 
-from tests.adoption.test_scan import write
 from tests.support.adoption import resource
 from tests.support.command_fixtures import fork, isolated_home, run  # noqa: F401
+from tests.support.scanning import write
 
 KPTFILE = """\
 apiVersion: kpt.dev/v1

@@ -8,8 +8,7 @@ from pkgupdate.kptfile.function_identity import function_short_name
 from pkgupdate.merge.decisions import Kind, Subject
 from pkgupdate.merge.policy import OnConflict, Target
 from tests.merge.helpers import merge_kptfile
-
-HEAD = "kind: Kptfile\npipeline:\n  mutators:\n"
+from tests.support.pipelines import HEAD, functions
 
 
 @pytest.mark.parametrize(
@@ -24,10 +23,6 @@ HEAD = "kind: Kptfile\npipeline:\n  mutators:\n"
 )
 def test_short_name_comes_from_name_image_or_exec(function, name) -> None:
     assert function_short_name(function) == name
-
-
-def functions(*texts: str) -> str:
-    return HEAD + "".join(f"  - {{{text}}}\n" for text in texts)
 
 
 CASES = {

@@ -1,9 +1,6 @@
 """Merging and validating `tag`, `configRef` and the functions that Porch adds."""
 
-import os
 import random
-import shutil
-import subprocess
 from copy import deepcopy
 
 import pytest
@@ -13,30 +10,14 @@ from pkgupdate import Policy, merge_package
 from pkgupdate.document.values import from_plain
 from pkgupdate.git.checks import check_package
 from pkgupdate.kptfile.validation import kptfile_problems
-from pkgupdate.merge.decisions import Kind
 from pkgupdate.merge.policy import OnConflict
 from pkgupdate.package.tree import MemoryTree
+from tests.support.pipelines import CONFIG, KPT, VALUES, kpt_accepts, merge, package
 
-KPT = shutil.which("kpt")
 DIGEST = "@sha256:" + "a" * 64
 REF = {"kind": "ConfigMap", "name": "values"}
-VALUES = "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: values\ndata:\n  env: {}\n"
 APP = VALUES.replace("values", "app").format("dev # kpt-set: ${env}")
 VARIANT = {"name": "PackageVariant.edge..0", "image": "f:v1", "configMap": {"site": "edge"}}
-
-
-def package(*mutators, **files):
-    head = {"apiVersion": "kpt.dev/v1", "kind": "Kptfile", "metadata": {"name": "p"}}
-    kptfile = yaml.safe_dump(head | {"pipeline": {"mutators": list(mutators)}})
-    return {"Kptfile": kptfile.encode()} | {f"{k}.yaml": v.encode() for k, v in files.items()}
-
-
-def merge(*sides, on_conflict="rules"):
-    """Return the merged mutators, the collisions and all files."""
-    merged = merge_package(*sides, policy=Policy(on_conflict=OnConflict(on_conflict)))
-    files = sides[2] | {c.path: c.after and c.after.content for c in merged.changes}
-    collisions = [d for d in merged.decisions if d.kind is Kind.COLLISION]
-    return yaml.safe_load(files["Kptfile"])["pipeline"]["mutators"], collisions, files
 
 
 @pytest.mark.parametrize(
@@ -103,7 +84,6 @@ def test_the_fallback_keeps_variant_functions_and_suggests_align():
 
 
 OLD, OWN = ({"image": image, "configPath": "c.yaml"} for image in ("f:v1", "g:v1"))
-CONFIG = VALUES.format("dev")
 
 
 @pytest.mark.parametrize(("deleter", "order"), [("upstream", 1), ("local", -1)])
@@ -129,16 +109,6 @@ def test_removing_the_target_of_a_config_ref_is_a_warning():
     local = package({"image": "g:v1", "configRef": REF}, c=CONFIG)
     (warning,) = merge_package(package(c=CONFIG), package(), local).warnings
     assert "references ConfigMap `values`" in warning.text
-
-
-def kpt_accepts(files, folder):
-    """Let kpt validate a pipeline. With only Git on its PATH, it cannot start any function."""
-    for path, content in files.items():
-        (folder / path).write_bytes(content)
-    (folder / "git").symlink_to(shutil.which("git"))
-    environment = os.environ | {"PATH": str(folder)}
-    done = subprocess.run([KPT, "fn", "render", folder], capture_output=True, env=environment)
-    return not any(text in done.stderr for text in (b"Kptfile is invalid", b"can't be read"))
 
 
 @pytest.mark.usefixtures("processes")

@@ -9,9 +9,8 @@ from pkgupdate import Policy, merge_package
 from pkgupdate.git.checks import check_package
 from pkgupdate.merge.decisions import Kind, Rule
 from pkgupdate.package.tree import MemoryTree
-from tests.kptfile.test_pipeline_fields import CONFIG, merge, package
-from tests.kptfile.test_pipeline_strategies import random_versions, replace_step
 from tests.merge.helpers import merge_kptfile
+from tests.support.pipelines import CONFIG, merge, package, random_versions, replace_step
 
 HEAD = "apiVersion: kpt.dev/v1\nkind: Kptfile\nmetadata:\n  name: p\n"
 

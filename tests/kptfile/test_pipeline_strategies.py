@@ -1,8 +1,6 @@
 """Which strategy merges a function list, and that none of them loses a local function silently."""
 
-import random
 import re
-from copy import deepcopy
 from pathlib import Path
 
 import pytest
@@ -12,9 +10,18 @@ from pkgupdate import Policy, merge_package
 from pkgupdate.document.values import to_plain
 from pkgupdate.kptfile.pipeline import PipelineStrategy
 from pkgupdate.merge.decisions import Kind
-from tests.kptfile.test_pipeline import HEAD, functions
-from tests.kptfile.test_pipeline_fields import CONFIG, KPT, kpt_accepts, merge, package
 from tests.merge.helpers import merge_kptfile
+from tests.support.pipelines import (
+    CONFIG,
+    HEAD,
+    KPT,
+    functions,
+    kpt_accepts,
+    merge,
+    package,
+    random_versions,
+    replace_step,
+)
 
 ROOT = Path(__file__).parents[2]
 CASES = sorted((ROOT / "testdata/cases/pipeline-packages").iterdir())
@@ -27,10 +34,6 @@ def files_in(folder):
 
 def parsed(files):
     return {path: list(yaml.safe_load_all(content)) for path, content in files.items() if content}
-
-
-def replace_step(by, put, **more):
-    return {"image": "search-replace:v1", "configMap": {"by-path": by, "put-value": put}} | more
 
 
 @pytest.mark.parametrize("case", CASES, ids=lambda case: case.name)
@@ -185,39 +188,6 @@ def test_version_collision_keeps_the_local_registry():
     versions = {"image": "a.io/f:v1"}, {"image": "a.io/f", "tag": "v3"}, {"image": "b.io/f:v2"}
     mutators, collisions, _ = merge(*map(package, versions))
     assert (mutators, len(collisions)) == ([{"image": "b.io/f", "tag": "v3"}], 1)
-
-
-def random_function(chance, identifier):
-    function = {"image": f"a.io/{chance.choice('ffg')}:v1", "configMap": {"id": identifier}}
-    function["configMap"]["value"] = chance.choice("ab")
-    return function | ({"name": identifier} if chance.random() < 0.15 else {})
-
-
-def randomly_edited(chance, original, side):
-    """Edit a list. Every added or edited value is unique, and contains the name of the side."""
-    edited = deepcopy(original)
-    for number in range(chance.randint(1, 3)):
-        mark, i = f"{side}{number}", chance.randrange(len(edited))
-        match chance.choice(["add", "edit", "edit", "select", "delete", "move", "upgrade"]):
-            case "add":
-                edited.insert(i, random_function(chance, mark))
-            case "edit":
-                edited[i]["configMap"][chance.choice(["value", side])] = mark
-            case "select":
-                edited[i]["selectors"] = [{"name": mark}]
-            case "delete" if len(edited) > 1:
-                del edited[i]
-            case "move":
-                edited.insert(chance.randrange(len(edited)), edited.pop(i))
-            case "upgrade":
-                edited[i]["image"] = f"{edited[i]['image'].partition(':')[0]}:{mark}"
-    return edited
-
-
-def random_versions(seed):
-    chance = random.Random(seed)
-    original = [random_function(chance, f"step{i}") for i in range(chance.randint(2, 4))]
-    return original, *(randomly_edited(chance, original, side) for side in ("upstream", "local"))
 
 
 def local_marks(value):

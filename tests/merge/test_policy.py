@@ -10,39 +10,10 @@ from yaml import safe_dump as dump
 from yaml import safe_load
 
 from pkgupdate.document.values import MISSING, from_plain
-from pkgupdate.field_paths import parse_pattern
 from pkgupdate.merge.decisions import Choice, FreeValue
 from pkgupdate.merge.policy import OnConflict, Policy, Target
 from tests.merge.helpers import PLACE, merge
-
-
-def target(path: str, resource: str = "*") -> tuple[Target, ...]:
-    return (Target(resource, parse_pattern(path)),)
-
-
-SPEC = "spec: {a: 1, b: 1}\nx: 1\n"
-
-PROTECTED = {
-    "change": ("spec.a", SPEC, "spec: {a: 2, b: 2}\nx: 1\n", "spec: {a: 1, b: 2}\nx: 1\n"),
-    "everything below": ("spec", SPEC, "spec: {a: 2, c: 2}\nx: 2\n", "spec: {a: 1, b: 1}\nx: 2\n"),
-    "pattern": ("**.a", SPEC, "spec: {a: 2, b: 2}\nx: 1\n", "spec: {a: 1, b: 2}\nx: 1\n"),
-    "deletion around it": ("spec.a", SPEC, "x: 1\n", "spec: {a: 1}\nx: 1\n"),
-    "replacement around it": ("spec.a", SPEC, "spec: 5\nx: 2\n", "spec: {a: 1, b: 1}\nx: 2\n"),
-    "addition around it": ("spec.a", "x: 1\n", SPEC, "spec:\n  b: 1\nx: 1\n"),
-    "item of a list": (
-        "l[name=p].v",
-        "l: [{name: p, v: 1}, {name: q, v: 1}]\n",
-        "l: [{name: p, v: 2}, {name: q, v: 2}]\n",
-        "l: [{name: p, v: 1}, {name: q, v: 2}]\n",
-    ),
-    "order": (
-        "l",
-        "l: [{name: p}, {name: q}]\n",
-        "l: [{name: q}, {name: p}]\n",
-        "l: [{name: p}, {name: q}]\n",
-    ),
-    "the whole resource": ("", SPEC, "spec: 5\ny: 1\n", SPEC),
-}
+from tests.support.policy_cases import PROTECTED, SCOPE, target
 
 
 @pytest.mark.parametrize("name", PROTECTED)
@@ -142,14 +113,6 @@ def test_protection_withholds_mutually_exclusive_fields_together() -> None:
         merged = merge(*sides, protected=target(path))
         assert (merged.text, [d.kind for d in merged.decisions]) == (sides[2], ["withheld"])
     assert merge(*sides, protected=target("spec.**.image")).text == sides[1]
-
-
-SCOPE = {
-    "change": ("spec.a", SPEC, "spec: {a: 2, b: 2}\nx: 2\n", "spec: {a: 2, b: 1}\nx: 1\n"),
-    "addition": ("spec.a", "x: 1\n", "spec: {a: 2, b: 2}\nx: 2\n", "x: 1\nspec:\n  a: 2\n"),
-    "deletion": ("spec.a", SPEC, "x: 1\n", "spec: {b: 1}\nx: 1\n"),
-    "nothing in it": ("y", SPEC, "spec: 5\n", SPEC),
-}
 
 
 @pytest.mark.parametrize("name", SCOPE)

@@ -15,8 +15,8 @@ from pkgupdate.merge.origin import Origin, ValueSource
 from pkgupdate.merge.policy import OnConflict, Policy, Target
 from pkgupdate.merge.policy_rules import KEEP_LOCAL, Asked, ConditionFailed, PolicyRule
 from tests.merge.helpers import merge
-from tests.merge.test_policy import PROTECTED, SCOPE, target
 from tests.merge.trees import THREE
+from tests.support.policy_cases import PROTECTED, SCOPE, target
 
 BASE = "a: 1\nb: 1\nc: 1\nd: 1\n"
 UPSTREAM = "a: 2\nb: 2\nc: 1\nd: 1\n"

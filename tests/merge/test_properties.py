@@ -9,7 +9,7 @@ from typing import Any
 
 import pytest
 import yaml
-from hypothesis import HealthCheck, assume, given, settings
+from hypothesis import assume, given, settings
 from hypothesis import strategies as st
 
 from pkgupdate.document.values import Value, key_text
@@ -22,13 +22,8 @@ from pkgupdate.provenance.marks import origins_at_path
 from pkgupdate.schema import Schema
 from tests.merge.helpers import Merged, merge, parse, schema_of
 from tests.merge.trees import IMAGES, MAPS, PODS, THREE, leaves, text, unordered
+from tests.support.merge_settings import FAST
 
-FAST = settings(
-    max_examples=100,
-    deadline=None,
-    suppress_health_check=[HealthCheck.too_slow, HealthCheck.filter_too_much],
-    database=None,
-)
 Items = list[dict[str, Any]]
 Three = tuple[str, str, str]
 ONE = st.one_of(MAPS, PODS).map(text)

@@ -4,10 +4,10 @@ import os
 
 import pytest
 
-from tests.adoption.test_scan import write
-from tests.adoption.test_well_known import known, shop  # noqa: F401
 from tests.support.command_fixtures import fork, isolated_home, run  # noqa: F401
 from tests.support.example import git
+from tests.support.known_upstreams import known, shop  # noqa: F401
+from tests.support.scanning import write
 
 ADDRESS = "git+https://git.example.com/tools/pkgupdate.git@v0.6.0"
 SETUP = ("setup", "--install-from", ADDRESS)

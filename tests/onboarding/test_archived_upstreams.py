@@ -3,8 +3,8 @@
 import pytest
 
 from pkgupdate.sources.release_pages import ReleasePages
-from tests.adoption.test_well_known import REPO, shop
 from tests.onboarding.conftest import SETUP, commit_files
+from tests.support.known_upstreams import REPO, shop
 from tests.support.public_hosts import public_hosts
 
 API = "https://api.github.com/repos/acme/shop"

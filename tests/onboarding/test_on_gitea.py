@@ -6,10 +6,10 @@ from pathlib import Path
 import pytest
 import yaml
 
-from tests.adoption.test_well_known import shop
 from tests.onboarding.conftest import SETUP
 from tests.support.example import git
 from tests.support.gitea_server import running_gitea
+from tests.support.known_upstreams import shop
 
 pytestmark = pytest.mark.slow
 

@@ -7,11 +7,11 @@ from pathlib import Path
 import pytest
 
 from pkgupdate.onboarding.hosting import choose_host
-from tests.adoption.test_well_known import REPO, manifest, shop
 from tests.onboarding.conftest import ADDRESS, SETUP, commit_files
 from tests.support.adoption import resource
 from tests.support.example import git
 from tests.support.forks import POLICY, config_map
+from tests.support.known_upstreams import REPO, manifest, shop
 
 UPDATES = Path(".github/workflows/package-updates.yml")
 CHECK = Path(".github/workflows/package-check.yml")

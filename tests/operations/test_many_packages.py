@@ -15,8 +15,8 @@ from pkgupdate.package import workers
 from pkgupdate.package.workers import map_in_workers
 from pkgupdate.planning.update_options import RunOptions
 from pkgupdate.report import detail
-from tests.cli.test_schemas import validated_json
 from tests.support.example import git
+from tests.support.json_output import validated_json
 from tests.support.program import Run
 
 

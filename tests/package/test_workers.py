@@ -24,9 +24,9 @@ from pkgupdate.package.combine.resources import Merged, UnitMerger
 from pkgupdate.package.package_merge import PackageMerge
 from pkgupdate.package.workers import map_in_workers, worker_count
 from pkgupdate.report import detail
-from tests.package.checks.test_crds import OLD, crd, database
 from tests.package.support import Files, merge, resource
-from tests.package.test_properties import packages
+from tests.support.crds import OLD, crd, database
+from tests.support.random_packages import packages
 from tests.support.rendezvous import FORK, rendezvous
 
 pytestmark = pytest.mark.skipif(not hasattr(os, "fork"), reason="this system cannot fork")

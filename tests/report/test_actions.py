@@ -14,18 +14,13 @@ from pkgupdate.verdict.reasons import ReasonName, review_finding
 from pkgupdate.verdict.rules import VerdictRules
 from tests.package.checks.routine.support import structural_changes
 from tests.package.support import merge
-from tests.report.test_first_screen import PACKAGE, deployment, report_of, unfolded
 from tests.support.command_fixtures import isolated_home, run  # noqa: F401
 from tests.support.forks import Fork
+from tests.support.reports import PACKAGE, actions, deployment, report_of, unfolded
 
 
 def report_with_warnings(old, new, local=None):
     return report_of(old, new, local, warnings=merge(old, new, local or old).warnings)
-
-
-def actions(report):
-    section = unfolded(report).partition("### Before you merge")[2].partition("###")[0]
-    return [line for line in section.split("\n") if line.startswith("- ")]
 
 
 def controller(kind, account, secret, image="example.com/web:1.0"):

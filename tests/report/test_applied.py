@@ -6,9 +6,8 @@ from dataclasses import replace
 
 import pytest
 
-from pkgupdate.document.values import MISSING, from_plain
-from pkgupdate.field_paths import parse_pattern
-from pkgupdate.merge.decisions import Decision, Kind, Rule, Subject
+from pkgupdate.document.values import MISSING
+from pkgupdate.merge.decisions import Decision, Kind, Subject
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.package_merge import merge_trees
@@ -17,36 +16,9 @@ from pkgupdate.report.markdown import render_markdown
 from pkgupdate.report.report import Report, make_report, net_effect_of_steps
 from pkgupdate.report.text import render_text
 from tests.package.support import merge
+from tests.support.applied_changes import decision, filler, one_line, updated
 
 CONTAINER = "spec.template.spec.containers[name={}]"
-
-
-def decision(path: str, old: object, new: object, resource: str) -> Decision:
-    before, after = (MISSING if v is MISSING else from_plain(v) for v in (old, new))
-    return Decision(
-        Kind.APPLIED,
-        Rule.UPSTREAM_ONLY,
-        file="a.yaml",
-        resource=resource,
-        path=parse_pattern(path),  # type: ignore[arg-type]
-        original=before,
-        local=before,
-        upstream=after,
-        result=after,
-    )
-
-
-def updated(old: str, new: str) -> Report:
-    sides = (
-        MemoryTree({"a.yaml": FileState.whole(FileKind.FILE, text.encode())})
-        for text in (old, new, old)
-    )
-    merged = merge_trees(Sides(*sides), policy=Policy())
-    return make_report("update", merged.decisions, merged.changes)
-
-
-def one_line(text: str) -> str:
-    return " ".join(text.split())
 
 
 LIST = "apiVersion: v1\nkind: ConfigMapList\nitems:\n"
@@ -166,10 +138,6 @@ def test_new_version_is_not_truncated_in_a_narrow_terminal() -> None:
 
 def whole(resource: str, old: object, new: object, note: str = "") -> Decision:
     return decision("", old, new, resource)._replace(subject=Subject.RESOURCE, note=note)
-
-
-def filler(number: int) -> list[Decision]:
-    return [decision(f"spec.f{n}", "a", "b", f"v1/Other/o{n}") for n in range(number)]
 
 
 @pytest.mark.parametrize("number", [1, 20, 500])

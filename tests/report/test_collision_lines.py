@@ -7,9 +7,8 @@ import pytest
 from pkgupdate.merge.policy import Policy
 from pkgupdate.report.report import make_report
 from tests.package.support import merge
-from tests.report.test_actions import actions
-from tests.report.test_first_screen import PACKAGE, deployment, report_of, unfolded
 from tests.support.forks import config_map
+from tests.support.reports import PACKAGE, actions, deployment, report_of, unfolded
 
 NAMES = ("cni", "node", "api")
 

@@ -13,7 +13,7 @@ from pkgupdate.report.markdown import render_markdown
 from pkgupdate.report.text import render_text
 from pkgupdate.verdict.notes import NamedNote, Note
 from tests.package.support import tree
-from tests.report.test_first_screen import report_of, role, unfolded
+from tests.support.reports import report_of, role, unfolded
 
 POD = """\
 apiVersion: v1

@@ -11,7 +11,6 @@ from pkgupdate.bot.records import declining_request, with_revert_noted
 from pkgupdate.git.commit import commit_title
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.warnings import HINTS, MergeWarning
-from pkgupdate.planning.record import PackageRecord
 from pkgupdate.releases.project import BreakingItem, ProjectStep, ReleaseNote, UnreadNotes
 from pkgupdate.report.markup import count_words
 from pkgupdate.report.reason_words import PLAIN_WORDS
@@ -23,44 +22,7 @@ from pkgupdate.verdict.rules import VerdictRules
 from tests.package.checks.routine.support import judged
 from tests.package.support import merge
 from tests.support.forks import config_map
-
-PACKAGE = PackageRecord(
-    "",
-    "web",
-    "https://github.com/o/r",
-    "/",
-    "resource-merge",
-    "v1.0.0",
-    "a" * 40,
-    "v2.0.0",
-    "b" * 40,
-)
-
-
-def deployment(name="web", image="example.com/web:1.0", args="--a", port=80, checksum="1"):
-    return (
-        f"apiVersion: apps/v1\nkind: Deployment\nmetadata:\n  name: {name}\n"
-        f"  annotations: {{checksum/config: x{checksum}}}\nspec:\n  template:\n    spec:\n"
-        f"      containers:\n      - name: main\n        image: {image}\n        args: [{args}]\n"
-        f"        ports: [{{containerPort: {port}}}]\n"
-    )
-
-
-def role(*verbs):
-    return (
-        "apiVersion: rbac.authorization.k8s.io/v1\nkind: ClusterRole\nmetadata:\n  name: r\n"
-        f"rules:\n- apiGroups: ['']\n  resources: [pods]\n  verbs: [{', '.join(verbs)}]\n"
-    )
-
-
-def report_of(old, new, local=None, package=PACKAGE, **facts):
-    result = merge(old, new, local or old)
-    facts = {"packages": [package], "directory": "clusters/prod/web", **facts}
-    return make_report("update", result.decisions, result.changes, **facts)
-
-
-def unfolded(report):
-    return describe([report]).partition("<details>")[0]
+from tests.support.reports import PACKAGE, deployment, report_of, role, unfolded
 
 
 def assert_in_order(text, *parts):

@@ -10,7 +10,7 @@ from pkgupdate.verdict.decide import decide
 from pkgupdate.verdict.notes import NamedNote, Note
 from pkgupdate.verdict.rules import VerdictRules
 from pkgupdate.verdict.versions import VersionStep
-from tests.report.test_first_screen import PACKAGE, deployment, report_of, unfolded
+from tests.support.reports import PACKAGE, deployment, report_of, unfolded
 
 
 @pytest.mark.parametrize(

@@ -17,7 +17,7 @@ from pkgupdate.report.text import render_text
 from pkgupdate.report.verdict import summary_line
 from pkgupdate.secrets import documents as secrets
 from tests.package.support import merge, resource
-from tests.report.test_applied import decision, filler, one_line, updated
+from tests.support.applied_changes import decision, filler, one_line, updated
 
 
 def manifest(kind: str, group: str, **fields: object) -> str:

@@ -13,7 +13,7 @@ from pkgupdate.report.display import cut_around_difference
 from pkgupdate.report.markdown import render_markdown
 from pkgupdate.report.report import make_report
 from pkgupdate.report.text import render_text
-from tests.report.test_applied import decision, one_line
+from tests.support.applied_changes import decision, one_line
 
 IMAGE = "spec.template.spec.containers[name=edge-gateway-controller].image"
 REGISTRIES = ("", "quay.io/", "localhost:5000/", "123456789012.dkr.ecr.eu-central-1.amazonaws.com/")

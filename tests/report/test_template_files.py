@@ -3,7 +3,7 @@
 import pytest
 
 from pkgupdate.bot.description import describe
-from tests.report.test_first_screen import deployment, report_of, role, unfolded
+from tests.support.reports import deployment, report_of, role, unfolded
 
 
 @pytest.mark.parametrize(

@@ -7,7 +7,7 @@ import pytest
 from pkgupdate.releases.project import BreakingItem
 from pkgupdate.report.text import render_text
 from pkgupdate.verdict.rules import VerdictRules
-from tests.report.test_first_screen import PACKAGE, deployment, report_of, unfolded
+from tests.support.reports import PACKAGE, deployment, report_of, unfolded
 
 
 @pytest.mark.parametrize(("version", "is_reason"), [("v1.0.1", True), ("v1.1.0", False)])

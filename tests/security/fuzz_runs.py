@@ -39,7 +39,7 @@ from tests.security.hostile_content import (
 from tests.security.hostile_repo import KPTFILE, Node, RawRepo, config_map
 from tests.security.hostile_world import ENDS, PEARL, Finding, World, commands_of, damage
 from tests.security.prepared_cases import prepared_fetch, prepared_plan
-from tests.security.test_fuzz import fuzz
+from tests.support.fuzzer import fuzz
 
 ANSWER = Path(__file__).with_name("hostile_answer.py")
 REPORTS = ("text", "json", "markdown", "diff", "mutations")

@@ -17,8 +17,8 @@ from tests.security.hostile_repo import (
 )
 from tests.security.hostile_world import PEARL
 from tests.security.secret_spellings import secret_files
-from tests.security.test_fuzz import SEEDS, fuzz
-from tests.security.test_hostile_trees import REFUSED, TAKEN
+from tests.support.fuzzer import SEEDS, fuzz
+from tests.support.hostile_trees import REFUSED, TAKEN
 
 SECRET_FILES = sorted(secret_files(""))
 PIECES = (

@@ -22,11 +22,11 @@ from pkgupdate.package import comparison, package_merge
 from pkgupdate.package.changes import PackageMerge
 from pkgupdate.package.tree import Tree
 from pkgupdate.upstream.address import parse_address
-from tests.security import test_terminal
 from tests.security.hostile_repo import Node, RawRepo
 from tests.security.hostile_run import Run
-from tests.security.test_secrets import leaks
-from tests.security.test_secrets import package as secrets
+from tests.support import control_characters
+from tests.support.secret_package import leaks
+from tests.support.secret_package import package as secrets
 from tests.support.upstream_repo import fetch_package
 
 FLEET = ("--workers", "1")
@@ -182,13 +182,13 @@ def packages(processes, tmp_path_factory: pytest.TempPathFactory) -> Path:
     """A repository with `dest`, changed on both sides everywhere, `old` and `new`; a fork of it."""
 
     def package(side: str, value: str) -> dict[str, Node]:
-        return {**test_terminal.package(value), **secrets(side)}
+        return {**control_characters.package(value), **secrets(side)}
 
     root = tmp_path_factory.mktemp("every")
     up, work = RawRepo(root / "up"), root / "work"
     up.commit({"pkg": package("original", "one")}, "v1")
     later = {**package("upstream", "two"), "new.txt": "x"}
-    up.commit({"pkg": later}, "v2", message=test_terminal.MESSAGE)
+    up.commit({"pkg": later}, "v2", message=control_characters.MESSAGE)
     who = ("-c", "user.name=tester", "-c", "user.email=tester@example.org")
     subprocess.run(["git", "init", "-q", work], check=True)
     options = {"cache_dir": root / "cache"}

@@ -25,28 +25,12 @@ from pkgupdate.report.report import make_report
 from pkgupdate.report.text import render_text
 from pkgupdate.secrets.documents import Mask, holds_secret
 from pkgupdate.secrets.printable import escape_controls
-from tests.security.hostile_repo import KPTFILE, RawRepo
+from tests.security.hostile_repo import RawRepo
 from tests.security.hostile_run import Run
 from tests.security.secret_spellings import secret_files
+from tests.support.secret_package import PEARLS, leaks, package
 
-PEARLS = {"original": "pearlone", "upstream": "pearltwo", "local": "pearlown"}
 FORMS = ("text", "json", "markdown", "diff", "mutations")
-
-
-def leaks(shown: str) -> list[str]:
-    """The lines that hold a secret value, plain or in base64."""
-    hidden = ("pearl", "cGVhcm", "BlYXJs", "wZWFyb")
-    return [line[:200] for line in shown.splitlines() if any(text in line for text in hidden)]
-
-
-def package(side: str) -> dict[str, str]:
-    files = secret_files(PEARLS[side])
-    functions = [
-        {"image": "f:1", "configMap": {"secret": files["one-line.json"]}},
-        {"exec": f"curl https://user:{PEARLS['original']}@example.com", "configMap": {"a": side}},
-    ]
-    pipeline = yaml.safe_dump({"pipeline": {"mutators": functions}})
-    return {"Kptfile": KPTFILE + pipeline, **files}
 
 
 @pytest.fixture

@@ -10,13 +10,13 @@ from pathlib import Path
 import pytest
 
 from pkgupdate.sources.base_file import parse_base
-from tests.sources.test_charts_and_artifacts import call, host, programs
-from tests.sources.test_generators_and_urls import BASE, change, documents, manifests, tar
 from tests.support.example import git
 from tests.support.forks import config_map
 from tests.support.helm_repository import helm_repository
 from tests.support.jobs import targets_of_job
+from tests.support.registry_fixtures import call, host, programs
 from tests.support.registry_server import registry
+from tests.support.sources import BASE, change, documents, manifests, tar
 
 __all__ = ["host", "programs"]
 pytestmark = pytest.mark.slow

@@ -10,11 +10,14 @@ from pathlib import Path
 
 import pytest
 
-from tests.sources.test_generators_and_urls import BASE, change, documents, manifests, tar
-from tests.support.conda_programs import program
 from tests.support.example import git
+from tests.support.registry_fixtures import call, host, programs
 from tests.support.registry_server import registry
+from tests.support.sources import BASE, change, documents, manifests, tar
 from tests.support.web_server import web_server
+
+__all__ = ["host", "programs"]
+
 
 pytestmark = pytest.mark.slow
 
@@ -44,27 +47,6 @@ data:
   color: {{ required "color is required" .Values.color }}
   ca-{{ .Chart.Version }}: {{ $ca.Cert | b64enc }}
 """
-
-
-def call(*words, **options):
-    subprocess.run(list(map(str, words)), check=True, **options)
-
-
-@pytest.fixture(autouse=True)
-def programs(tmp_path, monkeypatch):
-    folder = tmp_path / "bin"
-    folder.mkdir()
-    for path in (program("helm"), program("oras")):
-        (folder / Path(path).name).symlink_to(path)
-    monkeypatch.setenv("PATH", str(folder), prepend=os.pathsep)
-    for name in ("HELM_CONFIG_HOME", "HELM_CACHE_HOME", "HELM_DATA_HOME", "DOCKER_CONFIG"):
-        monkeypatch.setenv(name, str(tmp_path / name))
-
-
-@pytest.fixture(scope="module")
-def host(tmp_path_factory):
-    with registry(tmp_path_factory.mktemp("registry")) as address:
-        yield address
 
 
 @pytest.fixture

@@ -5,7 +5,7 @@ import pytest
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.sources.content import read_archive
 from pkgupdate.util.limits import LIMITS
-from tests.sources.test_generators_and_urls import tar
+from tests.support.sources import tar
 
 
 def test_size_limit_applies_to_the_sum_of_all_members(monkeypatch):

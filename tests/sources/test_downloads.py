@@ -12,9 +12,9 @@ import pytest
 
 from pkgupdate.sources import url as url_module
 from pkgupdate.sources.addresses import parse_source
-from tests.sources.test_generators_and_urls import change, documents, manifests, pipe, tar, web
 from tests.support.forks import config_map
 from tests.support.jobs import targets_of_job
+from tests.support.sources import change, documents, manifests, pipe, tar, web
 
 __all__ = ["pipe", "web"]
 RELEASES = "https://github.com/o/r/releases/download"

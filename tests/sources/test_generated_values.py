@@ -12,8 +12,8 @@ import bcrypt
 import pytest
 import yaml
 
-from tests.sources.test_generators_and_urls import change, documents
 from tests.support.forks import config_map
+from tests.support.sources import change, documents
 
 
 class Generator:

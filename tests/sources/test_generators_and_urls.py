@@ -8,7 +8,6 @@ import shutil
 import socket
 import subprocess
 import sys
-import tarfile
 import zipfile
 from pathlib import Path
 
@@ -19,35 +18,13 @@ from pkgupdate.package.tree import DiskTree
 from pkgupdate.sources.addresses import parse_source
 from pkgupdate.sources.base_file import parse_base
 from pkgupdate.sources.masking import Masker
-from tests.cli.test_schemas import validated_json
 from tests.support.example import git
 from tests.support.forks import config_map
+from tests.support.json_output import validated_json
+from tests.support.sources import BASE, change, documents, manifests, pipe, tar, web
 from tests.support.web_server import web_server
 
-BASE = ".pkgupdate-base"
-
-
-def manifests(step="one", password="hunter2-first"):
-    secret = f"apiVersion: v1\nkind: Secret\nmetadata:\n  name: s\nstringData:\n  pw: {password}\n"
-    return f"{config_map(step=step, size='small')}---\n{secret}"
-
-
-def change(fork, old, new, name="manifests.yaml"):
-    assert old in fork.read(name)
-    fork.edit({name: fork.read(name).replace(old, new)})
-
-
-def documents(fork, name="manifests.yaml"):
-    return list(yaml.safe_load_all(fork.read(name)))
-
-
-def tar(files, mode="w:gz"):
-    with tarfile.open(fileobj=(buffer := io.BytesIO()), mode=mode) as archive:
-        for name, text in files.items():
-            member = tarfile.TarInfo(name)
-            member.size = len(text)
-            archive.addfile(member, io.BytesIO(text.encode()))
-    return buffer.getvalue()
+__all__ = ["pipe", "web"]
 
 
 def zipped(files):
@@ -58,26 +35,10 @@ def zipped(files):
 
 
 @pytest.fixture
-def pipe(processes, monkeypatch):
-    def feed(text):
-        content = text.encode() if isinstance(text, str) else text
-        monkeypatch.setattr(sys, "stdin", io.TextIOWrapper(io.BytesIO(content)))
-        return "--from=-"
-
-    return feed
-
-
-@pytest.fixture
 def generated(fork, pipe):
     fork.ok("get", pipe(manifests()), "p@v1")
     change(fork, "small", "large")
     return fork
-
-
-@pytest.fixture
-def web(processes, tmp_path):
-    with web_server(tmp_path / "web") as server:
-        yield server
 
 
 def test_update_works_in_a_shallow_clone_with_crlf(generated, pipe, tmp_path):

@@ -16,8 +16,8 @@ from pkgupdate.merge.sides import Sides
 from pkgupdate.schema import ListRule, Schema
 from pkgupdate.schema.schema import Children
 from tests.merge.helpers import merge
+from tests.support.merge_settings import ATOMIC
 
-ATOMIC = Schema(lambda: Children({"l": Schema(shape="list", list_rule=ListRule("atomic"))}))
 SET = Schema(lambda: Children({"l": Schema(shape="list", list_rule=ListRule("set"))}))
 KEYED = Schema(
     lambda: Children({"l": Schema(shape="list", list_rule=ListRule("map", ("a", "b"), {"b": "x"}))})

@@ -10,8 +10,7 @@ from hypothesis import strategies as st
 from pkgupdate.merge.decisions import FreeValue
 from pkgupdate.merge.rules.setters import Setters
 from tests.merge.helpers import merge
-from tests.merge.match.test_lists import ATOMIC
-from tests.merge.test_properties import FAST
+from tests.support.merge_settings import ATOMIC, FAST
 
 # What apply-setters makes of a value that these setters filled in, when they are changed.
 BEFORE = {"app": "web", "tag": "1.7", "count": "3", "on": "true", "envs": "[dev, stage]", "no": ""}

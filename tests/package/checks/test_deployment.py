@@ -14,29 +14,16 @@ from pkgupdate.merge.warnings import HINTS
 from pkgupdate.package.checks.registry import CHECKS
 from pkgupdate.package.package_merge import check_result
 from pkgupdate.settings.policy_file import parse_policy
-from tests.cluster.test_against_api_server import EDITS, dump, edited
-from tests.package.support import CASES, merge, resource, tree
+from tests.package.support import CASES, resource, tree
+from tests.support.merge_warnings import SELECTOR, VOLUME, make_resource, pod, warnings_for
+from tests.support.valid_edits import EDITS, dump, edited
 
 POLICY = "apiVersion: pkgupdate.dev/v1alpha1\nkind: UpdatePolicy\n"
 SIDES = ("original", "upstream", "local")
 
 
-def make_resource(kind, name="web", body=""):
-    return resource(name, f"{body}\n", kind=kind)
-
-
-def pod(spec):
-    return make_resource("Pod", "own", f"spec: {{{spec}}}")
-
-
 def listed(text):
     return "apiVersion: v1\nkind: List\nitems:\n- " + textwrap.indent(text, "  ")[2:]
-
-
-def warnings_for(original, upstream, local=None, policy=None):
-    sides = (original, upstream, original if local is None else local)
-    files = (side if isinstance(side, dict) else {"a.yaml": side} for side in sides)
-    return [f"{w.check} {w.text}" for w in merge(*files, policy).warnings]
 
 
 def test_every_check_has_a_hint():
@@ -62,11 +49,6 @@ def test_recorded_case_gives_its_warning(case):
         result = merge_yaml(*((case / f"{side}.yaml").read_text() for side in SIDES))
     words = json.loads((case / "case.json").read_text())["or_warns"]
     assert any(word in warning.text for warning in result.warnings for word in words)
-
-
-SELECTOR = make_resource(
-    "Deployment", body="spec:\n  selector:\n\n# why\n    matchLabels:\n      app: old"
-)
 
 
 @pytest.mark.parametrize(
@@ -178,9 +160,6 @@ def test_dropped_crd_version_is_reported():
     crd = make_resource("CustomResourceDefinition", body=body + "    served: true")
     assert "v1 is no longer served" in warnings_for(crd, crd.replace("true", "false"))[0]
     assert not warnings_for(crd, crd.replace("a: b", "a: c"))
-
-
-VOLUME = pod("volumes: [{name: v, configMap: {name: web}}]")
 
 
 @pytest.mark.parametrize(

@@ -2,7 +2,7 @@
 
 import pytest
 
-from tests.package.checks.test_deployment import make_resource, pod, warnings_for
+from tests.support.merge_warnings import make_resource, pod, warnings_for
 from tests.support.upstream_repo import kptfile
 
 WEB = make_resource(

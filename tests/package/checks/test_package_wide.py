@@ -6,7 +6,7 @@ import pytest
 import yaml
 
 from pkgupdate.document.document import Document
-from tests.package.checks.test_deployment import SELECTOR, VOLUME, make_resource, pod, warnings_for
+from tests.support.merge_warnings import SELECTOR, VOLUME, make_resource, pod, warnings_for
 
 
 def built(fields="", listed="a.yaml"):

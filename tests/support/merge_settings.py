@@ -1,0 +1,16 @@
+"""A schema and Hypothesis settings for tests of the merge."""
+
+from __future__ import annotations
+
+from hypothesis import HealthCheck, settings
+
+from pkgupdate.schema import ListRule, Schema
+from pkgupdate.schema.schema import Children
+
+ATOMIC = Schema(lambda: Children({"l": Schema(shape="list", list_rule=ListRule("atomic"))}))
+FAST = settings(
+    max_examples=100,
+    deadline=None,
+    suppress_health_check=[HealthCheck.too_slow, HealthCheck.filter_too_much],
+    database=None,
+)
