@@ -24,6 +24,7 @@ from pkgupdate.package.combine.resources import Merged, UnitMerger
 from pkgupdate.package.package_merge import PackageMerge
 from pkgupdate.package.workers import map_in_workers, worker_count
 from pkgupdate.report import detail
+from pkgupdate.util.text_cache import TextCache
 from tests.package.support import Files, merge, resource
 from tests.support.crds import OLD, crd, database
 from tests.support.random_packages import packages
@@ -44,6 +45,7 @@ def worker_pids(monkeypatch: pytest.MonkeyPatch) -> Iterator[list[int]]:
     global PROGRAM
     PROGRAM = os.getpid()
     gc.collect()  # or files that earlier tests left open may be closed during this one
+    gc.freeze()  # scanning the survivors again would take a second for each test
     files = set(Path("/dev/fd").iterdir())
     forked: list[int] = []
     fork = os.fork
@@ -63,6 +65,8 @@ def worker_pids(monkeypatch: pytest.MonkeyPatch) -> Iterator[list[int]]:
 @contextmanager
 def with_workers(number: int = 2) -> Iterator[None]:
     """Merge in that many processes, however small the package."""
+    for cache in TextCache.instances:  # or workers would repeat the single process's results
+        cache.clear()
     with pytest.MonkeyPatch.context() as patch:
         patch.setattr(units, "MIN_PARALLEL_CHARACTERS", 0)
         patch.setattr(detail, "MIN_PARALLEL_CHARACTERS", 0)

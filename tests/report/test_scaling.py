@@ -85,7 +85,7 @@ def test_ten_times_the_input_takes_at_most_twelve_times_the_calls(calls, version
 def test_file_with_only_merge_comments_is_not_merged_by_line(monkeypatch):
     line_merges = []
     monkeypatch.setattr(
-        "pkgupdate.package.assemble.layout.merge_comments_by_line", lambda *a: line_merges.append(a)
+        "pkgupdate.merge.comments.by_line.merge_comments_by_line", lambda *a: line_merges.append(a)
     )
     original, upstream, local = with_crd_fields(3)
     result = merge(original, upstream, local)
@@ -97,7 +97,7 @@ def test_file_with_only_merge_comments_is_not_merged_by_line(monkeypatch):
 def test_new_separator_below_the_header_needs_no_line_merge(monkeypatch, old, new):
     line_merges = []
     monkeypatch.setattr(
-        "pkgupdate.package.assemble.layout.merge_comments_by_line", lambda *a: line_merges.append(a)
+        "pkgupdate.merge.comments.by_line.merge_comments_by_line", lambda *a: line_merges.append(a)
     )
     original, upstream, local = (
         {"crd.yaml": f"# Licence\n{separator}{side['crd.yaml']}"}

@@ -5,7 +5,7 @@ import random
 import pytest
 
 from pkgupdate import merge_yaml
-from pkgupdate.package.assemble import layout
+from pkgupdate.merge.comments import by_line
 
 
 def document(name, a=0, b=0, inside="inside", above="above", below=""):
@@ -21,7 +21,7 @@ def file(documents):
 
 def merged_lines(monkeypatch, others):
     counts = []
-    merge = layout.merge_comments_by_line
+    merge = by_line.merge_comments_by_line
 
     def counting(texts, *rest):
         counts.append(sum(text.count("\n") for text in texts))
@@ -32,7 +32,7 @@ def merged_lines(monkeypatch, others):
         return file([shared, *(document(f"d{n}", below=body) for n in range(10))])
 
     with monkeypatch.context() as patch:
-        patch.setattr(layout, "merge_comments_by_line", counting)
+        patch.setattr(by_line, "merge_comments_by_line", counting)
         result = merge_yaml(
             version(document("web"), others, 1),
             version(document("web", a=1, inside="new"), others, 2),
