@@ -77,14 +77,17 @@ def test_integration_tests_can_be_limited_to_folders(tmp_path):
         (tmp_path / name).mkdir()
         (tmp_path / name / f"test_{name}.py").write_text(
             "def test_quick(): ...\ndef test_integration(processes): ...\n"
+            "import pytest\n@pytest.mark.integration\ndef test_expensive(): ...\n"
         )
     options = ["--disable-plugin-autoload", "-p", "tests.support.integration", "--co", "-q"]
     command = [sys.executable, "-m", "pytest", *options, "--integration-in=git"]
     listed = subprocess.check_output(command, cwd=tmp_path, text=True)
     assert [line for line in listed.splitlines() if "::" in line] == [
         "cli/test_cli.py::test_quick",
+        "cli/test_cli.py::test_expensive",
         "git/test_git.py::test_quick",
         "git/test_git.py::test_integration",
+        "git/test_git.py::test_expensive",
     ]
 
 

@@ -80,6 +80,7 @@ def test_formatted_paths_parse_back(path: Pattern) -> None:
     assert parse_pattern(format_path(path)) == path
 
 
+@pytest.mark.integration
 @given(st.lists(segments.filter(lambda s: not isinstance(s, Wildcard)), max_size=5).map(tuple))
 def test_a_path_matches_itself_and_its_wildcards(path: Path) -> None:
     assert matches_path(path, path)

@@ -3,10 +3,13 @@
 import ast
 import re
 from collections.abc import Mapping
+from functools import cache
 from graphlib import CycleError, TopologicalSorter
 from pathlib import Path
 
 import pytest
+
+from tests.support.imports import find_imports
 
 PROGRAM = Path(__file__).parents[1] / "pkgupdate"
 LAYERS = (
@@ -53,12 +56,16 @@ RANK = {part: rank for rank, layer in enumerate(LAYERS) for part in layer}
 FOLDERS = {path.parent.name for path in PROGRAM.glob("*/__init__.py")}
 
 
+@cache
+def import_statements(file: Path) -> list[ast.Import | ast.ImportFrom]:
+    return list(find_imports(file.read_text()))
+
+
 def imported_parts(file: Path) -> set[str]:
     """The parts of the program that a module imports from, wherever the import stands."""
     names = {
         name
-        for node in ast.walk(ast.parse(file.read_text()))
-        if isinstance(node, ast.ImportFrom | ast.Import)
+        for node in import_statements(file)
         for name in (
             [node.module or ""]
             if isinstance(node, ast.ImportFrom)
@@ -90,7 +97,7 @@ MODULES = modules()
 def imported_modules(file: Path, known: Mapping[str, Path]) -> set[str]:
     """Return the modules that a file imports, including local and type-only imports."""
     found = set()
-    for node in ast.walk(ast.parse(file.read_text())):
+    for node in import_statements(file):
         if isinstance(node, ast.Import):
             found |= {alias.name for alias in node.names}
         elif isinstance(node, ast.ImportFrom) and node.module:

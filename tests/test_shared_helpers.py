@@ -1,24 +1,20 @@
 """What test modules share is in tests/support, so that each can be changed or deleted alone."""
 
-import ast
 from pathlib import Path
 
 import pytest
+
+from tests.support.imports import find_imports
 
 TESTS = Path(__file__).parent
 
 
 def imports_of_test_modules(source):
     """Yield the line numbers of such imports, including those inside functions."""
-    statements = list(ast.parse(source).body)
-    for statement in statements:
-        if isinstance(statement, ast.Import | ast.ImportFrom):
-            module = getattr(statement, "module", None) or ""
-            if any(".test_" in f".{module}.{alias.name}" for alias in statement.names):
-                yield statement.lineno
-        # Most nodes are parts of expressions, which cannot hold an import.
-        children = ast.iter_child_nodes(statement)
-        statements.extend(child for child in children if not isinstance(child, ast.expr))
+    for statement in find_imports(source):
+        module = getattr(statement, "module", None) or ""
+        if any(".test_" in f".{module}.{alias.name}" for alias in statement.names):
+            yield statement.lineno
 
 
 @pytest.mark.parametrize(

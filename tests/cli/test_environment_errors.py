@@ -116,6 +116,7 @@ def test_non_ascii_names_work_in_an_ascii_locale(tmp_path: Path) -> None:
     assert "name: straße\n" in text and "a: v2\n" in text
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize(
     ("editor", "words", "answers"),
     [

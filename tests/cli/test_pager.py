@@ -7,6 +7,8 @@ import pytest
 
 from tests.support.terminal import at_a_terminal
 
+pytestmark = pytest.mark.integration
+
 MANY = "".join(f"line {i}\n" for i in range(200))
 
 

@@ -669,6 +669,7 @@ def strip_colors(text: str) -> str:
     return re.sub(r"\x1b\[[0-9;]*m", "", text)
 
 
+@pytest.mark.integration
 def test_prompts_work_in_a_real_terminal(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("TERM", "xterm")
     for name, value in (("original", 1), ("upstream", 2), ("local", 3)):

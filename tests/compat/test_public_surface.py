@@ -20,6 +20,7 @@ SUPERSEDED = {
 }
 
 
+@pytest.mark.integration
 def test_the_surface_has_not_shrunk():
     files = list(ROOT.glob("testdata/releases/*.surface"))
     assert len(files) >= 2

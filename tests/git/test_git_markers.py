@@ -22,6 +22,7 @@ TEXTS = st.lists(st.sampled_from(["a", "b", "c", "", "<<<", "- d"]), max_size=8)
 )
 
 
+@pytest.mark.integration
 @given(TEXTS, TEXTS, TEXTS, st.sampled_from(["merge", "diff3", "zdiff3"]), st.integers(4, 12))
 def test_taking_one_side_of_the_markers_restores_that_text(
     base: str, theirs: str, ours: str, style: str, size: int

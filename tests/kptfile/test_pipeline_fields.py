@@ -158,6 +158,7 @@ def random_pipelines(seed, *, new_fields):
     return [package(*version(rate), c=VALUES.format("dev")) for rate in (0, 0.5, 0.5)]
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize(
     "winner", ["rules", *(pytest.param(w, marks=pytest.mark.slow) for w in ("upstream", "local"))]
 )

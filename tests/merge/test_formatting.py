@@ -109,6 +109,7 @@ def test_random_strings_keep_their_scalar_style(style: str) -> None:
         assert merged.text == source(wanted)
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("style", ["|", "|-", "|2", "|+", "'", '"'])
 @pytest.mark.parametrize("is_deleted_here", [False, True])
 def test_removing_a_line_keeps_the_scalar_style(style: str, is_deleted_here: bool) -> None:

@@ -122,6 +122,7 @@ FAST = settings(
 PATTERNS = ("", "a", "**.a", "b[*]", "spec.template", "**.image", "*.b", "**[name=b]")
 
 
+@pytest.mark.integration
 @FAST
 @given(THREE, st.sampled_from(PATTERNS), st.booleans())
 def test_shorthands_and_rules_give_the_same_result(
@@ -133,6 +134,7 @@ def test_shorthands_and_rules_give_the_same_result(
     assert merge(*three, long).data == merge(*three, short).data
 
 
+@pytest.mark.integration
 @FAST
 @given(THREE, st.sampled_from([OnConflict.UPSTREAM, OnConflict.LOCAL]))
 def test_on_conflict_is_shorthand_for_a_rule(three: tuple[str, str, str], who: OnConflict) -> None:
@@ -143,6 +145,7 @@ def test_on_conflict_is_shorthand_for_a_rule(three: tuple[str, str, str], who: O
     assert merge(*three, long).data == merge(*three, on_conflict=who).data
 
 
+@pytest.mark.integration
 @FAST
 @given(THREE)
 def test_keep_local_drops_only_conflicting_changes(three: tuple[str, str, str]) -> None:

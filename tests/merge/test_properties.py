@@ -29,6 +29,7 @@ Three = tuple[str, str, str]
 ONE = st.one_of(MAPS, PODS).map(text)
 
 
+@pytest.mark.integration
 @FAST
 @given(ONE)
 def test_no_change_is_a_no_op(one: str) -> None:
@@ -223,6 +224,7 @@ def by_name(items: Items) -> dict[str, Any]:
     return {item["name"]: {k: v for k, v in item.items() if k != "name"} for item in items}
 
 
+@pytest.mark.integration
 @FAST
 @given(renamed_and_edited_steps(), st.sampled_from([list, by_name]))
 def test_merge_invariants_hold_for_renamed_items(
@@ -289,6 +291,7 @@ def test_edit_is_never_applied_to_a_different_item(case: tuple[str, Items, Items
     assert all(item[field] in left for item in changed if item[field] not in known)
 
 
+@pytest.mark.integration
 @FAST
 @given(
     st.permutations("abcde") | st.just(list("abcde")),

@@ -365,6 +365,7 @@ def test_type_change_merges_with_a_value_change(name: str) -> None:
 SPELLED = ("", "~", '""', "true", '"true"', "no", "1", '"1"', "1.10", '"1.10"', "22:22")
 
 
+@pytest.mark.integration
 def test_merge_invents_no_values() -> None:
     @cache
     def read(text: str) -> str:

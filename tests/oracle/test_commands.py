@@ -48,6 +48,7 @@ def check(package: Package, files: dict[str, bytes]) -> None:
     assert not wrong
 
 
+@pytest.mark.integration
 def test_merge_package_gives_the_oracle_result(package: Package) -> None:
     local = seen(package, LOCAL)
     merged = merge_package(seen(package, ORIGINAL), seen(package, UPSTREAM), local)

@@ -60,6 +60,7 @@ def moved_and_edited_files(draw: st.DrawFn) -> tuple[Files, Files, Files, Files]
     )
 
 
+@pytest.mark.integration
 @relaxed
 @given(moved_and_edited_files())
 def test_merge_invariants_hold_for_moved_files(versions: tuple[Files, Files, Files, Files]) -> None:

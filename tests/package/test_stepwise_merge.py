@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from itertools import pairwise
 
+import pytest
 from hypothesis import HealthCheck, example, given, settings
 from hypothesis import strategies as st
 
@@ -64,6 +65,7 @@ def changed(resources: Resources, wanted: Sequence[Change], value: str) -> Resou
     return new
 
 
+@pytest.mark.integration
 @settings(max_examples=30, deadline=None, suppress_health_check=[HealthCheck.too_slow])
 @given(history=st.lists(changes, min_size=2, max_size=6), ours=changes)
 def test_stepwise_merge_equals_a_single_merge(
@@ -91,6 +93,7 @@ anything = st.dictionaries(
 ).map(package)
 
 
+@pytest.mark.integration
 @settings(max_examples=60, deadline=None, suppress_health_check=[HealthCheck.too_slow])
 @example(
     versions=[package({"one": {**x, "y": "b"}}) for x in ({"x": "a"}, {}, {"x": '"a"'})],

@@ -14,6 +14,7 @@ from pkgupdate.api import merge_package, merge_yaml
 from pkgupdate.merge.decisions import Kind, Subject
 from pkgupdate.merge.policy import Policy, Target
 from tests.support.conda_programs import program
+from tests.support.integration import staged_seeds
 
 WEB = """\
 apiVersion: apps/v1
@@ -335,7 +336,7 @@ def write_package(resources, conditions=(), expressions=()):
     return "---\n".join(documents)
 
 
-@pytest.mark.parametrize("seed", range(60))
+@pytest.mark.parametrize("seed", staged_seeds(60))
 def test_random_templates_keep_every_tag_and_render_as_intended(seed):
     rng = random.Random(seed)
     original = {f"r{n}": (random_items(rng, f"f{n}"), random_items(rng, f"i{n}")) for n in range(3)}
@@ -474,6 +475,7 @@ def test_shell_length_is_harmless_where_it_opens_no_tag(local):
     assert "${#items[@]}" in result.text and not result.warnings
 
 
+@pytest.mark.integration
 def test_work_is_linear_in_the_number_of_conditional_items(calls):
     def merging(count):
         items = [f"        - name: E{n}\n          value: v{n % 10}\n" for n in range(count)]

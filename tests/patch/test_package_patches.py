@@ -84,6 +84,7 @@ def test_patches_reproduce_the_local_package() -> None:
     assert _values(result) == _values(want)
 
 
+@pytest.mark.integration
 @settings(max_examples=60, deadline=None)
 @given(st.integers(0, 2**32))
 def test_patches_reproduce_random_packages(seed: int) -> None:

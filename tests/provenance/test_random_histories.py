@@ -7,6 +7,7 @@ from collections.abc import Iterator, Sequence
 from itertools import count
 from typing import Any, NamedTuple
 
+import pytest
 import yaml
 from hypothesis import example, given, settings
 from hypothesis import strategies as st
@@ -201,6 +202,7 @@ MOVES = st.lists(
 )
 
 
+@pytest.mark.integration
 @settings(max_examples=25, deadline=None)
 @given(MOVES, st.integers(0, 5))
 @example([("edit", 0, 7), ("publish", 0, 2), ("edit", 0, 8), ("edit", 0, 0), ("update", 0, 0)], 0)

@@ -83,6 +83,7 @@ def test_a_comment_in_code_is_no_heading():
     assert "after" in excerpt("## 1.3.0\n```\n# 1.0.0\nafter\n```\n")
 
 
+@pytest.mark.integration
 def test_long_notes_are_cut_after_the_breaking_changes():
     text = excerpt("## 1.3.0\n" + "- fix\n" * 10_000 + "### Breaking\n- gone\n")
     assert "- gone" in text and text.endswith("[…]") and len(text) < 6_100
@@ -267,6 +268,7 @@ def test_a_reworded_breaking_change_of_the_minor_version_is_no_news():
     assert summaries(f"{old}- Port 80 is closed.\n", old=old) == ["Port 80 is closed."]
 
 
+@pytest.mark.integration
 @given(st.data())
 def test_exactly_the_releases_of_the_step_are_quoted_in_any_layout(data):
     numbers = st.tuples(st.integers(0, 2), st.integers(0, 11), st.integers(0, 2))

@@ -207,6 +207,7 @@ def test_files_with_equal_line_counts_are_not_grouped() -> None:
     assert render_text(report).count(".tpl  ~ +1 -0 lines") == 4
 
 
+@pytest.mark.integration
 def test_markdown_lists_fewer_changes_to_fit_a_pull_request() -> None:
     images = [
         decision("spec.image", f"a{n}:1", f"a{n}:2", f"v1/Pod/{'p' * 200}{n}") for n in range(900)

@@ -539,6 +539,7 @@ def test_long_line_shows_each_changed_part_on_all_sides() -> None:
     assert marks == [len(words[3] + words[37]), len("--new=1"), len("--new=1")]
 
 
+@pytest.mark.integration
 def test_markdown_names_what_exceeds_the_size_limit() -> None:
     text = render_markdown(collided(3_000))
     shown = text.count("| `0` | **`")
@@ -557,6 +558,7 @@ def test_identical_collisions_are_reported_once() -> None:
     ]
 
 
+@pytest.mark.integration
 def test_image_collisions_are_shown_before_text_collisions() -> None:
     lines = [
         decision(f"data.t[{n}]", f"a{n}", f"b{n}", "ConfigMap/c")._replace(subject=Subject.LINES)

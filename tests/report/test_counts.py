@@ -139,11 +139,13 @@ def test_all_formats_have_the_same_counts(name: str, request: pytest.FixtureRequ
             assert f" {listed[kind]} {word}" in text.splitlines()[-1]
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("limit", [None, 2, 30, 200])
 def test_sections_add_up_with_any_limit(huge: Report, limit: int | None) -> None:
     assert sum(part.total for part in applied_sections(huge, limit)) == huge.counts[Kind.APPLIED]
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("width", [60, 80, 100, 200])
 def test_the_report_of_a_huge_update_is_bounded_and_fits_the_width(
     huge: Report, huge_text: Callable[[int], str], width: int
@@ -153,6 +155,7 @@ def test_the_report_of_a_huge_update_is_bounded_and_fits_the_width(
     assert max(map(cell_len, lines)) <= width
 
 
+@pytest.mark.integration
 def test_a_verbose_report_of_a_huge_update_has_all_of_it(huge: Report) -> None:
     assert len(render_text(huge, width=80, verbose=True).splitlines()) > len(huge.items)
 

@@ -62,6 +62,7 @@ def test_an_image_is_named_by_what_differs(old, new, words):
     assert words in unfolded(report_of(*versions))
 
 
+@pytest.mark.integration
 def test_a_large_update_fits_and_leaves_out_no_effect():
     def version(n):
         files = {

@@ -11,6 +11,7 @@ from pkgupdate.report.markdown import render_markdown
 from pkgupdate.report.report import make_report
 from tests.package.support import merge
 from tests.support.forks import config_map
+from tests.support.integration import staged_seeds
 
 UNRELATED = config_map("unrelated", a=1)
 COMMENTED = config_map("unrelated", a="1 # ours")
@@ -72,7 +73,7 @@ def described_in_one_file(old, new, local=UNRELATED):
     return described(*(install_file(*documents) for documents in versions))
 
 
-@pytest.mark.parametrize("seed", range(25))
+@pytest.mark.parametrize("seed", staged_seeds(25))
 def test_an_unrelated_comment_or_a_large_crd_changes_no_description(seed):
     rng = random.Random(seed)
     old, new = generated_version(rng), generated_version(rng)

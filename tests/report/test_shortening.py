@@ -14,6 +14,7 @@ from pkgupdate.report.markdown import render_markdown
 from pkgupdate.report.report import make_report
 from pkgupdate.report.text import render_text
 from tests.support.applied_changes import decision, one_line
+from tests.support.integration import staged_seeds
 
 IMAGE = "spec.template.spec.containers[name=edge-gateway-controller].image"
 REGISTRIES = ("", "quay.io/", "localhost:5000/", "123456789012.dkr.ecr.eu-central-1.amazonaws.com/")
@@ -66,7 +67,7 @@ def places(
     yield [decision(IMAGE, original, MISSING, workload(name))], tags[:1]
 
 
-@pytest.mark.parametrize("seed", range(4))
+@pytest.mark.parametrize("seed", staged_seeds(4))
 def test_changed_image_shows_its_tags_at_every_width(seed: int) -> None:
     rng = random.Random(seed)
     for _ in range(25):

@@ -132,6 +132,7 @@ def test_answer_survives_the_merge_of_the_remaining_files() -> None:
     assert "value: '2'" in (review.merged_file_text(review.sections[0]) or "")
 
 
+@pytest.mark.integration
 def test_an_answer_for_most_of_a_large_update_merges_once() -> None:
     """What stays alone need not be found out where nearly all is merged again."""
     sides = Sides[Tree](
@@ -150,6 +151,7 @@ def test_an_answer_for_most_of_a_large_update_merges_once() -> None:
     assert (review.unanswered_count, merges) == (0, [0, 120])
 
 
+@pytest.mark.integration
 def test_the_resources_in_a_list_are_shown_one_by_one() -> None:
     """However long the list is, and though all have one name."""
 

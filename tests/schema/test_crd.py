@@ -226,6 +226,7 @@ _JUNK = st.recursive(
 )
 
 
+@pytest.mark.integration
 @given(_JUNK, _JUNK, st.sampled_from(["v1", "v1beta1"]))
 def test_arbitrary_schemas_do_not_crash(spec: Any, field: Any, version: str) -> None:
     root = {"properties": {"spec": field}}

@@ -26,6 +26,7 @@ def test_past_fuzzer_findings_stay_fixed(target: str, texts: list[str]) -> None:
     fuzz.run_input(target, fuzz.SEPARATOR.join(texts).encode())
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("target", fuzz.TARGETS)
 def test_random_inputs_do_not_crash(target: str) -> None:
     rng = random.Random(target)

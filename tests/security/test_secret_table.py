@@ -179,6 +179,7 @@ def test_a_changed_probe_or_argument_of_a_workload_is_hidden(fork, form):
     assert not leaks(fork.ok(*update))
 
 
+@pytest.mark.integration
 def test_base_that_a_release_masked_is_restored():
     """The file has each text, and what that release masked and restored, with the salt `salt`."""
     recorded = Path(__file__).parents[2] / "testdata/releases/masked-d293feae.json"

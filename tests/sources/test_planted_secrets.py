@@ -14,6 +14,7 @@ from pkgupdate.secrets.documents import Mask
 from pkgupdate.sources.masking import Masker, find_placeholders
 from tests.support.example import git
 from tests.support.forks import config_map
+from tests.support.integration import staged_seeds
 from tests.support.upstream_repo import write_files
 
 NAMES = ["password", "DB_PASS", "GF_SECURITY_SECRET_KEY", "secret_key", "apiKey", "APP_SECRET"]
@@ -88,7 +89,7 @@ def leaks(text, secrets):
     return [line for line in text.splitlines() if any(secret in line for secret in secrets)]
 
 
-@pytest.mark.parametrize("seed", range(6))
+@pytest.mark.parametrize("seed", staged_seeds(6))
 def test_masking_hides_and_restores_every_secret(seed):
     files, secrets = planted(seed, 1)
     if seed % 2:

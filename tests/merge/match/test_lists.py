@@ -909,6 +909,7 @@ def test_comments_follow_a_renamed_item() -> None:
         assert merge(original, upstream, local).text == noted.replace("shop", "web")
 
 
+@pytest.mark.integration
 def test_work_is_linear_in_the_number_of_renamed_items(calls) -> None:
     def merging(count: int):
         items = [f"- {{name: a{i}, url: 'http://h{i}/x y'}}\n" for i in range(count)]

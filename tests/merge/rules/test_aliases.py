@@ -55,6 +55,7 @@ def test_an_alias_as_key_follows_its_anchor() -> None:
     assert not merged.collisions
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("values", [("a", "b", "c"), ("{k: 1}", "{k: 2}", "{k: 3}")])
 @pytest.mark.parametrize("is_anchor_upstream", [False, True])
 def test_alias_items_are_matched_by_name(

@@ -283,6 +283,7 @@ WORDS = st.sampled_from(["a", "b", "1", "true"])
 VALUES = st.fixed_dictionaries({"x": WORDS, "y": WORDS})
 
 
+@pytest.mark.integration
 @FAST
 @given(VALUES, VALUES, VALUES)
 def test_setter_substitution_is_idempotent_and_never_collides(

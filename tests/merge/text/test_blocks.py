@@ -98,6 +98,7 @@ def wrong_merges(name: str, count: int, folder: Path, seed: int = 1):
                 yield *texts, merged.text
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("name", STYLES)
 def test_clean_merge_is_never_wrong_where_git_conflicts(name: str, tmp_path: Path) -> None:
     assert next(wrong_merges(name, 500, tmp_path), None) is None

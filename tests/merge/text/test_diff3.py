@@ -135,6 +135,7 @@ def test_conflict_markers_match_git(tmp_path: Path, style, words) -> None:
 WORDS = st.text("abc", max_size=12)
 
 
+@pytest.mark.integration
 @settings(max_examples=300, deadline=None, database=None)
 @given(WORDS, WORDS, WORDS)
 def test_line_merge_invariants_hold_for_random_texts(
@@ -197,6 +198,7 @@ def test_only_lines_that_both_sides_changed_collide(name: str) -> None:
 VALUES = st.lists(st.sampled_from("123"), min_size=6, max_size=6)
 
 
+@pytest.mark.integration
 @settings(max_examples=300, deadline=None, database=None)
 @given(st.tuples(VALUES, VALUES, VALUES))
 def test_lines_with_the_same_prefix_collide_individually(sides: tuple[list[str], ...]) -> None:
@@ -212,6 +214,7 @@ def test_lines_with_the_same_prefix_collide_individually(sides: tuple[list[str],
 SETTINGS = st.lists(st.sampled_from(["a=1", "a=2", "b=1", "b=2", "c=1", "d", "d x"]), unique=True)
 
 
+@pytest.mark.integration
 @settings(max_examples=300, deadline=None, database=None)
 @given(st.tuples(SETTINGS, SETTINGS, SETTINGS))
 def test_no_line_is_lost_silently(sides: tuple[list[str], ...]) -> None:
@@ -344,6 +347,7 @@ JSON = st.recursive(
 )
 
 
+@pytest.mark.integration
 @given(st.tuples(*[st.dictionaries(st.sampled_from("abcd"), JSON, min_size=1)] * 3))
 def test_json_stays_valid_whichever_side_wins(values: tuple[object, ...]) -> None:
     texts = [json.dumps(value, indent=2) + "\n" for value in values]

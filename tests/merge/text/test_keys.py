@@ -47,6 +47,7 @@ FORMATS = {
 }
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("format", FORMATS)
 def test_independent_edits_merge(format: str) -> None:
     read, separators, values = FORMATS[format]

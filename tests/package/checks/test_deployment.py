@@ -137,6 +137,7 @@ def test_a_resource_that_becomes_a_template_is_not_removed():
     )
 
 
+@pytest.mark.integration
 def test_fields_of_the_wrong_type_break_no_check():
     rng = random.Random(1)
 

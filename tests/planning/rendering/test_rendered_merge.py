@@ -157,6 +157,7 @@ def loses_setting(before, after):
     return any(after.read(p).count(b"harbour") < before.read(p).count(b"harbour") for p in shared)
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("seeds", [range(8), pytest.param(range(8, 60), marks=pytest.mark.slow)])
 def test_an_update_equals_a_fresh_render_or_is_not_clean(seeds):
     clean = total = 0

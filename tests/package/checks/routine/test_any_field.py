@@ -86,6 +86,7 @@ def wrongly_clean(document):
     ], len(tried)
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("name", FILES)
 def test_one_changed_field_is_clean_only_if_it_is_routine(name):
     documents = yaml.safe_load_all((MANIFESTS / f"{name}.yaml").read_text())
