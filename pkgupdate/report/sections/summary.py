@@ -88,9 +88,11 @@ def _version_step(package: PackageRecord) -> str:
 
 def _project(package: PackageRecord, directory: str) -> str:
     """Name the upstream, unless the title does. A folder may be called `kube-system`."""
+    if not package.comparison_url:
+        return ""
     project = addon_of(package.repo, package.to_ref).name
     is_named = project.casefold() in f"{directory}/{package.directory}".casefold()
-    return f"{inline_code(project)} " if package.comparison_url and not is_named else ""
+    return "" if is_named else f"{inline_code(project)} "
 
 
 def _links(package: PackageRecord) -> list[str]:
