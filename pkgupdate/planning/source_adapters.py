@@ -27,7 +27,7 @@ if TYPE_CHECKING:
     from pkgupdate.sources.helm import HelmSource
     from pkgupdate.sources.helm_repositories import ChartRepositories
 
-_MAX_KEPT_DOWNLOADS: Final = 32
+_MAX_KEPT_BYTES: Final = 16 * 2**20
 
 
 class _Repositories(Protocol):
@@ -125,8 +125,11 @@ def fetch_source(
 
 def _download_once(address: SourceAddress, version: str, repositories: _Repositories) -> Download:
     downloads, key = repositories.downloads, (address, version)
-    download = downloads.get(key) or _make_adapter(address, repositories).fetch(version)
-    if len(downloads) >= _MAX_KEPT_DOWNLOADS:
+    if known := downloads.get(key):
+        return known
+    download = _make_adapter(address, repositories).fetch(version)
+    files = (file for kept in (*downloads.values(), download) for file in kept.files.values())
+    if sum(len(file.content) for file in files) > _MAX_KEPT_BYTES:
         downloads.clear()
     downloads[key] = download
     return download

@@ -72,6 +72,7 @@ class NotesFinder:
         self._old, self._new, self._scope, self._step = old, new, scope, step
         self._files: list[_File] | None = None
         self._documents: list[NotesDocument] | None = None
+        self._excerpts: dict[tuple[NotesDocument, ...], list[Excerpt]] = {}
 
     def places(self, upstream: Upstream) -> list[tuple[str, str]]:
         """Return the commits and paths that `read` needs. The trees must be cached."""
@@ -100,8 +101,11 @@ class NotesFinder:
     def excerpts(
         self, files: Sequence[NotesDocument], pages: Sequence[NotesDocument]
     ) -> list[Excerpt]:
-        """Select the sections of the step."""
-        return find_excerpts((*files, *pages), self._step)
+        """Select the sections of the step once, even in files too long for a `TextCache`."""
+        documents = (*files, *pages)
+        if documents not in self._excerpts:
+            self._excerpts[documents] = find_excerpts(documents, self._step)
+        return self._excerpts[documents]
 
     def _changed_files(self, upstream: Upstream) -> list[_File]:
         if self._files is None:
