@@ -54,7 +54,7 @@ def plan_stages(packages: Sequence[TrackedPackage], uncommitted: Set[str]) -> Pl
         if f"{folder}/{change.path}" not in uncommitted:
             plan.changes[Path(folder)] = change
             names = abbreviate_names([stage.path for stage in sorted(stages)], most=3)
-            text = f"{folder} follows {names}, and takes only versions that ran there"
+            text = f"{folder} follows {names}, and takes only versions that were merged there"
             plan.notes.append(printable(f"{text}; see {folder}/{change.path}"))
     for group in copies:
         addresses = (f"{package.folder}/" for package in group)

@@ -28,6 +28,7 @@ def test_error_codes_are_collected_from_every_syntax() -> None:
     assert all(re.fullmatch(r"[a-z]+(-[a-z0-9]+)*", code) for code in codes)
 
 
+@pytest.mark.integration
 def test_every_error_is_documented_and_every_documented_error_exists() -> None:
     documented = [code for code, _, _ in SECTION.findall(PAGE)]
     assert len(documented) == len(set(documented))
@@ -41,6 +42,7 @@ def test_each_area_is_in_alphabetical_order() -> None:
         assert all(first < second for first, second in pairwise(codes))
 
 
+@pytest.mark.integration
 def test_explain_knows_every_error_and_every_rule() -> None:
     terms = {term.lower().replace(" ", "-") for term in re.findall(r"\*\*(.+?)\*\*", GLOSSARY)}
     assert set(complete_name("")) == {"glossary"} | terms | codes_in_program() | {
