@@ -67,7 +67,7 @@ def plan_stages(packages: Sequence[TrackedPackage], uncommitted: Set[str]) -> Pl
 
 
 def _unordered_copies(packages: Iterable[TrackedPackage]) -> Iterator[list[TrackedPackage]]:
-    """Group the copies of each upstream, unless the team has set `follows` for one of them."""
+    """Group the copies of each upstream. Once one has `follows`, only new copies need it."""
     groups, decided = defaultdict(list), set()
     namesakes: dict[Hashable, Hashable] = {}
     for package in packages:
@@ -79,9 +79,18 @@ def _unordered_copies(packages: Iterable[TrackedPackage]) -> Iterator[list[Track
                 name = posixpath.dirname(stage.path), package.folder.removeprefix(stage.path)
                 source = namesakes.setdefault((normalized_source(upstream)[0], name), source)
             if any(file.follows is not None for file in read_policy_files(Path(package.folder))):
-                decided.add(source)
+                decided.add(package.folder)
             groups[source].append(package)
-    return (group for source, group in groups.items() if len(group) > 1 and source not in decided)
+    for group in groups.values():
+        copies = group
+        if any(package.folder in decided for package in group):
+            added = [p for p in group if p.is_new and p.folder not in decided]
+            leaders = [p for p in group if not (p.is_new or is_production(p.folder))]
+            leaders.sort(key=lambda package: stage_folder(package.folder) is None)
+            may_follow = any(is_production(p.folder) or not stage_folder(p.folder) for p in added)
+            copies = [*leaders, *added] if may_follow else []
+        if len(copies) > 1:
+            yield copies
 
 
 def _stage_pairs(copies: Iterable[TrackedPackage]) -> Iterator[tuple[str, StageFolder]]:

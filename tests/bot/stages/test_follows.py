@@ -3,10 +3,13 @@
 import json
 import shutil
 from concurrent.futures import ThreadPoolExecutor
+from dataclasses import replace
 
 import pytest
 
 from pkgupdate.fleet import engine
+from pkgupdate.onboarding.packages import tracked_packages
+from pkgupdate.onboarding.stages import plan_stages
 from pkgupdate.settings.strictness import lenient_keys
 from pkgupdate.sources.url import UrlSource
 from tests.support.copies import SOURCES, deployment
@@ -299,6 +302,25 @@ def test_setup_lets_production_follow(new_team, packages, folder, line):
     assert "waits for" in team.offered(packages[-1])
     assert "follows" not in team.copies.output(*words)
     assert not team.git("status", "--short")
+
+
+@pytest.mark.parametrize(
+    ("cluster", "note"),
+    [
+        ("prod-us", "prod-us follows staging"),
+        ("c3", "`follows: ../../staging/gate` to c3/gate/pkgupdate.policy"),
+        ("prod/us", ""),
+        ("dev", ""),
+    ],
+)
+def test_setup_orders_a_cluster_that_is_added_later(team, cluster, note):
+    team.add("monitoring/gate")
+    team.add("prod-old/gate")
+    team.add(f"{cluster}/gate")
+    packages = [replace(p, is_new=p.folder == f"{cluster}/gate") for p in tracked_packages({})]
+    plan = plan_stages(packages, set())
+    assert note in "".join(plan.notes) and bool(plan.notes) == bool(note)
+    assert list(map(str, plan.changes)) == ([cluster] if cluster == "prod-us" else [])
 
 
 def test_setup_prints_the_line_where_paths_leave_a_doubt(new_team):
