@@ -135,6 +135,7 @@ def calls() -> Calls:
     """Count the function calls of some work, a measure that does not depend on machine load."""
 
     def count(work: Callable[[], object]) -> int:
+        _clear_text_caches()
         profile = Profile()
         profile.runcall(work)
         return sum(entry.callcount for entry in profile.getstats())
@@ -158,5 +159,9 @@ def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter) -> None:
 @pytest.fixture(autouse=True)
 def empty_text_caches():
     """Some tests count parses, or lower a limit."""
+    _clear_text_caches()
+
+
+def _clear_text_caches():
     for cache in TextCache.instances:
         cache.clear()
