@@ -32,7 +32,7 @@ def describe_difference(before: Manifest, after: Manifest, difference: Differenc
     if action is Action.CHANGED and old and new and old != new:
         flag = old.partition("=")[0]
         is_cut = (old, new) != (difference.old, difference.new)
-        if is_cut and is_flag(difference.old) and flag == new.partition("=")[0]:
+        if is_cut and is_flag(old) and flag == new.partition("=")[0]:
             return f"{_field(path)} changes the value of `{flag}`"
         return f"{_field(path)} changes from `{old}` to `{new}`"
     if action in (Action.ADDED, Action.REMOVED) and (value := old or new):
