@@ -129,7 +129,7 @@ def _advice(copies: Sequence[TrackedPackage]) -> str:
     path = posixpath.relpath(leader, package_folder(root))
     names = abbreviate_names([package.folder for package in copies], most=3)
     policy = package_path(root, _policy_name(last.tree))
-    header = " and ".join(f"`{line}`" for line in NEW_POLICY.splitlines()[:2])
+    header = " and ".join(f"`{line}`" for line in NEW_POLICY.split("\n")[:2])
     start = "" if policy.exists() else f", a new file that starts with {header}"
     return (
         f"{names} have one upstream, and are updated together; to let one wait for another, "

@@ -17,7 +17,7 @@ from tests.bot.stages.team import AGE, Team
 from tests.support.copies import SOURCES
 from tests.support.gitea_server import running_gitea
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.timeout(600)]  # each runs the bot dozens of times
 SEEDS = range(int(os.environ.get("ROLLOUT_SEEDS", len(SOURCES))))
 LEADERS = {"dev": [], "staging/eu": ["dev"], "staging/us": ["dev"]}
 LEADERS["prod"] = ["staging/eu", "staging/us"]
