@@ -19,25 +19,12 @@ from pkgupdate.adoption.well_known import (
     recognize,
     rendered_chart,
 )
-from pkgupdate.package.model.file_types import is_kustomization
-from pkgupdate.package.model.kustomization import Kustomization
-from pkgupdate.package.model.manifests import split_manifests
 from pkgupdate.package.model.sources import ancestors, is_below
 from pkgupdate.references.image_fields import container_images
 from pkgupdate.util.regex import regex
 
 _ACCOUNT: Final = regex(r"serviceAccount(?:Name)?: *[\"']?([\w.-]+)")
 _PART_OF: Final = regex(r"app\.kubernetes\.io/part-of: *[\"']?([\w.-]+)")
-
-
-def patch_files(paths: Iterable[str], read: Callable[[str], str]) -> set[str]:
-    """Return the files that kustomizations use as patches. They resemble what they patch."""
-    patches = set()
-    for path in filter(is_kustomization, paths):
-        for document in split_manifests(path, read(path)):
-            entries = Kustomization(path, document.data).patches()
-            patches |= {entry.path for entry in entries if entry.path}
-    return patches
 
 
 def known_copies(

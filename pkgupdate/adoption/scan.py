@@ -17,7 +17,7 @@ from typing import Final, NamedTuple
 from pkgupdate import profiles
 from pkgupdate.adoption.clones import copies_from_clones
 from pkgupdate.adoption.features import is_manifest, resource_keys_in_text
-from pkgupdate.adoption.known_copies import known_copies, patch_files
+from pkgupdate.adoption.known_copies import known_copies
 from pkgupdate.adoption.mentions import (
     UNKNOWN_VERSION,
     Source,
@@ -40,6 +40,7 @@ from pkgupdate.adoption.support import (
 from pkgupdate.adoption.vendir import vendir_sources
 from pkgupdate.adoption.vendored_charts import vendored_charts
 from pkgupdate.adoption.well_known import known_upstreams, rendered_chart
+from pkgupdate.package.model.kustomization import patch_files
 from pkgupdate.package.model.manifests import split_manifests
 from pkgupdate.package.model.sources import ancestors, is_below
 from pkgupdate.references.fields import field_values

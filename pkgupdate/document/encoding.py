@@ -6,6 +6,8 @@ from codecs import BOM_UTF16_BE, BOM_UTF16_LE
 from pathlib import Path
 from typing import Final
 
+from pkgupdate.util.text_cache import once_per_text
+
 UTF_8: Final = "utf-8"
 _BY_MARK: Final = {BOM_UTF16_LE: "utf-16-le", BOM_UTF16_BE: "utf-16-be"}
 
@@ -15,6 +17,7 @@ def detect_encoding(data: bytes) -> str:
     return _BY_MARK.get(data[:2], UTF_8)
 
 
+@once_per_text
 def decode(data: bytes) -> str | None:
     """Return the text of a file, or None if it has invalid bytes or NUL characters.
 

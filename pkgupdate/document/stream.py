@@ -18,6 +18,7 @@ from pkgupdate.document.parse import MAX_DEPTH, parse_tree
 from pkgupdate.errors import DocumentError
 from pkgupdate.util.limits import LIMITS
 from pkgupdate.util.regex import regex
+from pkgupdate.util.text_cache import once_per_text
 
 # A pattern is found several times faster by a first character than by `^`, in large texts.
 _MARKER = regex(r"\n(---|\.\.\.)(?=[ \t\r\n]|\Z)")
@@ -132,11 +133,7 @@ class Stream:
         self.name = name
         self.has_header = has_header
         self.newline = "\r\n" if "\r\n" in text[: text.find("\n") + 1] else "\n"
-        self.parts: list[Part] = []
-        line = first_line
-        for piece in _split_documents(text):
-            line += self.parts[-1].text.count("\n") if self.parts else 0
-            self.parts.append(Part(piece, name, line))
+        self.parts = [Part(piece, name, first_line + above) for piece, above in _documents(text)]
 
     def check_limits(self) -> Stream:
         """Check the size limits and return self. Call this before copying unparsed documents.
@@ -326,6 +323,14 @@ def _ends_in_block_scalar(text: str) -> bool:
         return last_block_scalar(Document(text)) is not None
     except DocumentError:
         return False
+
+
+@once_per_text
+def _documents(text: str) -> list[tuple[str, int]]:
+    """Return each document with the number of lines above it."""
+    pieces = _split_documents(text)
+    lines_above = accumulate((piece.count("\n") for piece in pieces[:-1]), initial=0)
+    return list(zip(pieces, lines_above, strict=True))
 
 
 def _split_documents(text: str) -> list[str]:

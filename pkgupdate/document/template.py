@@ -19,6 +19,7 @@ from pkgupdate.document.template_tags import TAG, count_closed_and_open_blocks, 
 from pkgupdate.errors import DocumentError
 from pkgupdate.util.lines import indent_width, is_blank_or_comment, lines_of
 from pkgupdate.util.regex import regex
+from pkgupdate.util.text_cache import once_per_text
 
 _BLANK: Final = "\ue000"
 """Replaces each character of a tag while the parser locates the scalars."""
@@ -72,6 +73,7 @@ class _Line(NamedTuple):
     pinned: int | None = None
 
 
+@once_per_text
 def is_template(text: str) -> bool:
     """Return whether tags make a text invalid YAML, or parse as a map that is used as a key."""
     has_tags = "{{" in text or "{%" in text or "{#" in text

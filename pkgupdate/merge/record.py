@@ -38,8 +38,6 @@ if TYPE_CHECKING:
 
 _WORD: Final = regex(r"[A-Za-z][a-z]*(?:[A-Z_-][a-z]+)*")
 """A key made of ordinary words, which is unlikely to be secret."""
-_LONG_TEXT: Final = 100_000
-"""In a longer document, searching the data for Secrets is cheaper than filtering the text."""
 
 
 EditFilter: TypeAlias = Callable[[MaybeValue, Value], Value]
@@ -216,11 +214,9 @@ class Record:
     @cached_property
     def _secret_locations(self) -> Places:
         """The locations of Secrets in the documents."""
-        from pkgupdate.secrets.documents import may_have_secret_fields, secret_locations
+        from pkgupdate.secrets.documents import secret_locations
 
         documents = {id(document): document for document in self.present}.values()
-        if not any(len(d.text) > _LONG_TEXT or may_have_secret_fields(d.text) for d in documents):
-            return {}
         return secret_locations(document.data for document in documents)
 
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from functools import lru_cache
 from typing import Final, NamedTuple
 
 CRD_KIND: Final = "CustomResourceDefinition"
@@ -21,6 +22,7 @@ class ResourceId(NamedTuple):
         return self.kind == CRD_KIND and bool(self.group)
 
 
+@lru_cache(maxsize=1024)  # a report asks several times for each changed field
 def parse_resource_id(identifier: str) -> ResourceId:
     """Split an identifier. Unlike a group, a kind starts with a capital."""
     parts = identifier.split("/")

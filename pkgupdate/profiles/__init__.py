@@ -43,10 +43,22 @@ class _Tables(Mapping[str, Sequence[Row]]):
 @cache
 def load(subject: str) -> Mapping[str, Sequence[Row]]:
     """Return the tables of `subject.toml`."""
-    file = str(Path(__file__).with_name(f"{subject}.toml"))
+    return _Tables(_read(f"{subject}.toml"))
+
+
+@cache
+def generated_rows(subject: str) -> Sequence[Row]:
+    """Return the rows of `subject.json`, which a script in `tools/` writes."""
+    import json
+
+    return tuple(json.loads(_read(f"{subject}.json")))
+
+
+def _read(name: str) -> str:
+    file = str(Path(__file__).with_name(name))
     # The loader also reads from a zipapp, and is cheaper to use than importlib.resources.
-    text = __loader__.get_data(file).decode()  # type: ignore[name-defined]
-    return _Tables(text.replace("\r\n", "\n"))
+    content: bytes = __loader__.get_data(file)  # type: ignore[name-defined]
+    return content.decode().replace("\r\n", "\n")
 
 
 def rows(subject: str, table: str) -> Sequence[Row]:

@@ -3,7 +3,7 @@
 from pkgupdate.profiles import load
 
 _OF_MERGES = ("merge_rules", "matching", "images", "credentials", "functions")
-_OF_CHECKS = ("lifecycle", "references", "privileges", "built_in_roles", "validation")
+_OF_CHECKS = ("lifecycle", "references", "privileges", "validation")
 _OF_REPORTS = ("routine", "verdict", "reports", "release_notes")
 
 for _subject in (*_OF_MERGES, *_OF_CHECKS, *_OF_REPORTS):

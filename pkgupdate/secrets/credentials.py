@@ -7,12 +7,13 @@ lines that have a keyword; regular expressions run only on those, and are compil
 from __future__ import annotations
 
 import re
-from collections.abc import Container, Iterable, Iterator
+from collections.abc import Container, Iterable, Iterator, Sequence
 from functools import cache, lru_cache
 from typing import Final, NamedTuple
 
 from pkgupdate.profiles import Row, rows
 from pkgupdate.util.regex import regex
+from pkgupdate.util.text_cache import once_per_text
 
 REFERENCE: Final = r"\$\(\w+\)|\$\{[^}]*\}|\{\{|\(hidden"
 """The start of a variable reference, a template expression or an already hidden value."""
@@ -41,7 +42,8 @@ class _Detector(NamedTuple):
     is_userinfo: bool = False
 
 
-def find_credentials(text: str) -> list[Credential]:
+@once_per_text
+def find_credentials(text: str) -> Sequence[Credential]:
     """Return the credentials in a text, in order. Overlapping ones are joined."""
     if len(text) < _SHORTEST:
         return []
@@ -98,6 +100,7 @@ def is_flag_credential(flag: object, value: object) -> bool:
     """Return whether a list item is a credential because of the flag before it."""
     return (
         isinstance(flag, str)
+        and flag.startswith("-")
         and bool(re.fullmatch(_password_flag_pattern(), flag.lower()))
         and type(value) in (str, int, float)
         and not str(value).startswith("-")
@@ -107,10 +110,13 @@ def is_flag_credential(flag: object, value: object) -> bool:
 
 def names_client(text: str) -> bool:
     """Return whether a text has a program that takes a password as in `mysql -pSECRET`."""
-    return any(
-        any(keyword in text for keyword in row["keywords"]) and re.search(row["name"], text)
-        for row in rows("credentials", "client")
-    )
+    return any(keyword in text and re.search(name, text) for keyword, name in _client_names())
+
+
+@cache
+def _client_names() -> list[tuple[str, str]]:
+    clients = rows("credentials", "client")
+    return [(keyword, row["name"]) for row in clients for keyword in row["keywords"]]
 
 
 def has_joined_password(arguments: str) -> bool:

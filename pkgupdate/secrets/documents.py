@@ -46,6 +46,7 @@ from pkgupdate.secrets.lines import (
 )
 from pkgupdate.secrets.printable import redact, replace_spans
 from pkgupdate.util.lines import lines_of
+from pkgupdate.util.text_cache import once_per_text
 
 HIDDEN: Final = "(hidden)"
 
@@ -58,6 +59,8 @@ _COPY = "last-applied"
 _PACKED = "UEsDB"
 """The base64 prefix of a zip archive, the format of pkgupdate's last-applied annotation."""
 _DATA_FIELD = r"\b(?:data|stringData)\b"
+_HIDDEN_BY_SIBLINGS = ("value", "patch")
+"""The keys that the other fields of their map can make secret."""
 _MAX_NESTING = 4
 """Documents embedded in strings are parsed to this depth; deeper ones are hidden."""
 
@@ -180,6 +183,7 @@ def may_be_redacted(text: str) -> bool:
     return _may_have_secret_key(plain) or _PACKED in plain or redact(plain) != plain
 
 
+@once_per_text
 def _may_have_secret_key(text: str) -> bool:
     """Check cheaply for values that only their place in the structure reveals as secret."""
     return (
@@ -379,7 +383,8 @@ class _Redactor:
                 out.append(self._redact_document(part.document))
             else:
                 out.append(self._redact_unparsed(part.text, text))
-        return "".join(out)
+        shown = "".join(out)
+        return text if shown == text else shown  # the same object says that nothing is hidden
 
     def _redact_unparsed(self, text: str, context: str) -> str:
         """Redact unparsed text: entirely if it may hold a Secret, otherwise its passwords."""
@@ -523,6 +528,8 @@ def _collect_secret_locations(
             found[steps] = part
             return
         for key, item in value.items():
+            if type(item) is str and key not in _HIDDEN_BY_SIBLINGS:
+                continue  # most fields of every merged resource
             # The path has no `name` if the items of the list were matched by position.
             is_named_value = key == "value" and _is_password(value.get("name"), item, value)
             if is_named_value or _patches_secret(key, value):

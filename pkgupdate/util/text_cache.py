@@ -33,15 +33,16 @@ class TextCache(Generic[_Result]):
 
     def get(self, key: Hashable, size: int, compute: Callable[[], _Result]) -> _Result:
         """Return the result for a key that keeps `size` characters in memory."""
+        size += _ENTRY_OVERHEAD
+        if size > MAX_CHARACTERS // 2:
+            return compute()
         if known := self._results.get(key):
             return known[0]
         result = compute()
-        size += _ENTRY_OVERHEAD
-        if size <= MAX_CHARACTERS // 2:
-            if self._size + size > MAX_CHARACTERS:
-                self.clear()
-            self._results[key] = (result,)
-            self._size += size
+        if self._size + size > MAX_CHARACTERS:
+            self.clear()
+        self._results[key] = (result,)
+        self._size += size
         return result
 
 

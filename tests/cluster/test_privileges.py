@@ -204,7 +204,7 @@ def test_built_in_roles_are_those_of_the_server(api_server):
         assert not api_server.request("GET", f"{ROLES}/{kind}?{selector}")
         items += api_server.answer["items"]
     profile = runpy.run_path(str(TOP / "tools/generate_built_in_roles.py"))["profile"]
-    assert profile(items) == (TOP / "pkgupdate/profiles/built_in_roles.toml").read_text()
+    assert profile(items) == (TOP / "pkgupdate/profiles/built_in_roles.json").read_text()
 
 
 @pytest.mark.timeout(900)

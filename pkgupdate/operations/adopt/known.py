@@ -6,11 +6,11 @@ import posixpath
 from shlex import quote
 
 from pkgupdate.adoption.features import is_manifest
-from pkgupdate.adoption.known_copies import patch_files
 from pkgupdate.adoption.well_known import Recognition, recognize, rendered_chart
 from pkgupdate.document.encoding import decode
 from pkgupdate.errors import UsageError
 from pkgupdate.operations.adopt.copy import LocalCopy
+from pkgupdate.package.model.kustomization import patch_files
 from pkgupdate.secrets.printable import printable
 from pkgupdate.upstream.remote import same_repo
 

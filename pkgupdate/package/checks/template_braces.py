@@ -7,6 +7,7 @@ from collections.abc import Iterator
 from typing import Final
 
 from pkgupdate.document.encoding import decode_lenient
+from pkgupdate.document.merge_comment import is_fetched_copy
 from pkgupdate.document.template import is_template
 from pkgupdate.document.template_tags import JINJA_SUFFIXES, TAG, without_template_suffix
 from pkgupdate.merge.decisions import Place
@@ -50,7 +51,7 @@ def _is_local_template(ctx: CheckContext, path: str, text: str) -> bool:
     original = ctx.sources.original.text(path) or ""
     if without_template_suffix(path) != path:
         return not is_template(original)
-    if not path.endswith(YAML_SUFFIXES):
+    if not path.endswith(YAML_SUFFIXES) or is_fetched_copy(text, original):
         return False
     has_own_tags = not set(TAG.findall(text)) <= set(TAG.findall(original))
     return has_own_tags and is_template(text) and not is_template(original)

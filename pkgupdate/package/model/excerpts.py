@@ -11,6 +11,7 @@ from functools import cache
 from typing import Final
 
 from pkgupdate.util.regex import regex
+from pkgupdate.util.text_cache import once_per_text
 
 MAX_EMBEDDED_JSON: Final = 4096
 _KEY_START: Final = regex(r"\n( +)[\w.-]*")
@@ -49,17 +50,22 @@ def cut_list(text: str) -> tuple[str, list[str]] | None:
     return (head + key + rest[len(block) :])[1:], documents
 
 
+@once_per_text
 def without_images(text: str) -> str:
     """Blank the images in a text. Two documents that are then equal differ only in images."""
     return _IMAGE_LINE.sub(" image:", text)
 
 
+@once_per_text
 def abridge_manifest(text: str) -> str:
     """Drop CRD schemas and replace long embedded JSON files with a hash.
 
     They are most of the text of many packages, and no check looks into them.
     """
-    text = _replace_blocks(text, "openAPIV3Schema:", lambda _: "")
+    # With the same placeholder as `cut_block_schemas`, most CRDs are parsed only once for both.
+    text = _replace_blocks(
+        text, "openAPIV3Schema:", lambda b: " 0" if _FIRST_ENTRY.match(b) else ""
+    )
     return _replace_blocks(text, ".json:", _hash_long_json)
 
 

@@ -143,6 +143,7 @@ def _occur_in_order(text: str, words: Sequence[str]) -> bool:
     return True
 
 
+@once_per_text
 def _scan_identity(text: str) -> Identity | bool:
     """Scan for the identity. Return False if there is none, or True if parsing is needed."""
     top: dict[str, str] = {}

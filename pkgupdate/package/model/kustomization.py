@@ -6,12 +6,13 @@ This predicts no output: real kustomize decides that, in `builds/`.
 from __future__ import annotations
 
 import posixpath
-from collections.abc import Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from functools import cache
 from typing import Any, Final, NamedTuple
 
 from pkgupdate import profiles
 from pkgupdate.package.model.file_types import KUSTOMIZATIONS, is_kustomization
+from pkgupdate.package.model.manifests import split_manifests
 from pkgupdate.package.model.sources import ancestors, path_in
 from pkgupdate.references.fields import field_values, value_at_path
 from pkgupdate.references.files import join_path
@@ -180,3 +181,13 @@ def included_resources(
             kustomization = Kustomization(path, document.data)
             labels = kustomization.selector_labels | outer_labels
             pending += [(included, labels) for included in kustomization.included_paths()]
+
+
+def patch_files(paths: Iterable[str], read: Callable[[str], str]) -> set[str]:
+    """Return the files that kustomizations use as patches. They resemble what they patch."""
+    patches = set()
+    for path in filter(is_kustomization, paths):
+        for document in split_manifests(path, read(path)):
+            entries = Kustomization(path, document.data).patches()
+            patches |= {entry.path for entry in entries if entry.path}
+    return patches

@@ -14,7 +14,6 @@ from dataclasses import replace
 from functools import cache, cached_property
 from typing import NamedTuple
 
-from pkgupdate.adoption.known_copies import patch_files
 from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.document.stream import Stream
 from pkgupdate.document.yaml_events import is_well_formed
@@ -23,6 +22,7 @@ from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.kptfile import Kptfile, read_kptfile
 from pkgupdate.package.model.file_types import is_kustomization
 from pkgupdate.package.model.identity import identity_in_template
+from pkgupdate.package.model.kustomization import patch_files
 from pkgupdate.package.model.ownership import Ownership
 from pkgupdate.package.model.sources import ancestors
 from pkgupdate.planning.tracking.definitions import Definition, definitions_in, may_define_resources

@@ -20,12 +20,12 @@ from pkgupdate.adoption.features import (
     resource_keys,
     split_documents,
 )
-from pkgupdate.adoption.known_copies import patch_files
 from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.errors import UpstreamError
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.merge.resource_id import CRD_KIND
 from pkgupdate.package.model.file_types import is_kustomization
+from pkgupdate.package.model.kustomization import patch_files
 from pkgupdate.package.model.ownership import files_of_neighbours
 from pkgupdate.package.tree import Tree
 from pkgupdate.planning.tracking.selected_files import SelectedFile, selected_tree

@@ -207,7 +207,7 @@ def _read_subject(data: Any, scope: str) -> Subject:
 def built_in_roles() -> list[Role]:
     """Return the roles that the API server creates."""
     roles = []
-    for row in profiles.rows("built_in_roles", "role"):
+    for row in profiles.generated_rows("built_in_roles"):
         kind = "Role" if "namespace" in row else "ClusterRole"
         namespace = row.get("namespace", CLUSTER)
         rules = tuple(map(PolicyRule.from_data, row["rules"]))
@@ -219,7 +219,7 @@ def built_in_roles() -> list[Role]:
 @cache
 def _built_in_bindings() -> list[Binding]:
     bindings = []
-    for row in profiles.rows("built_in_roles", "role"):
+    for row in profiles.generated_rows("built_in_roles"):
         if groups := tuple(Subject("Group", "", name) for name in row.get("groups", ())):
             bindings.append(Binding(CLUSTER, "ClusterRole", row["name"], groups, None))
     return bindings
