@@ -257,7 +257,7 @@ class Gateway:
             threading.Thread(target=_feed_stdin, args=(pipe, stdin), daemon=True).start()
         try:
             listener = _StderrReader(child, self._report_object_progress) if is_remote else None
-            import_until(lambda: child.poll() is not None)
+            import_until(lambda: child.poll() is not None, is_remote=is_remote)
             stdout, stderr = self._wait_for_process(child, began, listener)
             if listener:
                 stderr = listener.stderr_without_progress()

@@ -1,4 +1,4 @@
-"""Import modules while waiting for Git, to hide their load time.
+"""Import modules and compile patterns while waiting for Git, to hide their load time.
 
 Modules are listed as strings, so a test imports each of them.
 """
@@ -9,6 +9,8 @@ from collections.abc import Callable
 from contextlib import suppress
 from importlib import import_module
 from typing import Final, Literal, TypeAlias
+
+from pkgupdate.util.regex import compile_next
 
 Step: TypeAlias = Literal["ask upstream", "merge", "check"]
 
@@ -72,24 +74,43 @@ MODULES: Final[dict[Step, tuple[str, ...]]] = {
         "pkgupdate.releases.excerpts",
         "pkgupdate.releases.ranked_items",
         "pkgupdate.report.needed_secrets",
+        "attrs",  # jsonschema in one step would often outlast the wait
+        "referencing",
+        "jsonschema_specifications",
         "pkgupdate.schema.validation",
         "markdown_it",
+        "markdown_it.tree",
+        "pkgupdate.planning.findings.rebuilt_images",
+        "pkgupdate.planning.findings.package_manifests",
+        "pkgupdate.package.assemble.function_configs",
     ),
 }
 _wanted: list[str] = []
+_optional: list[str] = []
+"""The rest of the step "check"."""
+_has_server = False
 
 
 def preload(step: Step) -> None:
     """Queue the modules of an upcoming step, ahead of those already queued."""
-    _wanted[:] = dict.fromkeys((*MODULES[step], *_wanted))
+    global _has_server
+    _has_server |= step == "check"
+    queue = _optional if step == "check" else _wanted
+    queue[:] = dict.fromkeys((*MODULES[step], *queue))
 
 
-def import_until(is_over: Callable[[], bool]) -> None:
+def import_until(is_over: Callable[[], bool], *, is_remote: bool = False) -> None:
     """Import queued modules until `is_over` returns true.
 
     This runs in the waiting thread, since a second thread would compete for the GIL. Import errors
     surface later, when the module is used.
+    is_remote: Git asks the upstream. Any other command ends before a library has loaded.
     """
-    while _wanted and not is_over():
-        with suppress(ImportError, IndexError):  # another thread may have taken the last one
-            import_module(_wanted.pop(0))
+    is_long = is_remote and _has_server
+    while not is_over():
+        queue = _wanted or (_optional if is_long else [])
+        if queue:
+            with suppress(ImportError, IndexError):  # another thread may have taken the last one
+                import_module(queue.pop(0))
+        elif not (is_long and compile_next()):
+            return

@@ -6,6 +6,8 @@ Compiling every pattern at import time would take longer than most commands run.
 from __future__ import annotations
 
 import re
+from collections import deque
+from contextlib import suppress
 from typing import Any, AnyStr, Generic, cast
 
 
@@ -15,6 +17,7 @@ class _Regex(Generic[AnyStr]):
     def __init__(self, pattern: AnyStr, flags: int) -> None:
         self.pattern: AnyStr = pattern
         self.flags = flags
+        _uncompiled.append(self)
 
     def __getattr__(self, name: str) -> Any:
         if name.startswith("__"):  # introspection must not trigger compilation
@@ -22,6 +25,21 @@ class _Regex(Generic[AnyStr]):
         value = getattr(re.compile(self.pattern, self.flags), name)
         setattr(self, name, value)
         return value
+
+
+_uncompiled: deque[_Regex[Any]] = deque(maxlen=400)
+"""`re` keeps 512 compiled patterns, some of which are those of libraries."""
+
+
+def compile_next() -> bool:
+    """Compile one pattern ahead of its use. Return false if none is left."""
+    try:
+        lazy = _uncompiled.popleft()
+    except IndexError:
+        return False
+    with suppress(re.error):  # its use reports that
+        re.compile(lazy.pattern, lazy.flags)
+    return True
 
 
 def regex(pattern: AnyStr, flags: int = 0) -> re.Pattern[AnyStr]:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 import sys
 from collections.abc import Iterator
 from importlib import import_module
@@ -10,6 +11,7 @@ from pathlib import Path
 import pytest
 
 from pkgupdate.util.preload import MODULES, import_until, preload
+from pkgupdate.util.regex import regex
 
 Made = list[str]
 
@@ -62,3 +64,21 @@ def test_another_thread_may_take_the_last_module(importable_modules: Made) -> No
     preload("report")
     import_until(lambda: import_until(lambda: False) is not None)
     assert importable_modules == ["preloaded_third"]
+
+
+def test_optional_work_is_done_only_while_a_server_answers(importable_modules, monkeypatch):
+    monkeypatch.setitem(MODULES, "check", ("preloaded_third",))
+    compiled, compile_pattern = [], re.compile
+    monkeypatch.setattr(
+        re, "compile", lambda text, flags=0: compiled.append(text) or compile_pattern(text, flags)
+    )
+    regex("(")
+    regex("ahead")
+    preload("merge")
+    preload("check")
+    import_until(lambda: False)
+    assert importable_modules == ["preloaded_first", "preloaded_second"]
+    assert "ahead" not in compiled
+    import_until(lambda: False, is_remote=True)
+    assert importable_modules[2:] == ["preloaded_third"]
+    assert "ahead" in compiled

@@ -235,7 +235,7 @@ def is_content_line(line: str) -> bool:
 
 def is_comment(line: str) -> bool:
     """Return whether the line contains only a comment."""
-    return _COMMENT_LINE.match(line) is not None
+    return "#" in line and _COMMENT_LINE.match(line) is not None
 
 
 @lru_cache(maxsize=8)  # enough for the inputs and candidates of one file
