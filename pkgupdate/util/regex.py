@@ -17,7 +17,7 @@ class _Regex(Generic[AnyStr]):
     def __init__(self, pattern: AnyStr, flags: int) -> None:
         self.pattern: AnyStr = pattern
         self.flags = flags
-        _uncompiled.append(self)
+        _uncompiled.append((pattern, flags))
 
     def __getattr__(self, name: str) -> Any:
         if name.startswith("__"):  # introspection must not trigger compilation
@@ -27,18 +27,18 @@ class _Regex(Generic[AnyStr]):
         return value
 
 
-_uncompiled: deque[_Regex[Any]] = deque(maxlen=400)
+_uncompiled: deque[tuple[Any, int]] = deque(maxlen=400)
 """`re` keeps 512 compiled patterns, some of which are those of libraries."""
 
 
 def compile_next() -> bool:
     """Compile one pattern ahead of its use. Return false if none is left."""
     try:
-        lazy = _uncompiled.popleft()
+        pattern, flags = _uncompiled.popleft()
     except IndexError:
         return False
     with suppress(re.error):  # its use reports that
-        re.compile(lazy.pattern, lazy.flags)
+        re.compile(pattern, flags)
     return True
 
 

@@ -52,3 +52,10 @@ def test_credential_is_hidden_in_a_long_text(secret):
     filler = "".join(f"line{number}: value\n" for number in range(1000))
     masked = Mask().mask_text(f"{filler}{secret}\n")
     assert masked.startswith(filler) and "pearl" not in masked
+
+
+@pytest.mark.parametrize("documents", [1, 2])
+def test_a_parsed_text_without_secrets_is_returned_itself_each_time(documents):
+    for _ in range(2):
+        text = "---\n".join([f"kind: Role\nabout: Secret {documents}\n"] * documents)
+        assert hide_secrets(text) is text
