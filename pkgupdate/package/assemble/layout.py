@@ -124,7 +124,7 @@ def assemble_files(
         places = {r.path for r in (item.unit.upstream, item.unit.local) if r}
         if item.text is not None:
             places.add(item.path)
-        for path in places:
+        for path in sorted(places):  # the decisions on headers keep this order
             by_path[path].append(item)
     files: dict[str, Joined | None] = {}
     for path, items in by_path.items():
