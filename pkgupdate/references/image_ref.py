@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from typing import Final, NamedTuple
 
 from pkgupdate import profiles
@@ -105,5 +106,5 @@ def release_line(tag: str) -> tuple[int, ...]:
 
     Image tags are looser than Git tags: `16-alpine`, `7.2.4-debian-12-r9`. A year is no major.
     """
-    numbers = regex(r":?v?(\d{1,3})(?:\.(\d{1,9})|[.-]|$)").match(tag)
+    numbers = re.match(r":?v?(\d{1,3})(?:\.(\d{1,9})|[.-]|$)", tag)
     return tuple(map(int, filter(None, numbers.groups()))) if numbers else ()

@@ -130,12 +130,17 @@ def may_have_password_flag(text: str) -> bool:
     if names_client(text) and has_joined_password(text):
         return True
     lower = _lowercase_keeping_length(text)
-    pattern = regex(rf"(?m)[\s'\"\[,]{_password_flag_pattern()}['\"]?[ \t\r]{{0,99}}(?:[,#]|$)")
+    pattern = _password_flag_item()
     return any(
         pattern.search(lower, *line)
         for keyword in _find_keywords(lower, _credential_name_search()[0])
         for line in _lines_with_keyword(keyword, lower)
     )
+
+
+@cache
+def _password_flag_item() -> re.Pattern[str]:
+    return regex(rf"(?m)[\s'\"\[,]{_password_flag_pattern()}['\"]?[ \t\r]{{0,99}}(?:[,#]|$)")
 
 
 def _password_flag_pattern() -> str:

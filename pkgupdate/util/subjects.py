@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Sequence
 from typing import Final
 
@@ -23,7 +24,7 @@ def parse_prefix(text: str) -> str | None:
     words = text.strip()
     if not words:
         return ""
-    return f"{words} " if regex(_PREFIX).fullmatch(words) else None
+    return f"{words} " if re.fullmatch(_PREFIX, words) else None
 
 
 def with_prefix(prefix: str, subject: str) -> str:

@@ -86,7 +86,7 @@ class CheckContext:
     reported: set[tuple[Detector, str]] = field(default_factory=set)
 
     def __post_init__(self) -> None:
-        # The versions share most of their files.
+        # The versions share most of their files, which may be too large for a `TextCache`.
         abridge = cache(abridge_manifest)
         documents = cache(split_manifests)
 
