@@ -11,8 +11,7 @@ import pytest
 from tests.support import conda_programs
 
 CASES = Path(__file__).parents[2] / "testdata" / "cases"
-TOPICS = ("lock-and-files", "ownership", "running-functions", "stages", "change-list", "setup-scan")
-SCRIPTS = sorted(script for topic in TOPICS for script in CASES.glob(f"{topic}/*.sh"))
+SCRIPTS = sorted(CASES.glob("*/*.sh"))
 
 
 @pytest.mark.slow
