@@ -41,8 +41,9 @@ from pkgupdate.package.package_merge import merge_trees
 from pkgupdate.package.tree import DiskTree, Tree
 from pkgupdate.planning.checkout import Checkout
 from pkgupdate.planning.facts import Step, combine_steps
-from pkgupdate.planning.plan import Plan, plan_in_checkout, plan_tree, plan_update
+from pkgupdate.planning.plan import Plan, check_builds_in_checkout, plan_tree, plan_update
 from pkgupdate.planning.record import UpdateRecord
+from pkgupdate.planning.tracking.package import LocalPackage
 from pkgupdate.planning.trees import changed_tree
 from pkgupdate.planning.update import UpdateResult, write_update
 from pkgupdate.planning.versions.locks import version_of_locked_commit
@@ -204,7 +205,10 @@ class Walk:
         if self.plan_in_memory:
             return self.plan_in_memory(tree, settings, request)
         checkout = Checkout(self.root, lists_all=True)
-        plan = plan_in_checkout(checkout, tree, settings, request, self.repositories)
+        package = request.package or LocalPackage(self.root, lists_all=True)
+        request = request._replace(package=package)
+        check_builds = partial(check_builds_in_checkout, checkout, settings, request)
+        plan = plan_tree(tree, settings, request, self.repositories, check_builds=check_builds)
         plan.root = self.root
         return plan
 

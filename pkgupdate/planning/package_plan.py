@@ -1,18 +1,28 @@
-"""The planned update of one package."""
+"""The planned update of one package, and of a package with its subpackages."""
 
 from __future__ import annotations
 
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
+from pathlib import Path
 from typing import TYPE_CHECKING, Generic, TypeVar, cast
 
+from pkgupdate.kptfile import is_kptfile
+from pkgupdate.merge.decisions import Decision, Kind
 from pkgupdate.merge.warnings import MergeWarning
+from pkgupdate.package.model.sources import path_in
 from pkgupdate.planning.policy.upstream_settings import UpstreamSettings
-from pkgupdate.planning.record import PackageRecord, ReleaseNotes
+from pkgupdate.planning.record import PackageRecord, ReleaseNotes, UpdateRecord
 from pkgupdate.settings.customization import NO_CUSTOMIZATION, Customization
+from pkgupdate.util.package_site import site_on_disk
+from pkgupdate.util.repository import path_in_repository
+from pkgupdate.verdict.notes import NamedNote
+from pkgupdate.verdict.reasons import WAIVABLE
+from pkgupdate.verdict.rules import VerdictRules
 from pkgupdate.verdict.versions import VersionStep
 
 if TYPE_CHECKING:
-    from pkgupdate.merge.decisions import Decision
+    from pkgupdate.builds.outcome import Build
+    from pkgupdate.package.changes import FileChange
 
 T = TypeVar("T")
 
@@ -67,3 +77,96 @@ class PackagePlan:
     newer = _Recorded[str | None]()
     has_new_values = _Recorded[bool]()
     release_notes = _Recorded[ReleaseNotes]()
+
+
+@dataclass(slots=True, eq=False)
+class Plan:
+    """The changes that an update makes to a package and its subpackages.
+
+    root: the folder of the package.
+    packages: the root first, parents before their subpackages.
+    changes: paths relative to the root; deletions first, the Kptfiles last.
+    notes: messages for the user that are not merge decisions.
+    is_rendered: whether any pipeline function ran.
+    found: the facts that concern the update as a whole, except its changes, notes and warnings.
+        To add one, assign `replace(found, name=value)`.
+    """
+
+    root: Path
+    packages: list[PackagePlan] = field(default_factory=list)
+    changes: list[FileChange] = field(default_factory=list)
+    notes: list[NamedNote] = field(default_factory=list)
+    is_rendered: bool = False
+    skipped_functions: list[str] = field(default_factory=list, kw_only=True)
+    found: UpdateRecord = field(default_factory=UpdateRecord, kw_only=True)
+    verdict_rules: VerdictRules = field(default_factory=VerdictRules, kw_only=True)
+    subject_prefix: str = field(default="", kw_only=True)
+
+    @property
+    def record(self) -> UpdateRecord:
+        """All facts, as they are now."""
+        return replace(
+            self.found,
+            directory=path_in_repository(self.root),
+            shares_folder=bool(site_on_disk(self.root).file),
+            packages=tuple(package.record for package in self.packages),
+            changes=tuple(self.changes),
+            notes=tuple(self.notes),
+            warnings=tuple(self.warnings),
+        )
+
+    @property
+    def builds(self) -> list[Build]:
+        """As in `UpdateRecord`."""
+        return list(self.found.builds)
+
+    @property
+    def review_reasons(self) -> list[MergeWarning]:
+        """As in `UpdateRecord`."""
+        return list(self.found.review_reasons)
+
+    @property
+    def subpackage_steps(self) -> list[VersionStep]:
+        """As in `UpdateRecord`."""
+        return list(self.found.subpackage_steps)
+
+    @property
+    def waived(self) -> tuple[str, ...]:
+        """The names of the reasons for a review that the policy waives for the whole package."""
+        return tuple(filter(self.verdict_rules.waives, WAIVABLE))
+
+    @property
+    def decisions(self) -> list[Decision]:
+        """The decisions of all packages, with paths relative to the root."""
+        return [
+            _relative_to_root(decision, package.directory)
+            for package in self.packages
+            for decision in package.decisions
+        ]
+
+    @property
+    def warnings(self) -> list[MergeWarning]:
+        """The warnings of all packages, with paths relative to the root."""
+        return [w.below(package.directory) for package in self.packages for w in package.warnings]
+
+    @property
+    def collisions(self) -> list[Decision]:
+        """The decisions where both sides changed the same thing differently."""
+        return [decision for decision in self.decisions if decision.kind is Kind.COLLISION]
+
+    @property
+    def is_empty(self) -> bool:
+        """Whether the plan changes no files."""
+        return not self.changes
+
+    @property
+    def changes_content(self) -> bool:
+        """Whether the plan changes more than Kptfiles."""
+        return not all(is_kptfile(change.path) for change in self.changes)
+
+
+def _relative_to_root(decision: Decision, directory: str) -> Decision:
+    if not directory:
+        return decision
+    new_path = path_in(directory, decision.new_path) if decision.new_path else ""
+    return decision._replace(file=path_in(directory, decision.file), new_path=new_path)

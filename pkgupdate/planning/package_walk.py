@@ -86,16 +86,16 @@ class NestedPackages:
         self._recurse = recurse
         self.plans: list[PackagePlan] = []
 
-    def plan_update(self, ref: str | None) -> None:
+    def merge_all(self, ref: str | None) -> None:
         """Plan the root package's update to `ref`, then its subpackages."""
-        self._plan_package("", ref, self._strategy, ())
+        self._merge_package("", ref, self._strategy, ())
 
     def fetch_subpackages(self) -> None:
         """Fetch the subpackages that a newly fetched root holds as bare Kptfiles."""
         follows = self._planner.kptfile("").require_upstream()
-        self._plan_subpackages("", (_ParentPackage(follows, follows.ref),))
+        self._merge_subpackages("", (_ParentPackage(follows, follows.ref),))
 
-    def _plan_package(
+    def _merge_package(
         self,
         directory: str,
         ref: str | None,
@@ -106,14 +106,16 @@ class NestedPackages:
             raise PackageError("too-many-packages", f"there are more than {MAX_PACKAGES} packages")
         follows = self._planner.kptfile(directory).require_upstream()
         left_out = partial(self._excluded_subpackages, directory, follows)
-        plan = self._planner.plan_package(directory, ref=ref, strategy=strategy, left_out=left_out)
+        plan = self._planner.fetch_and_merge(
+            directory, ref=ref, strategy=strategy, left_out=left_out
+        )
         self.plans.append(plan)
         # An adopted file does not own the folders beside it.
         if self._recurse and not self._planner.kptfile(directory).listed_files:
             new_ref = self._planner.kptfile(directory).require_upstream().ref
-            self._plan_subpackages(directory, (*around, _ParentPackage(follows, new_ref)))
+            self._merge_subpackages(directory, (*around, _ParentPackage(follows, new_ref)))
 
-    def _plan_subpackages(self, directory: str, around: tuple[_ParentPackage, ...]) -> None:
+    def _merge_subpackages(self, directory: str, around: tuple[_ParentPackage, ...]) -> None:
         """Plan the independent subpackages directly inside a planned package."""
         inside = [d for d, independent in self._find_subpackages(directory).items() if independent]
         for sub in inside:
@@ -121,13 +123,13 @@ class NestedPackages:
                 continue  # planned with its own parent
             place = path_in(directory, sub)
             try:
-                self._plan_subpackage(place, around)
+                self._merge_subpackage(place, around)
             except PkgUpdateError as e:
                 if not str(e.where):
                     e.where = Location(file=path_in(place, KPTFILE))
                 raise
 
-    def _plan_subpackage(self, directory: str, around: tuple[_ParentPackage, ...]) -> None:
+    def _merge_subpackage(self, directory: str, around: tuple[_ParentPackage, ...]) -> None:
         on_disk = self._planner.workspace.read_from_disk(path_in(directory, KPTFILE))
         try:
             kptfile = self._planner.kptfile(directory)
@@ -147,14 +149,14 @@ class NestedPackages:
         elif _introduces_local_path(follows, around[-1].follows, on_disk):
             self._note_skipped(directory, "its Kptfile came from a remote, but names a local path")
         elif kptfile.lock is not None and on_disk is None:
-            self._plan_subpackages(directory, (*around, _ParentPackage(follows, follows.ref)))
+            self._merge_subpackages(directory, (*around, _ParentPackage(follows, follows.ref)))
         else:
             leader = next(
                 (outer for outer in reversed(around) if outer.subpackage_gets_new_ref(follows)),
                 None,
             )
             ref, strategy = (leader.new_ref, self._strategy) if leader else (None, None)
-            self._plan_package(directory, ref, strategy, around)
+            self._merge_package(directory, ref, strategy, around)
 
     def _note_skipped(
         self, directory: str, why: str, name: Note = Note.SUBPACKAGE_NOT_FETCHED

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from pathlib import Path
-from typing import TYPE_CHECKING, NamedTuple
+from typing import TYPE_CHECKING, NamedTuple, TypeAlias
 
 from pkgupdate.builds.gitops_search import Users, with_gitops_users
 from pkgupdate.builds.usage import (
@@ -51,6 +51,10 @@ class PlannedFiles(NamedTuple):
         """Return the package's files before and after the update."""
         owner = Ownership.of(find_kptfile(self.before), site, self.before)
         return owner.including(change.path for change in self.changes)
+
+
+CheckBuilds: TypeAlias = Callable[[PlannedFiles], "BuildReport | None"]
+"""Builds what uses a package, and returns None if nothing does."""
 
 
 class RepositoryFiles(NamedTuple):

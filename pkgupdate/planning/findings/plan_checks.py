@@ -1,0 +1,181 @@
+"""Check the planned files as a whole, and the builds that use them."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import replace
+from typing import TYPE_CHECKING
+
+from pkgupdate.document.encoding import decode_lenient
+from pkgupdate.field_paths import positional_segments
+from pkgupdate.kptfile import is_kptfile
+from pkgupdate.merge.resource_id import CRD_KIND
+from pkgupdate.merge.warnings import MergeWarning, apply_warning_rules
+from pkgupdate.package.model.file_types import is_lfs_pointer
+from pkgupdate.planning.findings.review_reasons import (
+    judge_changes,
+    subpackage_steps,
+    with_findings_of_builds,
+)
+from pkgupdate.planning.policy.policy_notes import ineffective_policy_notes
+from pkgupdate.secrets.printable import printable
+from pkgupdate.verdict.notes import NamedNote, Note
+from pkgupdate.verdict.reasons import ReasonName
+
+if TYPE_CHECKING:
+    from pkgupdate.builds.check import BuildReport
+    from pkgupdate.merge.decisions import Decision
+    from pkgupdate.package.changes import FileChange
+    from pkgupdate.package.tree import Tree
+    from pkgupdate.planning.findings.deployment import CheckBuilds
+    from pkgupdate.planning.package_plan import Plan
+    from pkgupdate.planning.record import PackageRecord
+    from pkgupdate.planning.tracking.package import Package
+    from pkgupdate.planning.trees import Workspace
+    from pkgupdate.planning.update_options import PackageSettings, UpdateRequest
+
+
+def check_files(
+    plan: Plan,
+    workspace: Workspace,
+    package: Package,
+    originals: Mapping[str, Tree],
+    settings: PackageSettings,
+    request: UpdateRequest,
+) -> None:
+    """Add the notes, warnings and reasons for a review that follow from the changed files."""
+    _try_pipelines(plan, workspace, originals, settings)
+    _check_changes(plan, workspace, settings, request)
+    _check_crd_users(plan, package, settings)
+
+
+def check_users(
+    plan: Plan,
+    tree: Tree,
+    package: Package | None,
+    originals: Mapping[str, Tree],
+    check_builds: CheckBuilds,
+) -> None:
+    """Add the findings of the builds that use the package, and of version pins beside it."""
+    builds = _add_builds(plan, tree, originals, check_builds) if plan.changes_content else None
+    step = plan.packages[0].record
+    if package and step.version_step and (builds or _may_have_pins(package, step)):
+        from pkgupdate.planning.versions.neighbours import neighbour_notes
+
+        changes = plan.changes if plan.changes_content else []
+        plan.notes += neighbour_notes(package, step, changes, builds, plan.notes)
+
+
+def lfs_notes(changes: list[FileChange]) -> Iterator[NamedNote]:
+    """Name the Git LFS pointers among the written files."""
+    for change in changes:
+        if change.after and is_lfs_pointer(change.after.content):
+            text = f"{printable(change.path)} is a Git LFS pointer; its content is not fetched"
+            yield NamedNote(Note.LFS_POINTER, text)
+
+
+def _try_pipelines(
+    plan: Plan, workspace: Workspace, originals: Mapping[str, Tree], settings: PackageSettings
+) -> None:
+    if settings.render or not (plan.changes_content or settings.is_strict):
+        return
+    if any("mutators" in decode_lenient(workspace.read(p)) for p in workspace if is_kptfile(p)):
+        from pkgupdate.planning.rendering.unrendered import trial_findings
+
+        warnings, notes = trial_findings(workspace, originals, plan.warnings, settings)
+        plan.packages[0].warnings += warnings
+        plan.notes += notes
+
+
+def _check_changes(
+    plan: Plan, workspace: Workspace, settings: PackageSettings, request: UpdateRequest
+) -> None:
+    """Add the notes, warnings and findings that concern the update as a whole."""
+    local = workspace.on_disk
+    plan.notes += lfs_notes(plan.changes)
+    plan.notes += ineffective_policy_notes(local, plan.changes, plan.decisions, settings, request)
+    if plan.changes_content:
+        from pkgupdate.planning.findings.object_changes import object_changes
+
+        plan.found = replace(plan.found, objects=object_changes(local, plan.changes))
+    if any(positional_segments(target.path) for target in settings.policy.protected):
+        from pkgupdate.planning.policy.protected_positions import displaced_protection_notes
+
+        plan.notes += displaced_protection_notes(settings.policy.protected, plan.changes)
+    # A subpackage's settings do not apply to this run.
+    from_upstream = plan.packages[0].upstream_settings
+    if from_upstream.waives_itself:
+        plan.verdict_rules = plan.verdict_rules.without_waivers_of(ReasonName.UPSTREAM_POLICY)
+    nested_steps = tuple(subpackage_steps(plan.changes, plan.packages))
+    own_steps = (package.record.version_step for package in plan.packages)
+    findings, effect = judge_changes(
+        plan.changes,
+        local,
+        lambda: workspace.tree(""),
+        is_strict=settings.is_strict,
+        steps=[*filter(None, own_steps), *nested_steps],
+        program_steps=plan.packages[0].program_steps,
+    )
+    _set_reasons(plan, plan.verdict_rules.without_waived([*findings, *from_upstream.findings]))
+    plan.found = replace(plan.found, subpackage_steps=nested_steps, effect=effect.value)
+
+
+def _check_crd_users(plan: Plan, package: Package, settings: PackageSettings) -> None:
+    if any(c.before and CRD_KIND.encode() in c.before.content for c in plan.changes):
+        from pkgupdate.planning.findings.crd_users import broken_crd_users
+
+        warnings, notes = broken_crd_users(plan.changes, package)
+        plan.packages[0].warnings += apply_warning_rules(warnings, settings.policy)
+        plan.notes += notes
+
+
+def _is_own_change(plan: Plan) -> bool:
+    """Only upstream's changes need proof, not what the team's new values or rules cause."""
+    records = [package.record for package in plan.packages]
+    has_new_rules = any(note.name is Note.RULES_CHANGED for note in plan.notes)
+    has_new_input = has_new_rules or any(record.has_new_values for record in records)
+    return has_new_input and not any(record.version_step for record in records)
+
+
+def _set_reasons(plan: Plan, reasons: Sequence[MergeWarning]) -> None:
+    if _is_own_change(plan):
+        reasons = [reason for reason in reasons if reason.check != ReasonName.NOT_ROUTINE]
+    if any(reason.check == ReasonName.NOT_ROUTINE for reason in reasons):
+        from pkgupdate.package.checks.routine.reasons import is_reported_by
+
+        shown: list[Decision | MergeWarning] = [d for d in plan.decisions if d.is_unsettled]
+        shown += (warning for warning in plan.warnings if warning.path)
+        reasons = [r for r in reasons if not any(is_reported_by(other, r) for other in shown)]
+    plan.found = replace(plan.found, review_reasons=tuple(reasons))
+
+
+def _may_have_pins(package: Package, step: PackageRecord) -> bool:
+    """Outside its builds, a package with workloads has pins only in its own folder."""
+    owner = package.ownership
+    if owner.listed and not all(map(owner.owns, package.folder.entries)):
+        return True
+    return not step.has_images and package.may_have_neighbours
+
+
+def _add_builds(
+    plan: Plan, tree: Tree, originals: Mapping[str, Tree], check_builds: CheckBuilds
+) -> BuildReport | None:
+    from pkgupdate.planning.findings.deployment import PlannedFiles
+    from pkgupdate.planning.findings.object_changes import as_kustomized
+
+    steps = (*plan.record.version_steps(), *plan.packages[0].program_steps)
+    planned = PlannedFiles(tree, plan.changes, originals, plan.warnings, steps)
+    if report := check_builds(planned):
+        for package in plan.packages:
+            below = ((w, w.below(package.directory)) for w in package.warnings)
+            package.warnings = [w for w, placed in below if placed in report.warnings]
+        plan.packages[0].warnings += [w for w in report.warnings if w not in planned.warnings]
+        plan.notes += report.notes
+        if any(warning.check == "schema-violation" for warning in report.warnings):
+            plan.notes = [note for note in plan.notes if note.name is not Note.CRD_USERS]
+        of_builds = report.review_reasons
+        _set_reasons(plan, with_findings_of_builds(plan.review_reasons, of_builds, report.inputs))
+        plan.found = replace(plan.found, builds=tuple(report.builds))
+        plan.found = replace(plan.found, undeployed_images=report.undeployed_images)
+        plan.found = replace(plan.found, objects=as_kustomized(plan.found.objects))
+    return report

@@ -1,0 +1,97 @@
+"""Decide what an update does to the policy files."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from typing import TYPE_CHECKING
+
+from pkgupdate.kptfile import KPTFILE
+from pkgupdate.package.model.sources import path_in
+from pkgupdate.package.model.subpackages import package_dirs
+from pkgupdate.package.tree import Tree
+from pkgupdate.planning.record import PolicyLocation
+from pkgupdate.planning.tracking.package import Package
+from pkgupdate.planning.trees import Workspace
+from pkgupdate.secrets.printable import printable
+from pkgupdate.settings.policy_file import (
+    POLICY_FILE,
+    POLICY_FILES,
+    UNDEPLOYED_POLICY,
+    declares_policy,
+    is_policy_file,
+)
+from pkgupdate.verdict.notes import NamedNote, Note
+from pkgupdate.verdict.reasons import ReasonName
+
+if TYPE_CHECKING:
+    from pkgupdate.planning.package_plan import Plan
+
+
+def settle_policy_files(plan: Plan, local: Tree, package: Package, *, has_policy: bool) -> None:
+    """Guard the policy files against upstream, then make our own edits to them."""
+    _withhold_policy_changes(plan, local, has_policy=has_policy)
+    _remove_dropped_waivers(plan, local)
+    _store_remembered_rules(plan, local)
+    plan.found = replace(plan.found, policy_file=_policy_location(local, package))
+
+
+def _withhold_policy_changes(plan: Plan, local: Tree, *, has_policy: bool) -> None:
+    """Withhold the changes of all merges and functions that would weaken a policy."""
+    if not any(is_policy_file(c.path) or c.path.endswith(f"/{KPTFILE}") for c in plan.changes):
+        return
+    from pkgupdate.planning.policy.policy_guard import withheld_policy_changes
+
+    withheld = withheld_policy_changes(plan.changes, local, has_policy=has_policy)
+    if paths := {decision.file for decision in withheld}:
+        plan.changes = [change for change in plan.changes if change.path not in paths]
+        for package in plan.packages:
+            package.decisions = [
+                d for d in package.decisions if path_in(package.directory, d.file) not in paths
+            ]
+        plan.packages[0].decisions += withheld
+
+
+def _remove_dropped_waivers(plan: Plan, local: Tree) -> None:
+    """Remove the waivers that upstream no longer ships, after the guard that would keep them."""
+    if not any(package.upstream_settings.dropped for package in plan.packages):
+        return
+    from pkgupdate.settings.customization_edit import without_settings
+
+    workspace = Workspace(local)
+    workspace.add_changes("", plan.changes)
+    for package in plan.packages:
+        settings = package.upstream_settings
+        path = path_in(package.directory, settings.path)
+        is_accepted = plan.verdict_rules.waives(ReasonName.UPSTREAM_POLICY, file=path)
+        if not settings.dropped or path not in workspace:
+            continue
+        if is_accepted and not settings.waives_itself:
+            continue
+        workspace.rewrite_file(path, without_settings(workspace.read(path), path, settings.dropped))
+        keys = ", ".join(dict.fromkeys(key for key, _ in settings.dropped))
+        text = f"removed the waivers ({keys}) from {path} that upstream no longer has"
+        plan.notes.append(NamedNote(Note.UPSTREAM_WAIVERS_REMOVED, printable(text)))
+    plan.changes = workspace.changes()
+
+
+def _store_remembered_rules(plan: Plan, local: Tree) -> None:
+    """Add inferred rules to the policy files, after the guard that would withhold them."""
+    if not any(package.remembered for package in plan.packages):
+        return
+    from pkgupdate.planning.customizing.remembering import store_rules
+
+    workspace = Workspace(local)
+    workspace.add_changes("", plan.changes)
+    for package in plan.packages:
+        if package.remembered:
+            plan.notes += store_rules(workspace, package.directory, package.remembered)
+    plan.changes = workspace.changes()
+
+
+def _policy_location(local: Tree, package: Package) -> PolicyLocation:
+    has_others = any(package_dirs(local).values()) or bool(package.ownership.excluded)
+    is_shared = package.ownership.shares_policy_file or (has_others and not package.site.file)
+    if name := next((name for name in POLICY_FILES if name in local.entries), None):
+        return PolicyLocation(name, exists=True, is_shared=is_shared)
+    is_declared = declares_policy(package.folder.read(KPTFILE))
+    return PolicyLocation(UNDEPLOYED_POLICY if is_declared else POLICY_FILE, is_shared=is_shared)
