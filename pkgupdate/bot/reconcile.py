@@ -9,6 +9,7 @@ the next run still distinguishes what we did from what a person did:
 - Auto-merge and the review label are recorded as ours before we add them, and until we have
   removed them. So is our last cancellation, which stays the last if enabling auto-merge fails.
 - A description is replaced by a neutral one before a push outdates it.
+- The clean label is removed before the push of a commit that needs a review.
 """
 
 from __future__ import annotations
@@ -304,22 +305,26 @@ def _actions(target: Target, is_withdrawn: bool) -> Iterator[Action]:
         # Once the record says "clean", our own review label would look like a person's.
         yield Action(Verb.LABEL, branch, request, value=label)
         needs_label = False
+    # A token may be allowed to open pull requests, but not to label them. The clean label, though,
+    # may be what lets another program merge.
+    is_wrongly_clean = LABELS[CLEAN] in present and label != LABELS[CLEAN]
+    set_label = Action(Verb.LABEL, branch, request, value=label, may_fail=not is_wrongly_clean)
     description = _description(target)
     was_edited = False
     if proposal and proposal.needs_push:
         if request and (is_withdrawn or not _has_description(request, description)):
             was_edited = True
             yield Action(Verb.EDIT, branch, request, _during_push(request, record, is_withdrawn))
-            if needs_label and label == LABELS[REVIEW]:
-                yield Action(Verb.LABEL, branch, request, value=label, may_fail=True)
-                needs_label = False
+        if request and needs_label and label == LABELS[REVIEW]:
+            yield set_label
+            needs_label = False
         yield Action(Verb.PUSH, branch, commit=proposal.commit)
     if request is None:
         yield Action(Verb.CREATE, branch, description=description)
     elif was_edited or not _has_description(request, description):
         yield Action(Verb.EDIT, branch, request, description)
-    if needs_label:  # a token may be allowed to open pull requests, but not to label them
-        yield Action(Verb.LABEL, branch, request, value=label, may_fail=True)
+    if needs_label:
+        yield set_label
     if record.status is Status.OBSOLETE:
         yield Action(Verb.CLOSE, branch, request)
     # GitLab ends auto-merge at a push.

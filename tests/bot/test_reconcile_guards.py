@@ -171,3 +171,19 @@ def test_a_withdrawal_is_recorded_before_a_push_and_the_report_returns_after_it(
     approved = request_with(Status.REVIEW, may_auto_merge=True)
     steps = verbs(proposal(is_clean=False, needs_push=True), approved)
     assert steps == [Verb.WITHDRAW, Verb.EDIT, Verb.PUSH, Verb.EDIT]
+
+
+@pytest.mark.parametrize("needs_push", [True, False])
+@pytest.mark.parametrize("status", [Status.CLEAN, Status.REVIEW])
+def test_nothing_is_pushed_for_a_review_unless_the_clean_label_is_removed(status, needs_push):
+    goal = proposal(is_clean=False, needs_push=needs_push)
+    planned = actions({"up": goal}, request_with(status, labels=(CLEAN,)))
+    (position,) = (n for n, action in enumerate(planned) if action.verb is Verb.LABEL)
+    assert not planned[position].may_fail
+    assert Verb.PUSH not in [action.verb for action in planned[:position]]
+
+
+def test_a_token_that_cannot_label_still_proposes_updates():
+    goal = proposal(is_clean=False, needs_push=True)
+    planned = actions({"up": goal}, request_with(Status.REVIEW, labels=()))
+    assert [action.may_fail for action in planned if action.verb is Verb.LABEL] == [True]
