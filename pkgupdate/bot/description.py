@@ -11,6 +11,7 @@ from pkgupdate.git.commit import known_titles
 from pkgupdate.report.markdown import escape_prose, render_markdown, render_verdict
 from pkgupdate.report.release import render_release
 from pkgupdate.report.report import Report
+from pkgupdate.report.title import without_stage
 from pkgupdate.report.verdict import decide_verdict
 from pkgupdate.util.subjects import without_prefix
 from pkgupdate.verdict.decide import UpdateVerdict, combine_verdicts
@@ -85,7 +86,8 @@ def with_notice(text: str, notice: str, *, is_outdated: bool = False) -> str:
 def is_titled_like(request: PullRequest, title: str, reports: Sequence[Report]) -> bool:
     """Return whether a title names the same update, also if the package has moved since."""
     earlier = known_titles(reports[0]) if len(reports) == 1 else ()
-    own, *known = (_FOLDERS.sub("", without_prefix(t)) for t in (request.title, title, *earlier))
+    titles = map(without_stage, (request.title, title, *earlier))
+    own, *known = (_FOLDERS.sub("", without_prefix(text)) for text in titles)
     return own in known
 
 

@@ -29,7 +29,7 @@ from pkgupdate.planning.repositories import Repositories
 from pkgupdate.planning.update_options import RunOptions
 from pkgupdate.report.markdown import escape_prose
 from pkgupdate.report.report import Report, with_reason
-from pkgupdate.report.title import release_title
+from pkgupdate.report.title import release_title, with_stage
 from pkgupdate.settings.config import load_config
 from pkgupdate.util.listing import abbreviate_names
 from pkgupdate.util.subjects import with_prefix
@@ -242,10 +242,9 @@ class Job:
             branch.title = neutralize_prose(with_prefix(reports[0].subject_prefix, title))
         elif len(reports) > 1:
             branch.title = with_prefix(reports[0].subject_prefix, f"Update {len(reports)} packages")
-        elif reports[0].steps:
-            branch.title = commit_title(reports)
         else:
-            branch.title = branches.head_subject()
+            subject = commit_title(reports) if reports[0].steps else branches.head_subject()
+            branch.title = with_stage(subject, neutralize_prose(updated[0].stage))
         last = reports[-1]
         branch.commit = self._checkout.seal_head(last.directory or ".", last.packages[0].to_ref)
 

@@ -23,7 +23,7 @@ from pkgupdate.git.commit import known_titles
 from pkgupdate.planning.record import PackageRecord
 from pkgupdate.planning.versions.answers import Arrival
 from pkgupdate.report.report import Report, with_reason
-from pkgupdate.report.title import RELEASE_TITLE
+from pkgupdate.report.title import RELEASE_TITLE, without_stage
 from pkgupdate.upstream.versions import higher_version
 from pkgupdate.util.subjects import without_prefix
 from pkgupdate.verdict.decide import CLEAN, REVIEW
@@ -217,7 +217,7 @@ def _went_further(request: PullRequest, report: Report) -> bool:
         return True
     # The record has only hashes, which cannot be ordered.
     release = RELEASE_TITLE.search(request.title)
-    merged = release["version"] if release else request.title.rpartition(" to ")[2]
+    merged = release["version"] if release else without_stage(request.title).rpartition(" to ")[2]
     present, packages = report.packages[0].from_ref, read_record(request).packages
     has_one_version = bool(release) or len(packages) == 1
     is_same_package = has_one_version and folder_key(report.directory) in packages
@@ -238,7 +238,8 @@ def _proposes(request: PullRequest, report: Report) -> bool:
         release = RELEASE_TITLE.search(request.title)
         if release and request.state == "closed":  # whichever copies it had, a person said no
             return release["version"] == report.packages[0].to_ref
-        return _moves(report.packages[0]) and without_prefix(request.title) in known_titles(report)
+        title = without_stage(without_prefix(request.title))
+        return _moves(report.packages[0]) and title in known_titles(report)
     if _update_key(report, subpackages) in record.versions:
         return True
     # The keys of earlier releases leave out subpackages, but their descriptions name the commits.

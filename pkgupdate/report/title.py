@@ -13,6 +13,7 @@ from pkgupdate.util.regex import regex
 _HASH: Final = regex(r"\b([0-9a-f]{7})[0-9a-f]{33,}\b")
 """A commit id or a digest."""
 RELEASE_TITLE: Final = regex(r" to (?P<version>\S+)(?: in .+)? \(\d+ (?:copies|packages)\)$")
+_STAGE: Final = regex(r"(.* to \S+(?: at [0-9a-f]{7})?) in .+")
 
 
 def update_title(reports: Sequence[Report]) -> str:
@@ -37,9 +38,19 @@ def release_title(reports: Sequence[Report], addon: str, stage: str) -> str:
     if len({package.from_ref for package in packages}) > 1:
         title = title.replace(f" from {printable(packages[0].from_ref)} to ", " to ")
     sources = {(package.repo, package.upstream_directory) for package in packages}
-    where = f" in {printable(stage)}" if stage else ""
     noun = "copies" if len(sources) == 1 else "packages"
-    return abbreviate_hashes(f"{title}{where} ({len(packages)} {noun})")
+    return abbreviate_hashes(f"{with_stage(title, stage)} ({len(packages)} {noun})")
+
+
+def with_stage(title: str, stage: str) -> str:
+    """Name the stage in the title of a pull request, if there is one."""
+    return f"{title} in {printable(stage)}" if stage else title
+
+
+def without_stage(title: str) -> str:
+    """Return the title of a single package as its commit has it, and as releases up to 0.8 did."""
+    staged = None if RELEASE_TITLE.search(title) else _STAGE.fullmatch(title)
+    return staged[1] if staged else title
 
 
 def title_by_name(report: Report) -> str:

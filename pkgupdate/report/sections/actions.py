@@ -52,7 +52,9 @@ _SHOWN_ELSEWHERE: Final = (
     ReasonName.MINOR_VERSION,
     ReasonName.RELEASE_NOTES,
 )
-_PLACED_APART: Final = (ReasonName.DOWNGRADE, ReasonName.STRUCTURAL_CHANGE)
+_FIRST: Final = (ReasonName.SKIPPED_STAGE, ReasonName.DOWNGRADE)
+"""Whoever declines an update for one of these need not read on."""
+_PLACED_APART: Final = (*_FIRST, ReasonName.STRUCTURAL_CHANGE)
 _NOTES_TO_ACT_ON: Final = (
     Note.CHART_DEPRECATED,
     Note.CRD_USERS,
@@ -92,8 +94,7 @@ def report_actions(report: Report, spare_words: int = 0, *, has_mentions: bool =
     findings = _findings(report, revise_collisions_hint([report]))
     # Structural changes are the last reasons: they only point at what the next section describes.
     structural = [r for r in verdict.reasons if r.name == ReasonName.STRUCTURAL_CHANGE]
-    # Whoever declines a downgrade need not read on.
-    downgrades = [r for r in verdict.reasons if r.name == ReasonName.DOWNGRADE]
+    first = [r for name in _FIRST for r in verdict.reasons if r.name == name]
     reasons = reason_actions(r for r in verdict.reasons if r.name not in _PLACED_APART)
     checks = reason_actions(_without_listed_resources(structural, report), report.review_reasons)
     if not (findings or checks) and len(structural) == len(verdict.reasons):
@@ -120,7 +121,7 @@ def report_actions(report: Report, spare_words: int = 0, *, has_mentions: bool =
         to_act_on.add(Note.UNTRACKED_COPY_STAYS_BEHIND)
     notes = [escape_prose(as_sentence(note)) for note in report.notes if note.name in to_act_on]
     # Upstream's quotes come last, since they may run off the screen.
-    own = [*reason_actions(downgrades), *findings, *reasons, *checks]
+    own = [*reason_actions(first), *findings, *reasons, *checks]
     return [*own, *(f"- {note}" for note in notes), *from_upstream]
 
 

@@ -35,7 +35,7 @@ def test_each_stage_gets_one_pull_request(new_team):
     team = new_team("staging/gate", "prod/eu/gate", "prod/us/gate")
     team.release("1.0.1")
     (staging,) = team.run_bot().values()
-    assert staging.title == "Update staging/gate from v1.0.0 to v1.0.1"
+    assert staging.title == "Update staging/gate from v1.0.0 to v1.0.1 in staging"
     assert staging.branch == "up-staging-gate"
     team.merge(staging)
     team.wait()
