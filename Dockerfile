@@ -2,7 +2,8 @@
 #   docker build -t pkgupdate .
 #   kpt fn eval PKG --image pkgupdate --network -- ref=v2
 
-FROM python:3.13-alpine AS build
+# The Starlark interpreter has no build for Alpine.
+FROM python:3.13-slim AS build
 WORKDIR /source
 COPY pyproject.toml README.md LICENSE ./
 COPY docs ./docs
@@ -10,10 +11,12 @@ COPY pkgupdate ./pkgupdate
 RUN python -m venv --without-pip /opt/pkgupdate \
     && pip --python /opt/pkgupdate install --no-cache-dir ".[starlark]"
 
-FROM python:3.13-alpine
+FROM python:3.13-slim
 # Git is unpinned to get security fixes. ssh is for upstreams like git@host:repository.
-# hadolint ignore=DL3018
-RUN apk add --no-cache git openssh-client-default
+# hadolint ignore=DL3008
+RUN apt-get update \
+    && apt-get install --yes --no-install-recommends ca-certificates git openssh-client \
+    && rm -rf /var/lib/apt/lists/*
 COPY --from=build /opt/pkgupdate /opt/pkgupdate
 # kpt runs images as `nobody`, who can write only to /tmp.
 ENV PATH=/opt/pkgupdate/bin:$PATH \

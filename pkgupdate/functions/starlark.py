@@ -47,8 +47,8 @@ def run_script(
     source = config.get("source") or map_at_path(config, "data").get("source")
     if not source or not isinstance(source, str):
         raise InvalidConfig("it has no source")
-    if not find_spec("starlark"):
-        raise Unsupported(f"it needs the `starlark` extra ({install_hint('starlark')})")
+    if not find_spec("starlark_go"):
+        raise Unsupported(f"it needs the `starlark` extra ({install_hint('starlark-go')})")
     items = [item for item in items if not is_policy_file(item.path)]
     inputs = {str(number): item for number, item in enumerate(items)}
     resource_list = {
@@ -58,7 +58,7 @@ def run_script(
         "functionConfig": config,
     }
     request = {"source": source, "resource_list": resource_list, "max_bytes": MAX_BYTES}
-    answer = json.loads(_interpret(json.dumps(request)))
+    answer = json.loads(_interpret(json.dumps(request | {"parent": os.getpid()})))
     if "unsupported" in answer:
         raise Unsupported(answer["unsupported"])
     if "failure" in answer:
@@ -72,13 +72,15 @@ def run_script(
 @lru_cache(maxsize=32)  # one update renders the same files several times
 def _interpret(request: str) -> bytes:
     """A process of its own can be stopped at any point, and has none of the user's tokens."""
+    environment = {name: os.environ[name] for name in _NEEDED_BY_PYTHON if name in os.environ}
+    environment["GOMEMLIMIT"] = str(MAX_BYTES // 2)  # collect garbage before it counts
     try:
         return subprocess.run(
             [sys.executable, "-P", "-c", _START, *sys.path],
             input=request.encode(),
             stdout=subprocess.PIPE,
-            stderr=subprocess.DEVNULL,  # what a script prints has no limit, and may quote Secrets
-            env={name: os.environ[name] for name in _NEEDED_BY_PYTHON if name in os.environ},
+            stderr=subprocess.DEVNULL,  # a crash report may quote Secrets
+            env=environment,
             timeout=MAX_SECONDS,
             check=True,
         ).stdout
@@ -86,7 +88,9 @@ def _interpret(request: str) -> bytes:
         raise ScriptFailed(f"the script ran for more than {MAX_SECONDS} seconds") from None
     except subprocess.CalledProcessError:
         limit = f"{MAX_BYTES >> 20} MiB of memory"
-        raise ScriptFailed(f"the interpreter crashed, or needs more than {limit}") from None
+        raise ScriptFailed(
+            f"the script needs more than {limit}, or its recursion has no end"
+        ) from None
 
 
 def _with_location(item: FileResource, number: str, directory: str) -> Map:

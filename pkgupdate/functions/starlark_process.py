@@ -1,4 +1,4 @@
-"""The process that interprets one Starlark script, with JSON on stdin and stdout.
+"""The process that runs one Starlark script in Go's interpreter, with JSON on stdin and stdout.
 
 Starlark has no input or output of its own, so a script reaches only what this module hands it.
 """
@@ -6,107 +6,116 @@ Starlark has no input or output of its own, so a script reaches only what this m
 from __future__ import annotations
 
 import json
+import os
+import re
 import resource
 import sys
-from contextlib import suppress
-from ctypes import c_int32
-from traceback import walk_tb
+import time
+from ast import literal_eval
+from threading import Thread
 from typing import Any, Final
 
-import starlark
+import starlark_go
 
-from pkgupdate.document.document import Document
-from pkgupdate.document.kubernetes_values import kubernetes_data
-from pkgupdate.document.values import from_plain
-from pkgupdate.document.write.render import block_lines, flow_text
+from pkgupdate.errors import DocumentError
+from pkgupdate.functions.failures import ScriptFailed, Unsupported
+from pkgupdate.functions.starlark_source import CALL, PRELUDE, UNSUPPORTED, runnable_source
 
-_ONLY_IN_KPT: Final = ("called recursively", "'open_api'", "is not built in", "specifier: %(")
-"""Parts of the errors for what only the catalog's interpreter can do."""
-
-
-def _to_starlark(data: Any) -> Any:
-    return starlark.to_value(data, mutability=starlark.Mutability("script"))
+_MAX_RERUN_SECONDS: Final = 15
+_ONLY_IN_KPT: Final = re.compile(rf"{UNSUPPORTED}(.*)|(set has no \.\w+)|(load not implemented)")
+"""Errors that the catalog's interpreter may not raise. Its newest release has more set methods."""
+_INVALID_TEXT: Final = re.compile(r"(?<!\\)(?:\\\\)*\\x[89a-f]")
+"""How `repr` shows a byte that is no UTF-8, as after a slice through a character."""
 
 
-def _dump_yaml(value: Any) -> str:
-    with_sorted_keys = json.loads(json.dumps(starlark.from_value(value), sort_keys=True))
-    data = from_plain(with_sorted_keys)
-    lines = block_lines(data) if isinstance(data, dict | list) and data else [flow_text(data)]
-    return "\n".join(lines) + "\n"
+def run_script(script: str, resource_list: Any) -> Any:
+    """Return the `items` that a script leaves. Raises ScriptFailed or Unsupported."""
+    starlark_go.configure_starlark(allow_set=True, allow_global_reassign=True, allow_recursion=True)
+    source, answers = runnable_source(script), dict[str, Any]()
+    _reject_nul(resource_list)
+    interpreter = starlark_go.Starlark(
+        globals={"_pkgupdate_input": resource_list, "_pkgupdate_answers": answers}
+    )
+    interpreter.exec(PRELUDE)
+    deadline = time.monotonic() + _MAX_RERUN_SECONDS
+    # The binding cannot call Python. A script has no side effects, so it stops to ask for a
+    # function's result, and then starts again.
+    while True:
+        try:
+            interpreter.exec(source, filename="source")
+            return interpreter.eval('_pkgupdate_copy(_pkgupdate_output.get("items"))')
+        except starlark_go.EvalError as error:
+            message = error.error.partition(f":{error.line}:{error.column}: ")[2]
+            message = message.removeprefix("fail: ")
+            lines = re.findall(r"^  source:(\d+):", error.backtrace, re.MULTILINE)
+            line = int(lines[-1]) if lines else 0
+        except starlark_go.SyntaxError as error:
+            raise _failure(error.line, error.msg) from None
+        except starlark_go.ResolveError as error:
+            raise _failure(error.errors[0].line, error.errors[0].msg) from None
+        if not message.startswith(CALL):
+            raise _failure(line, message)
+        if time.monotonic() > deadline:
+            raise Unsupported("the script calls `json` or `yaml` too often")
+        request = message.removeprefix(CALL)
+        answers[request] = _call(request, line)
+        interpreter.set(_pkgupdate_answers=answers)
 
 
-def _hash(text: str) -> int:
-    """The hash of Starlark's specification. The library's differs in every process."""
-    total = 0
-    for character in text:
-        total = c_int32(31 * total + ord(character)).value
-    return total
+def _failure(line: int, message: str) -> Exception:
+    if found := _ONLY_IN_KPT.match(message):
+        return Unsupported(next(filter(None, found.groups())))
+    return ScriptFailed(f"line {line - 1} of the script: {message}" if line else message)
 
 
-def _describe_failure(error: starlark.EvalError, source: str) -> str:
-    """The library locates only calls, so the failing statement is taken from its stack."""
-    statements = (frame.f_locals.get("stmt") for frame, _ in walk_tb(error.__traceback__))
-    lines = [source.count("\n", 0, statement.start) + 1 for statement in statements if statement]
-    return f"line {lines[-1]} of the script: {error.message}" if lines else str(error)
+def _call(request: str, line: int) -> Any:
+    from pkgupdate.functions.starlark_modules import FUNCTIONS
 
-
-def _has_type(item: Any, api_version: str, kind: str) -> bool:
-    return api_version in ("", item.get("apiVersion")) and kind in ("", item.get("kind"))
-
-
-def _load_module(name: str) -> starlark.Module:
-    krmfn = {
-        "match_gvk": _has_type,
-        "match_name": lambda item, wanted: item["metadata"].get("name", "") == wanted,
-        "match_namespace": lambda item, wanted: item["metadata"].get("namespace", "") == wanted,
-    }
-    yaml = {
-        "loads": lambda text: _to_starlark(kubernetes_data(Document(text).data)),
-        "dumps": _dump_yaml,
-    }
-    exports = {
-        "krmfn.star": {"krmfn": starlark.namespace("krmfn", krmfn)},
-        "encoding/yaml.star": {"yaml": starlark.namespace("yaml", yaml)},
-        "encoding/json.star": {"json": starlark.eval("json")},
-    }
-    if name not in exports:
-        raise starlark.EvalError(f"the module {name} is not built in")
-    module = starlark.Module(name)
-    module.globals.update(exports[name])
-    return module
-
-
-def _run_script(source: str, resource_list: Any, max_bytes: int) -> str:
-    with suppress(ValueError, OSError):  # on macOS, only the interpreter's own count applies
-        resource.setrlimit(resource.RLIMIT_DATA, (max_bytes, max_bytes))
-    # kpt allows recursion, and real scripts use it. The library has no option for that, so it is
-    # made to forget which functions are running. Its limit on depth still applies.
-    starlark.Thread.active = property(lambda _: set(), lambda *_: None)  # type: ignore[assignment,misc]
-    shared = _to_starlark(resource_list)
-    context = starlark.namespace("ctx", {"resource_list": shared, "environment": _to_starlark({})})
+    if _INVALID_TEXT.search(request):
+        raise Unsupported("a string is not valid UTF-8")
     try:
-        starlark.exec_file(
-            source,
-            "source",
-            predeclared={"ctx": context, "hash": starlark.BuiltinFunction("hash", _hash)},
-            loader=_load_module,
-            max_allocs=max_bytes,
-        )
-        return json.dumps({"items": starlark.from_value(shared.get("items"))})
-    except starlark.StarlarkSyntaxException as error:  # kpt also accepts `while` and tabs
-        return json.dumps({"unsupported": str(error)})
-    except (MemoryError, starlark.AllocLimitExceeded):
-        return json.dumps(
-            {"failure": f"the script needs more than {max_bytes >> 20} MiB of memory"}
-        )
-    except starlark.EvalError as error:
-        if any(part in error.message for part in _ONLY_IN_KPT):
-            return json.dumps({"unsupported": error.message})
-        return json.dumps({"failure": _describe_failure(error, source)})
-    except Exception as error:  # as when a resource holds a function, or itself
-        return json.dumps({"failure": str(error)})
+        name, arguments, keywords = literal_eval(request)
+    except ValueError:
+        raise Unsupported("the script encodes a float that is not finite") from None
+    try:
+        result = FUNCTIONS[name](*arguments, **keywords)
+    except (DocumentError, TypeError) as error:  # Go reads several documents, and repeated keys
+        raise Unsupported(f"{name} does not support its arguments: {error}") from None
+    except ValueError as error:
+        raise _failure(line, f"{name}: {error}") from None
+    _reject_nul(result)
+    return result
+
+
+def _reject_nul(data: Any) -> None:
+    """The binding would cut a string there."""
+    if re.search(r"(?<!\\)(?:\\\\)*\\u0000", json.dumps(data)):
+        raise Unsupported("a string has a NUL character")
+
+
+def _peak_memory() -> int:
+    unit = 1 if sys.platform == "darwin" else 1024
+    return resource.getrusage(resource.RUSAGE_SELF).ru_maxrss * unit
+
+
+def _watch(parent: int, max_bytes: int) -> None:
+    """End the process when its command is gone, or when it uses too much memory."""
+    limit = max(max_bytes, _peak_memory())  # Linux starts the count at the parent's peak
+    while os.getppid() == parent and _peak_memory() <= limit:
+        time.sleep(0.02)
+    os._exit(1)
 
 
 def main() -> None:
     """Answer with `items`, or with the reason as `failure` or `unsupported`."""
-    sys.stdout.write(_run_script(**json.load(sys.stdin)))
+    request = json.load(sys.stdin)
+    Thread(target=_watch, args=(request["parent"], request["max_bytes"]), daemon=True).start()
+    try:
+        answer = {"items": run_script(request["source"], request["resource_list"])}
+    except ScriptFailed as error:
+        answer = {"failure": str(error)}
+    except Unsupported as error:
+        answer = {"unsupported": str(error)}
+    except (starlark_go.StarlarkError, UnicodeError):
+        answer = {"unsupported": "a value cannot pass to or from the interpreter"}
+    sys.stdout.write(json.dumps(answer))

@@ -1,17 +1,31 @@
 """The built-in starlark function: what a script sees, what it can write, and how it is stopped."""
 
+import json
+import random
+import subprocess
+import sys
+from contextlib import suppress
+from importlib.util import find_spec
+from pathlib import Path
+
 import pytest
 import yaml
 
 from pkgupdate.errors import PackageError
 from pkgupdate.functions import starlark
+from pkgupdate.functions.failures import Unsupported
 from pkgupdate.functions.invocation import Invocation
 from pkgupdate.functions.kpt_render import RenderSettings, run_pipelines
+from pkgupdate.functions.starlark_modules import FUNCTIONS
 from pkgupdate.package.tree import MemoryTree
 from pkgupdate.planning.trees import changed_tree
+from tests.support import conda_programs
 from tests.support.upstream_repo import config_map, kptfile
 
-pytestmark = pytest.mark.usefixtures("processes")
+pytestmark = [
+    pytest.mark.usefixtures("processes"),
+    pytest.mark.skipif(not find_spec("starlark_go"), reason="the extra `starlark` is missing"),
+]
 
 BUILT_IN = RenderSettings(built_in_only=True)
 WEB = """\
@@ -106,6 +120,11 @@ def test_eval_takes_the_source_as_an_argument():
         ("ctx.environment", {}),
         ("sorted(set([2, 1, 2]))", [1, 2]),
         ("depth(web)", 3),
+        ('"%(kind)s" % web', "Deployment"),
+        ('[len("é"), str(1234567.0)]', [2, "1.234567e+06"]),
+        ('"yaml.loads" # ctx.open_api', "yaml.loads"),
+        ('json.encode(["<", "é<", 0.5])', '["<","é\\u003c",0.5]'),
+        ("""json.indent('{"a":[1.0,{ }]}', indent=" ")""", '{\n "a": [\n  1.0,\n  {}\n ]\n}'),
         ('[hash("abc"), hash("Hello World")]', [96354, -862545276]),
         ('[yaml.dumps(v) for v in ({}, [], "a", 1)]', ["{}\n", "[]\n", "a\n", "1\n"]),
     ],
@@ -161,7 +180,10 @@ def test_a_script_writes_only_resource_files_of_its_package(path):
         ('items[0]["upstream"] = {"type": "git"}', "cannot change `upstream` in Kptfile"),
         ("items.append(1)", "a list of resources"),
         ('web["self"] = web', "cyclic"),
-        ("def again(): again()\nagain()", "recursion"),
+        ("for r in items: items.remove(r)", "line 6 of the script: remove: cannot remove from"),
+        ('\njson.decode("{")', "line 7 of the script: json.decode"),
+        ("ctx.resource_list = {}", "line 6 of the script: can't assign"),
+        ("if web:", "of the script: got end of file"),
     ],
 )
 def test_a_failure_says_why(source, why):
@@ -176,7 +198,8 @@ def test_a_failure_quotes_no_secret():
 
 def test_a_script_is_stopped_at_its_limits(monkeypatch):
     monkeypatch.setattr(starlark, "MAX_BYTES", 100 << 20)
-    assert "100 MiB" in failure("big = [str(i) * 1000000 for i in range(200)]")
+    assert "100 MiB" in failure("big = [str(i) * 1000000 for i in range(1000)]")
+    assert "recursion" in failure("def again(): again()\nagain()")
     monkeypatch.setattr(starlark, "MAX_SECONDS", 0.5)
     assert "0.5 seconds" in failure("for i in range(100000):\n  for j in range(100000): pass")
 
@@ -186,8 +209,13 @@ def test_a_script_is_stopped_at_its_limits(monkeypatch):
     [
         ('load("re.star", "re")', "re.star"),
         ("ctx.open_api", "open_api"),
-        ('"%(kind)s" % web', "format"),
-        ("while 0: pass", "while"),
+        ('hasattr(ctx, "open_api")', "inspects"),
+        ("set().add(1)", "set has no .add"),
+        ('web["a"] = "a\\0b"', "NUL"),
+        ('web["a"] = "é"[:1]', "cannot pass"),
+        ('json.encode("é"[:1])', "UTF-8"),
+        ("json.encode(2.0)", "float"),
+        ('yaml.loads("80: http")', "key"),
     ],
 )
 def test_what_is_not_built_in_goes_to_kpt(source, why):
@@ -196,4 +224,43 @@ def test_what_is_not_built_in_goes_to_kpt(source, why):
 
 def test_a_missing_interpreter_is_named(monkeypatch):
     monkeypatch.setattr(starlark, "find_spec", lambda name: None)
-    assert "pip install starlark" in failure("", code="function-unknown")
+    assert "pip install starlark-go" in failure("", code="function-unknown")
+
+
+def test_load_takes_an_alias_over_several_lines():
+    source = 'load(\n  "encoding/json.star",  # (a)\n  j="json",\n)\nfail(j.encode(None))'
+    assert failure(source) == "line 10 of the script: null"
+
+
+def test_generated_programs_give_the_value_of_gos_interpreter_or_an_error():
+    # Go's runtime starts threads, which a process that forks must not have.
+    command = [sys.executable, "-m", "tests.support.starlark_programs", "1000"]
+    done = subprocess.run(command, cwd=Path(__file__).parents[2], capture_output=True, check=True)
+    outcomes = json.loads(done.stdout)
+    assert outcomes["different"] == []
+    assert len(outcomes["same"]) > 650 and len(outcomes["declined"]) < 80
+
+
+@pytest.mark.slow
+def test_yaml_is_written_as_by_gos_library():
+    rng = random.Random(1)
+    words = ["a", "B", "1", "10", "02", "1.5", "-", "_", " ", ": ", " #", "'", '"', "\n", "é", "on"]
+    words += ["null", "*", "\t", "😀", "some longer words " * 3]
+
+    def text():
+        return "".join(rng.choices(words, k=rng.randrange(4)))
+
+    def is_supported(value):
+        with suppress(Unsupported):
+            return FUNCTIONS["yaml.dumps"](value)
+
+    maps = [
+        {text(): rng.choice([text(), [text(), 1, 0.5, None], {}]) for _ in "abc"}
+        for _ in range(400)
+    ]
+    data = {"apiVersion": "a/v1", "kind": "A", "metadata": {"name": "a"}}
+    data["spec"] = list(filter(is_supported, maps))
+    command = [conda_programs.program("kubectl"), "patch", "--local", "--type=merge", "-p={}"]
+    written = subprocess.check_output([*command, "-f-", "-oyaml"], input=json.dumps(data).encode())
+    assert FUNCTIONS["yaml.dumps"](data).splitlines() == written.decode().splitlines()
+    assert len(data["spec"]) > 300
