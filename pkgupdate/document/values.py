@@ -168,6 +168,15 @@ class WrittenFloat(float):
     text = ""
 
 
+class WrittenWord(str):
+    """An unquoted `yes` or `off`: a string to kpt's functions, but a boolean to Kubernetes."""
+
+    @property
+    def boolean(self) -> bool:
+        """The value that Kubernetes reads."""
+        return self.lower() in ("y", "yes", "on")
+
+
 def number_as_written(value: Typed) -> int | float:
     """Return the number as plain data that `from_plain` turns back into the same value."""
     number = WrittenInt(value.value) if value.tag == "int" else WrittenFloat(value.value)
@@ -178,7 +187,7 @@ def number_as_written(value: Typed) -> int | float:
 def from_plain(data: Any) -> Value:
     """Return the canonical value of plain Python data (str, int, float, bool, None, dict, list)."""
     if isinstance(data, str):
-        return data
+        return _WORDS[data] if isinstance(data, WrittenWord) else data
     if data is None:
         return NULL
     if isinstance(data, bool):
@@ -196,6 +205,20 @@ def from_plain(data: Any) -> Value:
     if isinstance(data, dict):
         return {from_plain(k): from_plain(v) for k, v in data.items()}
     return [from_plain(v) for v in data]
+
+
+def restore_number_formatting(original: MaybeValue, value: Value) -> Value:
+    """Return `value` with the original's `0644` where a function wrote the same number as `420`."""
+    if isinstance(original, Typed) and isinstance(value, Typed):
+        are_numbers = {original.tag, value.tag} <= {"int", "float"}
+        is_respelled = are_numbers and original.text and not value.text
+        return original if is_respelled and original.value == value.value else value
+    if isinstance(original, dict) and isinstance(value, dict):
+        pairs = ((key, original.get(key, MISSING), item) for key, item in value.items())
+        return {key: restore_number_formatting(old, item) for key, old, item in pairs}
+    if isinstance(original, list) and isinstance(value, list) and len(original) == len(value):
+        return list(map(restore_number_formatting, original, value))
+    return value
 
 
 def restore_null_fields(original: MaybeValue, value: MaybeValue) -> MaybeValue:

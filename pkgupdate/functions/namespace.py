@@ -79,12 +79,13 @@ def set_namespace_v043(resources: Sequence[Map], config: Map) -> None:
         if (namespace := own["namespace"] or "default") == only or not only
     }
     for resource in deployable:
+        # Unlike v0.4.1, these versions look for subjects only in cluster-scoped resources.
+        keeps_subjects = resource["kind"] == "RoleBinding" and _is_namespaced(resource)
         for parent, key in _namespace_fields(resource):
+            if keeps_subjects and parent is not resource["metadata"]:
+                continue
             old = parent.get(key) or "default"
             parent[key] = old if only and old != only else new
-            is_subject = resource["kind"] == "RoleBinding" and parent is not resource["metadata"]
-            if is_subject and parent[key] != old:
-                raise Unsupported("releases of v0.4 differ in whether RoleBinding subjects move")
     _update_depends_on_namespaces(deployable, targets, new)
 
 
@@ -109,7 +110,7 @@ def _new_namespace(config: Map, *, from_context: bool = False) -> str:
         new = _config_arguments(config).get("name")
     if not new or not isinstance(new, str):
         raise InvalidConfig("it has no namespace")
-    return new
+    return str(new)  # a plain string, so that `no` gets quotes
 
 
 def _namespace_fields(resource: Map) -> Iterator[tuple[Map, str]]:

@@ -30,6 +30,7 @@ from pkgupdate.functions.resources import FileResource, Resources
 from pkgupdate.functions.selection import evaluate_when_condition, is_selected, scalar_text
 from pkgupdate.functions.steps import PipelineStep, steps_in_order
 from pkgupdate.kptfile import is_kptfile
+from pkgupdate.kptfile.functions import fields_not_built_in, is_restricted
 from pkgupdate.merge.warnings import MergeWarning
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.tree import FileKind, Tree, read_file_state
@@ -207,6 +208,8 @@ class _StepRunner:
         if condition and not evaluate_when_condition(condition, [item.read() for item in items]):
             return None
         version = supported_version(step.entry, self.mirrors)
+        if fields := fields_not_built_in(step.entry):
+            raise Unsupported(f"its field `{fields[0]}` is not built in")
         configs = self.configs or resources
         config = step.function_config(configs)
         require_known_config(version, config)
@@ -249,7 +252,7 @@ def _is_setting(item: FileResource) -> bool:
 
 def _selected_items(step: PipelineStep, resources: Resources) -> list[FileResource]:
     items = resources.in_directory(step.directory)
-    if step.entry.get("selectors") or step.entry.get("exclude"):
+    if is_restricted(step.entry):
         return [item for item in items if is_selected(item.read(), step.entry)]
     return items
 

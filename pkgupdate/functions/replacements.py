@@ -173,7 +173,9 @@ def _new_value(old: Any, value: Any, options: _Options) -> Any:
 
 
 def _convert_to_type_of(model: Any, text: str) -> Any:
-    return text if isinstance(model, str) else kubernetes_data(parse_plain_scalar(text))
+    if isinstance(model, str):
+        return text
+    return kubernetes_data(parse_plain_scalar(text), keeps_words=True)
 
 
 def _scalar_to_string(value: Any) -> str:

@@ -2,18 +2,15 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import Final
 
 from pkgupdate.document.document import Document
 from pkgupdate.document.encoding import decode, decode_lenient, encode_like_previous
-from pkgupdate.document.kubernetes_values import kubernetes_data, plain_key
+from pkgupdate.document.kubernetes_values import kubernetes_data
 from pkgupdate.document.stream import Stream
-from pkgupdate.document.values import Typed, key_text
 from pkgupdate.functions.failures import ScriptFailed
-from pkgupdate.functions.selection import map_at_path
-from pkgupdate.kptfile import is_kptfile
 from pkgupdate.package.assemble.layout import replace_documents
 from pkgupdate.package.model.file_types import Route, file_type
 from pkgupdate.package.model.identity import parse_identity
@@ -21,7 +18,6 @@ from pkgupdate.package.model.krmignore import Ignore
 from pkgupdate.package.model.sources import ancestors
 from pkgupdate.package.tree import FileKind, FileState, MemoryTree, Overlay, Tree
 from pkgupdate.patch.json_values import Map, json_equal
-from pkgupdate.patch.kubernetes_data import resource_data
 from pkgupdate.patch.writeback import update_document_text
 from pkgupdate.schema import SchemaSet
 
@@ -39,25 +35,12 @@ class FileResource:
 
     def read(self) -> Map:
         """Return a copy of the resource as plain data."""
-        data: Map = resource_data(self.document.data, self.path)
-        for field, key, word in self._boolean_like_labels():
-            data["metadata"][field][key] = key_text(word)
+        data: Map = kubernetes_data(self.document.data, keeps_words=True)
         return data
-
-    def _boolean_like_labels(self) -> Iterator[tuple[str, str, Typed]]:
-        """Yield labels and annotations such as `yes`, which functions read as strings."""
-        for field in ("labels", "annotations") if not is_kptfile(self.path) else ():
-            for key, value in map_at_path(self.document.data, "metadata", field).items():
-                if isinstance(value, Typed) and value.tag == "bool11":
-                    yield field, plain_key(key), value
 
     def write(self, data: Map) -> None:
         """Edit the document so that it holds this data."""
         if not json_equal(self.read(), data):
-            for field, key, word in self._boolean_like_labels():
-                if (found := map_at_path(data, "metadata", field)).get(key) == key_text(word):
-                    unquoted = {field: found | {key: kubernetes_data(word)}}
-                    data = data | {"metadata": data["metadata"] | unquoted}
             schema = _SCHEMAS.for_resource(str(data.get("apiVersion")), str(data.get("kind")))
             self.set_text(update_document_text(self.document, data, schema))
 

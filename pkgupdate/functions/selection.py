@@ -126,6 +126,11 @@ def evaluate_when_condition(condition: str, resources: Sequence[Map]) -> bool:
         raise Unsupported(f"`when` needs CEL: {install_hint('cel-expr-python')}") from error
     environment = cel.NewEnv(variables={"resources": cel.Type.List(cel.Type.DYN)})
     plain = json.loads(json.dumps(resources))  # the library rejects subclasses of int and float
+    for resource in plain:
+        # kpt adds the empty strings, and gives every resource annotations about its file.
+        metadata = {"name": "", "namespace": ""} | map_at_path(resource, "metadata")
+        resource["metadata"] = metadata | {"annotations": map_at_path(metadata, "annotations")}
+        resource.setdefault("apiVersion", "")
     with suppress(RuntimeError):
         result = environment.compile(condition).eval(data={"resources": plain})
         if result.type() == cel.Type.BOOL:

@@ -119,26 +119,26 @@ def _remove_location(output: Map, old: Map) -> None:
         output.pop("metadata", None)
 
 
-def _restore_numbers(output: Map, old: Map) -> None:
-    """Give unchanged numbers such as 0644 and 1.10 their formatting back, which JSON drops."""
+def _restore_formatting(output: Map, old: Map) -> None:
+    """Give unchanged values such as 0644, 1.10 and `off` the formatting back that JSON drops."""
     stored = defaultdict(list)
-    for path, parent, key in _number_fields(old):
+    for path, parent, key in _scalar_fields(old):
         stored[path, parent[key]].append(parent[key])
-    for path, parent, key in _number_fields(output):
-        number = parent[key]
-        if originals := stored[path, number]:
+    for path, parent, key in _scalar_fields(output):
+        value = parent[key]
+        if originals := stored[path, value]:
             parent[key] = originals.pop(0)
-        elif isinstance(number, float) and number.is_integer():
-            parent[key] = int(number)  # as in kpt, so that `6 / 2` is valid for `replicas`
+        elif isinstance(value, float) and value.is_integer():
+            parent[key] = int(value)  # as in kpt, so that `6 / 2` is valid for `replicas`
 
 
-def _number_fields(data: Data, path: str = "") -> Iterator[tuple[str, Data, str | int]]:
-    """Yield each number's path, parent and key. Paths have no indexes, since items may move."""
+def _scalar_fields(data: Data, path: str = "") -> Iterator[tuple[str, Data, str | int]]:
+    """Yield each number's or string's path, parent and key. Items may move, so without indexes."""
     for key, value in data.items() if isinstance(data, dict) else enumerate(data):
         field = f"{path}.{key}" if isinstance(data, dict) else path
         if isinstance(value, dict | list):
-            yield from _number_fields(value, field)
-        elif json_type(value) in (int, float):
+            yield from _scalar_fields(value, field)
+        elif isinstance(value, str) or json_type(value) in (int, float):
             yield field, data, key
 
 
@@ -180,7 +180,7 @@ def _write_outputs(
         path = _output_path(output, item.path if item else "", directory)
         old = item.read() if item else {}
         _remove_location(output, old)
-        _restore_numbers(output, old)
+        _restore_formatting(output, old)
         _reject_change_to_updates(path, old, output)
         if item and item.path == path:
             dropped.pop(number, None)

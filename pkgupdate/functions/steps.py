@@ -112,10 +112,10 @@ def steps_in_order(tree: Tree, *, with_validators: bool = False) -> list[Pipelin
 
     Raises PackageError `function-config` for a pipeline that kpt rejects.
     """
-    is_top_down = any(
-        scalar_text(map_at_path(root.read(), "metadata", "annotations").get(_TOP_DOWN)) == "true"
-        for root in read_items(tree, KPTFILE)
+    annotations = (
+        map_at_path(k.read(), "metadata", "annotations") for k in read_items(tree, KPTFILE)
     )
+    is_top_down = any(scalar_text(given.get(_TOP_DOWN)).lower() == "true" for given in annotations)
     paths = sorted({KPTFILE, *(path_in(d, KPTFILE) for d in kptfile_dirs(tree.entries))})
     paths.sort(key=lambda path: path.count("/"), reverse=not is_top_down)
     kptfiles = [item for path in paths for item in read_items(tree, path)[:1]]
@@ -134,8 +134,12 @@ def _is_update(step: PipelineStep) -> bool:
 def _steps(kptfile: FileResource, section: str, tree: Tree) -> Iterator[PipelineStep]:
     data, directory = kptfile.document.data, dirname(kptfile.path)
     unknown: dict[int, str] = {}
+    unknown_for_all = ""
     for problem in kptfile_problems(data, lambda path: path_in(directory, path) in tree.entries):
         if problem.section not in ("", section) or problem.kind == "outside-pipeline":
+            continue
+        if problem.may_be_new and not problem.section:  # it may change how every step runs
+            unknown_for_all = problem.message
             continue
         if not problem.section or (section == "mutators" and problem.kind != "unknown-field"):
             raise PackageError(
@@ -149,6 +153,5 @@ def _steps(kptfile: FileResource, section: str, tree: Tree) -> Iterator[Pipeline
     for position, function in enumerate(pipeline_functions(data, section)):
         entry = function if isinstance(function, dict) else {}
         strings = {k: config_strings(entry[k]) for k in ("configMap", "configRef") if k in entry}
-        yield PipelineStep(
-            kptfile.path, position, to_plain(entry) | strings, unknown.get(position, ""), section
-        )
+        obstacle = unknown.get(position, unknown_for_all)
+        yield PipelineStep(kptfile.path, position, to_plain(entry) | strings, obstacle, section)

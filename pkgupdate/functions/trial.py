@@ -12,6 +12,7 @@ from pkgupdate.functions.resources import Resources
 from pkgupdate.functions.selection import is_selected, map_at_path
 from pkgupdate.functions.steps import PipelineStep, read_items, steps_in_order
 from pkgupdate.kptfile import KPTFILE, PACKAGE_CONTEXT, RENDERED, is_kptfile
+from pkgupdate.kptfile.functions import reads_package
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.model.file_types import Route, file_type
 from pkgupdate.package.model.sources import FilteredTree, is_below, path_in
@@ -138,7 +139,7 @@ def try_steps(
     steps: Sequence[PipelineStep], tree: Tree, paths: Set[str], mirrors: Sequence[str]
 ) -> Rendering:
     """Render some files, or all if a function reads other resources than its config file."""
-    if not any(s.name == "apply-replacements" or {"when", "configRef"} & {*s.entry} for s in steps):
+    if not any(s.name == "apply-replacements" or reads_package(s.entry) for s in steps):
         tree = _only_files(tree, paths | {step.config_file for step in steps})
     return render(tree, best_effort=True, steps=steps, mirrors=mirrors) if steps else Rendering()
 

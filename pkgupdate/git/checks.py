@@ -38,6 +38,7 @@ from pkgupdate.package.model.subpackages import find_kptfile
 from pkgupdate.package.tree import EMPTY_TREE, DiskTree, Tree
 from pkgupdate.planning.checkout import Checkout
 from pkgupdate.planning.packages import check_follows, convert_read_errors
+from pkgupdate.secrets.printable import printable
 from pkgupdate.settings.config import Config, load_config
 from pkgupdate.settings.policy_file import package_roots
 from pkgupdate.util.package_site import PackageSite, site_on_disk
@@ -154,6 +155,8 @@ def _check_pipeline(kptfile: Kptfile, tree: Tree) -> Iterator[PackageProblem]:
             return
     data, exists = kptfile.document.data, tree.entries.__contains__
     for problem in kptfile_problems(data, exists, read=lambda path: _read_text(tree, path)):
+        if problem.may_be_new:
+            continue
         nodes = (
             kptfile.pipeline_function_nodes(problem.section)[problem.position :]
             if problem.section
@@ -362,6 +365,18 @@ def apply_finding_rules(
             warning = MergeWarning(code, finding.file, "", (), finding.message, finding.hint)
             warnings.append(warning.at(site))
     return errors, warnings
+
+
+def new_field_notes(root: Path, start: Path) -> Iterator[str]:
+    """Name the fields of a Kptfile that a newer kpt may have added."""
+    with convert_read_errors(root):
+        tree, directory = _package_own_files(root, start)
+        kptfile = find_kptfile(tree)
+    path = _shown_site(root, directory).path(KPTFILE)
+    problems = kptfile_problems(kptfile.document.data, tree.entries.__contains__) if kptfile else ()
+    for problem in problems:
+        if problem.may_be_new:
+            yield printable(f"{path}: {problem.message}; only a kpt that knows it accepts the file")
 
 
 def package_warnings(root: Path, start: Path, fail: bool | None) -> list[MergeWarning]:

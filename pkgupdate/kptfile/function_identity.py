@@ -9,7 +9,14 @@ from typing import Final
 from pkgupdate import profiles
 from pkgupdate.document.values import MaybeValue, Value
 from pkgupdate.field_paths import Keyed
-from pkgupdate.kptfile.functions import SECTIONS, is_package_variant_function, pipeline_functions
+from pkgupdate.kptfile.functions import (
+    CONFIG_LOCATION,
+    SECTIONS,
+    SELECTION,
+    fields_with_role,
+    is_package_variant_function,
+    pipeline_functions,
+)
 from pkgupdate.matching.thresholds import SIMILAR_ITEM
 from pkgupdate.merge.match.item_names import KeyOf, key_by_name, keys_of_all_items
 from pkgupdate.merge.match.similarity import similarity
@@ -17,8 +24,7 @@ from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.slots import to_hashable
 from pkgupdate.references.image_ref import image_name
 
-_CONFIG_LOCATION: Final = ("configPath", "configRef")
-_SELECTION: Final = ("selectors", "exclude", "when")
+_VERSION: Final = fields_with_role("version")
 
 
 def choose_function_merge_key(
@@ -93,7 +99,7 @@ def unversioned_function(function: Value) -> Value:
     """Return all of a function except the registry and version of its image."""
     if not isinstance(function, dict) or "image" not in function:
         return function
-    fields = {key: value for key, value in function.items() if key != "tag"}
+    fields = {key: value for key, value in function.items() if key not in _VERSION}
     return {**fields, "image": program_name(function)}
 
 
@@ -109,12 +115,12 @@ def differs_only_in_version(one: Value, other: Value) -> bool:
 
 def program_and_config_key(function: Value) -> Hashable:
     """Return a function's program and the location of its config, which edits rarely change."""
-    return program_name(function), _select_fields(function, _CONFIG_LOCATION)
+    return program_name(function), _select_fields(function, CONFIG_LOCATION)
 
 
 def config_and_selector_key(function: Value) -> Hashable:
     """Return the config location and the selection, which distinguish two runs of one program."""
-    return _select_fields(function, (*_CONFIG_LOCATION, *_SELECTION)), _inline_selection(function)
+    return _select_fields(function, (*CONFIG_LOCATION, *SELECTION)), _inline_selection(function)
 
 
 def may_be_replacement(old: Value, new: Value, original: list[Value]) -> bool:

@@ -1,18 +1,83 @@
-"""Read the entries of a Kptfile's pipeline."""
+"""The steps of a Kptfile's pipeline, and the one table of their fields."""
 
 from __future__ import annotations
 
 from collections.abc import Container, Mapping
-from typing import Final
+from typing import Any, Final, Literal, NamedTuple, TypeAlias
 
-from pkgupdate.document.values import MaybeValue, Value, key_text
+from pkgupdate.document.values import NULL, MaybeValue, Value, key_text
 from pkgupdate.field_paths import Path
 from pkgupdate.kptfile import KPTFILE
 
 SECTIONS: Final = ("mutators", "validators")
 FUNCTION_LISTS: Final[tuple[Path, ...]] = tuple(("pipeline", section) for section in SECTIONS)
-CONFIG_FIELDS: Final = ("config", "configMap", "configPath", "configRef")
+
+Role: TypeAlias = Literal["name", "program", "version", "config", "config-location", "selection"]
+
+STRINGS: Final = {"*": str}
+_REFERENCE: Final = dict.fromkeys(("apiVersion", "kind", "name", "namespace"), str)
+_SELECTORS: Final = [{**_REFERENCE, "labels": STRINGS, "annotations": STRINGS}]
+
+
+class StepField(NamedTuple):
+    """What a field is for.
+
+    shape: `str` for a scalar, a list of one shape, or a map of shapes (`*` is any key).
+    is_built_in: the built-in functions implement it. Otherwise kpt runs the step.
+    reads_package: its effect depends on resources that the step does not change.
+    """
+
+    role: Role
+    shape: Any
+    is_built_in: bool = False
+    reads_package: bool = False
+
+
+STEP_FIELDS: Final = {
+    "name": StepField("name", str, is_built_in=True),
+    "image": StepField("program", str, is_built_in=True),
+    "exec": StepField("program", str),
+    "tag": StepField("version", str, is_built_in=True),
+    "configMap": StepField("config", STRINGS, is_built_in=True),
+    "configPath": StepField("config-location", str, is_built_in=True),
+    "configRef": StepField("config-location", _REFERENCE, is_built_in=True, reads_package=True),
+    "selectors": StepField("selection", _SELECTORS, is_built_in=True),
+    "exclude": StepField("selection", _SELECTORS, is_built_in=True),
+    "when": StepField("selection", str, is_built_in=True, reads_package=True),
+}
+
+
+def fields_with_role(*roles: Role) -> tuple[str, ...]:
+    """Return the names of the fields that have one of the roles."""
+    return tuple(name for name, field in STEP_FIELDS.items() if field.role in roles)
+
+
+CONFIG_LOCATION: Final = fields_with_role("config-location")
+CONFIG_FIELDS: Final = ("config", *fields_with_role("config"), *CONFIG_LOCATION)
 """The mutually exclusive sources of a function config. `config` predates kpt.dev/v1."""
+SELECTION: Final = fields_with_role("selection")
+
+
+def given_fields(step: Mapping[Any, Any]) -> dict[Any, Any]:
+    """Return the fields that are not empty. kpt treats the others as absent."""
+    return {name: value for name, value in step.items() if value not in (NULL, None, "", {}, [])}
+
+
+def is_restricted(step: Mapping[Any, Any]) -> bool:
+    """Return whether a step may skip resources. An unknown field may be a new way to do so."""
+    known = (*STEP_FIELDS, *CONFIG_FIELDS)
+    return any(name in SELECTION or name not in known for name in given_fields(step))
+
+
+def fields_not_built_in(step: Mapping[str, Any]) -> list[str]:
+    """Return the fields of a step that a built-in function would ignore."""
+    built_in = {name for name, field in STEP_FIELDS.items() if field.is_built_in}
+    return [name for name in given_fields(step) if name not in built_in]
+
+
+def reads_package(step: Mapping[Any, Any]) -> bool:
+    """Return whether a step's fields need more of the package than its config file."""
+    return any(field.reads_package and name in step for name, field in STEP_FIELDS.items())
 
 
 def pipeline_functions(kptfile: MaybeValue | None, section: str) -> list[Value]:

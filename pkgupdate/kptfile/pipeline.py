@@ -34,7 +34,7 @@ from pkgupdate.kptfile.function_identity import (
     program_name,
     unversioned_function_key,
 )
-from pkgupdate.kptfile.functions import is_package_variant_function
+from pkgupdate.kptfile.functions import STEP_FIELDS, is_package_variant_function
 from pkgupdate.kptfile.replacement import replace_function_list
 from pkgupdate.matching.engine import Evidence, Pass
 from pkgupdate.merge.decisions import Rule
@@ -55,10 +55,11 @@ from pkgupdate.merge.walk import DocumentMerge
 from pkgupdate.schema import ListRule, Schema
 from pkgupdate.schema.schema import Children
 
+_LIST_FIELDS: Final = [name for name, f in STEP_FIELDS.items() if isinstance(f.shape, list)]
 _ONE_VALUE: Final = Schema(shape="list", list_rule=ListRule("atomic"))
 _CONFIG_REF: Final = Schema(shape="struct", type_name="KptConfigRef", is_known=False)
 _FUNCTION: Final = Schema(
-    lambda: Children({"selectors": _ONE_VALUE, "exclude": _ONE_VALUE, "configRef": _CONFIG_REF}),
+    lambda: Children(dict.fromkeys(_LIST_FIELDS, _ONE_VALUE) | {"configRef": _CONFIG_REF}),
     shape="struct",
     type_name=FUNCTION,
     is_known=False,

@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping
+from difflib import get_close_matches
 from posixpath import normpath
 from typing import Any, Final, Literal, NamedTuple
 
@@ -10,30 +11,29 @@ from pkgupdate.document.stream import Stream
 from pkgupdate.document.values import NULL, MaybeValue, Value, key_text
 from pkgupdate.errors import DocumentError
 from pkgupdate.kptfile.function_identity import function_short_name
-from pkgupdate.kptfile.functions import CONFIG_FIELDS, SECTIONS, pipeline_functions
+from pkgupdate.kptfile.functions import (
+    CONFIG_FIELDS,
+    SECTIONS,
+    STEP_FIELDS,
+    STRINGS,
+    given_fields,
+    pipeline_functions,
+)
 from pkgupdate.references.fields import value_at_path
 from pkgupdate.references.image_ref import parse_image
 
 _KUSTOMIZE: Final = "kustomize.config.k8s.io/"
 
-# A shape is `str` for a scalar, a list of one shape, a map of shapes (`*` is any key), or None for
-# a value that is not validated.
-_STRINGS: Final = {"*": str}
-_REFERENCE: Final = dict.fromkeys(("apiVersion", "kind", "name", "namespace"), str)
-_SELECTORS: Final = [{**_REFERENCE, "labels": _STRINGS, "annotations": _STRINGS}]
-_FUNCTION: Final = {
-    **dict.fromkeys(("name", "image", "tag", "exec", "when", "configPath"), str),
-    "configMap": _STRINGS,
-    "configRef": _REFERENCE,
-    "selectors": _SELECTORS,
-    "exclude": _SELECTORS,
-}
+_TYPO_SIMILARITY: Final = 0.8
+
+# The shapes are those of `StepField`. None stands for a value that is not validated.
+_FUNCTION: Final = {name: field.shape for name, field in STEP_FIELDS.items()}
 _GIT: Final = dict.fromkeys(("repo", "directory", "ref"), str)
-_NAMED: Final = {"name": str, "namespace": str, "labels": _STRINGS, "annotations": _STRINGS}
+_NAMED: Final = {"name": str, "namespace": str, "labels": STRINGS, "annotations": STRINGS}
 _OUTSIDE_PIPELINE: Final = {
     "metadata": _NAMED,
-    "upstream": {"type": str, "git": _GIT, "updateStrategy": str},
-    "upstreamLock": {"type": str, "git": {**_GIT, "commit": str}, "generic": _STRINGS},
+    "upstream": {"type": str, "git": _GIT, "updateStrategy": str, "preserveExplicitNull": str},
+    "upstreamLock": {"type": str, "git": {**_GIT, "commit": str}, "generic": STRINGS},
     "info": {
         **dict.fromkeys(("site", "license", "licenseFile", "description", "man"), str),
         "emails": [str],
@@ -53,12 +53,16 @@ _KPTFILE: Final = {
 
 
 class Problem(NamedTuple):
-    """A validation error. `section` and `position` locate its function, if it has one."""
+    """A validation error. `section` and `position` locate its function, if it has one.
+
+    may_be_new: it is only a field that a newer kpt may know, and no mistake as far as we can tell.
+    """
 
     message: str
     kind: Literal["invalid", "unknown-field", "config-clash", "outside-pipeline"] = "invalid"
     section: str = ""
     position: int = 0
+    may_be_new: bool = False
 
 
 def kptfile_problems(
@@ -85,7 +89,8 @@ def kptfile_problems(
         for position, function in enumerate(pipeline_functions(kptfile, section)):
             label = f"pipeline.{section} {function_short_name(function) or position}"
             for problem in _function_problems(function, exists, read):
-                yield Problem(f"{label}: {problem.message}", problem.kind, section, position)
+                message = f"{label}: {problem.message}"
+                yield problem._replace(message=message, section=section, position=position)
 
 
 def _function_problems(
@@ -94,7 +99,7 @@ def _function_problems(
     if not isinstance(function, dict):
         yield Problem("a function must be a map")
         return
-    given = {key: value for key, value in function.items() if value not in (NULL, "", {})}
+    given = given_fields(function)
     if len(configs := [key for key in CONFIG_FIELDS if key in given]) > 1:
         yield Problem(f"{' and '.join(configs)} are mutually exclusive", "config-clash")
         return
@@ -149,7 +154,26 @@ def _shape_problems(value: Value, shape: Any, name: str) -> Iterator[Problem]:
             if key in shape or "*" in shape:
                 yield from _shape_problems(item, shape.get(key, str), key)
             else:
-                yield Problem(f"{name} has the unknown field {key!r}", "unknown-field")
+                yield _unknown_field_problem(key, shape, name)
     elif shape is not str or isinstance(value, dict | list):
         expected = "string" if shape is str else "list" if isinstance(shape, list) else "map"
         yield Problem(f"{name} must be a {expected}")
+
+
+def _unknown_field_problem(key: str, siblings: Iterable[str], parent: str) -> Problem:
+    """Distinguish a misspelled or misplaced field from one that kpt may have added."""
+    message = f"{parent} has the unknown field {key!r}"
+    by_lower_case = {sibling.lower(): sibling for sibling in siblings}
+    if near := get_close_matches(key.lower(), by_lower_case, 1, _TYPO_SIMILARITY):
+        return Problem(f"{message}; did you mean {by_lower_case[near[0]]!r}?", "unknown-field")
+    if key in (*_field_names([_KPTFILE, _OUTSIDE_PIPELINE, _FUNCTION]), *CONFIG_FIELDS):
+        return Problem(f"{message}, which belongs elsewhere", "unknown-field")
+    return Problem(message, "unknown-field", may_be_new=True)
+
+
+def _field_names(shape: Any) -> Iterator[str]:
+    if isinstance(shape, dict):
+        yield from shape
+        shape = list(shape.values())
+    for inner in shape if isinstance(shape, list) else ():
+        yield from _field_names(inner)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any, TypeAlias
 
-from pkgupdate.document.values import from_plain
+from pkgupdate.document.values import WrittenWord, from_plain
 from pkgupdate.document.write.json_style import to_json_value
 from pkgupdate.document.write.render import multiline_flow_lines
 from pkgupdate.errors import Location, PatchError
@@ -21,8 +21,10 @@ def json_equal(left: Data, right: Data, *, as_written: bool = False) -> bool:
 
     as_written: also compare number formatting, since 1.1 and 1.10 may be versions.
     """
-    if type(left) is not type(right) and json_type(left) is not json_type(right):
-        return False
+    if type(left) is not type(right):
+        left, right = (v.boolean if isinstance(v, WrittenWord) else v for v in (left, right))
+        if json_type(left) is not json_type(right):
+            return False
     if isinstance(left, dict):
         return len(left) == len(right) and all(
             key in right and json_equal(value, right[key], as_written=as_written)

@@ -13,6 +13,7 @@ from pkgupdate import profiles
 from pkgupdate.errors import PackageError
 from pkgupdate.functions.catalog import substitute_version
 from pkgupdate.functions.kpt_render import RenderSettings, run_pipelines
+from pkgupdate.kptfile import functions, validation
 from pkgupdate.package.tree import MemoryTree
 from pkgupdate.settings.config import load_config
 from tests.support.conda_programs import program
@@ -70,6 +71,7 @@ BINDING = resource("b", "RoleBinding", "rbac.authorization.k8s.io/v1", subjects=
         ("v0.1", "new old old", "new"),
         ("v0.2.0", "new new old", "new"),
         ("v0.4.1", "new " * 3, None),
+        ("v0.4.5", "old " * 3, None),
     ],
 )
 def test_each_version_of_set_namespace_has_its_own_rules(version, subjects, custom):
@@ -99,7 +101,7 @@ def test_old_set_labels_also_labels_local_config_and_custom_fields():
         ({"selectors": [{"annotations": {"config.kubernetes.io/path": "a"}}]}, "only kpt"),
         ({"configMap": {}, "configPath": "r.yaml"}, "unknown type"),
         ({"when": "resources.size("}, "`when`"),
-        (namespace("new", "v0.4.5"), "RoleBinding subjects"),
+        ({"timeout": "5s"}, "unknown field 'timeout'"),
     ],
 )
 def test_an_entry_that_is_not_fully_understood_is_declined(fields, reason):
@@ -117,7 +119,10 @@ def test_a_mirror_and_an_exact_tag_are_accepted(monkeypatch):
     assert result["a"]["metadata"]["labels"] == {"a": "b"}
 
 
-@pytest.mark.parametrize(("top_down", "expected"), [("true", "inner"), ("false", "outer")])
+@pytest.mark.parametrize(
+    ("top_down", "expected"),
+    [("true", "inner"), ("tRUE", "inner"), ("false", "outer"), ("yes", "outer")],
+)
 def test_root_package_chooses_the_render_order(top_down, expected):
     root = kptfile(namespace("outer"), meta={"annotations": {"kpt.dev/bfs-rendering": top_down}})
     files = {"Kptfile": root, "s/Kptfile": kptfile(namespace("inner")), "s/a.yaml": [resource("a")]}
@@ -292,3 +297,53 @@ def test_setters_may_hold_a_map_that_no_pattern_uses(is_used):
             render(files)
     else:
         assert render(files)["a"]["data"] == {"k": "prod"}
+
+
+def test_the_latest_set_namespace_moves_a_role_binding_but_not_its_subjects(monkeypatch):
+    monkeypatch.setenv("PATH", "")
+    result = run(namespace("new", "latest"), BINDING, settings=RenderSettings())["b"]
+    assert (result["metadata"]["namespace"], result["subjects"]) == ("new", SUBJECTS)
+
+
+def test_a_known_field_that_is_not_built_in_is_declined(monkeypatch):
+    monkeypatch.setitem(functions.STEP_FIELDS, "timeout", functions.StepField("config", str))
+    monkeypatch.setitem(validation._FUNCTION, "timeout", str)
+    with pytest.raises(PackageError) as caught:
+        run(LABEL | {"timeout": "5s"}, resource("a"))
+    assert "`timeout` is not built in" in caught.value.why
+
+
+def test_a_new_field_of_the_kptfile_leaves_every_step_to_kpt():
+    with pytest.raises(PackageError) as caught:
+        render({"Kptfile": kptfile(LABEL, hooks=["a"]), "r.yaml": [resource("a")]})
+    assert caught.value.code == "function-unknown" and "'hooks'" in caught.value.why
+
+
+@pytest.mark.parametrize(
+    ("condition", "runs"),
+    [
+        ("r.metadata.namespace == 'shop'", False),
+        ("r.metadata.namespace == ''", True),
+        ("'team' in r.metadata.annotations", False),
+        ("r.kind == 'Switch' && r.spec.tls == 'off'", True),
+    ],
+)
+def test_a_condition_sees_resources_as_in_kpt(condition, runs):
+    switch = "apiVersion: a/v1\nkind: Switch\nmetadata: {name: a}\nspec: {tls: off}\n"
+    entry = LABEL | {"when": f"resources.exists(r, {condition})"}
+    result = render({"Kptfile": kptfile(entry), "r.yaml": switch})["a"]
+    assert ("labels" in result["metadata"]) == runs
+    assert result["spec"]["tls"] is False  # it got no quotes
+
+
+def test_a_replacement_reads_a_boolean_word_as_text():
+    target = {
+        "select": {"name": "b"},
+        "fieldPaths": ["flag"],
+        "options": {"delimiter": "=", "index": 1},
+    }
+    replacement = {"source": {"name": "a", "fieldPath": "tls"}, "targets": [target]}
+    config = resource("c", "ApplyReplacements", "fn.kpt.dev/v1alpha1", replacements=[replacement])
+    files = {"Kptfile": kptfile({"image": "apply-replacements:v0.1.1", "configPath": "c.yaml"})}
+    files |= {"c.yaml": [config], "a.yaml": yaml.safe_dump(resource("a")) + "tls: off\n"}
+    assert render(files | {"b.yaml": [resource("b", flag="--tls=x")]})["b"]["flag"] == "--tls=off"

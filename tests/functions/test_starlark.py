@@ -93,6 +93,12 @@ def test_numbers_keep_their_formatting():
     assert changed(tree) == {"web.yaml": text.replace("[", "[5, ")}
 
 
+def test_boolean_words_are_strings_and_keep_their_formatting():
+    text = WEB + "    hostNetwork: yes\nmodes: [on, 'on']\n"
+    tree = package('web["modes"].append(web["spec"]["hostNetwork"] + "-x")', {"web.yaml": text})
+    assert changed(tree) == {"web.yaml": text.replace("'on']", "'on', yes-x]")}
+
+
 def test_twins_stay_in_their_files_if_a_script_replaces_their_annotations():
     source = 'for r in items[2:]: r["metadata"]["annotations"] = {}'
     assert changed(package(source, {"twin.yaml": WEB.replace(": 1", ": 7")})) == {}

@@ -139,6 +139,27 @@ def test_validators_warn_or_are_named_and_change_nothing(site):
         assert "skipped the validator kubeval" in str(report["notes"])
 
 
+def test_a_failed_validator_is_always_printed_and_can_fail_a_render(site):
+    failing = SCRIPT | {"configMap": {"source": 'fail("no owner")'}}
+    prepare(site, with_steps(NAMESPACE, validators=[failing]), is_rendered=False)
+    refused = site.run("render", "base", "--fail-on-warning")
+    assert refused.code == 3 and "no owner" in refused.out
+    assert "shop" not in Path("base/a.yaml").read_text()
+    for flag in ("-q", "-qq", "--format=diff", "--format=mutations", "--format=markdown"):
+        done = site.run("render", "base", flag)
+        assert done.code == 0 and "no owner" in done.out + done.err
+        assert "already rendered" not in done.out
+
+
+@pytest.mark.parametrize("field", [{"when": "false"}, {"unless": "true"}])
+def test_setters_that_upstream_restricts_do_not_reach_additions(site, field):
+    added = config_map("b", k="v") + PLACEHOLDER
+    upstream = {"Kptfile": with_steps(SETTERS | field), "b.yaml": added}
+    prepare(site, with_steps(SETTERS), upstream=upstream)
+    pkgupdate.update("base", "v2")
+    assert "pool: unset" in Path("base/b.yaml").read_text()
+
+
 @pytest.mark.parametrize("seed", range(16))
 def test_a_strict_update_leaves_a_copy_rendered_or_asks_for_a_render(site, seed):
     rng = random.Random(seed)

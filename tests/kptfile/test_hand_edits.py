@@ -69,9 +69,28 @@ def test_an_update_keeps_the_field_of_a_newer_kpt(site):
         "status: {conditions: [{type: a, since: now}]}",
     ],
 )
-def test_check_accepts_what_kpt_can_read(tmp_path, run, processes, more):
+def test_check_reports_what_kpt_cannot_read(tmp_path, run, processes, more):
     folder = tmp_path / "shop"
     folder.mkdir()
     (folder / KPTFILE).write_text(kptfile("shop", more=f"{more}\n"))
-    code = run("check", str(folder)).code
-    assert code == subprocess.run(["kpt", "fn", "render", folder], capture_output=True).returncode
+    done = run("check", str(folder))
+    is_reported = done.code == 1 or "unknown field" in done.err
+    kpt = subprocess.run(["kpt", "fn", "render", folder], capture_output=True)
+    assert is_reported == bool(kpt.returncode)
+
+
+@pytest.mark.parametrize(
+    ("more", "code", "text"),
+    [
+        ("info: {steward: us}", 0, "note: "),
+        ("pipeline: {mutators: [{image: a, timeout: 5s}]}", 0, "'timeout'"),
+        ("info: {Licence: a}", 1, "did you mean 'license'?"),
+        ("pipline: {}", 1, "did you mean 'pipeline'?"),
+        ("mutators: []", 1, "belongs elsewhere"),
+        ("pipeline: {mutators: [{image: a, config: {a: b}}]}", 1, "'config'"),
+    ],
+)
+def test_only_a_misspelled_or_misplaced_field_fails(tmp_path, run, processes, more, code, text):
+    (tmp_path / KPTFILE).write_text(kptfile("shop", more=f"{more}\n"))
+    done = run("check", str(tmp_path))
+    assert done.code == code and text in done.out + done.err

@@ -48,7 +48,12 @@ def check(
     Exits 1 if any are found.
     """
     from pkgupdate.git import findings
-    from pkgupdate.git.checks import check_packages, find_packages, package_warnings
+    from pkgupdate.git.checks import (
+        check_packages,
+        find_packages,
+        new_field_notes,
+        package_warnings,
+    )
     from pkgupdate.git.process import Git
     from pkgupdate.git.repair import repair_package
     from pkgupdate.merge.warnings import MergeWarning, fatal_warning_error
@@ -76,6 +81,9 @@ def check(
         for w in package_warnings(root, start, fail_on_warning)
         if w.file not in broken
     ]
+    for root in roots:
+        for note in new_field_notes(root, start):
+            console.print_note(f"note: {note}")
     if build and roots:
         from pkgupdate.git.branch_builds import broken_builds
 

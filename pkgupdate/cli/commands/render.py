@@ -7,18 +7,25 @@ from typing import Annotated
 
 import typer
 
-from pkgupdate.cli import output
+from pkgupdate.cli import console, output
 from pkgupdate.cli.completion import complete_package
-from pkgupdate.cli.options import ExitCodeOption, Format, FormatOption, load_settings
+from pkgupdate.cli.options import (
+    ExitCodeOption,
+    FailOnWarningOption,
+    Format,
+    FormatOption,
+    load_settings,
+)
 from pkgupdate.functions.kpt_render import RenderSettings
 from pkgupdate.journal.journal import apply_changes
-from pkgupdate.merge.warnings import apply_warning_rules
+from pkgupdate.merge.warnings import apply_warning_rules, fatal_warning_error
 from pkgupdate.operations.next_steps import next_steps
 from pkgupdate.operations.target import enclosing_package
 from pkgupdate.planning.packages import own_view
 from pkgupdate.planning.plan import lock_and_recover
 from pkgupdate.planning.rendering.own_render import render_own_files
 from pkgupdate.report.report import make_report
+from pkgupdate.secrets.printable import printable
 
 
 def render(
@@ -34,27 +41,40 @@ def render(
     ] = False,
     form: FormatOption = Format.TEXT,
     exit_code: ExitCodeOption = False,
+    fail_on_warning: FailOnWarningOption = None,
 ) -> int:
     """Run the functions of a package's pipeline on its files.
 
-    Unchanged values keep their formatting. `undo` reverts the result.
+    Unchanged values keep their formatting. `undo` reverts the result. A validator that fails is a
+    warning.
     """
     root = enclosing_package(package)
     config = load_settings(context, root)
     settings = RenderSettings.from_config(config, best_effort=best_effort)
     with lock_and_recover(root) as notes:
         done = render_own_files(own_view(root), settings)
-        if not dry_run:
+        warnings = apply_warning_rules(done.warnings, config.policy())
+        refusal = fatal_warning_error(warnings)
+        is_written = not dry_run and not refusal
+        if is_written:
             apply_changes(root, done.changes)
     report = make_report(
         "render",
         (),
         done.changes,
         notes=[*notes, *done.notes],
-        warnings=apply_warning_rules(done.warnings, config.policy()),
-        next_steps=next_steps({root: done.changes}) if done.changes and not dry_run else (),
-        dry_run=dry_run,
-        standing="already rendered.",
+        warnings=warnings,
+        next_steps=next_steps({root: done.changes}) if done.changes and is_written else (),
+        dry_run=not is_written,
+        standing="" if warnings else "already rendered.",
     )
     output.print_report(report, form, config.policy())
+    if form in ("diff", "mutations") or (
+        form == "text" and console.is_quiet()
+    ):  # these show no warnings
+        for warning in warnings:
+            text = f"warning: {printable(warning.file)}: {warning.text}"
+            console.print_message(text, is_needed=True)
+    if refusal:
+        raise refusal
     return output.report_exit_code(report, wanted=exit_code)

@@ -123,7 +123,7 @@ def _pipeline_problems(index: ReferenceIndex, folder: str) -> set[str]:
         lambda path: path_in(folder, path) in index.paths,
         read=lambda path: index.text(path_in(folder, path)) or None,
     )
-    return {problem.message for problem in problems}
+    return {problem.message for problem in problems if not problem.may_be_new}
 
 
 def _target_namespace(index: ReferenceIndex, folder: str) -> str:

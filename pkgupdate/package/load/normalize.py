@@ -23,6 +23,7 @@ from pkgupdate.document.values import (
     Missing,
     Value,
     restore_null_fields,
+    restore_number_formatting,
 )
 from pkgupdate.errors import DocumentError
 from pkgupdate.field_paths import Path
@@ -149,8 +150,10 @@ def has_same_data(
 
 
 def _is_same_ignoring_kpt_metadata(original: MaybeValue, local: MaybeValue) -> bool:
-    """Compare data, ignoring what kpt added or dropped."""
+    """Compare data, ignoring what kpt added, dropped or reformatted."""
     before, now = without_fetch_metadata(original), without_fetch_metadata(local)
+    if not isinstance(now, Missing):
+        now = restore_number_formatting(before, now)
     return before == (
         restore_null_fields(before, now) if IDENTIFIER in _annotations_map(local) else now
     )

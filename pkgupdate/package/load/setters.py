@@ -23,6 +23,8 @@ from pkgupdate.errors import DocumentError
 from pkgupdate.field_paths import Path
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.functions import (
+    CONFIG_LOCATION,
+    is_restricted,
     matches_config_ref,
     owning_package_directory,
     pipeline_functions,
@@ -53,7 +55,6 @@ from pkgupdate.references.image_ref import image_name
 from pkgupdate.schema import SchemaSet
 
 FUNCTION: Final = "apply-setters"
-_REFERENCES: Final = ("configPath", "configRef")
 
 
 class MovedSetters(NamedTuple):
@@ -104,7 +105,7 @@ def moved_setters(kptfile: str, sources: PackageVersions, policy: Policy) -> Mov
     """Detect setters that moved into or out of a Kptfile; None if not, or if unclear."""
     if not policy.refinements.fills_setters or len({s.entry(kptfile) for s in sources}) == 1:
         return None
-    if not any(key in (s.text(kptfile) or "") for s in sources[:2] for key in _REFERENCES):
+    if not any(key in (s.text(kptfile) or "") for s in sources[:2] for key in CONFIG_LOCATION):
         return None
     try:
         original, upstream, local = (_locate_setters(source, kptfile) for source in sources)
@@ -155,7 +156,7 @@ def _locate_setters(source: PackageVersion, kptfile: str) -> _Location | None:
 
 def _has_external_config(function: Mapping[Value, Value]) -> bool:
     """Return whether a function's config is outside the Kptfile."""
-    return any(key in function for key in _REFERENCES)
+    return any(key in function for key in CONFIG_LOCATION)
 
 
 def _referenced_configs(
@@ -235,7 +236,7 @@ def function_config_values(
         return {}
     try:
         found = _find_mutator(Document(text).data, function)
-        if found is None or _has_selectors(found):
+        if found is None or is_restricted(found):
             return {}
         if "configPath" not in found:
             return config_strings(found.get("configMap"))
@@ -397,7 +398,11 @@ class PackageSetters:
             functions = documents.map(lambda d: _find_mutator(d.data if d else None))
             if functions.local is None:
                 return self._setters_added_upstream(directory, documents)
-            if documents.local is None or _has_selectors(functions.local):
+            was_restricted, is_restricted_upstream, is_restricted_locally = functions.map(
+                lambda function: is_restricted(function or {})
+            )
+            becomes_restricted = is_restricted_upstream and not was_restricted
+            if documents.local is None or is_restricted_locally or becomes_restricted:
                 return None
             moved = moved_setters(kptfile, self._sources, self._policy)
             is_inline = not _has_external_config(functions.local)
@@ -442,7 +447,7 @@ class PackageSetters:
         """Return the setters of a function that upstream adds, which has not run locally."""
         is_new = documents.original is None or _find_mutator(documents.original.data) is None
         function = self._merged_function(directory, documents) if is_new else None
-        if function is None or _has_selectors(function):
+        if function is None or is_restricted(function):
             return None
         if _has_external_config(function):
             found = self._merge_file_setters(
@@ -533,11 +538,6 @@ def _find_mutator(kptfile: MaybeValue | None, name: str = FUNCTION) -> dict[Valu
         and image_name(image).rpartition("/")[2] == name
     ]
     return found[0] if len(found) == 1 else None
-
-
-def _has_selectors(function: Mapping[Value, Value]) -> bool:
-    """Return whether a function is restricted to some resources."""
-    return "selectors" in function or "exclude" in function
 
 
 def _config_map_data(config_map: MaybeValue) -> MaybeValue | None:
