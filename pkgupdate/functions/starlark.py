@@ -73,7 +73,7 @@ def run_script(
 def _interpret(request: str) -> bytes:
     """A process of its own can be stopped at any point, and has none of the user's tokens."""
     environment = {name: os.environ[name] for name in _NEEDED_BY_PYTHON if name in os.environ}
-    environment["GOMEMLIMIT"] = str(MAX_BYTES // 2)  # collect garbage before it counts
+    environment["GOMEMLIMIT"] = str(MAX_BYTES * 3 // 4)  # collect garbage before it counts
     try:
         return subprocess.run(
             [sys.executable, "-P", "-c", _START, *sys.path],
@@ -89,7 +89,7 @@ def _interpret(request: str) -> bytes:
     except subprocess.CalledProcessError:
         limit = f"{MAX_BYTES >> 20} MiB of memory"
         raise ScriptFailed(
-            f"the script needs more than {limit}, or its recursion has no end"
+            f"the interpreter crashed, or needs more than {limit} for data or recursion"
         ) from None
 
 

@@ -43,7 +43,7 @@ def run_script(script: str, resource_list: Any) -> Any:
     while True:
         try:
             interpreter.exec(source, filename="source")
-            return interpreter.eval('_pkgupdate_copy(_pkgupdate_output.get("items"))')
+            return interpreter.eval('_pkgupdate_as_data(_pkgupdate_output.get("items"))')
         except starlark_go.EvalError as error:
             message = error.error.partition(f":{error.line}:{error.column}: ")[2]
             message = message.removeprefix("fail: ")

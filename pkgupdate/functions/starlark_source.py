@@ -18,16 +18,29 @@ UNSUPPORTED: Final = "pkgupdate-unsupported "
 """Starts the error by which a script is left to kpt."""
 
 PRELUDE: Final = f"""
-def _pkgupdate_copy(value, depth=0):
+def _pkgupdate_thaw(value):
+    if type(value) == "dict":
+        copy, fields = dict(value), value.items()
+    elif type(value) == "list":
+        copy, fields = list(value), enumerate(value)
+    else:
+        return value
+    for key, item in fields:
+        if type(item) != "string":
+            copy[key] = _pkgupdate_thaw(item)
+    return copy
+
+def _pkgupdate_as_data(value, depth=0):
     if depth > 200:
         fail("a value is cyclic, or nested too deeply")
     kind = type(value)
     if kind == "dict":
         if [key for key in value if type(key) not in ("string", "int")]:
             fail("{UNSUPPORTED}a key is neither a string nor an integer")
-        return {{_pkgupdate_copy(k): _pkgupdate_copy(v, depth + 1) for k, v in value.items()}}
+        keys = [_pkgupdate_as_data(key) for key in value]
+        return {{key: _pkgupdate_as_data(value[key], depth + 1) for key in keys}}
     if kind in ("list", "tuple"):
-        return [_pkgupdate_copy(item, depth + 1) for item in value]
+        return [_pkgupdate_as_data(item, depth + 1) for item in value]
     if kind == "string" and "\\0" in value:  # the binding would cut the string there
         fail("{UNSUPPORTED}a string has a NUL character")
     if kind not in ("string", "int", "float", "bool", "NoneType"):
@@ -43,10 +56,10 @@ def _pkgupdate_module(**members):
 
 def _pkgupdate_function(name):
     def call(*args, **kwargs):
-        request = repr(_pkgupdate_copy([name, args, kwargs]))
+        request = repr(_pkgupdate_as_data([name, args, kwargs]))
         if request not in _pkgupdate_answers:
             fail("{CALL}" + request)
-        return _pkgupdate_copy(_pkgupdate_answers[request])
+        return _pkgupdate_thaw(_pkgupdate_answers[request])
     return call
 
 def _pkgupdate_has_type(item, api_version, kind):
@@ -73,7 +86,7 @@ def print(*args, **kwargs):
 """Runs before the script. The binding freezes its input, so the script gets copies."""
 
 _FIRST_LINE: Final = (
-    "_pkgupdate_output = _pkgupdate_copy(_pkgupdate_input); "
+    "_pkgupdate_output = _pkgupdate_thaw(_pkgupdate_input); "
     "ctx = _pkgupdate_module(resource_list=_pkgupdate_output, environment={})\n"
 )
 _MODULES: Final = {
