@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import re
+import time
 from collections import defaultdict
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import suppress
@@ -12,6 +13,7 @@ from functools import cmp_to_key, partial
 from pathlib import Path
 from typing import Any, Final
 
+from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.document.stream import Part, Stream, strip_start_marker
 from pkgupdate.errors import Location, PackageError, UpstreamError
 from pkgupdate.kptfile import KPTFILE
@@ -25,7 +27,14 @@ from pkgupdate.secrets.printable import printable
 from pkgupdate.sources.addresses import SourceAddress, parse_oci
 from pkgupdate.sources.chart_projects import chart_releases
 from pkgupdate.sources.content import DEFAULT_NAME
-from pkgupdate.sources.helm_chart import Chart, Keys, builtin_api_versions, leaf_values, load_values
+from pkgupdate.sources.helm_chart import (
+    Chart,
+    Keys,
+    builtin_api_versions,
+    calls_now,
+    leaf_values,
+    load_values,
+)
 from pkgupdate.sources.helm_effects import (
     MAX_TRIALS,
     TrialRenders,
@@ -190,12 +199,17 @@ class HelmSource:
                 folder
             )
             render = partial(self._render, archive, options)
-            outputs = render({}, ()), render({}, ())
+            first_output = render({}, ())
+            chart = Chart(content := archive.read_bytes(), self.source)
+            own_values = map(decode_lenient, self.values.values())
+            if chart.reads_clock or any(map(calls_now, own_values)):
+                # A timestamp is recognised as generated only if the two renders differ in it.
+                time.sleep(1 - time.time() % 1)
+            outputs = first_output, render({}, ())
             split = partial(split_render, is_one_file="output" in options)
             (first, omitted), (second, _) = map(split, outputs)
             if not first:
                 raise bad_content_error(self.source, "renders no resources")
-            chart = Chart(content := archive.read_bytes(), self.source)
             trials, given = TrialRenders(render, *outputs), values_with_source_file(self.values)
             apis = _missing_apis(chart, options, trials)
             unused = tuple(unused_values(chart, given, trials))

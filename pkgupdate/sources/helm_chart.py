@@ -24,6 +24,15 @@ _WHOLE: Final = (
 )
 """The ways in which a template copies a map with all its keys."""
 _ASKED = re.compile(r"""(?:APIVersions\.Has|apiVersions\.has" \(dict "version") +"([\w./-]+)\"""")
+_ACTION = re.compile(r"\{\{(.*?)\}\}", re.DOTALL)
+_COMMENT_OR_STRING = re.compile(r'/\*.*?\*/|"(?:[^"\\]|\\.)*"|`[^`]*`', re.DOTALL)
+_NOW = re.compile(r"(?<![\w.$])(?:now|ago)\b")
+
+
+def calls_now(template: str) -> bool:
+    """Return whether a template reads the clock."""
+    actions = (_COMMENT_OR_STRING.sub("", action) for action in _ACTION.findall(template))
+    return any(map(_NOW.search, actions))
 
 
 def load_values(content: bytes) -> dict[Any, Any]:
@@ -111,6 +120,12 @@ class Chart:
     def queried_api_versions(self) -> list[str]:
         """The APIs that templates look up in `.Capabilities.APIVersions`."""
         return sorted({api for _, text in self._templates for api in _ASKED.findall(text)})
+
+    @property
+    def reads_clock(self) -> bool:
+        """Whether its output may have the time of rendering. `tpl` makes values templates too."""
+        values = (decode_lenient(content) for _, content in self._defaults)
+        return any(map(calls_now, (*(text for _, text in self._templates), *values)))
 
     @property
     def distinguishes_upgrades(self) -> bool:
