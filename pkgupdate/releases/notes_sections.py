@@ -84,8 +84,9 @@ def split_sections(
         elif is_bare and _ends(heading, block, step) and _is_own_entry(heading):
             entry = Entry(f"- {heading.text}", (heading.text,), True)
             yield Section(parents[-1] if parents else whole, (entry,), tuple(parents[:-1]))
-        is_directly_below = is_bare and not entries and heading.is_announcing
-        is_subtitle = is_directly_below and says("subtitle", block.text)
+        # Only a release has a subtitle. After an empty "Breaking Changes", a new section starts.
+        is_release = heading.is_announcing and heading.urgency is Urgency.NONE
+        is_subtitle = is_release and is_bare and not entries and says("subtitle", block.text)
         while path and not is_subtitle and _ends(path[-1], block, step):
             path.pop()
         if block.text:
