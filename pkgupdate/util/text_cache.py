@@ -10,7 +10,7 @@ _Result = TypeVar("_Result")
 _Text = TypeVar("_Text", str, bytes)
 
 MAX_CHARACTERS: Final = 2_000_000
-"""Of one cache. Texts differ too much in size for a limit on their number, as in `lru_cache`."""
+"""The usual capacity. Texts differ too much in size for a limit on their number."""
 _ENTRY_OVERHEAD: Final = 100
 
 
@@ -22,7 +22,8 @@ class TextCache(Generic[_Result]):
 
     instances: ClassVar[list[TextCache[Any]]] = []
 
-    def __init__(self) -> None:
+    def __init__(self, *, capacity: int = MAX_CHARACTERS) -> None:
+        self._capacity = capacity
         self.instances.append(self)
         self.clear()
 
@@ -34,12 +35,12 @@ class TextCache(Generic[_Result]):
     def get(self, key: Hashable, size: int, compute: Callable[[], _Result]) -> _Result:
         """Return the result for a key that keeps `size` characters in memory."""
         size += _ENTRY_OVERHEAD
-        if size > MAX_CHARACTERS // 2:
+        if size > self._capacity // 2:
             return compute()
         if known := self._results.get(key):
             return known[0]
         result = compute()
-        if self._size + size > MAX_CHARACTERS:
+        if self._size + size > self._capacity:
             self.clear()
         self._results[key] = (result,)
         self._size += size

@@ -98,8 +98,16 @@ def without_shared_schemas(old: str, new: str, *, has_fields: bool = False) -> t
     # If both have keys of their own, those may differ only in quotes or indentation.
     if has_fields and before.keys() <= after.keys():
         after |= dict.fromkeys(after.keys() - before.keys(), " {}")
+    required = [
+        [value for key, value in side.items() if key.strip() == "required"]
+        for side in (before, after)
+    ]
+    # Whether a newly required field can be missing depends on its default.
+    keeps_fields = not has_fields and required[0] != required[1]
     for key in before.keys() & after.keys():
         name = key.strip()
+        if keeps_fields and name == "properties":
+            continue
         if before[key] == after[key]:
             del before[key], after[key]
         elif has_fields or name in _NESTED_SCHEMAS:

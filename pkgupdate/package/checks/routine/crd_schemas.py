@@ -7,7 +7,6 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from enum import Enum, auto
-from functools import lru_cache
 from typing import Any, Final, NamedTuple
 
 from pkgupdate.document.document import Document
@@ -19,6 +18,7 @@ from pkgupdate.package.model.excerpts import cut_block_schemas, without_shared_s
 from pkgupdate.references.fields import field_values, value_at_path
 from pkgupdate.references.index import Manifest
 from pkgupdate.util.regex import regex
+from pkgupdate.util.text_cache import TextCache
 
 _REQUIRED: Final = "becomes required"
 _NOT_SPEC: Final = ("apiVersion", "kind", "metadata", "status")
@@ -91,8 +91,14 @@ class _CutCrd(NamedTuple):
         return self.blocks[schema] if is_number else None
 
 
-@lru_cache(maxsize=512)
+_CUTS: Final[TextCache[_CutCrd]] = TextCache(capacity=4_000_000)
+
+
 def _cut(crd: str) -> _CutCrd:
+    return _CUTS.get(crd, len(crd), lambda: _cut_once(crd))
+
+
+def _cut_once(crd: str) -> _CutCrd:
     text, blocks = cut_block_schemas(crd)
     whole = Manifest(Part(crd, "", 1), None)
     outline = whole.reduced_to(text)
@@ -127,9 +133,17 @@ def served_versions(crd: Any, flag: str = "name") -> list[str]:
     return [str(v.get("name")) for v in versions if v.get("served", True) and v.get(flag)]
 
 
-@lru_cache(maxsize=256)  # the verdict, each build and the report ask about the same texts
+_COMPARISONS: Final[TextCache[CrdComparison]] = TextCache(capacity=12_000_000)
+"""The verdict, each build and the report ask about the same texts, which can be megabytes."""
+
+
 def compare_crds(old_text: str, new_text: str) -> CrdComparison:
     """Compare two versions of a CRD."""
+    texts, size = (old_text, new_text), len(old_text) + len(new_text)
+    return _COMPARISONS.get(texts, size, lambda: _compare_once(*texts))
+
+
+def _compare_once(old_text: str, new_text: str) -> CrdComparison:
     old, new = _cut(old_text), _cut(new_text)
     before, after = old.schemas(), new.schemas()
     changes: list[SchemaChange] = []
@@ -178,7 +192,7 @@ def _field_changes(old: Any, new: Any, path: tuple[str, ...]) -> Iterator[Schema
             yield SchemaChange(Aspect.ADDED, field)
         else:
             yield from _field_changes(old_fields[name], new_fields[name], field)
-    for name in sorted(_required(new) - _required(old)):
+    for name in sorted(_required(new) - _required(old) - _with_default(new_fields)):
         yield SchemaChange(Aspect.NARROWED, (*path, name), _REQUIRED)
     stricter = []
     for keyword in old | new:
@@ -234,3 +248,8 @@ def _as_map(value: Any) -> dict[str, Any]:
 
 def _required(schema: Any) -> set[str]:
     return set(map(str, field_values(schema, "required.*", "allOf.*.required.*")))
+
+
+def _with_default(fields: dict[str, Any]) -> set[str]:
+    """These are never missing, because the API server fills in defaults before it validates."""
+    return {name for name, schema in fields.items() if _as_map(schema).get("default") is not None}

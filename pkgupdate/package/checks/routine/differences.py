@@ -10,7 +10,7 @@ from typing import Final, NamedTuple
 from pkgupdate.document.alignment import align_best
 from pkgupdate.document.config_files import config_format_by_name
 from pkgupdate.document.document import Document
-from pkgupdate.document.values import MISSING, MaybeValue, Missing, Value, key_text
+from pkgupdate.document.values import MISSING, NULL, MaybeValue, Missing, Value, key_text
 from pkgupdate.errors import DocumentError
 from pkgupdate.field_paths import Keyed, Path, Segment
 from pkgupdate.merge.match.cli_flags import is_flag
@@ -20,6 +20,7 @@ from pkgupdate.util.file_names import MANIFEST_SUFFIXES
 
 _MAX_EMBEDDED: Final = 100_000
 """Longer embedded files, such as dashboards, are not parsed. A change to one is not routine."""
+_STRING_MAPS: Final = (("metadata", "annotations"), ("metadata", "labels"))
 
 
 class Action(StrEnum):
@@ -106,6 +107,10 @@ def _parse_embedded(name: str, text: str) -> dict[Value, Value] | None:
 def _refined(difference: Difference) -> Iterator[Difference]:
     path, old, new = difference[:3]
     owner = difference.new_parent
+    if path[-2:] in _STRING_MAPS:
+        # A template leaves `annotations: null` where it has none, which Kubernetes reads as unset.
+        old, new = (MISSING if side == NULL else side for side in (old, new))
+        difference = difference._replace(old=old, new=new)
     if old == new:
         return
     if isinstance(old, dict) and isinstance(new, dict):
