@@ -12,7 +12,8 @@ from typing import NamedTuple
 
 from pkgupdate import profiles
 from pkgupdate.adoption.features import Key
-from pkgupdate.adoption.well_known import WORKLOAD_KINDS
+from pkgupdate.merge.resource_id import CRD_KIND
+from pkgupdate.references.importance import is_workload
 
 
 class Traits(NamedTuple):
@@ -43,11 +44,10 @@ def group_by_add_on(paths: Iterable[str], manifests: Mapping[str, Traits]) -> li
     by_folder = defaultdict(list)
     for path in paths:
         by_folder[posixpath.dirname(path)].append(path)
-    main_kinds = (*WORKLOAD_KINDS, "CustomResourceDefinition")
     groups: dict[frozenset[Key], list[str]] = defaultdict(list)
     for files in by_folder.values():
         keys = frozenset(key for path in files for key in manifests[path].keys)
-        main_keys = frozenset((kind, name) for kind, name in keys if kind in main_kinds)
+        main_keys = frozenset(key for key in keys if is_workload(key[0]) or key[0] == CRD_KIND)
         groups[main_keys or keys] += files
     return list(groups.values())
 
@@ -55,17 +55,17 @@ def group_by_add_on(paths: Iterable[str], manifests: Mapping[str, Traits]) -> li
 def _left_roles(kinds: Mapping[str, Set[str]], left: Set[str]) -> Iterator[tuple[str, str]]:
     """If the copy has a ClusterRole already, a further one is probably the team's addition."""
     copied = {kind for path in kinds if path not in left for kind in kinds[path]}
-    if "ClusterRole" not in copied and not copied.isdisjoint(WORKLOAD_KINDS):
+    if "ClusterRole" not in copied and any(map(is_workload, copied)):
         roles = (path for path in kinds if "ClusterRole" in kinds[path])
         yield from ((path, "a ClusterRole beside a copied workload") for path in roles)
 
 
 def _operator_files(kinds: Mapping[str, Set[str]]) -> Iterator[tuple[str, str]]:
     """A team's own application rarely has a CRD, or a ClusterRole beside its workload."""
-    workloads = {path for path in kinds if not kinds[path].isdisjoint(WORKLOAD_KINDS)}
+    workloads = {path for path in kinds if any(map(is_workload, kinds[path]))}
     roles = {path for path in kinds if "ClusterRole" in kinds[path]}
     if workloads and roles:
         # If each file with a role is complete, the workloads beside them are something else.
         files = roles if roles <= workloads else kinds
         yield from ((path, "a ClusterRole beside a workload") for path in files)
-    yield from ((path, "a CRD") for path in kinds if "CustomResourceDefinition" in kinds[path])
+    yield from ((path, "a CRD") for path in kinds if CRD_KIND in kinds[path])

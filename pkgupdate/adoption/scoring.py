@@ -10,8 +10,8 @@ from math import log2
 from typing import Final, NamedTuple
 
 from pkgupdate.adoption.features import Features, Key
-from pkgupdate.adoption.well_known import WORKLOAD_KINDS
 from pkgupdate.package.model.file_types import is_kustomization
+from pkgupdate.references.importance import is_workload
 
 Documents = Mapping[str, Sequence[Features]]
 """The documents of each file."""
@@ -204,7 +204,7 @@ def copied_files(local: Documents, versions: Iterable[Documents]) -> list[str]:
 
 def _is_workload_patch(document: Features) -> bool:
     """A folder may hold the patch for a component that only another cluster has copied."""
-    return document.key[0] in WORKLOAD_KINDS and _IMAGE not in document.masked
+    return is_workload(document.key[0]) and _IMAGE not in document.masked
 
 
 _IMAGE: Final = "image: *"

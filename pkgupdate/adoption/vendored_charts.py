@@ -12,10 +12,14 @@ from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.package.model.manifests import split_manifests
 from pkgupdate.package.model.sources import ancestors
 from pkgupdate.references.fields import field_values
+from pkgupdate.references.importance import is_workload
+from pkgupdate.references.index import Manifest
 from pkgupdate.upstream.tag_families import mentions_chart
 from pkgupdate.util.regex import regex
 
 _CLONE_URL: Final = regex(r"https://\w[\w.-]*(?::\d{1,4})?(?:/\w[\w.-]*)+\.git")
+_KIND: Final = regex(r"(?m)^kind: *[\"']?(\w+)")
+"""A template is no valid YAML before it is rendered."""
 
 
 def vendored_charts(
@@ -30,6 +34,7 @@ def vendored_charts(
         urls = (url for d in documents for url in field_values(d.data, "sources.*", "home"))
         sources = [source for source in map(_git_source, map(str, urls)) if source]
         is_own = any(source.is_in(own_addresses) for source in sources)
+        is_own = is_own or _only_wraps_dependency(chart, documents, paths, read)
         path = chart if f"{chart}/templates" in folders and not is_own else crds
         sources = [source for source in sources if not source.is_in(own_addresses)]
         if sources and path in folders and charts.isdisjoint(ancestors(chart)):
@@ -39,6 +44,22 @@ def vendored_charts(
                 doubt += f". If you copied only the CRDs, adopt {crds}"
             evidence = (Evidence(file, source.address),)
             yield Proposal(path, source, evidence, doubts=(doubt,), is_guess=True)
+
+
+def _only_wraps_dependency(
+    chart: str, metadata: Sequence[Manifest], paths: Set[str], read: Callable[[str], str]
+) -> bool:
+    """A wrapper configures a dependency that runs the program, and links to that program too."""
+    fields = ("dependencies.*.name", "dependencies.*.alias")
+    dependencies = {str(name) for file in metadata for name in field_values(file.data, *fields)}
+    if not dependencies:
+        return False
+    values = split_manifests("", read(f"{chart}/values.yaml"))
+    configured = {str(key) for file in values if isinstance(file.data, dict) for key in file.data}
+    configured.update(str(name) for file in metadata for name in field_values(file.data, "name"))
+    templates = (path for path in paths if path.startswith(f"{chart}/templates/"))
+    kinds = (kind for path in templates for kind in _KIND.findall(read(path)))
+    return not dependencies.isdisjoint(configured) and not any(map(is_workload, kinds))
 
 
 def chart_field(files: Mapping[str, bytes], key: str) -> str:

@@ -16,13 +16,12 @@ from pkgupdate import profiles
 from pkgupdate.adoption.features import resource_keys_in_text
 from pkgupdate.adoption.rendered_file import source_comments
 from pkgupdate.references.image_fields import container_images, tagged_images
+from pkgupdate.references.importance import is_workload
 from pkgupdate.sources.addresses import VERSION
 from pkgupdate.upstream.versions import higher_version
 from pkgupdate.util.regex import regex
 
 _CRD: Final = "CustomResourceDefinition/"
-WORKLOAD_KINDS: Final = ("Deployment", "DaemonSet", "StatefulSet")
-_WORKLOADS: Final = tuple(f"{kind}/" for kind in WORKLOAD_KINDS)
 _NUMBER: Final = regex(r":v?(\d+\.\d+\.\d+(?:-(?:alpha|beta|rc)[\w.]*)?)")
 _VERSION_LABEL: Final = regex(r"app\.kubernetes\.io/version: *[\"']?v?(\d+\.\d+\.\d+)")
 
@@ -174,7 +173,7 @@ def _add_traces(recognition: Recognition, path: str, resources: set[str], images
     own_images = set(filter(upstream.has_image, images))
     if not own_resources and not own_images:
         return
-    workloads = {each for each in resources if each.startswith(_WORKLOADS)}
+    workloads = {each for each in resources if is_workload(each.partition("/")[0])}
     if not images:  # a workload without an image is a patch
         own_resources -= workloads
     namesakes = {each for each in workloads if own_images and upstream.name in each}

@@ -10,7 +10,7 @@ import yaml
 from pkgupdate.adoption.rendered_file import output_of_file
 from tests.support.adoption import resource
 from tests.support.generated_copies import charts, crd, documents
-from tests.support.known_upstreams import TABLE, known, manifest, shop  # noqa: F401
+from tests.support.known_upstreams import known, manifest, set_table, shop  # noqa: F401
 from tests.support.scanning import commands, write
 from tests.support.web_server import web_server
 
@@ -165,17 +165,17 @@ def test_new_resources_join_the_file_that_holds_the_folder(fork):
     assert [name for _, name in documents(fork.read("all.yaml"))] == [*"abcd"]
 
 
-def test_a_variant_at_the_root_of_its_repository_is_a_file(fork, known, monkeypatch):  # noqa: F811
+def test_a_variant_at_the_root_of_its_repository_is_a_file(fork, known):  # noqa: F811
     fork.release({"../all-in-one.yaml": shop("v1.2.0", "x", "y")}, "v1.2.0")
-    monkeypatch.setattr(TABLE, lambda: [known._replace(paths=["all-in-one.yaml"])])
+    set_table([known._replace(paths=["all-in-one.yaml"])])
     write(fork, {"shop/mine.yaml": shop("v1.2.0", "x", "y")})
     assert ".git/all-in-one.yaml" in fork.ok("adopt", "--scan", "--all")
 
 
-def test_a_variant_with_a_templates_suffix_is_found(fork, known, monkeypatch):  # noqa: F811
+def test_a_variant_with_a_templates_suffix_is_found(fork, known):  # noqa: F811
     for version in ("v1.2.0", "v1.2.1"):
         fork.release({"../deploy/shop.yaml.sed": shop(version, "x", "y")}, version)
-    monkeypatch.setattr(TABLE, lambda: [known._replace(paths=["deploy/shop.yaml.sed"])])
+    set_table([known._replace(paths=["deploy/shop.yaml.sed"])])
     write(fork, {"shop/mine.yaml": shop("v1.2.0", "x", "y")})
     assert ".git/deploy/shop.yaml.sed" in fork.ok("adopt", "--scan", "--all")
     fork.edit({})

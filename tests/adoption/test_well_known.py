@@ -11,12 +11,11 @@ import jsonschema
 import pytest
 
 import pkgupdate
-import pkgupdate.adoption.scan  # a first import under the fixture `known` would keep its table
 from pkgupdate.adoption.well_known import known_upstreams, recognize, rendered_chart
 from pkgupdate.errors import UpstreamError
 from pkgupdate.upstream.repository import Upstream
 from tests.support.adoption import resource
-from tests.support.known_upstreams import REPO, TABLE, known, manifest, shop
+from tests.support.known_upstreams import REPO, known, manifest, set_table, shop
 from tests.support.scanning import commands, proposed, write
 
 __all__ = ["known"]
@@ -227,11 +226,11 @@ def test_a_file_at_the_root_gives_its_name_to_the_package(fork, known):
     assert "name: store\n" in Path("Kptfile").read_text()
 
 
-def test_a_copy_of_a_path_that_no_release_has_is_found(fork, known, monkeypatch):
+def test_a_copy_of_a_path_that_no_release_has_is_found(fork, known):
     old = shop("0.1.0", "x", "y", "z")
     fork.release({"former.yaml": old})
     fork.release({"former.yaml": None})
-    monkeypatch.setattr(TABLE, lambda: [known._replace(paths=["p/one.yaml", "p/former.yaml"])])
+    set_table([known._replace(paths=["p/one.yaml", "p/former.yaml"])])
     write(fork, {"shop/all.yaml": old})
     assert pkgupdate.adopt("shop").base.path == "/p/former.yaml"
 
@@ -245,7 +244,7 @@ def test_a_path_that_the_table_lacks_wins_if_it_fits_clearly_better(fork, known)
 
 def test_adopt_without_an_address_takes_the_best_download(fork, known, monkeypatch):
     row = known._replace(paths=(), assets=["ha.yaml", "one.yaml"])
-    monkeypatch.setattr(TABLE, lambda: [row])
+    set_table([row])
     monkeypatch.setattr(
         "pkgupdate.sources.url.UrlSource._download",
         lambda _, url, name: shop(url.split("/")[-2], *"b" * url.endswith("ha.yaml")).encode(),

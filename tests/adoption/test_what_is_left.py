@@ -13,7 +13,7 @@ from pkgupdate.operations.adopt.scan import ScanReport, scan_for_copies
 from pkgupdate.planning.update_options import PackageSettings, RunOptions
 from tests.support.adoption import resource
 from tests.support.example import git
-from tests.support.known_upstreams import REPO, TABLE, known, manifest, shop  # noqa: F401
+from tests.support.known_upstreams import REPO, known, manifest, set_table, shop  # noqa: F401
 from tests.support.scanning import commands, write
 
 
@@ -80,12 +80,12 @@ def test_releases_in_one_folder_are_separate_although_one_has_no_version(fork, k
     assert paths == ["shop/latest.yaml", "shop/v1.0.0.yaml", "shop/v1.1.0.yaml"]
 
 
-def test_a_file_that_another_package_took_is_not_left(fork, known, monkeypatch):  # noqa: F811
+def test_a_file_that_another_package_took_is_not_left(fork, known):  # noqa: F811
     dns = manifest("Deployment/dns", "acme/dns:v3.0.0")
     other = known._replace(
         name="dns", source=f"{REPO}-dns", resources=["Deployment/dns"], images=["acme/dns"]
     )
-    monkeypatch.setattr(TABLE, lambda: [known, other._replace(note="check it")])
+    set_table([known, other._replace(note="check it")])
     rbac = manifest("ClusterRole/shop")
     fork.release({"dns.yaml": dns, "rbac.yaml": rbac, "one.yaml": shop("v1.2.0")}, "v1.2.0")
     write(fork, {"shop/dns.yaml": dns, "shop/one.yaml": shop("v1.2.0"), "shop/rbac.yaml": rbac})
@@ -109,7 +109,7 @@ def test_git_is_tried_for_a_download_that_shows_no_release(
     is_tracked,
 ):
     row = known._replace(assets=["shop.yaml"], assets_since="2.0.0")
-    monkeypatch.setattr(TABLE, lambda: [row])
+    set_table([row])
     write(fork, {"shop/all.yaml": shop("latest") + added})
     output = fork.run("adopt", "--scan", "--all").out
     assert Path("shop/Kptfile").exists() == is_tracked

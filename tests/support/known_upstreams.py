@@ -2,11 +2,10 @@
 
 import pytest
 
-from pkgupdate.adoption.well_known import KnownUpstream
+from pkgupdate.adoption.well_known import KnownUpstream, known_upstreams
 from tests.support.adoption import resource
 
 REPO = "https://github.com/acme/shop"
-TABLE = "pkgupdate.adoption.well_known.known_upstreams"
 
 
 def manifest(key, image="", labels=""):
@@ -29,9 +28,15 @@ def known(fork, monkeypatch):
     row = KnownUpstream(
         "shop", REPO, ["Deployment/shop"], ["acme/shop"], ["p/one.yaml", "p/*.yaml"]
     )
-    monkeypatch.setattr(TABLE, lambda: [row])
+    set_table([row])
     monkeypatch.setenv("GIT_CONFIG_COUNT", "2")
     for number, suffix in enumerate(("", ".git")):
         monkeypatch.setenv(f"GIT_CONFIG_KEY_{number}", f"url.file://{fork.upstream}.insteadOf")
         monkeypatch.setenv(f"GIT_CONFIG_VALUE_{number}", REPO + suffix)
-    return row
+    yield row
+    known_upstreams.cache_clear()
+
+
+def set_table(rows):
+    """Replace the rows until the fixture `known` ends, for every module that has imported them."""
+    known_upstreams()[:] = rows

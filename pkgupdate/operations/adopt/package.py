@@ -11,7 +11,6 @@ from pathlib import Path
 from shlex import quote
 
 from pkgupdate.adoption.base import Coverage
-from pkgupdate.adoption.well_known import WORKLOAD_KINDS
 from pkgupdate.errors import PackageError, UpstreamError
 from pkgupdate.journal.journal import apply_changes
 from pkgupdate.kptfile.kptfile import GIT_FILES, GIT_JOINED, GIT_TYPES, format_upstream
@@ -31,6 +30,7 @@ from pkgupdate.planning.packages import convert_read_errors
 from pkgupdate.planning.repositories import Repositories
 from pkgupdate.planning.source_adapters import has_other_versions
 from pkgupdate.planning.update_options import PackageSettings, RunOptions, UpdateRequest
+from pkgupdate.references.importance import is_workload
 from pkgupdate.report.brief import kind_and_name
 from pkgupdate.secrets.printable import printable
 from pkgupdate.sources.addresses import SourceAddress, parse_source
@@ -236,7 +236,7 @@ def _unmatched_workloads(adoption: Adoption) -> Iterator[str]:
     added, deleted = (_changed_resources(adoption, change) for change in ("added", "deleted"))
     for local, upstream in product(added, deleted):
         ours, theirs = parse_resource_id(local), parse_resource_id(upstream)
-        are_workloads = ours.kind in WORKLOAD_KINDS and theirs.kind in WORKLOAD_KINDS
+        are_workloads = is_workload(ours.kind) and is_workload(theirs.kind)
         if are_workloads and (ours.kind == theirs.kind or ours.name == theirs.name):
             yield printable(
                 f"{local} has no counterpart in the base, which has {upstream}, so updates would "

@@ -1,0 +1,25 @@
+"""A chart is offered as a copy unless it only wraps a dependency."""
+
+import pytest
+
+from pkgupdate.adoption.vendored_charts import vendored_charts
+
+CHART = "name: shop\nhome: https://git.example.com/acme/charts.git\ndependencies:\n- {%s}\n"
+
+
+@pytest.mark.parametrize(
+    ("dependency", "values", "kind", "is_offered"),
+    [
+        ("name: shop", "", "ConfigMap", False),
+        ("name: store, alias: app", "app: {replicas: 2}", "Ingress", False),
+        ("name: database", "database: {size: 1}", "CronJob", True),
+        ("name: common", "image: shop", "ConfigMap", True),
+    ],
+)
+def test_a_wrapper_is_the_teams_own(dependency, values, kind, is_offered):
+    files = {
+        "shop/Chart.yaml": CHART % dependency,
+        "shop/values.yaml": values,
+        "shop/templates/a.yaml": f"{{{{- if .Values.on }}}}\nkind: {kind}\n{{{{- end }}}}\n",
+    }
+    assert bool([*vendored_charts(files.keys(), files.get, ())]) == is_offered
