@@ -10,13 +10,14 @@ import os
 from collections.abc import Iterable, Iterator, Sequence, Set
 from contextlib import suppress
 from dataclasses import replace
+from functools import partial
 from pathlib import Path
 
 from pkgupdate.document.encoding import decode
 from pkgupdate.document.stream import Part, Stream
 from pkgupdate.document.values import Value
 from pkgupdate.errors import DocumentError, PackageError, PkgUpdateError, PolicyError, UpstreamError
-from pkgupdate.git.duplicates import identity_problems
+from pkgupdate.git.duplicates import identity_problems, users_on_disk
 from pkgupdate.git.findings import Code, PackageProblem
 from pkgupdate.git.markers import MARK, read_conflicts
 from pkgupdate.git.merge_search import UncheckedMerge
@@ -49,8 +50,13 @@ _TEMPLATE = "{{"
 _RESTORE_BASE = "to restore the locked base from Git history, run: pkgupdate check --fix"
 
 
-def check_package(tree: Tree, *, is_merge: bool = False) -> list[PackageProblem]:
-    """Return the errors in one version of a package, with paths relative to the tree."""
+def check_package(
+    tree: Tree, *, is_merge: bool = False, root: Path | None = None
+) -> list[PackageProblem]:
+    """Return the errors in one version of a package, with paths relative to the tree.
+
+    root: the package on disk, whose repository shows which of its files are deployed.
+    """
     findings: list[PackageProblem] = []
     ignore = Ignore(tree)
     documents: list[Part] = []
@@ -73,7 +79,12 @@ def check_package(tree: Tree, *, is_merge: bool = False) -> list[PackageProblem]
         findings += errors
         if not errors:
             documents += Stream(text, name=path).parts
-    findings += identity_problems(documents, tree.entries.keys(), allows_variants=not is_merge)
+    find_clashes = partial(
+        identity_problems, documents, tree.entries.keys(), allows_variants=not is_merge
+    )
+    clashes = list(find_clashes(users={}))
+    # Searching the repository is slow, and can only rule clashes out.
+    findings += find_clashes(users=users_on_disk(root)) if clashes and root else clashes
     if kptfile is not None:
         findings += _check_functions(kptfile)
         findings += _check_pipeline(kptfile, tree)
@@ -300,7 +311,9 @@ def check_packages(
     for root in roots:
         with convert_read_errors(root):
             tree, directory = _package_own_files(root, start)
-            problems, reduced = apply_finding_rules(check_package(tree), root, directory, fail=fail)
+            problems, reduced = apply_finding_rules(
+                check_package(tree, root=root), root, directory, fail=fail
+            )
             warnings += reduced
             if not problems:
                 problems, unchecked = check_leftovers(root, directory, fail=fail)

@@ -1,7 +1,7 @@
 """Find resources that share an identity or a merge comment, and are deployed together.
 
-A kustomization deploys what it includes. All other manifests of a package count as one set, as for
-`kpt live apply`, except those that `profiles/deployment.toml` describes.
+A kustomization deploys what it includes, also from outside the package. Without one, all manifests
+count as one set, as for `kpt live apply`, except those that `profiles/deployment.toml` describes.
 """
 
 from __future__ import annotations
@@ -9,31 +9,58 @@ from __future__ import annotations
 import posixpath
 from collections import defaultdict
 from collections.abc import Iterator, Mapping, Sequence, Set
+from pathlib import Path
+from typing import TypeAlias
 
 from pkgupdate import profiles
+from pkgupdate.builds.usage import disk_reader, parse_ls_files
+from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.document.stream import Part
 from pkgupdate.git.findings import Code, PackageProblem
 from pkgupdate.package.match.paths import are_environment_variants
 from pkgupdate.package.model.file_types import is_kustomization
 from pkgupdate.package.model.identity import Identity, document_identity, identity_when_fetched
 from pkgupdate.package.model.kustomization import Kustomization, kustomization_paths
+from pkgupdate.package.model.manifests import split_manifests
 from pkgupdate.package.model.resource_changes import is_deployed
-from pkgupdate.package.model.sources import ancestors, path_in
+from pkgupdate.package.model.sources import ancestors, is_below, path_in
+from pkgupdate.planning.checkout import Checkout
 from pkgupdate.references.fields import evaluate_condition
 from pkgupdate.references.index import Manifest
 
+Users: TypeAlias = Mapping[str, Set[str]]
+"""The files of a package, from its root, that each kustomization outside it includes."""
+
+
+def users_on_disk(root: Path) -> Users:
+    """Find the kustomizations of a repository that pick single files out of a package."""
+    checkout = Checkout(root, lists_all=True)
+    folder, read = checkout.site.folder, disk_reader(checkout.top)
+    kustomizations = {}
+    for path in filter(is_kustomization, parse_ls_files(checkout.ls_files_output)):
+        if (file := read(path)) and not is_below(path, folder):
+            for document in split_manifests(path, decode_lenient(file.content)):
+                kustomizations[path] = Kustomization(path, document.data)
+    users, prefix = {}, path_in(folder, "")
+    for path, kustomization in kustomizations.items():
+        included = _files_built_unrenamed(kustomization, kustomizations)
+        if files := {file.removeprefix(prefix) for file in included if file.startswith(prefix)}:
+            users[f"/{path}"] = files
+    return users
+
 
 def identity_problems(
-    documents: Sequence[Part], paths: Set[str], *, allows_variants: bool
+    documents: Sequence[Part], paths: Set[str], *, allows_variants: bool, users: Users
 ) -> Iterator[PackageProblem]:
     """Report each resource that clashes with an earlier one.
 
     paths: all files of the package.
     allows_variants: folders with a file of the same name are alternatives. After a Git merge they
         are more likely two moves of one file.
+    users: the kustomizations outside the package that include some of its files.
     """
     manifests = [Manifest(part, document_identity(part)) for part in documents]
-    layout = _Layout(manifests, paths, allows_variants=allows_variants)
+    layout = _Layout(manifests, paths, users, allows_variants=allows_variants)
     function_inputs = {m.key[2:] for m in manifests if m.name and not is_deployed(m)}
     by_identity: dict[Identity, list[Manifest]] = defaultdict(list)
     by_comment: dict[Identity | None, list[Manifest]] = defaultdict(list)
@@ -68,7 +95,7 @@ class _Layout:
     """Decides which resources of a package are applied together."""
 
     def __init__(
-        self, manifests: Sequence[Manifest], paths: Set[str], *, allows_variants: bool
+        self, manifests: Sequence[Manifest], paths: Set[str], users: Users, *, allows_variants: bool
     ) -> None:
         self._paths, self._allows_variants = paths, allows_variants
         kustomizations = {
@@ -83,6 +110,10 @@ class _Layout:
         loaders = profiles.names("deployment", "loader_group")
         self._tool_folders = {kustomization.folder for kustomization in kustomizations.values()}
         self._tool_folders |= {posixpath.dirname(m.file) for m in manifests if m.group in loaders}
+        for user, files in users.items():
+            for file in files & paths:
+                self._builds[file].add(user)
+                self._tool_folders.add("")
 
     def first_deployed_with(self, one: Manifest, others: Sequence[Manifest]) -> Manifest | None:
         """Return the first of `others` that is applied together with `one`."""

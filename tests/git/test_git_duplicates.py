@@ -7,8 +7,9 @@ import pytest
 from pkgupdate.git.checks import check_merge, check_package
 from pkgupdate.git.findings import Code
 from pkgupdate.merge.warnings import HINTS
-from pkgupdate.package.tree import MemoryTree
+from pkgupdate.package.tree import DiskTree, MemoryTree
 from pkgupdate.settings.check_settings import FINDINGS
+from tests.support.example import git
 
 WEB = "apiVersion: apps/v1\nkind: Deployment\nmetadata:\n  name: web\n"
 LOCAL_CONFIG = '  annotations:\n    config.kubernetes.io/local-config: "true"\n'
@@ -76,3 +77,20 @@ def test_output_of_a_generator_may_share_a_merge_comment() -> None:
 
 def test_a_policy_can_name_every_finding() -> None:
     assert set(Code) - set(HINTS) == set(FINDINGS)
+
+
+@pytest.mark.parametrize(
+    ("included", "is_clash"), [(["a"], False), (["c"], False), (["a", "b"], True), ([], True)]
+)
+def test_a_kustomization_outside_the_package_decides_what_is_deployed(
+    tmp_path, processes, included, is_clash
+):
+    git(tmp_path, "init", "-q")
+    package = tmp_path / "app/upstream"
+    package.mkdir(parents=True)
+    for file, name in {"a": "same", "b": "same", "c": "other"}.items():
+        text = f"apiVersion: v1\nkind: Service\nmetadata:\n  name: {name}\n"
+        (package / f"{file}.yaml").write_text(text)
+    resources = [f"upstream/{file}.yaml" for file in included]
+    (tmp_path / "app/kustomization.yaml").write_text(f"resources: {resources}\n")
+    assert bool(check_package(DiskTree(package), root=package)) == is_clash
