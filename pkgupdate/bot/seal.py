@@ -13,11 +13,14 @@ deleted, regardless of their names and of who committed them.
 from __future__ import annotations
 
 import hashlib
+import json
 import re
 from collections.abc import Iterable, Sequence
+from contextlib import suppress
 from typing import Final, NamedTuple, Protocol
 
 from pkgupdate.errors import PkgUpdateError
+from pkgupdate.git.host_markup import acts_on_host
 from pkgupdate.upstream.gateway import GitFailure
 from pkgupdate.util.regex import regex
 
@@ -31,6 +34,7 @@ _TRAILERS = regex(
 )
 _SIGNATURE = regex(r"\ngpgsig(?:-sha256)? .*(?:\n .*)*")
 _PARENT = regex(r"^parent (\w+)$", re.MULTILINE)
+_MARKUP = regex(r'[#!@:\[\\"]|-(?=\d)')
 _HASH_LENGTH: Final = 20
 
 
@@ -57,6 +61,11 @@ class RequestPurpose(NamedTuple):
     base: str = ""
     version: str = ""
 
+    @classmethod
+    def from_trailers(cls, values: Iterable[str]) -> RequestPurpose:
+        """Read the values that match `PURPOSE`."""
+        return cls(*map(_unescaped, values))
+
 
 class Seal(NamedTuple):
     """The trailers of a commit. is_intact: nothing has changed the commit since we made it."""
@@ -72,8 +81,24 @@ def with_trailers(message: str, purpose: RequestPurpose, plan: str) -> str:
     text = f"{message.rstrip()}\n"
     if not re.search(r"\n\n(?:[\w-]+: .*\n)+\Z", text):
         text += "\n"
-    about = "".join(f"Pkgupdate-{name.title()}: {v}\n" for name, v in purpose._asdict().items())
+    values = purpose._asdict().items()
+    about = "".join(f"Pkgupdate-{name.title()}: {_escaped(value)}\n" for name, value in values)
     return f"{text}{about}Pkgupdate-Plan: {plan}\n"
+
+
+def _escaped(value: str) -> str:
+    """Write a value such as `fixes #1`, on which a host would act, as an escaped JSON string."""
+    if not acts_on_host(value):
+        return value
+    return '"' + _MARKUP.sub(lambda mark: f"\\u{ord(mark[0]):04x}", value) + '"'
+
+
+def _unescaped(text: str) -> str:
+    """Earlier releases wrote every value as it is, so only our own escaping is undone."""
+    with suppress(ValueError):
+        if isinstance(value := json.loads(text), str) and _escaped(value) == text:
+            return value
+    return text
 
 
 def with_seal(headers: str, message: str) -> str:
@@ -86,7 +111,7 @@ def read_seal(headers: str, message: str) -> Seal | None:
     trailers = _TRAILERS.search(message)
     if trailers is None:
         return None
-    purpose = RequestPurpose(trailers["package"], trailers["base"], trailers["version"])
+    purpose = RequestPurpose.from_trailers(trailers.group("package", "base", "version"))
     checksum = _checksum(headers, message[: trailers.start("last")])
     return Seal(purpose, trailers["plan"], checksum == trailers["seal"])
 

@@ -133,7 +133,7 @@ def _read_unmanaged_request(request: Request, messages: Sequence[str]) -> Reques
     text = "\n".join(messages)
     about, change = _PURPOSE_LINES.search(text), _CHANGE.search(text)
     return request._replace(
-        purpose=RequestPurpose(*about.groups()) if about else RequestPurpose(),
+        purpose=RequestPurpose.from_trailers(about.groups()) if about else RequestPurpose(),
         change=change[1] if change else "",
         has_landed=True,
         has_update=bool(about),

@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING
 
 from pkgupdate.errors import ApplyError, PackageError, PkgUpdateError
 from pkgupdate.git.host_markup import (
-    has_skip_marker,
+    acts_on_host,
     neutralize_prose,
     neutralize_subject,
     omit_mentions_and_references,
@@ -328,7 +328,7 @@ def stepwise_commit_message(report: Report, commit: Commit, ref: str) -> str:
     lines = "\n".join(
         f"{name}: {value}"
         for name, value in trailers.items()
-        if printable(value) == value and not has_skip_marker(value)  # exact, or omitted
+        if printable(value) == value and not acts_on_host(value)  # exact, or omitted
     )
     if own := printable(commit.subject).strip():
         subject = neutralize_subject(with_prefix(report.subject_prefix, own))

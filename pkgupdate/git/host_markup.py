@@ -33,6 +33,16 @@ def neutralize_prose(text: str) -> str:
     return neutralize_subject(_ISSUE.sub(r"\g<0> ", text))
 
 
+def acts_on_host(text: str) -> bool:
+    """Return whether the text would reference an issue, mention someone or switch CI off."""
+    return neutralize_prose(text) != text
+
+
+def break_up_references(text: str, filler: str) -> str:
+    """Put a filler inside each issue number and mention."""
+    return _MENTION.sub(rf"@{filler}", _ISSUE.sub(rf"\g<0>{filler}", text))
+
+
 def neutralize_subject(text: str) -> str:
     """Break up mentions, skip markers and those issue numbers that would close an issue."""
     text = _CLOSING.sub(lambda found: _ISSUE.sub(r"\g<0> ", found[0]), text)
@@ -41,5 +51,5 @@ def neutralize_subject(text: str) -> str:
 
 def omit_mentions_and_references(report: str) -> str:
     """Omit each word or quoted value of a report that a host would act on."""
-    safe = _VALUE.sub(lambda v: v[0] if neutralize_prose(v[0]) == v[0] else _OMITTED, report)
+    safe = _VALUE.sub(lambda v: _OMITTED if acts_on_host(v[0]) else v[0], report)
     return _SKIP.sub(_OMITTED, safe)

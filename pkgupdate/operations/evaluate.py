@@ -8,7 +8,7 @@ from pkgupdate.errors import UsageError
 from pkgupdate.functions.invocation import EVAL_TRAILER, Invocation, parse_invocation
 from pkgupdate.functions.kpt_render import RenderSettings
 from pkgupdate.git.commit import check_commit, commit_updates
-from pkgupdate.git.host_markup import has_skip_marker, neutralize_prose
+from pkgupdate.git.host_markup import break_up_references, has_skip_marker, neutralize_prose
 from pkgupdate.journal.journal import apply_changes
 from pkgupdate.journal.state import lock_package, require_no_unfinished_change
 from pkgupdate.operations.next_steps import next_steps
@@ -63,6 +63,8 @@ def _commit_message(invocation: Invocation) -> str:
             why="it contains a credential, a line break, a control character or a CI skip marker",
             hint="run it without --commit; forks then receive the result as a patch",
         )
+    # An empty pair of quotes changes no word, but keeps `#1` from referencing an issue.
+    value = break_up_references(value, "''")
     parse_invocation(value)
     subject = f"Run {invocation.name} on {invocation.directory or 'the package'}"
     return f"{neutralize_prose(subject)}\n\n{EVAL_TRAILER}: {value}\n"

@@ -8,6 +8,7 @@ import yaml
 
 from pkgupdate.errors import UsageError
 from pkgupdate.functions.invocation import Invocation, parse_invocation, recorded_invocations
+from pkgupdate.git.host_markup import acts_on_host
 from tests.support.example import git
 from tests.support.forks import POLICY, config_map
 
@@ -51,6 +52,14 @@ def walk(fork, *flags):
 
 def outcomes(report):
     return [(step["outcome"], step["replay"]["outcome"]) for step in report["steps"]]
+
+
+def test_a_recorded_function_references_no_issue(fork):
+    words = ["-i", "set-annotations:v0.1.4", "--", "note=fixes #1 for @team"]
+    fork.ok("eval", fork.upstream / "p", "--commit", *words)
+    message = git(fork.upstream, "log", "-1", "--format=%B")
+    assert not acts_on_host(message)
+    assert list(recorded_invocations(message)[0].arguments) == words[-1:]
 
 
 def test_eval_is_replayed_and_blamed(fork):
