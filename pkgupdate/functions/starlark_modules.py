@@ -15,9 +15,10 @@ from pkgupdate.document.document import Document
 from pkgupdate.document.kubernetes_values import MERGE_KEY, kubernetes_data
 from pkgupdate.document.values import Typed, Value, parse_plain_scalar
 from pkgupdate.functions.failures import Unsupported
+from pkgupdate.util.regex import regex
 
-_JSON_TOKEN: Final = re.compile(r'"(?:\\.|[^"\\])*"|\[\s*\]|\{\s*\}|[][{},:]|[^][{},:\s]+')
-_ALWAYS_ESCAPED: Final = re.compile("[<>&\u2028\u2029]")
+_JSON_TOKEN: Final = regex(r'"(?:\\.|[^"\\])*"|\[\s*\]|\{\s*\}|[][{},:]|[^][{},:\s]+')
+_ALWAYS_ESCAPED: Final = regex("[<>&\u2028\u2029]")
 
 
 def _float_text(number: float) -> str:

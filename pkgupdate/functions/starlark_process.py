@@ -15,21 +15,22 @@ from ast import literal_eval
 from threading import Thread
 from typing import Any, Final
 
-import starlark_go
-
 from pkgupdate.errors import DocumentError
 from pkgupdate.functions.failures import ScriptFailed, Unsupported
 from pkgupdate.functions.starlark_source import CALL, PRELUDE, UNSUPPORTED, runnable_source
+from pkgupdate.util.regex import regex
 
 _MAX_RERUN_SECONDS: Final = 15
-_ONLY_IN_KPT: Final = re.compile(rf"{UNSUPPORTED}(.*)|(set has no \.\w+)|(load not implemented)")
+_ONLY_IN_KPT: Final = regex(rf"{UNSUPPORTED}(.*)|(set has no \.\w+)|(load not implemented)")
 """Errors that the catalog's interpreter may not raise. Its newest release has more set methods."""
-_INVALID_TEXT: Final = re.compile(r"(?<!\\)(?:\\\\)*\\x[89a-f]")
+_INVALID_TEXT: Final = regex(r"(?<!\\)(?:\\\\)*\\x[89a-f]")
 """How `repr` shows a byte that is no UTF-8, as after a slice through a character."""
 
 
 def run_script(script: str, resource_list: Any) -> Any:
     """Return the `items` that a script leaves. Raises ScriptFailed or Unsupported."""
+    import starlark_go  # only now, since Go's runtime starts threads, which do not survive a fork
+
     starlark_go.configure_starlark(allow_set=True, allow_global_reassign=True, allow_recursion=True)
     source, answers = runnable_source(script), dict[str, Any]()
     _reject_nul(resource_list)
@@ -108,6 +109,8 @@ def _watch(parent: int, max_bytes: int) -> None:
 
 def main() -> None:
     """Answer with `items`, or with the reason as `failure` or `unsupported`."""
+    from starlark_go import StarlarkError
+
     request = json.load(sys.stdin)
     Thread(target=_watch, args=(request["parent"], request["max_bytes"]), daemon=True).start()
     try:
@@ -116,6 +119,6 @@ def main() -> None:
         answer = {"failure": str(error)}
     except Unsupported as error:
         answer = {"unsupported": str(error)}
-    except (starlark_go.StarlarkError, UnicodeError):
+    except (StarlarkError, UnicodeError):
         answer = {"unsupported": "a value cannot pass to or from the interpreter"}
     sys.stdout.write(json.dumps(answer))

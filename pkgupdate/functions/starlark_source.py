@@ -11,6 +11,7 @@ import re
 from typing import Final
 
 from pkgupdate.functions.failures import Unsupported
+from pkgupdate.util.regex import regex
 
 CALL: Final = "pkgupdate-call "
 """Starts the error by which a script asks for a function of `starlark_modules`."""
@@ -101,7 +102,7 @@ _MEMBERS: Final = (
 _STRING_OR_COMMENT: Final = "|".join(
     [*(rf"{quote}(?:\\.|[^\\])*?{quote}" for quote in ('"""', "'''", '"', "'")), r"\#[^\n]*"]
 )
-_TOKEN: Final = re.compile(
+_TOKEN: Final = regex(
     rf"""{_STRING_OR_COMMENT}
     |(?P<load>^load[ ]*\((?>{_STRING_OR_COMMENT}|[^()])*\))
     |\.(?P<gap>\s*)(?P<member>{_MEMBERS})\b
