@@ -63,6 +63,7 @@ def main() -> None:
         address = server.stderr.readline().split()[-1]
         tell("address", (began, 0.0))
         page.goto(address)
+        page.locator("#resources a").first.click()
         page.locator("#document .changed").first.wait_for()
         tell("first view", (began, 0.0))
         page.locator("#resources li[data-state=waiting]").first.wait_for(state="detached")

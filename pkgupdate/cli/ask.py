@@ -10,7 +10,7 @@ import shlex
 import subprocess
 import sys
 import tempfile
-from collections.abc import Callable, Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, field
 from difflib import unified_diff
 from functools import partial
@@ -23,24 +23,23 @@ from pkgupdate.document.values import MaybeValue, Missing
 from pkgupdate.errors import PkgUpdateError, UsageError
 from pkgupdate.merge.decisions import (
     Choice,
-    Choices,
     Decision,
     DecisionKey,
     FreeValue,
-    Kind,
     Subject,
 )
 from pkgupdate.merge.policy import Target
 from pkgupdate.merge.protection_targets import decision_to_protect, protection_target
+from pkgupdate.merge.sides import Sides
 from pkgupdate.package.assemble.manual_values import value_source_text
 from pkgupdate.report.brief import Names, short_field_name
 from pkgupdate.report.collided import ALIKE, differs_only_in_hidden_values, has_values
-from pkgupdate.report.display import as_yaml, count
+from pkgupdate.report.display import as_yaml, count, divide_width, shorten_middle
 from pkgupdate.report.fitting import Page
 from pkgupdate.report.message import format_location
 from pkgupdate.report.report import Item, ItemCache
 from pkgupdate.report.styled import Text
-from pkgupdate.report.text import VALUES, collision_block, decision_lines
+from pkgupdate.report.text import collision_heading, value_rows
 from pkgupdate.review.answers import (
     NOTHING_TELLS,
     allows_custom_value,
@@ -50,44 +49,36 @@ from pkgupdate.review.answers import (
     initial_edit_value,
     read_value,
 )
+from pkgupdate.review.questions import KEYS, SIDE_NAMES, Question, questions_about
 from pkgupdate.secrets.documents import HIDDEN
 from pkgupdate.secrets.printable import printable
 from pkgupdate.util.lines import lines_of, plain_lines
 
-_SIDES: dict[str, Choice] = {
-    "u": "upstream",
-    "upstream": "upstream",
-    "l": "local",
-    "local": "local",
-}
 _HELP = """\
-  u  take upstream's version   (U: also for all later ones of this kind)
-  l  keep the local version    (L: also for all later ones of this kind)
+  u  take the version of {upstream} (U: also for all later ones of this kind)
+  l  keep the version of {local} (L: also for all later ones of this kind)
   s  {skipped}
   b  go back to the previous one
-  d  show what each side changed"""
+  d  show what each answer changes, in full"""
+_BOTH_HELP = "  o  keep what both sides added, the local lines or items first"
 _EDIT_HELP = "  e  write a value"
 _PROTECT_HELP = "  p  always keep the local version (of a string, all lines)"
+_JUMP_HELP = "  3  go to number 3"
+_LEAVE_HELP = """\
+  /web  list the collisions that contain `web`  (*: list all decisions)
+  Enter  finish, and leave the rest as it is"""
 _QUIT_HELP = "  q  stop; nothing is written"
-_REVISE_HELP = """\
-  3     change decision 3
-  +     show the next page
-  /web  list decisions that contain `web`
-  *     list all decisions  (*web: search among all of them)
-  q     stop; nothing is written"""
 _SCISSORS: Final = "# ------ everything below this line is ignored ------"
 _PROBLEM: Final = """\
 # {}
 # Correct it and save; leave it empty or as it is to go back.
 """
-_NUMBER: Final = "    "
-"""Padding for a decision's number."""
-_PAGE: Final = 30
-"""Lines listed at a time."""
 _SHORT: Final = 40
 """Maximum length of a value quoted in a prompt."""
-_FEW: Final = 6
-"""Longer lists show each collision on one line."""
+_LONGEST_LABEL: Final = 20
+"""Branch names are cut to this length beside their values."""
+_AROUND_QUESTION: Final = 4
+"""The lines of a question's number and of the prompt, which may wrap."""
 
 
 class HasDecisions(Protocol):
@@ -108,6 +99,7 @@ class Dialog:
     read: shows a prompt and returns a line; raises EOFError at the end of input.
     edit: returns the edited text, or None if the user cancels.
     drafts: earlier edits, from which a repeated edit continues.
+    height: the lines of the screen, into which each question has to fit.
     """
 
     read: Callable[[str], str]
@@ -115,6 +107,7 @@ class Dialog:
     edit: Callable[[str], str | None]
     page: Page = field(default_factory=Page)
     drafts: dict[DecisionKey, str] = field(default_factory=dict)
+    height: int = 24
 
 
 class _Answer(NamedTuple):
@@ -153,7 +146,8 @@ def terminal_dialog() -> Dialog:
             "for a Git conflict, edit the marked blocks, then run: git add FILE",
         )
     page = Page(console.terminal_width(sys.stderr), console.has_color(sys.stderr))
-    return Dialog(console.prompt_line, console.print_message, _edit_text, page)
+    height = console.terminal_height(sys.stderr)
+    return Dialog(console.prompt_line, console.print_message, _edit_text, page, height=height)
 
 
 def prompt_for_decisions(
@@ -166,6 +160,7 @@ def prompt_for_decisions(
     versions: Callable[[Decision], Decision] | None = None,
     begin_with: Callable[[Decision], MaybeValue] = initial_edit_value,
     is_done: bool = False,
+    side_names: Sides[str] = SIDE_NAMES,
 ) -> dict[DecisionKey, Choice]:
     """Prompt for decisions and return the answers by key, omitting skipped ones.
 
@@ -177,179 +172,203 @@ def prompt_for_decisions(
     is_done: the update was already applied; see `answer_to_choice`.
     Raises PkgUpdateError `stopped` if the user quits.
     """
-    questions = _changeable_decisions(decisions, ItemCache())
-    items = {decision.key: item for decision, item in questions}
-    names = Names(items.values())
-    decisions = [decision for decision, _ in questions]
-    given: list[_Answer] = []
-    edit = partial(
-        _edit_value, dialog=dialog, are_lines=are_lines, read=read, begin_with=begin_with
-    )
-    while left := [d for d in decisions if not any(answer.settles_decision(d) for answer in given)]:
-        decision = left[0]
-        number = decisions.index(decision) + 1
-        dialog.write(f"\n{number} of {len(decisions)}" if len(decisions) > 1 else "")
-        item = items[decision.key]
-        for line in collision_block([item], dialog.page, names):
-            dialog.write(dialog.page.render_line(line))
-        shown = item.decision
-        if shown.is_whole and versions:
-            shown = versions(shown)._replace(subject=Subject.VALUE)
-        answer = _prompt_for_decision(
-            decision, shown, dialog, edit, can_protect=protected is not None, are_lines=are_lines
-        )
-        if answer is not None:
-            if answer.adds_protection and (
-                before := [a for a in given if answer.settles_decision(a.decision)]
-            ):
-                dialog.write(f"  discards {count(len(before), 'answer')} in the same text")
-                given = [a for a in given if a not in before]
-            given.append(answer)
-            if same := sum(map(answer.settles_decision, left[1:])):
-                dialog.write(f"  the same for {count(same, 'other')}")
-        elif given:
-            given.pop()
-        else:
-            dialog.write("  this is the first one")
+    edit = partial(edit_value, dialog=dialog, are_lines=are_lines, read=read, begin_with=begin_with)
+    skipped = "leave it unresolved" if are_lines else "accept the default"
+    prompt = Prompt(dialog, edit, protected is not None, skipped, versions)
+    questions = questions_about(decisions, ItemCache(), side_names)
+    given, _ = prompt.ask_all(questions)
     if protected is not None:
-        protected += (
-            protection_target(answer.decision) for answer in given if answer.adds_protection
-        )
-    found: dict[DecisionKey, Choice] = {}
-    for decision in decisions:
-        answer = next(answer for answer in given if answer.settles_decision(decision))
-        if answer.choice is not None:
+        protected += protections_of(given, is_done=is_done).values()
+    return choices_of(questions, given, is_done=is_done)
+
+
+def choices_of(
+    questions: Sequence[Question], given: Sequence[_Answer], *, is_done: bool
+) -> dict[DecisionKey, Choice]:
+    """Return the merge's choices for the questions that these answers settle."""
+    choices: dict[DecisionKey, Choice] = {}
+    for decision in (question.decision for question in questions):
+        settling = [answer for answer in given if answer.settles_decision(decision)]
+        # The user may have gone back to a question that an answer for its kind had settled.
+        answer = min(settling, key=lambda answer: answer.decision is not decision, default=None)
+        if answer and answer.choice is not None:
             key, choice = answer_to_choice(decision, answer.choice, is_done=is_done)
-            found[key] = choice
-    return found
+            choices[key] = choice
+    return choices
 
 
-def _changeable_decisions(
-    decisions: Iterable[Decision], cache: ItemCache
-) -> list[tuple[Decision, Item]]:
-    """Pair each decision that the user can change with its report item."""
-    return [
-        (place, item)
-        for decision in decisions
-        for place, item in zip(decision.places, cache.items_for_decision(decision), strict=True)
-        if place.is_question
-    ]
+def protections_of(given: Sequence[_Answer], *, is_done: bool) -> dict[DecisionKey, Target]:
+    """Return the protections that these answers add, by the key of their choice."""
+    return {
+        answer_to_choice(decision, "protect", is_done=is_done)[0]: protection_target(decision)
+        for decision in (answer.decision for answer in given if answer.adds_protection)
+    }
 
 
-class _DecisionList:
-    """The numbered decisions that `flip` shows, with the current search and page.
+@dataclass(frozen=True, slots=True)
+class Prompt:
+    """Asks questions in turn.
 
-    has_all: list every decision, not only collisions and answered ones.
+    skipped: says what becomes of a skipped question.
+    versions: see `prompt_for_decisions`.
+    can_leave: Enter and the words of the list of decisions end the questions early.
     """
 
-    def __init__(self, dialog: Dialog, *, has_all: bool) -> None:
-        self._dialog, self._has_all = dialog, has_all
-        self._page = Page(dialog.page.width - len(_NUMBER), dialog.page.color)
-        self._words = ""
-        self._start = 0
-        self._messages: list[str] = []
-        self._seen: list[str] = []
+    dialog: Dialog
+    edit: Callable[[Decision, Decision], FreeValue | None]
+    can_protect: bool
+    skipped: str
+    versions: Callable[[Decision], Decision] | None = None
+    can_leave: bool = False
 
-    def show_next_page(self, items: list[Item], answers: Choices) -> bool:
-        """Write the next page of the decisions that are new or changed; return if more follow."""
-        names = Names(items)
-        candidates = [
-            (number, item)
-            for number, item in enumerate(items, 1)
-            if self._has_all or item.decision.kind is Kind.COLLISION or item.decision.key in answers
+    def ask_all(self, questions: Sequence[Question]) -> tuple[list[_Answer], str]:
+        """Return the answers, and the word with which the user left early, if any."""
+        dialog, names = self.dialog, Names(question.item for question in questions)
+        given: list[_Answer] = []
+        unanswered = list(range(len(questions)))
+        position = 0
+        while unanswered:
+            dialog.write(f"\n{position + 1} of {len(questions)}" if len(questions) > 1 else "")
+            reply = self._ask(questions[position], names, len(questions))
+            if isinstance(reply, _Answer):
+                given = self._with_answer(given, reply)
+            elif reply.isdecimal():
+                position = int(reply) - 1
+                continue
+            elif reply != "b":
+                return given, reply
+            elif given:
+                previous = given.pop().decision
+                position = next(n for n, q in enumerate(questions) if q.decision is previous)
+            else:
+                dialog.write("  this is the first one")
+            others = {*unanswered} - {position}
+            unanswered = [
+                number
+                for number, question in enumerate(questions)
+                if not any(answer.settles_decision(question.decision) for answer in given)
+            ]
+            if same := len(others.difference(unanswered)):
+                dialog.write(f"  the same for {count(same, 'other')}")
+            position = min(unanswered, key=lambda n: (n < position, n), default=0)
+        return given, ""
+
+    def _with_answer(self, given: list[_Answer], answer: _Answer) -> list[_Answer]:
+        """Add an answer, in place of an earlier one to the same question or protected text."""
+        own = answer._replace(is_for_kind=False)
+        others = [earlier for earlier in given if not own.settles_decision(earlier.decision)]
+        if answer.adds_protection and (discarded := len(given) - len(others)):
+            self.dialog.write(f"  discards {count(discarded, 'answer')} in the same text")
+        others = [
+            earlier
+            for earlier in others
+            if not (earlier.adds_protection and earlier.settles_decision(answer.decision))
         ]
-        self._messages = [item.message for _, item in candidates]
-        listed = [
-            one
-            for one, message in zip(candidates, self._messages, strict=True)
-            if self._words.lower() in _searchable_text(one[1], names) and message not in self._seen
-        ]
-        if self._words and not (listed or self._seen):
-            hint = "" if self._has_all else f"; *{self._words} searches all"
-            self._dialog.write(f"  no match for {self._words!r}{hint}")
-        self._write_page(listed, names)
-        if (more := len(listed) - self._start) > 0:
-            self._dialog.write(f"      … and {more} more (+ shows them)")
-        return more > 0
+        return [*others, answer]
 
-    def _write_page(self, listed: list[tuple[int, Item]], names: Names) -> None:
-        room, is_dense, rest = _PAGE, len(listed) > _FEW, listed[self._start :]
-        if is_dense and any(item.decision.kind is Kind.COLLISION for _, item in rest):
-            self._dialog.write(f"      {VALUES}")
-        for number, item in rest:
-            if room <= 0:
-                break
-            head = f"{number:>{len(_NUMBER)}}"
-            for line in decision_lines(item, names, self._page, is_dense=is_dense):
-                self._dialog.write(self._page.render_line(Text(head) + line))
-                head, room = _NUMBER, room - 1
-            self._start += 1
+    def _ask(self, question: Question, names: Names, total: int) -> _Answer | str:
+        """Return the answer to one question, or else `b`, a number or a word that leaves."""
+        dialog, decision, shown = self.dialog, question.decision, question.item.decision
+        for line in _question_lines(question, names, dialog):
+            dialog.write(dialog.page.render_line(line))
+        if shown.is_whole and self.versions:
+            shown = self.versions(shown)._replace(subject=Subject.VALUE)
+        offers = {
+            word: offer for name, offer in question.offers.items() for word in (name, KEYS[name])
+        }
+        while True:
+            word = read_answer(dialog, self._keys(question))
+            answer: _Answer | None = None
+            if offer := offers.get(word.lower()):
+                is_for_kind = word[0].isupper() and offer.name != "both"
+                answer = _Answer(decision, offer.choice, is_for_kind)
+            elif word in ("s", "skip"):
+                answer = _Answer(decision, None)
+            elif word in ("p", "protect") and self.can_protect:
+                answer = self._protect(decision, shown)
+            elif word in ("e", "edit") and allows_custom_value(decision):
+                value = self.edit(decision, shown)
+                answer = None if value is None else _Answer(decision, value)
+            elif word in ("d", "diff"):
+                self._show_diffs(question, shown)
+            elif word in ("b", "back"):
+                return "b"
+            elif is_number(word, total) or (self.can_leave and word[:1] in ("", "/", "*", "+")):
+                return word
+            else:
+                dialog.write(self._help(question, total))
+            if answer:
+                return answer
 
-    def go_to_first_page(self, word: str) -> None:
-        """Return to the first page. A search or `?` lists the unchanged decisions again."""
-        self._start, self._seen = 0, self._messages
-        if word[0] in "/*":
-            self._words, self._has_all = word[1:], self._has_all or word[0] == "*"
-        if word[0] in "/*" or word == "?":
-            self._seen = []
+    def _show_diffs(self, question: Question, shown: Decision) -> None:
+        for line in _answer_diffs(question, shown):
+            self.dialog.write(f"    {line}")
+
+    def _protect(self, decision: Decision, shown: Decision) -> _Answer | None:
+        if whole := enclosing_list(protection_target(decision)):
+            self.dialog.write(f"  {NOTHING_TELLS}: pkgupdate protect {whole}")
+            return None
+        if what := _describe_protected_scope(shown):
+            self.dialog.write(f"  protects {what}")
+        return _Answer(decision, "protect")
+
+    def _keys(self, question: Question) -> str:
+        labels = _labels(question)
+        has_branches = question.side_names != SIDE_NAMES
+        branches = f"[u] {labels['upstream']}, [l] {labels['local']}"
+        keys = {
+            branches if has_branches else "[u]pstream, [l]ocal": True,
+            "b[o]th": "both" in question.offers,
+            "[e]dit": allows_custom_value(question.decision),
+            "[s]kip, [b]ack, [d]iff": True,
+            "[p]rotect": self.can_protect,
+        }
+        offered = [key for key, is_offered in keys.items() if is_offered]
+        return f"  {', '.join(offered)}, [q]uit, [?]: "
+
+    def _help(self, question: Question, total: int) -> str:
+        lines = {
+            _HELP.format(skipped=self.skipped, **_labels(question)): True,
+            _BOTH_HELP: "both" in question.offers,
+            _EDIT_HELP: allows_custom_value(question.decision),
+            _PROTECT_HELP: self.can_protect,
+            _JUMP_HELP: total > 1,
+            _QUIT_HELP: True,
+            _LEAVE_HELP: self.can_leave,
+        }
+        return "\n".join(line for line, is_offered in lines.items() if is_offered)
 
 
-def revise_decisions(
-    merge: Callable[[Choices], Outcome],
-    dialog: Dialog,
-    protected: dict[DecisionKey, Target] | None = None,
-    *,
-    read: Callable[[str], str] = lambda file: "",
-    begin_with: Callable[[Decision], MaybeValue] = initial_edit_value,
-    is_done: bool = False,
-) -> tuple[Outcome, dict[DecisionKey, Choice]]:
-    """Let the user revise decisions repeatedly; return the last outcome and the answers.
+def is_number(word: str, total: int) -> bool:
+    """Return whether a word is one of the numbers from 1 to `total`."""
+    return word.isdecimal() and len(word) < 9 and 0 < int(word) <= total
 
-    The list starts with the collisions, if any. After an answer it shows the affected decisions.
-    See `prompt_for_decisions` for the parameters and errors.
-    """
 
-    def revise_decision(decision: Decision) -> Choices:
-        places: list[Target] = []
-        wanted = None if protected is None else places
-        given = prompt_for_decisions(
-            [decision], dialog, wanted, read=read, begin_with=begin_with, is_done=is_done
-        )
-        if given and protected is not None:
-            protected.pop(decision.key, None)
-            protected.update(zip(given, places, strict=False))
-        return given
+def _labels(question: Question) -> dict[str, str]:
+    """Return the short name of each side."""
+    names = question.side_names._asdict()
+    return {side: shorten_middle(name, _LONGEST_LABEL) for side, name in names.items()}
 
-    answers: dict[DecisionKey, Choice] = {}
-    outcome, cache = merge(answers), ItemCache()
-    has_collisions = any(d.kind is Kind.COLLISION for d in outcome.decisions)
-    listing = _DecisionList(dialog, has_all=not has_collisions)
-    while questions := _changeable_decisions(outcome.decisions, cache):
-        questions.sort(key=lambda question: question[0].kind is not Kind.COLLISION)
-        has_more = listing.show_next_page([item for _, item in questions], answers)
-        word = _read_answer(dialog, "a number, /WORD, ? for help, or Enter to finish: ")
-        if not word:
-            break
-        if word == "+" and has_more:
+
+def _question_lines(question: Question, names: Names, dialog: Dialog) -> Iterator[Text]:
+    """Render a question. Long values are cut, so that its heading stays on the screen."""
+    shown, page = question.item.decision, dialog.page
+    heading = [*collision_heading([question.item], page, names, question.explanation)]
+    yield from heading
+    if not has_values(shown):
+        return
+    rows = [*value_rows(shown, question.compared, page, _labels(question))]
+    room = dialog.height - len(heading) - _AROUND_QUESTION
+    for row, share in zip(rows, divide_width([*map(len, rows)], room), strict=True):
+        if len(row) <= max(share, 2):
+            yield from row
             continue
-        listing.go_to_first_page(word)
-        if word.isdecimal() and 0 < int(word) <= len(questions):
-            answers |= revise_decision(questions[int(word) - 1][0])
-            outcome = merge(answers)
-        elif word == "?":
-            dialog.write(_REVISE_HELP)
-        elif word[0] not in "/*":
-            dialog.write(f"  there is no decision {word!r}: enter a number from the list")
-    return outcome, answers
+        visible = row[: max(share - 1, 1)]
+        yield from visible
+        yield Text(f"      … {len(row) - len(visible)} more lines; d shows them", "dim")
 
 
-def _searchable_text(item: Item, names: Names) -> str:
-    """Return the searchable text of an item: its location and message."""
-    shown = f"{names.display_name(item.decision)} {short_field_name(item.decision)}"
-    return f"{shown}\n{item.message}".lower()
-
-
-def _read_answer(dialog: Dialog, prompt: str) -> str:
+def read_answer(dialog: Dialog, prompt: str) -> str:
     """Read one answer. End of input quits."""
     try:
         word = dialog.read(prompt).strip()
@@ -358,48 +377,6 @@ def _read_answer(dialog: Dialog, prompt: str) -> str:
     if word in ("q", "quit"):
         raise PkgUpdateError("stopped", "stopped; nothing was written")
     return word
-
-
-def _prompt_for_decision(
-    decision: Decision,
-    shown: Decision,
-    dialog: Dialog,
-    edit: Callable[[Decision, Decision], FreeValue | None],
-    *,
-    can_protect: bool,
-    are_lines: bool,
-) -> _Answer | None:
-    """Prompt for one decision; return None to go back. shown: the redacted decision."""
-    is_value = allows_custom_value(decision)
-    keys = ["[u]pstream", "[l]ocal", "[e]dit", "[s]kip", "[b]ack", "[d]iff", "[p]rotect", "[q]uit"]
-    left_out = {"[e]dit": not is_value, "[p]rotect": not can_protect}
-    prompt = ", ".join(key for key in keys if not left_out.get(key))
-    while True:
-        word = _read_answer(dialog, f"  {prompt}, [?]: ")
-        if word.lower() in _SIDES:
-            return _Answer(decision, _SIDES[word.lower()], is_for_kind=word[0].isupper())
-        if word in ("s", "skip"):
-            return _Answer(decision, None)
-        if word in ("b", "back"):
-            return None
-        if word in ("p", "protect") and can_protect:
-            if whole := enclosing_list(protection_target(decision)):
-                dialog.write(f"  {NOTHING_TELLS}: pkgupdate protect {whole}")
-                continue
-            if what := _describe_protected_scope(shown):
-                dialog.write(f"  protects {what}")
-            return _Answer(decision, "protect")
-        if word in ("d", "diff"):
-            for line in _side_diffs(shown):
-                dialog.write(f"    {line}")
-        elif word in ("e", "edit") and is_value:
-            value = edit(decision, shown)
-            if value is not None:
-                return _Answer(decision, value)
-        else:
-            more = [_EDIT_HELP] * is_value + [_PROTECT_HELP] * can_protect
-            skipped = "leave it unresolved" if are_lines else "accept the default"
-            dialog.write("\n".join([_HELP.format(skipped=skipped), *more, _QUIT_HELP]))
 
 
 def _describe_protected_scope(decision: Decision) -> str:
@@ -415,8 +392,11 @@ def _describe_protected_scope(decision: Decision) -> str:
     return f"{place}, {'all of it' if decision.is_whole else 'the whole text'}"
 
 
-def _side_diffs(shown: Decision) -> Iterator[str]:
-    """Yield a diff of each side against the original."""
+def _answer_diffs(question: Question, shown: Decision) -> Iterator[str]:
+    """Yield a diff of what each answer writes against the original.
+
+    shown: the question's decision, with the contents of a whole file if they are known.
+    """
     if shown.is_whole:
         yield "it is decided as a whole; `pkgupdate diff PKG@REF --diff-type 3way` has details"
         return
@@ -427,7 +407,9 @@ def _side_diffs(shown: Decision) -> Iterator[str]:
         yield ALIKE
         return
     before = _value_lines(shown.original)
-    for name, value in (("upstream", shown.upstream), ("local", shown.local)):
+    for offer in question.offers.values():
+        name = question.side_names._asdict().get(offer.name, offer.name)
+        value = getattr(shown, offer.name) if offer.row == offer.name else offer.value
         if isinstance(value, Missing):
             yield f"{name}: deleted"
             continue
@@ -440,7 +422,7 @@ def _value_lines(value: MaybeValue) -> list[str]:
     return plain_lines(value if isinstance(value, str) else as_yaml(value))
 
 
-def _edit_value(
+def edit_value(
     decision: Decision,
     shown: Decision,
     *,

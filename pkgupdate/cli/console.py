@@ -128,6 +128,11 @@ def terminal_width(stream: TextIO) -> int:
     return int(wanted) if wanted.isdecimal() and int(wanted) else _DEFAULT_WIDTH
 
 
+def terminal_height(stream: TextIO) -> int:
+    """Return the number of the terminal's lines, or the usual 24 if it is unknown."""
+    return (os.get_terminal_size(stream.fileno()).lines if stream.isatty() else 0) or 24
+
+
 def wrap_for_terminal(text: str, stream: TextIO | None = None) -> str:
     """Wrap long lines if the stream (default: stdout) is a terminal."""
     stream = stream or sys.stdout

@@ -123,7 +123,8 @@ def edit_decisions(
     root: Path, merge: Callable[[Choices], Outcome], protected: dict[DecisionKey, Target]
 ) -> Choices:
     """Let the user revise any decision of a plan, and return the answers."""
-    from pkgupdate.cli.ask import revise_decisions, terminal_dialog
+    from pkgupdate.cli.ask import terminal_dialog
+    from pkgupdate.cli.revise import revise_decisions
 
     return revise_decisions(
         merge, terminal_dialog(), protected, read=partial(read_local_file, root)

@@ -178,7 +178,11 @@ def _policy_with_winner(
 ) -> Policy:
     choices: dict[DecisionKey, Choice] = dict.fromkeys(disputed, winner)
     return replace(
-        policy, on_conflict=OnConflict(winner), pipeline_fallback="align", choices=choices
+        policy,
+        on_conflict=OnConflict(winner),
+        pipeline_fallback="align",
+        choices=choices,
+        merges_branches=True,
     )
 
 

@@ -36,7 +36,7 @@ def is_safe_line_merge(text: str, texts: Sides[str], merged: TwoWays, path: str)
     if merged.protected_changes:
         return False
     try:
-        result, *structural = map(_parse_documents, (text, merged.local, merged.upstream))
+        result, *structural = map(parse_documents, (text, merged.local, merged.upstream))
         data = [document.data for document in result]
         is_same = all([document.data for document in side] == data for side in structural)
         if is_same and not any(document.duplicate_keys for document in result):
@@ -44,10 +44,10 @@ def is_safe_line_merge(text: str, texts: Sides[str], merged: TwoWays, path: str)
         if site_of_kptfile(path) or any(_contradicts_line_merge(d, data) for d in merged.decisions):
             return False
         renamed = {d.resource for d in edits_placed_only_by_git(merged.decisions) if d.is_whole}
-        if renamed and renamed & _subject_or_tenant_resources(_parse_documents(texts.original)):
+        if renamed and renamed & _subject_or_tenant_resources(parse_documents(texts.original)):
             return False
-        ours, theirs = (_count_duplicates(_parse_documents(side)) for side in texts[1:])
-        return _count_duplicates(result) <= ours | theirs
+        ours, theirs = (count_duplicates(parse_documents(side)) for side in texts[1:])
+        return count_duplicates(result) <= ours | theirs
     except DocumentError:  # acceptable only if it was invalid before, and just whitespace differs
         is_same = text.split() == merged.local.split() == merged.upstream.split()
         return is_same and not _is_valid_yaml(merged.local)
@@ -70,13 +70,14 @@ def _is_list_map_conversion(decision: Decision) -> bool:
 
 def _is_valid_yaml(text: str) -> bool:
     try:
-        _parse_documents(text)
+        parse_documents(text)
     except DocumentError:
         return False
     return True
 
 
-def _parse_documents(text: str) -> list[Document]:
+def parse_documents(text: str) -> list[Document]:
+    """Return the documents of a text that are not empty. Raises DocumentError."""
     return [part.document for part in Stream(text).parts if not part.is_empty]
 
 
@@ -129,7 +130,7 @@ def _nested_values(value: Value) -> Iterator[MaybeValue]:
             yield from _nested_values(part)
 
 
-def _count_duplicates(documents: list[Document]) -> Counter[Hashable]:
+def count_duplicates(documents: list[Document]) -> Counter[Hashable]:
     """Count repeated resources, map keys, list keys and alternatives of a union."""
     found = Counter(_repeated_keys([parse_identity(document.data) for document in documents]))
     schemas = SchemaSet()
@@ -139,6 +140,11 @@ def _count_duplicates(documents: list[Document]) -> Counter[Hashable]:
             _duplicate_keys(document.data, Schema(is_known=False, is_resource=True), schemas)
         )
     return found
+
+
+def duplicates_in_value(value: Value) -> Counter[Hashable]:
+    """Count the repeated list keys in a value whose schema is unknown."""
+    return Counter(_duplicate_keys(value, Schema(is_known=False), SchemaSet()))
 
 
 def _duplicate_keys(value: Value, schema: Schema, schemas: SchemaSet) -> Iterator[Hashable]:

@@ -14,6 +14,7 @@ from pkgupdate.kptfile import is_kptfile
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.model.ownership import sharing_packages, without_neighbours
 from pkgupdate.package.tree import FileEntry, FileKind, Tree
+from pkgupdate.secrets.printable import printable
 from pkgupdate.util.package_site import PackageSite, site_among, site_of_kptfile
 from pkgupdate.util.regex import regex
 
@@ -118,11 +119,33 @@ def git_side_names(git: Git) -> Sides[str]:
     return GIT_SIDES
 
 
+def branch_names(git: Git) -> Sides[str]:
+    """Return what the user calls the sides of the merge in progress. See `git_side_names`."""
+    if git_side_names(git) == GIT_SIDES:
+        local = git.run("symbolic-ref", "-q", "--short", "HEAD").text or "HEAD"
+        _, heads = _merge_base_and_heads(git) or ("", [])
+        other = _name_of_commit(git, heads[0]) if len(heads) == 1 else "incoming"
+    else:
+        is_applying = _read_git_state_file(git, "rebase-apply/onto")
+        folder = "rebase-apply" if is_applying else "rebase-merge"
+        branch = _read_git_state_file(git, f"{folder}/head-name").strip()
+        local = branch.removeprefix("refs/heads/") if branch.startswith("refs/") else "your commit"
+        onto = _read_git_state_file(git, f"{folder}/onto").strip()
+        other = _name_of_commit(git, onto) if onto else "HEAD"
+    return Sides("original", printable(other), printable(local))
+
+
+def _name_of_commit(git: Git, commit: str) -> str:
+    """Return a branch or tag at a commit, preferably the one being merged, or else its id."""
+    options = (f"--points-at={commit}", "--format=%(refname:short)")
+    refs = git.run("for-each-ref", *options, "refs/heads", "refs/remotes", "refs/tags").text.split()
+    title = _read_git_state_file(git, "MERGE_MSG").partition("\n")[0]
+    return max(refs, key=lambda ref: f"'{ref}'" in title, default=commit[:7])
+
+
 def describe_sides(names: Sides[str]) -> str:
-    """Explain to the user which side is local and which is upstream."""
-    if names == GIT_SIDES:
-        return "local is your current branch, upstream is the incoming change"
-    return "local is your commit, upstream is what it is rebased onto"
+    """Explain to the user which branch is local and which is upstream."""
+    return f"local is {names.local}, upstream is {names.upstream}"
 
 
 def package_directories(paths: Iterable[str]) -> set[str]:

@@ -31,12 +31,13 @@ from pkgupdate.git.markers import (
     read_conflicts,
     resolve_conflicts_with_side,
 )
-from pkgupdate.git.merge_state import describe_sides, git_side_names, read_merge_state
+from pkgupdate.git.merge_state import git_side_names, read_merge_state
 from pkgupdate.git.process import Git, work_tree_root
 from pkgupdate.merge.decisions import (
     Choice,
     Decision,
     DecisionKey,
+    EnclosingText,
     FreeValue,
     Place,
     Rule,
@@ -51,7 +52,7 @@ from pkgupdate.merge.three_way import forced_collision
 from pkgupdate.package.model.file_types import Route, file_type
 from pkgupdate.package.model.identity import document_identity
 from pkgupdate.secrets.documents import Mask
-from pkgupdate.util.lines import lines_of, plain_lines
+from pkgupdate.util.lines import indent_width, lines_of, match_line_endings, plain_lines
 from pkgupdate.util.locks import open_file
 from pkgupdate.util.package_site import plain_name
 
@@ -108,11 +109,15 @@ class OpenFile:
         if self.base is not None:
             known = [*base_text_of_conflicts(self.text, self.base)]
         places = list(self._conflict_locations(self.text, conflicts))
+        lines, spans = lines_of_side(self.text, self.names.local)
+        local = "".join(lines)
         return [
             self._conflict_decision(
                 conflict, conflict.base if base is None else base, place, hidden
+            )._replace(enclosing_text=EnclosingText(self.path, local, start, _margin(conflict)))
+            for conflict, base, place, (start, _) in zip(
+                conflicts, known, places, spans, strict=True
             )
-            for conflict, base, place in zip(conflicts, known, places, strict=True)
         ]
 
     def resolved_text(self, answers: Mapping[DecisionKey, Choice]) -> str:
@@ -132,9 +137,12 @@ class OpenFile:
             out.append("".join(lines[position : conflict.start]))
             choice = answers.get(decision.key)
             block = "".join(lines[conflict.start : conflict.end])
-            out.append(
-                block if choice is None else _chosen_text(self._conflict_sides(conflict), choice)
-            )
+            if isinstance(choice, FreeValue):
+                block = match_line_endings(block, _indented_text(choice, _margin(conflict)))
+            elif choice is not None:
+                sides = self._conflict_sides(conflict)
+                block = sides.upstream if choice == "upstream" else sides.local
+            out.append(block)
             position = conflict.end
         return (*out, "".join(lines[position:]))
 
@@ -160,8 +168,13 @@ class OpenFile:
         place: tuple[str, tuple[Segment, ...]],
         hidden: Set[str],
     ) -> Decision:
+        margin = _margin(conflict)
+
         def conflict_side_value(text: str | None) -> MaybeValue:
-            return textwrap.dedent(text).removesuffix("\n") if text else MISSING
+            if not text:
+                return MISSING
+            lines = plain_lines(text)
+            return "\n".join(line.removeprefix(margin) if line.strip() else line for line in lines)
 
         values = self._conflict_sides(conflict).map(conflict_side_value)
         values = values._replace(original=_NO_BASE if base is None else conflict_side_value(base))
@@ -169,7 +182,7 @@ class OpenFile:
         resource, path = place
         case = Case(Place(f"{self.path}:{conflict.start + 1}", resource), path, values=values)
         lines = plain_lines(f"{conflict.ours}{conflict.theirs}{base or ''}")
-        decision = _unresolved_collision(rule, case, describe_sides(self.names))
+        decision = _unresolved_collision(rule, case)
         return decision._replace(is_secret=not hidden.isdisjoint(lines))
 
     def _whole_file_decision(self) -> Decision:
@@ -180,7 +193,7 @@ class OpenFile:
         values = ids.map(short_id)
         case = Case(Place(self.path), subject=Subject.FILE, values=values)
         rule = Rule.BINARY if ids.upstream and ids.local else Rule.DELETE_EDIT
-        return _unresolved_collision(rule, case, f"the whole file: {describe_sides(self.names)}")
+        return _unresolved_collision(rule, case)
 
 
 def _secret_lines(texts: Iterable[str]) -> set[str]:
@@ -230,9 +243,9 @@ def _path_at_lines(document: Document, span: tuple[int, int]) -> tuple[Segment, 
     return tuple(path)
 
 
-def _unresolved_collision(rule: Rule, case: Case, note: str) -> Decision:
+def _unresolved_collision(rule: Rule, case: Case) -> Decision:
     """Create an unresolved collision."""
-    decision = pick_winner(forced_collision(rule, "local"), Policy(), case).decision(note=note)
+    decision = pick_winner(forced_collision(rule, "local"), Policy(), case).decision()
     return decision._replace(ruling=Ruling("Git", Then.ASK))
 
 
@@ -295,13 +308,15 @@ def resolve_files(
     return broken
 
 
-def _chosen_text(lines: Sides[str], choice: Choice) -> str:
-    if not isinstance(choice, FreeValue):
-        return lines.upstream if choice == "upstream" else lines.local
-    example = lines.local or lines.upstream
-    indent = example[: len(example) - len(example.lstrip(" "))]
-    text = choice.value if isinstance(choice.value, str) else _dump_yaml(choice.value)
-    return textwrap.indent(text if text.endswith("\n") else text + "\n", indent)
+def _margin(conflict: Conflict) -> str:
+    """Return the indentation that both sides of a block share. Questions leave it out."""
+    lines = filter(str.strip, plain_lines(conflict.ours + conflict.theirs))
+    return " " * min(map(indent_width, lines), default=0)
+
+
+def _indented_text(answer: FreeValue, margin: str) -> str:
+    text = answer.value if isinstance(answer.value, str) else _dump_yaml(answer.value)
+    return textwrap.indent(text if text.endswith("\n") else text + "\n", margin)
 
 
 def _dump_yaml(value: MaybeValue) -> str:

@@ -187,6 +187,19 @@ class MatchedBy(NamedTuple):
         return f"the changed {self.side} {item} is assumed to be the original one"
 
 
+class EnclosingText(NamedTuple):
+    """A file or string with the local side of its collisions, and where one of them starts.
+
+    name: its path or key. start: counts lines from 0.
+    margin: for a conflict block, the indentation that its values leave out.
+    """
+
+    name: str
+    text: str
+    start: int
+    margin: str | None = None
+
+
 class Decision(NamedTuple):
     """What the merge decided at one location.
 
@@ -235,6 +248,10 @@ class Decision(NamedTuple):
     matched_by: MatchedBy | None = None
     pipeline_strategy: str = ""
     """How the functions of the enclosing pipeline list were matched; see docs/pipeline.md."""
+    side_results: tuple[MaybeValue, MaybeValue] | None = None
+    """What the answers `upstream` and `local` write, if not simply those values. Not reported."""
+    enclosing_text: EnclosingText | None = None
+    """For colliding lines, to check an answer. Not reported."""
 
     @property
     def places(self) -> tuple[Decision, ...]:

@@ -202,6 +202,7 @@ class Policy:
     prefer_newer: the higher version wins if both sides changed a version number.
     in_detail: produce a decision per field, even for resources that only upstream changed.
     matching: `exact` turns changes that would follow a heuristic match into collisions.
+    merges_branches: the sides are peers, so the winner of a colliding image takes all of it.
 
     Strings are accepted for enumerations (`on_conflict="local"`) and for target paths. Raises
     PolicyError `bad-setting` or UsageError `path-syntax` for invalid values.
@@ -223,6 +224,7 @@ class Policy:
     check_rows: tuple[Mapping[str, Any], ...] = field(default=(), kw_only=True)
     prefer_newer: bool = field(default=False, kw_only=True)
     matching: Literal["heuristic", "exact"] = field(default="heuristic", kw_only=True)
+    merges_branches: bool = field(default=False, kw_only=True)
 
     def __post_init__(self) -> None:
         """Convert strings to their types and reject invalid values."""

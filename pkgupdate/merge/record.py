@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Sequence, Set
+from collections.abc import Callable, Iterable, Iterator, Sequence, Set
+from contextlib import contextmanager
+from dataclasses import replace
 from functools import cached_property
 from itertools import takewhile
 from typing import TYPE_CHECKING, Final, TypeAlias
@@ -150,10 +152,24 @@ class Record:
         result: MaybeValue | None = None,
         note: str = "",
         parts: tuple[Decision, ...] = (),
+        side_results: tuple[MaybeValue, MaybeValue] | None = None,
     ) -> None:
         """Record a verdict. `parts` are the decisions inside a string."""
         decision = verdict.decision(result=result, edits=edits, note=note)
-        self.decisions.append(decision._replace(parts=parts) if parts else decision)
+        if parts or side_results:
+            decision = decision._replace(parts=parts, side_results=side_results)
+        self.decisions.append(decision)
+
+    @contextmanager
+    def assuming_choice(self, path: Path, choice: Choice) -> Iterator[None]:
+        """Judge the value at a path as if the user had given this answer."""
+        policy = self.policy
+        key = (self.place.file, self.place.resource, format_path(path), Subject.VALUE.value)
+        self.policy = replace(policy, choices={key: choice})
+        try:
+            yield
+        finally:
+            self.policy = policy
 
     def add_note(self, path: Path, values: Sides[MaybeValue], rule: Rule, text: str) -> None:
         """Record a note that changes nothing."""

@@ -61,7 +61,7 @@ from pkgupdate.merge.slots import (
     slot_value,
     value_with_aliases,
 )
-from pkgupdate.merge.three_way import decide_three_way, forced_collision
+from pkgupdate.merge.three_way import Outcome, decide_three_way, forced_collision
 from pkgupdate.schema import Schema, SchemaSet
 from pkgupdate.schema.stated import IN_COMMENT
 
@@ -297,8 +297,15 @@ class DocumentMerge:
             merge_renamed_key(self.record, sides, path, names)
         fields = Fields(sides, appends=not self._refinements.keeps_neighbours, renamed=renamed)
         original, upstream, local = fields.data
+
+        def outcome_alone(key: str) -> Outcome | None:
+            slots = fields.slots_by_side(key)
+            values = slots.map(slot_value)
+            node = Node(self._context, slots, values, (*path, key), schema.field(key), None)
+            return propose_outcome(node, Rule.EDIT_EDIT).outcome
+
         decided = merge_exclusive_fields(
-            self.record, fields, path, schema, self._options.as_fetched
+            self.record, fields, path, schema, outcome_alone, self._options.as_fetched
         )
         keys = fields.keys
         for key in (key for key in keys if key in decided and self._commented):

@@ -17,28 +17,25 @@ from pkgupdate.kptfile.rewrite import set_tracking
 from pkgupdate.merge.policy import Target
 from pkgupdate.operations.named_places import NamedPlaces
 from pkgupdate.operations.next_steps import git_prefix_and_paths
-from pkgupdate.package.model.file_types import is_kustomization
-from pkgupdate.package.model.ownership import ownership_on_disk
 from pkgupdate.package.tree import FileKind, FileState
 from pkgupdate.planning.checkout import IGNORED, Checkout
 from pkgupdate.planning.packages import find_updatable_packages
+from pkgupdate.planning.policy.policies import add_protection_changes, policy_file_warning
 from pkgupdate.planning.refusals import check_package
 from pkgupdate.planning.write_file import store_schema, write_file
 from pkgupdate.review.answers import enclosing_list
-from pkgupdate.settings.policy_edit import with_protection, without_protection
+from pkgupdate.settings.policy_edit import without_protection
 from pkgupdate.settings.policy_file import (
-    POLICY_FILE,
     POLICY_FILES,
     SCHEMA,
     UNDEPLOYED_POLICY,
     folders_containing,
-    policy_name,
     policy_path,
     policy_schema_path,
     read_policy_file,
     read_policy_files,
 )
-from pkgupdate.util.package_site import is_package, package_folder, package_path
+from pkgupdate.util.package_site import is_package, package_path
 
 _YAML_POLICIES = tuple(name for name in POLICY_FILES if name != UNDEPLOYED_POLICY)
 Note = Callable[[str], None]
@@ -85,18 +82,15 @@ def add_protection(
             why="no field uniquely identifies this list item",
             hint=f"protect the list: {places.protect_command(whole)}",
         )
+    warning = policy_file_warning(package)
+    (change,) = add_protection_changes(package, [], [target])
     if policy is None:
         store_schema(package)
-    text = _read_policy_text(package) if policy else ""
-    is_shared = ownership_on_disk(package).shares_policy_file
-    _write_policy_file(package, with_protection(text, package, target, is_shared=is_shared))
+    write_file(policy_path(package), change.after)
     note(f"protected: {target} (in {policy_path(package)})")
-    if policy is None and _policy_file_breaks_kubectl(package):
-        command = join(["pkgupdate", "protect", "--package", str(package), "--undeployed"])
-        note(
-            f"note: `kubectl apply -f` fails on {POLICY_FILE}. If you deploy that way, rename it:\n"
-            f"      {command}"
-        )
+    if warning:
+        # On a line of its own, the command is easier to copy.
+        note(f"note: {warning}".replace(": pkgupdate ", ":\n      pkgupdate ", 1))
     if is_wider:
         note("note: the entire string is protected; its lines cannot be protected separately")
     if anyway and (unknown := places.explain_no_match(target)):
@@ -122,12 +116,6 @@ def move_policy_out_of_manifests(package: Path, note: Note) -> None:
         )
         _remove_schema(package)
     note(f"the policy file is {new}, which kubectl ignores")
-
-
-def _policy_file_breaks_kubectl(package: Path) -> bool:
-    """Return whether the policy file lies among manifests that no kustomization lists."""
-    names = (file.name for file in package_folder(package).iterdir())
-    return policy_name(package) != UNDEPLOYED_POLICY and not any(map(is_kustomization, names))
 
 
 def remove_protection(package: Path, words: list[str], note: Note) -> None:

@@ -10,7 +10,7 @@ from shlex import quote
 
 from pkgupdate.document.encoding import decode
 from pkgupdate.errors import PackageError, PkgUpdateError, UsageError
-from pkgupdate.git.merge_state import describe_sides
+from pkgupdate.git.merge_state import branch_names, describe_sides
 from pkgupdate.git.open_files import OpenFile, resolve_files
 from pkgupdate.git.process import Git
 from pkgupdate.merge.decisions import Choice, Choices, DecisionKey, FreeValue, Rule
@@ -37,7 +37,12 @@ from pkgupdate.planning.plan import (
     normalized_plan,
     plan_update,
 )
-from pkgupdate.planning.policy.policies import add_protection_changes, planned_protections
+from pkgupdate.planning.policy.policies import (
+    add_protection_changes,
+    planned_protections,
+    policy_file_warning,
+    protection_notes,
+)
 from pkgupdate.planning.repositories import Repositories
 from pkgupdate.planning.resource_merge import merge_with_settings
 from pkgupdate.planning.trees import changed_tree
@@ -116,13 +121,27 @@ def review_update(  # noqa: C901
             is_part=bool(few.left_out),
         )
 
-        def preview_report() -> Report:
-            """Report the initial plan with the same counts as `update --dry-run`."""
-            untraced = request(start)._replace(trace_all=False)
-            plan = normalized_plan(first, settings(start), untraced, repositories)
+        def preview_report(choices: Choices = start) -> Report:
+            """Report the plan for these answers with the same counts as `update --dry-run`."""
+            plan = first if choices == start else plan_with_choices(choices)
+            untraced = request(choices)._replace(trace_all=False)
+            plan = normalized_plan(plan, settings(choices), untraced, repositories)
             return report_plan("plan", plan, dry_run=True)
 
         report = None if few.left_out else preview_report()
+        previewed: tuple[Choices, Report] | None = None
+
+        def current_report() -> Report:
+            nonlocal previewed
+            assert report is not None
+            if not report.dry_run:
+                return report
+            choices = decided.choices
+            if choices != start and (previewed is None or previewed[0] != choices):
+                previewed = choices, preview_report(choices)
+            shown = previewed[1] if previewed and choices != start else report
+            notes = protection_notes(root, decided.protected_targets, is_planned=True)
+            return replace(shown, notes=(*shown.notes, *notes))
 
         def page_heading() -> tuple[str, str]:
             is_planned = report is None or report.dry_run
@@ -185,6 +204,8 @@ def review_update(  # noqa: C901
             fate=fate,
             rest=rest,
             heading=page_heading,
+            report=current_report,
+            protection_warning=policy_file_warning(root),
         )
     if report is None or report.dry_run:
         return None
@@ -213,16 +234,21 @@ def review_last_update(
         shows_secrets=shows_secrets,
     )
 
+    notes: list[str] = []
+
     def apply_changed_answers() -> str:
         answers = {k: new for k, new in decided.choices.items() if standing.get(k) != new}
         with lock_and_recover(root):
+            notes.extend(protection_notes(root, decided.protected_targets))
             changes = amend_last_update(
                 root, LastUpdate(root, settings, run), answers, decided.protected_targets
             )
         return f"Revised: {count(len(changes), 'file')} changed."
 
     title = printable(f"The last update of {root}")
-    return serve(decided, title, apply_changed_answers, None, previews=False)
+    options = {"previews": False, "protection_warning": policy_file_warning(root)}
+    message = serve(decided, title, apply_changed_answers, None, **options)
+    return message and "\n".join([message, *(f"note: {printable(note)}" for note in notes)])
 
 
 def read_single_plan(path: Path) -> StoredPlan:
@@ -274,11 +300,13 @@ def review_conflicts(
     """Review unmerged files; return the closing message and whether all are resolved."""
     ids = {oid for file in found for oid in file.stages.values()}
     conflicts = GitConflicts(found, Git(top).read_blobs(sorted(ids)))
+    names = branch_names(Git(top))
     decided = Review(
         EMPTY_TREE,
         conflicts.versions,
         conflicts.merge,
         are_lines=True,
+        side_names=names,
         shows_secrets=show_secrets,
     )
     broken: list[str] = []
@@ -291,6 +319,6 @@ def review_conflicts(
 
     options = {"can_protect": False, "previews": False, "fate": "conflict markers stay"}
     message = serve(
-        decided, f"Conflicts: {describe_sides(found[0].names)}", apply_resolutions, None, **options
+        decided, f"Conflicts: {describe_sides(names)}", apply_resolutions, None, **options
     )
     return message, bool(message) and not broken and not decided.unanswered_count

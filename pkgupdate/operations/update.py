@@ -120,10 +120,6 @@ class PackageUpdates:
         def commit_result(result: UpdateResult) -> None:
             nonlocal items
             plan = result.plan
-            plan.notes += (
-                NamedNote(Note.PROTECTION_ADDED, f"now protected: {place}")
-                for place in result.protected
-            )
             save_walk_progress(root, None)
             if self.commit and plan.changes and not (self.one_commit and self.targets.are_many):
                 committed = report_plan("update", plan)

@@ -10,16 +10,18 @@ from contextlib import suppress
 from dataclasses import replace
 from functools import cached_property
 from pathlib import Path
-from typing import TYPE_CHECKING, Final, Literal
+from typing import TYPE_CHECKING, Final
 
 from pkgupdate.document.config_files.parse import parse_config
 from pkgupdate.document.document import Document
 from pkgupdate.document.values import MISSING, MaybeValue, Missing, Value
 from pkgupdate.errors import DocumentError, PackageError
+from pkgupdate.field_paths import Path as FieldPath
+from pkgupdate.field_paths import positional_segments
 from pkgupdate.journal.journal import last_update_contents
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.kptfile import read_kptfile
-from pkgupdate.merge.decisions import FreeValue, Kind, Subject
+from pkgupdate.merge.decisions import FreeValue, Kind, Rule, Subject
 from pkgupdate.merge.policy import OnConflict, Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.text.diff import track_lines
@@ -222,6 +224,9 @@ class LastUpdate:
         *_, line = decision.path
         if not (isinstance(before, str) and isinstance(now, str) and isinstance(line, int)):
             return None
+        both = f"{decision.local}{decision.upstream}"
+        if decision.original is MISSING and now.count(both) > before.count(both):
+            return both  # upstream's lines would pass for a later edit below the local ones
         number = len(lines_of(decision.local)) if isinstance(decision.local, str) else 0
         lines = track_lines(before, now, line, number)
         return MISSING if lines == "" else lines
@@ -241,6 +246,9 @@ class LastUpdate:
     def changes_for_answers(self, answers: Choices) -> list[FileChange]:
         """Return the changes that apply these answers to the current files."""
         others = {key: _opposite_side(choice) for key, choice in answers.items()}
+        # Against a side, a value with lines of both would look like a later edit.
+        typed = ((key, self.current_answers.get(key)) for key in answers)
+        others |= {key: now._replace(text="") for key, now in typed if isinstance(now, FreeValue)}
         plan = self.plan({key: _choice_without_text(choice) for key, choice in answers.items()})
         without, with_them = (
             changed_tree(self.before, changes)
@@ -303,7 +311,7 @@ def _current_side_of_deletion(files: PackageVersion, decision: Decision) -> Mayb
 
 
 def _current_value(files: PackageVersion, decision: Decision) -> MaybeValue | None:
-    """Return the value at a decision's location; None if it is absent."""
+    """Return the value at a decision's location; None if it cannot be determined."""
     with suppress(DocumentError):
         for document in file_documents(files, decision.new_path or decision.file):
             if str(document.identity or "") == decision.resource:
@@ -314,14 +322,26 @@ def _current_value(files: PackageVersion, decision: Decision) -> MaybeValue | No
                     if around is None or not isinstance(around[1], str):
                         return None
                     data, path = Document(around[1]).data, path[len(decision.text) :]
-                found = origins_at_path(data, 0, path)
-                return found[1] if found else None
+                return _value_in_data(data, path, decision)
     return None
+
+
+def _value_in_data(data: Value, path: FieldPath, decision: Decision) -> MaybeValue | None:
+    sides = (decision.original, decision.upstream, decision.local)
+    found = origins_at_path(data, 0, path)
+    if found is None:  # a position cannot show that its item is gone
+        is_deleted = MISSING in sides[1:] and not positional_segments(path)
+        return MISSING if is_deleted else None
+    value = found[1]
+    if decision.rule is Rule.EXCLUSIVE and isinstance(value, dict):  # only a group of its fields
+        keys = {key for side in sides if isinstance(side, dict) for key in side}
+        return {key: field for key, field in value.items() if key in keys} or MISSING
+    return value
 
 
 def _choice_without_text(choice: Choice) -> Choice:
     return choice._replace(text="") if isinstance(choice, FreeValue) else choice
 
 
-def _opposite_side(choice: Choice) -> Literal["upstream", "local"]:
+def _opposite_side(choice: Choice) -> Choice:
     return "local" if choice == "upstream" else "upstream"

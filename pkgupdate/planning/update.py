@@ -16,7 +16,7 @@ from pkgupdate.merge.decisions import Choices, Decision
 from pkgupdate.merge.policy import Target
 from pkgupdate.merge.warnings import fatal_warning_error
 from pkgupdate.planning.plan import Plan, apply_plan, lock_and_recover
-from pkgupdate.planning.policy.policies import add_protection_changes
+from pkgupdate.planning.policy.policies import add_protection_changes, protection_notes
 from pkgupdate.planning.refusals import collisions_error
 from pkgupdate.settings.config import Config
 from pkgupdate.verdict.notes import NamedNote
@@ -49,7 +49,7 @@ def run_update(
 ) -> UpdateResult:
     """Update one package atomically. A refusal or a failed commit is returned, not raised."""
     with nullcontext(list[NamedNote]()) if dry_run else lock_and_recover(root) as notes:
-        result = plan_and_ask(root, config, merge, ask, on_collisions)
+        result = plan_and_ask(root, config, merge, ask, on_collisions, dry_run=dry_run)
         result.plan.notes[:0] = notes
         if dry_run or result.error:
             return result
@@ -68,6 +68,8 @@ def plan_and_ask(
     merge: Merge,
     ask: Ask | None = None,
     on_collisions: CollisionRule | None = None,
+    *,
+    dry_run: bool = False,
 ) -> UpdateResult:
     """Plan an update, ask about its collisions, and determine whether it may be written."""
     protected: list[Target] = []
@@ -76,6 +78,8 @@ def plan_and_ask(
     error = refusal_error(config, plan.decisions, on_collisions) or fatal_warning_error(
         plan.warnings
     )
+    if not error:
+        plan.notes += protection_notes(root, protected, is_planned=dry_run)
     return UpdateResult(plan, error, protected)
 
 

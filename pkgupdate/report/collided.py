@@ -64,13 +64,17 @@ class ComparedValues(NamedTuple):
     values: dict[str, MaybeValue]
 
 
-def compared_values(item: Item) -> ComparedValues:
-    """Return the values of a collision, reducing multi-line strings to the colliding lines."""
-    decision = item.decision
+def compared_values(item: Item, offers: Mapping[str, MaybeValue] | None = None) -> ComparedValues:
+    """Return the values of a collision, reducing multi-line strings to the colliding lines.
+
+    offers: further values by their label. One that is the result takes its place.
+    """
+    decision, winner = item.decision, item.winner
     sides = {"original": decision.original, "upstream": decision.upstream, "local": decision.local}
-    if item.winner == "merged":
-        sides["result"] = decision.result
-    winner = "result" if item.winner == "merged" else item.winner
+    sides |= offers or {}
+    if winner == "merged":
+        winner = next((name for name in offers or () if sides[name] == decision.result), "result")
+        sides[winner] = decision.result
     if decision.ruling and decision.ruling.is_open:  # no winner yet
         winner = ""
     values = list(sides.values())
@@ -127,7 +131,8 @@ def value_lines(
     for name, lines in listed.items():
         lines = lines or [whole[name]]
         if len(lines) > (_MAX_LINES if name in lost else _CONTEXT_LINES + 1):
-            before = listed["original" if name != "original" else collision.winner]
+            # An open collision has no winner to compare the original with.
+            before = listed.get("original" if name != "original" else collision.winner)
             lines = _edited_lines_with_context(lines, before or [])
             if name not in lost and len(lines) > _MAX_LINES:
                 lines = [*lines[:_CONTEXT_LINES], f"… and {len(lines) - _CONTEXT_LINES} more lines"]

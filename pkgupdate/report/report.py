@@ -239,6 +239,8 @@ def redact_decision(decision: Decision) -> Decision:
     """Redact the values and note of a decision."""
     from pkgupdate.secrets.documents import Mask, hide_secrets, secret_locations_of_kind
 
+    if decision.side_results or decision.enclosing_text:
+        decision = decision._replace(side_results=None, enclosing_text=None)
     resource = parse_resource_id(decision.resource)
     # A kind in lower case reads as a group.
     path, places = decision.path, secret_locations_of_kind(resource.group, resource.kind)
@@ -297,14 +299,14 @@ class ItemCache:
     """
 
     def __init__(self, *, shows_secrets: bool = False) -> None:
-        self._shows_secrets = shows_secrets
+        self.shows_secrets = shows_secrets
         self._cache: dict[DecisionKey, tuple[Decision, tuple[Item, ...]]] = {}
 
     def items_for_decision(self, decision: Decision) -> tuple[Item, ...]:
         """Return a report item for each part of the decision."""
         known, items = self._cache.get(decision.key, (None, ()))
         if known != decision:
-            if self._shows_secrets:
+            if self.shows_secrets:
                 items = tuple(Item(place, winner_name(place)) for place in decision.places)
             else:
                 items = tuple(report_items([decision]))

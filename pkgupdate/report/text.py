@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from itertools import chain
 from typing import Final
 
 from pkgupdate.document.values import MISSING
-from pkgupdate.merge.decisions import Kind, Rule
+from pkgupdate.merge.decisions import Decision, Kind, Rule
 from pkgupdate.planning.record import PackageRecord
 from pkgupdate.releases.project import BreakingItem
 from pkgupdate.report.applied import MAX_LINES, applied_sections, applied_title
@@ -22,6 +22,7 @@ from pkgupdate.report.brief import (
     summarize_change,
 )
 from pkgupdate.report.collided import (
+    ComparedValues,
     collision_explanation,
     compared_values,
     differing_tags,
@@ -82,7 +83,6 @@ VALUES: Final = "(wins) marks the value used"
 """The legend for values shown side by side."""
 _LABELS: Final = len("original  | upstream  (wins) | local ")
 _COMMIT: Final = 7
-_LABEL: Final = 14
 _MIN_VALUE_WIDTH: Final = 24
 """A value wraps rather than being cut below this length."""
 _INDENT: Final = 6
@@ -102,28 +102,53 @@ def render_text(
         _wrap_lines((package_line(p, report.dry_run) for p in report.packages), "bold", page),
         _render_steps(report, page),
         *render_text_details(report, page, verbose=verbose),
-        _wrap_lines((f"build {build.report_line}" for build in report.builds), "", page),
-        _wrap_lines((f"note: {printable(note)}" for note in report.notes), "yellow", page),
-        _wrap_lines(release_notes_lines(report), "", page),
-        _wrap_lines(review_lines(report), "yellow", page),
+        *_closing_sections(report, page).values(),
         _wrap_lines(_summary_lines(report, page), "bold", page),
         [Text(f"next: {step}") for step in report.next_steps],
     ]
     return page.render(blocks)
 
 
+def summary_sections(report: Report, page: Page) -> dict[str, Iterable[Text]]:
+    """Return the sections of `render_text` other than the changes, for a page to open with."""
+    sections: dict[str, Iterable[Text]] = {"steps": _render_steps(report, page)}
+    return sections | _leading_sections(report, page) | _closing_sections(report, page)
+
+
+def _leading_sections(
+    report: Report, page: Page, *, verbose: bool = False
+) -> dict[str, Iterable[Text]]:
+    """Return what a reader must see before the changes."""
+    sections: dict[str, Iterable[Text]] = {
+        "collisions": _render_collisions(report, Names(report.items), page, verbose=verbose),
+        "warnings": _render_warnings(report, page),
+        "deletions": _render_deletions(report, page) if report.deletions else (),
+    }
+    for number, package in enumerate(report.packages):
+        if package.breaking_items:
+            sections[f"breaking-{number}"] = _render_breaking_items(package, page)
+    for number, package in enumerate(report.packages):
+        if package.notable_items:
+            sections[f"notable-{number}"] = _render_notable_items(report, package, page)
+    return sections
+
+
+def _closing_sections(report: Report, page: Page) -> dict[str, Iterable[Text]]:
+    notes = (f"note: {printable(note)}" for note in report.notes)
+    return {
+        "builds": _wrap_lines((f"build {build.report_line}" for build in report.builds), "", page),
+        "notes": _wrap_lines(notes, "yellow", page),
+        "release-notes": _wrap_lines(release_notes_lines(report), "", page),
+        "reasons": _wrap_lines(review_lines(report), "yellow", page),
+    }
+
+
 def render_text_details(
     report: Report, page: Page, *, verbose: bool, elsewhere: str = BY_VERBOSE
 ) -> Iterator[Iterable[Text]]:
     """Yield the blocks of `render_text` between the title and the summary."""
-    collisions, warnings, *changes = render_body(
-        report, page, verbose=verbose, elsewhere=_BELOW if verbose else elsewhere
-    )
-    yield from (collisions, warnings)
-    yield _render_deletions(report, page) if report.deletions else ()
-    yield from (_render_breaking_items(p, page) for p in report.packages if p.breaking_items)
-    yield from (_render_notable_items(report, p, page) for p in report.packages if p.notable_items)
-    yield from changes
+    yield from _leading_sections(report, page, verbose=verbose).values()
+    yield from _render_changes(report, page, _BELOW if verbose else elsewhere, verbose=verbose)
     yield _render_all_decisions(report, page) if verbose else ()
     yield _render_files(report) if verbose or not report.items else ()
 
@@ -136,11 +161,16 @@ def render_body(
     verbose: list every collision and change.
     elsewhere: says where to find omitted changes.
     """
-    names = Names(report.items)
-    yield _render_collisions(report, names, page, verbose=verbose)
+    yield _render_collisions(report, Names(report.items), page, verbose=verbose)
     yield _render_warnings(report, page)
+    yield from _render_changes(report, page, elsewhere, verbose=verbose)
+
+
+def _render_changes(
+    report: Report, page: Page, elsewhere: str, *, verbose: bool
+) -> Iterator[Iterable[Text]]:
     yield _render_applied(report, page, elsewhere, None if verbose else MAX_LINES)
-    for section in withheld_and_note_sections(report, names):
+    for section in withheld_and_note_sections(report, Names(report.items)):
         yield [Text(section.heading, "bold"), *_render_table(section, page, elsewhere)]
 
 
@@ -292,40 +322,62 @@ def collision_block(
     """
     item = group[0]
     decision = item.decision
+    heading = collision_heading(group, page, names, collision_explanation(item), is_brief=is_brief)
+    yield from heading
+    if has_values(decision):
+        rows = value_rows(decision, compared_values(item), page, has_origin=not is_brief)
+        yield from chain(*rows)
+
+
+def collision_heading(
+    group: Sequence[Item], page: Page, names: Names, explanation: str, *, is_brief: bool = False
+) -> Iterator[Text]:
+    """Render where a group of collisions is, and what its values do not show."""
+    decision = group[0].decision
     where = _format_location(group, page, names)
     if len(group) == 1 and not is_brief and not names.name_of(decision).has_file:
         where.append(f"  {printable(decision.file)}", "dim")
-    if words := collision_explanation(item):
-        where.append(f": {words}")
-    by = "" if is_brief else origin_text(decision.origin)
-    who = f" ({by})" if by else ""
-    if not has_values(decision):
-        yield from page.wrap(where + Text(who), 4)
-        return
-    yield from page.wrap(where, 4)
+    if explanation:
+        where.append(f": {explanation}")
+    if not (is_brief or has_values(decision)) and (by := origin_text(decision.origin)):
+        where.append(f" ({by})")
+    return page.wrap(where, 4)
+
+
+def value_rows(
+    decision: Decision,
+    compared: ComparedValues,
+    page: Page,
+    labels: Mapping[str, str] | None = None,
+    *,
+    has_origin: bool = True,
+) -> Iterator[list[Text]]:
+    """Render the lines of each value of a collision. labels: replace the values' names."""
     if decision.rule is Rule.PIPELINE_REPLACED:  # show the whole function
         function = decision.upstream if decision.local is MISSING else decision.local
-        yield from (Text(f"    {printable(line)}") for line in plain_lines(as_yaml(function)))
+        yield [Text(f"    {printable(line)}") for line in plain_lines(as_yaml(function))]
         return
-    inner = Page(page.width - _LABEL)
-    found = compared_values(item)
-    texts = value_lines(decision, found)
-    marks = differing_word_spans(decision, found.values, texts)
+    by = origin_text(decision.origin) if has_origin else ""
+    texts = value_lines(decision, compared)
+    marks = differing_word_spans(decision, compared.values, texts)
+    labels = {name: (labels or {}).get(name, name) for name in texts}
+    label_width = max(map(cell_len, labels.values()))
     for name, lines in texts.items():
-        wins = name == found.winner
-        head = f"  {'>' if wins else ' '} {name:<8}  "
+        wins = name == compared.winner
+        padding = " " * (label_width - cell_len(labels[name]))
+        head = f"  {'>' if wins else ' '} {labels[name]}{padding}  "
+        inner, row = Page(page.width - cell_len(head)), []
         for number, line in enumerate(lines):
             text = _underline_spans(
                 Text(line, "bold" if wins else ""), marks.get((name, number), ())
             )
-            has_more = name == "local" and line is lines[-1]
-            for part in _append_words(
-                inner.wrap(text), Text(who if has_more else "", "dim"), inner
-            ):
-                yield Text(head, part.style) + part
-                head = " " * _LABEL
+            who = f" ({by})" if by and name == "local" and number == len(lines) - 1 else ""
+            for part in _append_words(inner.wrap(text), Text(who, "dim"), inner):
+                row.append(Text(head, part.style) + part)
+                head = " " * cell_len(head)
                 if not page.color and (carets := _underline_with_carets(part)):
-                    yield Text(head + carets)
+                    row.append(Text(head + carets))
+        yield row
 
 
 def _append_words(lines: Iterable[Text], words: Text, page: Page) -> list[Text]:

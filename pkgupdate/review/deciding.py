@@ -36,12 +36,13 @@ from pkgupdate.review.answers import (
 )
 from pkgupdate.review.content import SectionContent
 from pkgupdate.review.package_texts import PackageTexts, add_local_and_result_trees
+from pkgupdate.review.questions import SIDE_NAMES, Question, questions_about
 from pkgupdate.review.sections import ReviewSection, build_sections
 
 if TYPE_CHECKING:
     from pkgupdate.package.changes import FileChange
 
-Answer = Literal["upstream", "local", "protect", "edit"]
+Answer = Literal["upstream", "local", "both", "protect", "edit"]
 _MAX_QUICK_FILES: Final = 100
 """Updates within this file count and the size limit below are merged at once."""
 _MAX_QUICK_BYTES: Final = 100_000
@@ -104,7 +105,9 @@ class Review:
         is_done: bool = False,
         shows_secrets: bool = False,
         is_part: bool = False,
+        side_names: Sides[str] = SIDE_NAMES,
     ) -> None:
+        self._side_names = side_names
         self._is_part = is_part
         self._begin_with, self._is_done = begin_with, is_done
         self._local, self._versions = local, versions
@@ -189,6 +192,13 @@ class Review:
         found = _overridable_decisions(self._decisions.get(key[0], ()))
         return next((d for d in found if key in (d.key, decision_to_protect(d).key)), None)
 
+    def question(self, key: DecisionKey) -> Question:
+        """Return the question about a decision of one of the sections."""
+        decisions = self._decisions[key[0]]
+        whole = next(d for d in decisions if any(place.key == key for place in d.questions))
+        questions = questions_about([whole], self._items, self._side_names)
+        return next(question for question in questions if question.decision.key == key)
+
     def draft_value(self, decision: Decision) -> MaybeValue:
         """Return the initial value for editing."""
         is_answered = decision.key in self._answers.choices
@@ -240,8 +250,13 @@ class Review:
         if for_kind and self._is_part:
             raise MergePending
         choice: Choice
-        if answer != "edit":
+        if answer == "protect":
             choice = answer
+        elif answer != "edit":
+            offer = self.question(decision.key).offers.get(answer)
+            if offer is None:
+                return "there is no such answer"
+            choice = offer.choice
         else:
             known = self.draft_source_text(decision)
             value = read_value(written, decision, are_lines=self.are_lines, known=known)

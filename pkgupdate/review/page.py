@@ -8,11 +8,12 @@ from __future__ import annotations
 
 import base64
 import hashlib
-from collections.abc import Sequence
+import sys
+from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from functools import cache
 from importlib import import_module
-from itertools import count
+from itertools import count, pairwise
 from pathlib import Path
 from typing import TYPE_CHECKING, Final, NamedTuple
 
@@ -23,16 +24,20 @@ if TYPE_CHECKING:
 
     from pkgupdate.inspect.compared_versions import ComparedVersions, DiffType
     from pkgupdate.merge.warnings import MergeWarning
-    from pkgupdate.report.report import PackageReport
+    from pkgupdate.report.report import PackageReport, Report
+    from pkgupdate.report.styled import Text
     from pkgupdate.review.content import SectionContent
     from pkgupdate.review.sections import ReviewSection
 
 _HERE: Final = Path(__file__).parent
-_COMMIT: Final = 7
 _MOST_FOLDED: Final = 10_000
 """The total number of collapsed lines in a file, divided among its folds."""
 _LEAST_FOLDED: Final = 10
 """The minimum for each fold."""
+
+
+StyledLine = list[tuple[str, str]]
+"""The pieces of a line, each with the names of its styles."""
 
 
 class PackagePage(NamedTuple):
@@ -41,7 +46,7 @@ class PackagePage(NamedTuple):
     folder: str
     title: str
     summary: str
-    notes: tuple[str, ...]
+    overview: Mapping[str, Sequence[StyledLine]]
     sections: list[tuple[ReviewSection, SectionContent]]
     warnings: Sequence[MergeWarning] = ()
 
@@ -80,10 +85,34 @@ def template_environment() -> Environment:
     return environment
 
 
+def summary_blocks(report: Report) -> dict[str, list[StyledLine]]:
+    """Return the terminal report's sections other than the changes, for the browser to wrap."""
+    from pkgupdate.report.fitting import Page
+    from pkgupdate.report.text import summary_sections
+
+    sections = summary_sections(report, Page(sys.maxsize, color=True))
+    # Unwrapped, the values of a collision would run into each other.
+    sections["collisions"] = summary_sections(report, Page(color=True))["collisions"]
+    blocks = {name: [*map(_styled_pieces, lines)] for name, lines in sections.items()}
+    return {name: lines for name, lines in blocks.items() if lines}
+
+
+def _styled_pieces(line: Text) -> StyledLine:
+    cuts = {0, len(line.plain), *(edge for span in line.spans for edge in span[:2])}
+    pieces = []
+    for start, end in pairwise(sorted(cuts)):
+        styles = [
+            line.style,
+            *(span.style for span in line.spans if span.start <= start < span.end),
+        ]
+        pieces.append((line.plain[start:end], " ".join(filter(None, styles))))
+    return pieces
+
+
 def report_page(package: PackageReport) -> PackagePage:
     """Build the page for a package's report."""
     from pkgupdate.package.tree import EMPTY_TREE, DiskTree
-    from pkgupdate.report.report import package_line, step_text
+    from pkgupdate.report.report import package_line
     from pkgupdate.report.verdict import summary_line
     from pkgupdate.review.content import SectionContent
     from pkgupdate.review.package_texts import PackageTexts, add_local_and_result_trees
@@ -91,15 +120,17 @@ def report_page(package: PackageReport) -> PackagePage:
 
     folder, report, error, _ = package
     if report is None:
-        return PackagePage(folder, folder, error.what if error else "", (), [])
-    steps = (f"{s.outcome}: {s.commit[:_COMMIT]} {step_text(s)}" for s in report.steps)
+        return PackagePage(folder, folder, error.what if error else "", {}, [])
+    overview = summary_blocks(report)
+    for name in ("collisions", "warnings"):  # the file has them in full, with the documents
+        overview.pop(name, None)
     local = report.versions.get("local") or (DiskTree(Path(folder)) if folder else EMPTY_TREE)
     texts = PackageTexts(add_local_and_result_trees(report.versions, report.changes, local))
     return PackagePage(
         folder,
         package_line(report.packages[0], report.dry_run) if report.packages else "Merge",
         summary_line(report),
-        (*steps, *(f"build {build.report_line}" for build in report.builds), *report.notes),
+        overview,
         [(s, SectionContent(s, texts)) for s in build_sections(report.items, report.changes)],
         report.warnings,
     )
@@ -127,7 +158,7 @@ def difference_page(versions: ComparedVersions, kind: DiffType) -> PackagePage:
         str(versions.package.root),
         comparison_title(versions, kind),
         format_difference_counts(count_differences(found)).capitalize() + ".",
-        (),
+        {},
         [(section, SectionContent(section, texts)) for section in sections_of_differences(found)],
     )
 

@@ -17,8 +17,8 @@ import time
 from collections.abc import Awaitable, Callable, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
-from functools import cache, partial
-from typing import Any, Final, NamedTuple
+from functools import cache
+from typing import Any, Final, NamedTuple, get_args
 from urllib.parse import parse_qs
 
 import uvicorn
@@ -29,13 +29,14 @@ from starlette.routing import Route
 
 from pkgupdate.document.values import Missing
 from pkgupdate.errors import PkgUpdateError, UsageError
-from pkgupdate.merge.decisions import Choice, Decision, FreeValue, Kind
+from pkgupdate.merge.decisions import Decision, DecisionKey, FreeValue, Kind
 from pkgupdate.report.display import as_yaml
-from pkgupdate.report.report import Item
+from pkgupdate.report.report import Report
 from pkgupdate.review.answers import allows_custom_value, read_value
 from pkgupdate.review.content import element_id
 from pkgupdate.review.deciding import Answer, MergePending, Review
-from pkgupdate.review.page import read_asset, template_environment
+from pkgupdate.review.page import read_asset, summary_blocks, template_environment
+from pkgupdate.review.questions import Question
 from pkgupdate.review.sections import ReviewSection
 from pkgupdate.secrets.documents import HIDDEN
 
@@ -47,6 +48,8 @@ _SWITCH_INTERVAL: Final = 0.0002
 _LONGEST_BODY: Final = 10_000_000
 _LONGEST_EDIT: Final = 20_000
 """Characters of a value that can be edited on the page."""
+_OFFERED_LINES: Final = 12
+"""Lines of an answer's text on its card. The document above the card has them all."""
 _HEADERS: Final = {
     "Content-Security-Policy": "default-src 'none'; style-src 'self'; script-src 'self'; "
     "connect-src 'self'; img-src data:; form-action 'self'; base-uri 'none'; "
@@ -80,6 +83,8 @@ class ReviewServer:
 
     apply, save: write the result or a plan; they return a message or raise PkgUpdateError.
     can_protect: offer to protect fields.
+    protection_warning: what a protection would break.
+    report: returns the report for the answers so far. The page opens on its summary.
     previews: link to the merged file.
     fate: says what happens to unanswered collisions.
     heading: returns the current title and summary, if they can change.
@@ -95,6 +100,8 @@ class ReviewServer:
         save: Callable[[], str] | None,
         *,
         can_protect: bool = True,
+        protection_warning: str = "",
+        report: Callable[[], Report] | None = None,
         previews: bool = True,
         fate: str = "defaults apply",
         heading: Callable[[], tuple[str, str]] | None = None,
@@ -106,6 +113,7 @@ class ReviewServer:
         self._can_protect, self._previews, self._fate = can_protect, previews, fate
         self._review, self._apply, self._save = review, apply, save
         self._heading = heading or (lambda: (title, ""))
+        self._protection_warning, self._report = protection_warning, report
         self._timeout = timeout
         self._token, self._key = secrets.token_urlsafe(32), secrets.token_urlsafe(32)
         self._socket = socket.socket()
@@ -314,7 +322,7 @@ class ReviewServer:
             section = self._find_section(form.get("r", ""))
             if request.headers.get("x-parts"):
                 return self._render_response(request, section, form.get("undone", ""))
-            place = f"/?r={section.number if section else 0}#d{form.get('d', '')}"
+            place = f"/?r={section.number if section else ''}#d{form.get('d', '')}"
             return RedirectResponse(place, status_code=303)
 
         return endpoint
@@ -323,9 +331,9 @@ class ReviewServer:
         decision, answer = self._find_decision(form), form.get("answer")
         if decision is None:
             return
-        if answer not in ("upstream", "local", "protect", "edit"):
+        if answer not in get_args(Answer):
             raise UsageError("usage", "there is no such answer")
-        is_for_kind = bool(form.get("alike")) and answer != "edit"
+        is_for_kind = bool(form.get("alike")) and answer not in ("edit", "both")
         value = form.get("value", "")
         if wrong := self._review.answer_decision(decision, answer, value, for_kind=is_for_kind):  # type: ignore[arg-type]
             raise UsageError("usage", wrong)
@@ -350,9 +358,12 @@ class ReviewServer:
         self._done = write()
 
     def _find_section(self, number: str) -> ReviewSection | None:
+        """Return the section with this number; otherwise None for the summary, or the first."""
         sections = self._review.sections
         is_known = number.isdecimal() and len(number) < 9 and int(number) < len(sections)
-        return sections[int(number)] if is_known else next(iter(sections), None)
+        if is_known:
+            return sections[int(number)]
+        return None if self._report else next(iter(sections), None)
 
     def _find_decision(self, form: dict[str, str]) -> Decision | None:
         section, wanted = self._find_section(form.get("r", "")), form.get("d", "")
@@ -367,7 +378,15 @@ class ReviewServer:
         name = "parts_only.html" if request.headers.get("x-parts") else "review.html"
         template = template_environment().get_template(name)
         title, summary = self._heading()
+        overview = None
+        if self._report and section is None and not self._rest:
+            try:
+                overview = summary_blocks(self._report())
+            except PkgUpdateError as error:
+                self._error = error
         text = template.render(
+            has_overview=self._report is not None,
+            overview=overview,
             title=title,
             summary=summary,
             review=self._review,
@@ -389,21 +408,19 @@ class ReviewServer:
         return {
             "current": section,
             "content": self._review.section_content(section) if section else None,
-            "value_of": cache(partial(self._form_context, section.items if section else ())),
+            "value_of": cache(self._form_context),
             "done": self._done,
         }
 
-    def _form_context(self, items: Sequence[Item], key: Any) -> dict[str, Any]:
+    def _form_context(self, key: DecisionKey) -> dict[str, Any]:
         """Return the template context for a decision's form."""
-        decision = self._review.unredacted_decision(key)
-        assert decision is not None
-        choice: Answer | Choice | None = self._review.answer_for_key(key)
+        question = self._review.question(key)
+        decision, given = question.decision, self._review.answer_for_key(key)
         collides = decision.kind is Kind.COLLISION
-        if isinstance(choice, FreeValue):
-            choice = "edit"
-        elif self._review.is_protected(decision):
-            choice = "protect"
-        value = self._review.draft_value(next(i.decision for i in items if i.decision.key == key))
+        choice: Answer | None = "edit" if isinstance(given, FreeValue) else given
+        choice = next((o.name for o in question.offers.values() if o.choice == given), choice)
+        choice = "protect" if self._review.is_protected(decision) else choice
+        value = self._review.draft_value(question.item.decision)
         is_long = len(str(value)) > _LONGEST_EDIT
         if isinstance(value, Missing) or is_long:
             text = ""
@@ -414,6 +431,9 @@ class ReviewServer:
             text = (is_open and self._review.draft_source_text(decision)) or as_yaml(value)
         return {
             "choice": choice,
+            "offers": _offer_labels(question),
+            "offered_lines": question.offered_lines(_OFFERED_LINES) if collides else {},
+            "warning": self._protection_warning if choice == "protect" else "",
             "can_edit": allows_custom_value(decision) and not is_long,
             "can_protect": self._can_protect,
             "is_in_text": decision.text is not None,
@@ -422,6 +442,13 @@ class ReviewServer:
             else 0,
             "text": "" if HIDDEN in text else text,
         }
+
+
+def _offer_labels(question: Question) -> dict[str, str]:
+    """Return the label of each answer's button."""
+    _, upstream, local = question.side_names
+    labels = {"upstream": f"Take {upstream}", "local": f"Keep {local}", "both": "Keep both"}
+    return {name: labels[name] for name in question.offers}
 
 
 def _add_response_headers(send: Any) -> Any:

@@ -11,6 +11,7 @@ import pytest
 
 from pkgupdate.cli import ask, console
 from pkgupdate.cli.ask import Dialog
+from pkgupdate.cli.revise import revise_decisions
 from pkgupdate.document.values import Typed
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.merge.decisions import Choice, Choices, Decision, DecisionKey, FreeValue, Kind
@@ -72,7 +73,7 @@ def flip(
     def merge(choices: Choices) -> PackageMerge:
         return merge_trees(sides, policy=Policy(choices=choices, in_detail=True))
 
-    outcome, _ = ask.revise_decisions(merge, talk.dialog)
+    outcome, _ = revise_decisions(merge, talk.dialog)
     result = {path: versions[2] for path, versions in files.items()}
     for change in outcome.changes:
         result[change.path] = change.after.content.decode() if change.after else None
@@ -398,7 +399,7 @@ def test_protection_wider_than_the_collision_is_announced(
     talk = Talk("1", "p", "")
     protected: dict[DecisionKey, Target] = {}
     sides = trees({"a.yaml": versions})
-    ask.revise_decisions(
+    revise_decisions(
         lambda choices: merge_trees(sides, policy=Policy(choices=choices)), talk.dialog, protected
     )
     told = [line for line in talk.shown if "protects" in line]
@@ -568,6 +569,21 @@ def test_choose_redecides_the_collisions_of_the_last_update(
     web.write_text(updated)
     assert run("undo", "shop").code == 0
     assert git(shop, "status", "--porcelain", ".") == ""
+
+
+def test_choose_asks_in_turn_and_still_reaches_every_decision(
+    run: Run, shop: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    assert run("update", "shop@v2").code == 0
+    talk = Talk("*metrics=:9090")
+    monkeypatch.setattr(ask, "terminal_dialog", lambda: talk.dialog)
+    monkeypatch.setattr(console, "is_interactive", lambda: True)
+    assert run("choose", "shop").code == 3
+    assert any("metrics=:9090" in line for line in talk.shown)
+    talk.answers = iter(["p", "p"])
+    chosen = run("choose", "shop")
+    assert chosen.code == 0 and "`kubectl apply -f` fails on pkgupdate.yaml" in chosen.out
+    assert "1Gi" in (shop / "web.yaml").read_text()
 
 
 def test_choose_shows_and_edits_the_current_value(
@@ -823,7 +839,7 @@ def test_editing_a_plan_does_not_replan_after_each_answer(
     monkeypatch.setattr("pkgupdate.operations.plan.plan_update", counted)
     monkeypatch.setattr(plan_module, "plan_update", counted)
     numbers = []
-    for answers in (["*", ""], ["*", "1", "l", "2", "l", "3", "l", "1", "u", "2", "u", ""]):
+    for answers in (["*", ""], ["*", "1", "l", "2", "l", "1", "u", "2", "u", ""]):
         talk = Talk(*answers)
         monkeypatch.setattr(ask, "terminal_dialog", lambda talk=talk: talk.dialog)
         plans.clear()

@@ -153,7 +153,8 @@ def test_the_command_needs_a_terminal(conflicted: Repository) -> None:
 def test_whole_file_prompt_shows_the_changes(conflicted: Repository) -> None:
     answers = "d\nl\nd\nl\nd\nl\nL\n"
     _, shown = at_a_terminal(["resolve", str(conflicted.path)], answers)
-    told = ["the incoming change", "+d: 1", "local: deleted", "upstream: deleted", "+e: 1"]
+    told = ["changed in theirs, deleted in main", "[u] theirs, [l] main", "+d: 1", "main: deleted"]
+    told += ["theirs: deleted", "+e: 1"]
     told += ["+7 bytes, ", "the same for 1 other", "next: git commit"]
     places = [shown.find(text) for text in told]
     assert -1 not in places and places == sorted(places)

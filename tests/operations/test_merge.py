@@ -12,6 +12,7 @@ import pytest
 from pkgupdate import PkgUpdateError, merge_package, merge_yaml
 from pkgupdate.cli import ask
 from pkgupdate.cli.ask import Dialog
+from pkgupdate.cli.revise import revise_decisions
 from pkgupdate.merge.decisions import FreeValue, Kind
 from tests.support.program import Run, run_alone
 
@@ -275,10 +276,10 @@ def test_any_decision_can_be_flipped() -> None:
 
     places = [".".join(map(str, d.path)) for d in merge({}).decisions]
     number = str(places.index("data.c") + 1)
-    assert ask.revise_decisions(merge, dialog(number, "l", ""))[0].text == UPSTREAM.replace(
+    assert revise_decisions(merge, dialog(number, "l", ""))[0].text == UPSTREAM.replace(
         "c: u", "c: x"
     )
-    assert ask.revise_decisions(merge, dialog("nonsense", ""))[0].text == UPSTREAM
+    assert revise_decisions(merge, dialog("nonsense", ""))[0].text == UPSTREAM
 
 
 def test_python_api_merges_files_and_packages() -> None:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import html
 import http.client
 import json
 import re
@@ -50,6 +51,7 @@ def test_an_update_is_decided_by_mouse(browser: Browser, shop: Path) -> None:
     page, faults = watched(browser)
     with reviewing("shop@v2", cwd=shop.parent) as (process, address):
         page.goto(address)
+        page.get_by_role("link", name="Go to the collisions").click()
         page.get_by_role("heading", name="Secret web-session").wait_for()
         with page.context.expect_page() as opened:
             page.get_by_role("link", name="Deployment web").click(modifiers=["ControlOrMeta"])
@@ -113,6 +115,8 @@ def test_an_update_is_decided_by_keyboard(browser: Browser, shop: Path) -> None:
     asked = page.locator("form.ask:focus-within")
     with reviewing("shop@v2", "--show-secrets", cwd=shop.parent) as (process, address):
         page.goto(address)
+        page.get_by_role("heading", name="Summary").wait_for()
+        page.keyboard.press("j")
         page.get_by_role("heading", name="Secret web-session").wait_for()
         page.get_by_text("correct-horse").first.wait_for()
         for key, name in (("j", "Deployment web"), ("k", "Secret web-session")):
@@ -187,6 +191,8 @@ def test_page_is_accessible_and_works_without_javascript(browser: Browser, shop:
         page, faults = watched(browser, bypass_csp=True, viewport=size, reduced_motion="reduce")
         page.goto(address)
         page.locator("#document").wait_for()
+        page.evaluate(axe())
+        assert page.evaluate("axe.run()")["violations"] == []  # of the summary
         for name in ("onerror", "long.txt", "Deployment web"):
             page.locator("#list a", has_text=name).click()
             page.get_by_role("heading", name=name).wait_for()
@@ -199,7 +205,6 @@ def test_page_is_accessible_and_works_without_javascript(browser: Browser, shop:
         assert max(page.evaluate(lines)) < 150  # as long as one is
         page.set_viewport_size(size)
         assert faults == []
-        page.evaluate(axe())
         schemes: tuple[Literal["dark", "light"], ...] = ("dark", "light")
         for scheme in schemes:
             page.emulate_media(color_scheme=scheme)
@@ -232,6 +237,8 @@ def test_large_update_shows_its_first_files_before_the_rest_is_merged(
         with page.expect_request("**/whole"):
             page.goto(address)
         page.get_by_text("110 more files are being merged").wait_for()
+        page.get_by_role("link", name="Go to the collisions").click()
+        page.locator(".card").wait_for()
         assert page.locator(".card").count() == 1
         held.pop().continue_()
         page.get_by_text("120 to review").wait_for()
@@ -486,6 +493,19 @@ def test_page_shows_the_counts_of_a_dry_run(shop: Path, run: Run) -> None:
     assert "upstream-only" not in page
 
 
+def test_page_opens_with_what_the_terminal_reports_before_the_changes(shop: Path, run: Run) -> None:
+    before_changes = run("update", "shop@v2", "--dry-run").out.partition("\nApplied")[0]
+    _, *lines = before_changes.splitlines()
+    with reviewing("shop@v2", cwd=shop.parent) as (_, address):
+        visitor = Visitor(address)
+        page = html.unescape(re.sub(r"<[^>]*>", "", visitor.read()))
+        protected = visitor.decide("protect")
+        assert "the plan protects apps/Deployment/shop/web" in visitor.read()
+    assert len(lines) > 5
+    assert all(" ".join(line.split()) in " ".join(page.split()) for line in lines)
+    assert "<code>kubectl apply -f</code> fails on pkgupdate.yaml" in protected
+
+
 def test_warnings_follow_the_answers(browser: Browser, fork: Any) -> None:
     text = "apiVersion: v1\nkind: Service\nmetadata:\n  name: a\nspec:\n  clusterIP: 10.0.0.%d\n"
     fork.release({"a.yaml": text % 1}, "v1")
@@ -495,9 +515,14 @@ def test_warnings_follow_the_answers(browser: Browser, fork: Any) -> None:
     warning = page.locator(".warnings", has_text="immutable-field")
     with reviewing("p@v2", cwd=fork.local) as (_, address):
         page.goto(address)
+        page.get_by_role("link", name="Go to the collisions").click()
+        page.locator(".card").wait_for()
         warning.wait_for()
         page.locator(".card button[value=local]").click()
         warning.wait_for(state="detached")
+        page.get_by_role("link", name="Summary").click()
+        page.locator(".overview.collisions", has_text="> local").wait_for()
+        assert warning.count() == 0
         page.get_by_role("button", name="Undo").click()
         assert "Delete the Service" in warning.inner_text()
         assert faults == []

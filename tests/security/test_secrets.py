@@ -11,8 +11,9 @@ from types import SimpleNamespace
 import pytest
 import yaml
 
-from pkgupdate.cli.ask import Dialog, prompt_for_decisions, revise_decisions
+from pkgupdate.cli.ask import Dialog, prompt_for_decisions
 from pkgupdate.cli.crashlog import crash_text
+from pkgupdate.cli.revise import revise_decisions
 from pkgupdate.document.stream import Stream
 from pkgupdate.document.values import to_plain
 from pkgupdate.errors import DocumentError

@@ -18,6 +18,7 @@ from pkgupdate.cli.options import (
     load_settings,
     run_options,
 )
+from pkgupdate.cli.revise import revise_decisions
 from pkgupdate.cli.terminal import read_local_file
 from pkgupdate.journal.journal import can_undo
 from pkgupdate.merge.decisions import DecisionKey
@@ -27,11 +28,11 @@ from pkgupdate.operations.next_steps import next_steps
 from pkgupdate.operations.target import enclosing_package
 from pkgupdate.planning.last_update import LastUpdate
 from pkgupdate.planning.plan import lock_and_recover
+from pkgupdate.planning.policy.policies import protection_notes
 from pkgupdate.planning.update_options import PackageSettings
 from pkgupdate.report.report import make_report
 from pkgupdate.review.answers import edit_value_from_result
 from pkgupdate.settings.collision_handling import collision_handling
-from pkgupdate.verdict.notes import NamedNote, Note
 
 
 def choose(
@@ -62,7 +63,7 @@ def choose(
             output.print_report(list_collisions(last, root), form)
             return
         if is_asked:
-            plan, answers = ask.revise_decisions(
+            plan, answers = revise_decisions(
                 last.current_plan,
                 ask.terminal_dialog(),
                 protected,
@@ -78,15 +79,13 @@ def choose(
                 "nothing was chosen" if is_asked else "these options change no decision"
             )
             return
+        notes = protection_notes(root, [*protected.values()])
         changes = amend_last_update(root, last, answers, [*protected.values()])
     steps: tuple[str, ...] = ()
     if changes and last.commit:
         steps = suggest_commit_commands(root, last)
     elif changes:
         steps = next_steps({root: [*plan.changes, *changes]}, has_undo=can_undo(root))
-    notes = [
-        NamedNote(Note.PROTECTION_ADDED, f"now protected: {place}") for place in protected.values()
-    ]
     report = make_report("choose", plan.decisions, changes, notes=notes, next_steps=steps)
     chosen = tuple(item for item in report.items if item.decision.key in answers)
     output.print_report(replace(report, items=chosen), form)

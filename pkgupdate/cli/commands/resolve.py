@@ -13,7 +13,7 @@ from pkgupdate.cli.ask import prompt_for_decisions, terminal_dialog
 from pkgupdate.cli.commands.hook import hint_to_finish_merge
 from pkgupdate.git.findings import render_text
 from pkgupdate.git.hook_run import run_hook
-from pkgupdate.git.merge_state import continue_command, describe_sides
+from pkgupdate.git.merge_state import branch_names, continue_command
 from pkgupdate.git.open_files import resolve_files, unresolved_files
 from pkgupdate.git.process import Git, work_tree_root
 from pkgupdate.secrets.printable import printable
@@ -33,13 +33,13 @@ def resolve(
         return
     collisions = [decision for file in files for decision in file.collisions()]
     dialog = terminal_dialog()
-    console.print_note(describe_sides(files[0].names))
     by_path = {file.path: file for file in files}
     git = Git(directory)
     answers = prompt_for_decisions(
         collisions,
         dialog,
         are_lines=True,
+        side_names=branch_names(git),
         versions=lambda decision: by_path[decision.file].attach_file_contents(decision, git),
     )
     broken = resolve_files(files, answers, directory)

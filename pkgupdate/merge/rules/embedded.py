@@ -20,7 +20,16 @@ from pkgupdate.field_paths import Foreign, Path, format_path, positional_segment
 from pkgupdate.merge.comments.attachment import comments_with_offsets
 from pkgupdate.merge.comments.by_line import merge_comments_by_line
 from pkgupdate.merge.comments.headers import align_header_boundaries
-from pkgupdate.merge.decisions import Choice, Decision, DecisionKey, Kind, Place, Rule, Subject
+from pkgupdate.merge.decisions import (
+    Choice,
+    Decision,
+    DecisionKey,
+    EnclosingText,
+    Kind,
+    Place,
+    Rule,
+    Subject,
+)
 from pkgupdate.merge.duplicates import nested_duplicate_warnings
 from pkgupdate.merge.judge import Case, clean_change_decisions, pick_winner
 from pkgupdate.merge.match.guesses import HeuristicMatches, attach_match
@@ -129,7 +138,10 @@ def _combine_lines(texts: Sides[str], policy: Policy, name: str) -> Combined:
         case = Case(Place(""), (hunk.line,), Subject.LINES, lines)
         verdicts.append(pick_winner(outcome._replace(rule=Rule.TEXT), policy, case))
     text = merge.text_with_winners(verdict.winner for verdict in verdicts)
-    parts = [verdict.decision() for verdict in verdicts]
+    parts = [
+        verdict.decision()._replace(enclosing_text=EnclosingText(name, merge.text, hunk.line - 1))
+        for verdict, hunk in zip(verdicts, merge.collisions, strict=True)
+    ]
     parts += clean_change_decisions(Place(""), texts.local, merge.text) if parts else ()
     return Combined(text, Rule.TEXT, bool(parts), note, tuple(parts), duplicates)
 

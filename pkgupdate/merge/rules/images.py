@@ -11,7 +11,7 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Iterable, Mapping
-from typing import Final, NamedTuple
+from typing import Any, Final, NamedTuple
 
 from pkgupdate import profiles
 from pkgupdate.document.values import MISSING, NULL, MaybeValue, Value
@@ -131,13 +131,57 @@ def image_field_groups(maps: Sides[dict[Value, Value]]) -> tuple[ImageFields, ..
 
     Tag and digest form a group. The name joins it if the two sides' names do not combine.
     """
+    row = _split_image_row(maps)
+    return _field_groups(maps, row["name"], row["fallback"], row["version"]) if row else ()
+
+
+def _split_image_row(maps: Sides[dict[Value, Value]]) -> Mapping[str, Any] | None:
+    """Return the profile's row for the fields over which these maps split an image, if any."""
     for row in profiles.rows("images", "split"):
         name, version = row["name"], row["version"]
         if any(
             name in side or version[0] in side or is_kustomize_images_entry(side) for side in maps
         ):
-            return _field_groups(maps, name, row["fallback"], version)
-    return ()
+            return row
+    return None
+
+
+class WholeImage(NamedTuple):
+    """All fields of a split image whose sides have different names.
+
+    result: what upstream's side writes, if that keeps a local mirror.
+    """
+
+    names: Sides[str]
+    name_fields: frozenset[str]
+    version_fields: frozenset[str]
+    result: Mapping[Value, Value] | None
+
+
+def whole_image(maps: Sides[dict[Value, Value]], *, keeps_mirror: bool) -> WholeImage | None:
+    """Return the image, if deciding its version alone could put a tag under a foreign name.
+
+    keeps_mirror: upstream's tag belongs under the local name, if only local changed that.
+    """
+    if not (row := _split_image_row(maps)):
+        return None
+    name, version = row["name"], row["version"]
+    names = _image_names(maps, name, row["fallback"])
+    if full_name(names.upstream) == full_name(names.local):
+        return None
+    merged = _merge_image_name(*names)
+    if keeps_mirror and merged in (None, names.local):
+        return None
+    result: dict[Value, Value] | None = None
+    if keeps_mirror and merged and merged != names.upstream:
+        result = {**_split_image_into_fields(merged, name, maps.upstream)}
+        result |= {key: value for key, value in maps.upstream.items() if key in version}
+    return WholeImage(names, frozenset({name, REGISTRY}), frozenset(version), result)
+
+
+def _image_names(maps: Sides[dict[Value, Value]], name: str, fallback: list[str]) -> Sides[str]:
+    given = maps.map(lambda side: image_name_with_registry(side, (name, *fallback)))
+    return given.map(lambda text: text or next(filter(None, given), ""))
 
 
 def merge_function_image(functions: Sides[dict[Value, Value]]) -> ImageFields:
@@ -161,8 +205,7 @@ def merge_function_image(functions: Sides[dict[Value, Value]]) -> ImageFields:
 def _field_groups(
     maps: Sides[dict[Value, Value]], name: str, fallback: list[str], version: list[str]
 ) -> tuple[ImageFields, ...]:
-    given = maps.map(lambda side: image_name_with_registry(side, (name, *fallback)))
-    names = given.map(lambda text: text or next(filter(None, given), ""))
+    names = _image_names(maps, name, fallback)
     with_registry = maps.map(lambda side: REGISTRY in side)
     fields = frozenset({name, REGISTRY} if any(with_registry) else {name})
     merged = _merge_image_name(*names)

@@ -165,11 +165,16 @@ def _combine_scalars(node: Node) -> Combined | None:
     by_policy = record.policy.ends_collision(in_secret=case.is_secret)
     winner = OnConflict(choice) if isinstance(choice, str) else by_policy
     if record.policy.refinements.splits_images:
+        is_image = _is_image_field(sides, path)
+        combine = combine_images if is_image else combine_qualified_images
         newer = newer_side(forced_collision(Rule.IMAGE_PARTS, "upstream"), record.policy, case)
-        tag_winner = OnConflict(newer) if newer and not choice else winner
-        if _is_image_field(sides, path):
-            return combine_images(values, tag_winner)
-        if combined := combine_qualified_images(values, tag_winner):
+        is_settled = newer is not None and not choice
+        combined = combine(values, OnConflict(str(newer)) if is_settled else winner)
+        # The winner's tag may not exist under the other side's name, unless that is its mirror.
+        takes_all = winner is OnConflict.LOCAL or record.policy.merges_branches
+        if combined and combined.collides and takes_all and not is_settled:
+            return None
+        if combined or is_image:
             return combined
     return _combine_text(node, winner, may_prefer_newer=not (choice or case.is_secret))
 
@@ -191,7 +196,11 @@ def _combine_text(node: Node, winner: OnConflict, *, may_prefer_newer: bool) -> 
     sides, values, path, record = node.sides, node.values, node.path, node.record
     policy = restrict_choices_to_path(record.policy, record.place, path)
     policy = Policy(
-        winner, choices=policy.choices, kpt_compat=policy.kpt_compat, matching=policy.matching
+        winner,
+        choices=policy.choices,
+        kpt_compat=policy.kpt_compat,
+        matching=policy.matching,
+        merges_branches=policy.merges_branches,
     )
     if record.policy.prefer_newer and may_prefer_newer:
         policy = replace(policy, prefer_newer=True)

@@ -7,7 +7,7 @@ alternative, the only side that changed `type` wins.
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Set
+from collections.abc import Callable, Iterator, Mapping, Set
 from functools import cache
 from itertools import chain
 from typing import Final, NamedTuple
@@ -27,9 +27,9 @@ from pkgupdate.merge.decisions import FreeValue, Kind, Rule
 from pkgupdate.merge.judge import ASKED, Restriction
 from pkgupdate.merge.match.cli_flags import has_shell_script
 from pkgupdate.merge.match.maps import Fields
-from pkgupdate.merge.policy import OnConflict
+from pkgupdate.merge.policy import OnConflict, Policy
 from pkgupdate.merge.record import Record
-from pkgupdate.merge.rules.images import image_field_groups, merge_function_image
+from pkgupdate.merge.rules.images import image_field_groups, merge_function_image, whole_image
 from pkgupdate.merge.rules.partial_policy import split_by_policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.slots import Slot, slot_collection
@@ -51,6 +51,7 @@ class FieldGroup(NamedTuple):
     about: what the fields describe. If set, even an upstream-only change collides.
     result: the value to write in place of upstream's.
     proposal: the value to write if the default rules, and no policy or answer, end the collision.
+    default: the side that the rules let win a collision, if not the usual one.
     """
 
     fields: frozenset[str] = frozenset()
@@ -61,10 +62,15 @@ class FieldGroup(NamedTuple):
     about: str = ""
     result: Mapping[Value, Value] | None = None
     proposal: Mapping[Value, Value] | None = None
+    default: Winner | None = None
 
     def has_field(self, key: Value) -> bool:
         """Return whether the field belongs to the group."""
         return key not in self.excluded if self.excluded else key in self.fields
+
+    def values_in(self, fields: Fields) -> Sides[dict[Value, Value]]:
+        """Return each side's values of the group's fields."""
+        return fields.data.map(lambda data: {k: v for k, v in data.items() if self.has_field(k)})
 
 
 FUNCTION: Final = "KptFunction"
@@ -87,19 +93,26 @@ def exclusive_field_groups(type_name: str) -> tuple[FieldGroup, ...]:
 
 
 def merge_exclusive_fields(
-    record: Record, fields: Fields, path: Path, schema: Schema, as_fetched: Set[Path] = frozenset()
+    record: Record,
+    fields: Fields,
+    path: Path,
+    schema: Schema,
+    outcome_alone: Callable[[str], Outcome | None],
+    as_fetched: Set[Path] = frozenset(),
 ) -> set[Value]:
     """Decide the groups in which the sides diverge, and return their keys.
 
+    outcome_alone: returns what the value rules make of one field, outside any group.
     as_fetched: fields whose local edits are merged elsewhere, so upstream's alternative wins.
     """
     decided: set[Value] = set()
     if not record.policy.refinements.joins_alternatives:
         return decided
-    for group in _field_groups(fields, schema):
-        parts = Sides(
-            *({k: v for k, v in data.items() if group.has_field(k)} for data in fields.data)
-        )
+    groups = _field_groups(fields, schema)
+    if schema.shape != "struct" and schema.type_name != FUNCTION:
+        groups = _join_name_to_colliding_version(groups, fields, record.policy, outcome_alone)
+    for group in groups:
+        parts = group.values_in(fields)
         if (proposal := _field_group_outcome(group, parts)) is None:
             continue
         outcome, note = proposal
@@ -114,9 +127,9 @@ def merge_exclusive_fields(
             result, is_custom = dict(group.result), True
         elif group.proposal and verdict.winner == "upstream" and _is_left_to_rules(record, path):
             result, is_custom = dict(group.proposal), True
-        record.add_verdict(
-            verdict, _field_group_edits(fields, group, result, is_custom), result=result, note=note
-        )
+        edits = _field_group_edits(fields, group, result, is_custom)
+        side_results = None if group.result is None else (dict(group.result), values.local)
+        record.add_verdict(verdict, edits, result=result, note=note, side_results=side_results)
         decided.update(filter(group.has_field, fields.keys))
     return decided
 
@@ -145,6 +158,34 @@ def _field_groups(fields: Fields, schema: Schema) -> tuple[FieldGroup, ...]:
         for names, winner, about, result, proposal in image_field_groups(fields.data)
         if (present := names.intersection(fields.keys)) and (len(present) > 1 or winner or about)
     )
+
+
+def _join_name_to_colliding_version(
+    groups: tuple[FieldGroup, ...],
+    fields: Fields,
+    policy: Policy,
+    outcome_alone: Callable[[str], Outcome | None],
+) -> tuple[FieldGroup, ...]:
+    """Decide a split image whole if its version collides, so that a tag keeps its repository."""
+    image = whole_image(fields.data, keeps_mirror=not policy.merges_branches)
+    if image is None:
+        return groups
+    version = FieldGroup(image.version_fields)
+    grouped = [group for group in groups if group.fields & version.fields]
+    proposals = (_field_group_outcome(group, group.values_in(fields)) for group in grouped)
+    outcomes: list[Outcome | None] = [outcome for outcome, _ in filter(None, proposals)]
+    outcomes = outcomes or [outcome_alone(key) for key in sorted(version.fields)]
+    collision = next((o for o in outcomes if o and o.kind is Kind.COLLISION), None)
+    if collision is None or any(group.about for group in grouped):  # that has the name already
+        return groups
+    if policy.prefer_newer:
+        from pkgupdate.merge.versions import compare_versions, is_same_image
+
+        if is_same_image(*image.names[1:]) and compare_versions(*version.values_in(fields)[1:]):
+            return groups
+    keys = image.name_fields | image.version_fields
+    whole = FieldGroup(keys, together=True, result=image.result, default=collision.winner)
+    return (*(group for group in groups if not group.fields & keys), whole)
 
 
 def _join_tag_to_image(group: FieldGroup, functions: Sides[dict[Value, Value]]) -> FieldGroup:
@@ -207,7 +248,8 @@ def _field_group_outcome(
     if outcome is None or outcome.kind not in colliding:
         return None
     is_retyped_locally = is_typed and types.upstream == types.original
-    outcome = forced_collision(Rule.EXCLUSIVE, "local" if is_retyped_locally else outcome.winner)
+    winner = "local" if is_retyped_locally else group.default or outcome.winner
+    outcome = forced_collision(Rule.EXCLUSIVE, winner)
     if group.winner:
         kind = Kind.KEPT if group.winner == "local" else Kind.APPLIED
         outcome = Outcome(kind, Rule.IMAGE_PARTS, group.winner)

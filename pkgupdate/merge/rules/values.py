@@ -6,7 +6,7 @@ from collections.abc import Callable
 from typing import TYPE_CHECKING, Final
 
 from pkgupdate import profiles
-from pkgupdate.document.values import MISSING, NULL, Missing, restore_null_fields
+from pkgupdate.document.values import MISSING, NULL, MaybeValue, Missing, Typed, restore_null_fields
 from pkgupdate.document.write.edits import Content, FromData, FromEntry
 from pkgupdate.merge.comments.by_node import (
     lost_local_comments_note,
@@ -22,6 +22,7 @@ from pkgupdate.merge.rules.maps import is_deleted_and_lost_entries
 from pkgupdate.merge.rules.secrets import is_sealed_for_other_target
 from pkgupdate.merge.rules.setter_patterns import setter_pattern
 from pkgupdate.merge.rules.setters import drops_customized_setter, setter_would_undo_edit
+from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.slots import (
     Slot,
     apply_local_string_style,
@@ -30,7 +31,7 @@ from pkgupdate.merge.slots import (
     same_value,
     value_with_aliases,
 )
-from pkgupdate.merge.three_way import Outcome, decide_three_way, forced_collision
+from pkgupdate.merge.three_way import Outcome, Winner, decide_three_way, forced_collision
 from pkgupdate.references.image_ref import image_name
 from pkgupdate.util.lines import may_be_comment
 
@@ -219,10 +220,28 @@ def record_value_decision(node: Node, proposal: Proposal, restriction: Restricti
     content = apply_local_string_style(winning_content(verdict, sides.upstream), sides)
     edits = () if is_kept else edits_to_set_value(content, sides.local, node.insertion_point)
     note = note or _lost_comments_note(node, verdict, content, is_kept=is_kept)
-    record.add_verdict(verdict, edits, note=note, parts=parts)
+    is_question = verdict.kind is Kind.COLLISION and (case.is_secret or not parts)
+    side_results = _side_results(node, case.values) if is_question else None
+    record.add_verdict(verdict, edits, note=note, parts=parts, side_results=side_results)
     for message in duplicates:
         record.warn_of_duplicate(node.path, message)
     return verdict.result is not MISSING or node.values.local is MISSING
+
+
+def _side_results(node: Node, values: Sides[MaybeValue]) -> tuple[MaybeValue, MaybeValue] | None:
+    """Return what the answers `upstream` and `local` write; None if it is just their values."""
+    results = {"upstream": values.upstream, "local": values.local}
+    if node.setters and isinstance(slot := node.sides.upstream, Slot):
+        substituted = node.context.substitution.substituted_upstream_value(slot)
+        results["upstream"] = value_with_aliases(substituted)
+    sides: tuple[Winner, ...] = ("upstream", "local")
+    for side in sides if isinstance(values.local, str | Typed) else ():
+        with node.record.assuming_choice(node.path, side):
+            combined = propose_outcome(node, Rule.EDIT_EDIT).combined
+        if combined and combined.collides:
+            results[side] = combined.value
+    written = results["upstream"], results["local"]
+    return None if written == values[1:] else written
 
 
 def _has_same_chart_or_image(node: Node) -> bool:

@@ -12,7 +12,7 @@ from pkgupdate.document.encoding import decode, decode_lenient, decoding_problem
 from pkgupdate.document.stream import Stream
 from pkgupdate.document.values import MISSING, MaybeValue
 from pkgupdate.errors import DocumentError
-from pkgupdate.merge.decisions import Decision, Kind, Place, Rule, Subject
+from pkgupdate.merge.decisions import Decision, EnclosingText, Kind, Place, Rule, Subject
 from pkgupdate.merge.duplicates import duplicate_warning
 from pkgupdate.merge.judge import (
     Allowed,
@@ -281,7 +281,13 @@ class FileMerger:
         if verdicts:
             unmarked = merge_texts(additions=TextAdditions(file.path)) if has_markers else merge
             applied = clean_change_decisions(Place(file.paths.local), texts.local, unmarked.text)
-            decisions += _mark_secret_hunks(_hunk_decisions(verdicts, note, has_markers), texts)
+            hunks = _hunk_decisions(verdicts, note, has_markers)
+            if not (hides_values or has_markers):
+                hunks = [
+                    d._replace(enclosing_text=EnclosingText(file.path, merge.text, hunk.line - 1))
+                    for d, hunk in zip(hunks, merge.collisions, strict=True)
+                ]
+            decisions += _mark_secret_hunks(hunks, texts)
             decisions += (d._replace(is_secret=hides_values, text=()) for d in applied)
         else:
             decisions.append(whole.decision(result=fingerprint(merge.text), note=note))

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import shlex
 from collections.abc import Iterable, Sequence
 from dataclasses import replace
 from pathlib import Path
@@ -13,17 +14,22 @@ from pkgupdate.merge.decisions import Place
 from pkgupdate.merge.origin import Origin
 from pkgupdate.merge.policy import Policy, Target, rules_for_subdirectory
 from pkgupdate.package.changes import FileChange
+from pkgupdate.package.model.file_types import is_kustomization
 from pkgupdate.package.model.ownership import ownership_on_disk
 from pkgupdate.package.tree import DiskTree, FileKind, FileState, Tree, read_file_state
 from pkgupdate.settings.field_reader import settings_text
 from pkgupdate.settings.policy_file import (
     POLICY_FILES,
     SCHEMA,
+    UNDEPLOYED_POLICY,
     find_policy_file,
     is_policy_file,
     parse_policy,
     policy_name,
+    policy_path,
 )
+from pkgupdate.util.package_site import package_folder
+from pkgupdate.verdict.notes import NamedNote, Note
 
 
 def add_subpackage_protections(policy: Policy, tree: Tree) -> Policy:
@@ -62,6 +68,28 @@ def add_protection_changes(
     )
     others = [change for change in changes if change is not planned]
     return [FileChange(name, before, after), *others]
+
+
+def protection_notes(
+    root: Path, targets: Sequence[Target], *, is_planned: bool = False
+) -> list[NamedNote]:
+    """Describe new protections, and what their file may break. Call it before they are written."""
+    verb = "the plan protects" if is_planned else "now protected:"
+    texts = [f"{verb} {target}" for target in targets]
+    if targets and (warning := policy_file_warning(root)):
+        texts.append(warning)
+    return [NamedNote(Note.PROTECTION_ADDED, text) for text in texts]
+
+
+def policy_file_warning(root: Path) -> str:
+    """Warn if a protection would put a new policy file among manifests that nothing lists."""
+    name = policy_name(root)
+    if name == UNDEPLOYED_POLICY or policy_path(root).exists():
+        return ""
+    if any(is_kustomization(file.name) for file in package_folder(root).iterdir()):
+        return ""
+    command = shlex.join(["pkgupdate", "protect", "--package", str(root), "--undeployed"])
+    return f"`kubectl apply -f` fails on {name}. If you deploy that way, rename it: {command}"
 
 
 def creates_policy_file(changes: Iterable[FileChange]) -> bool:

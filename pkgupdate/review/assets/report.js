@@ -9,7 +9,7 @@ let wanted = "";
 window.refresh = () => {
   const text = words.value.toLowerCase();
   const present = new Set([""]);
-  for (const entry of list.querySelectorAll("li")) {
+  for (const entry of list.querySelectorAll("li:not(#start)")) {
     const { state } = entry.dataset;
     present.add(state);
     entry.hidden = (wanted && state !== wanted) || !entry.textContent.toLowerCase().includes(text);

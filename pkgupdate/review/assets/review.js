@@ -146,7 +146,7 @@ async function answer(form, value) {
   if ("open" in form.dataset && isDecided) visit(stillOpen().all[0]);
 }
 
-const answers = { u: "upstream", l: "local", p: "protect" };
+const answers = { u: "upstream", l: "local", o: "both", p: "protect" };
 document.addEventListener("keydown", (event) => {
   if (event.target.matches("input[type=search], textarea") || event.ctrlKey || event.metaKey || event.altKey || event.repeat) return;
   const form = asked();

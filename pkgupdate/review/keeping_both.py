@@ -1,0 +1,124 @@
+"""The answer that keeps what both sides added: the local additions, then upstream's.
+
+Only a person may choose it. As a rule, it was wrong in most real merges where it applied.
+"""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Hashable, Iterable
+from textwrap import indent
+
+from pkgupdate.document.config_files import config_format_by_name
+from pkgupdate.document.config_files.parse import parse_config
+from pkgupdate.document.values import MaybeValue, Missing, Value
+from pkgupdate.document.write.render import reads_as_json
+from pkgupdate.errors import DocumentError
+from pkgupdate.git.line_merge import count_duplicates, duplicates_in_value, parse_documents
+from pkgupdate.merge.decisions import Decision, EnclosingText, Subject
+from pkgupdate.merge.match import cli_flags
+from pkgupdate.merge.match.item_names import matches_profile_pattern
+from pkgupdate.merge.sides import Sides
+from pkgupdate.util.file_names import MANIFEST_SUFFIXES
+from pkgupdate.util.lines import lines_of, plain_lines
+
+
+def both_additions(decision: Decision) -> Value | None:
+    """Return the value with both sides' additions; None if they did more, or it is invalid."""
+    original, upstream, local = decision.original, decision.upstream, decision.local
+    if isinstance(upstream, list) and isinstance(local, list) and decision.subject is Subject.VALUE:
+        field = str(decision.path[-1]) if decision.path else ""
+        return _both_lists(original, upstream, local, field)
+    if not (isinstance(upstream, str) and isinstance(local, str) and decision.enclosing_text):
+        return None
+    if not isinstance(original, Missing):
+        return None
+    sides = (_terminated(lines, decision) for lines in (upstream, local))
+    return joined_lines(decision) if _is_valid_text(decision.enclosing_text, *sides) else None
+
+
+def joined_lines(decision: Decision) -> str:
+    """Return the local lines of a collision, followed by upstream's."""
+    return "".join(_terminated(str(side), decision) for side in (decision.local, decision.upstream))
+
+
+def _terminated(lines: str, decision: Decision) -> str:
+    """End the last line. A conflict block's values never include that line break."""
+    is_block = decision.enclosing_text is not None and decision.enclosing_text.margin is not None
+    return lines if lines.endswith("\n") and not is_block else f"{lines}\n"
+
+
+def _both_lists(
+    original: MaybeValue, upstream: list[Value], local: list[Value], field: str
+) -> list[Value] | None:
+    before = [] if isinstance(original, Missing) else original
+    if not isinstance(before, list):
+        return None
+    if not (_is_subsequence(before, upstream) and _is_subsequence(before, local)):
+        return None
+    flags = cli_flags.flags_with_values(Sides(before, upstream, local))
+    theirs, ours = (cli_flags.join_flags_with_values(flags, side) for side in (upstream, local))
+    new = [positions for positions, item in theirs.items() if item not in ours.values()]
+    if not new or all(item in theirs.values() for item in ours.values()):
+        return None  # one side has everything already
+    is_command = matches_profile_pattern("command_pattern", field)
+    if is_command and not all(cli_flags.is_flag(theirs[positions]) for positions in new):
+        return None  # a further word would become an argument of the local command
+    both = [*local, *(upstream[position] for positions in new for position in positions)]
+    repeats = _repeated_items(both, flags) - _repeated_items(local, flags)
+    return None if repeats - _repeated_items(upstream, flags) else both
+
+
+def _repeated_items(items: list[Value], flags: set[Value]) -> Counter[Hashable]:
+    """Count the items that repeat a name, a key or a flag."""
+    joined = [*cli_flags.join_flags_with_values(flags, items).values()]
+    options = Counter(filter(None, cli_flags.assigned_keys(joined)))
+    return duplicates_in_value(items) + options - Counter(set(options))
+
+
+def _is_valid_text(enclosing: EnclosingText, upstream: str, local: str) -> bool:
+    """Return whether the text is as valid with both sides' lines as with the local ones."""
+    lines = lines_of(enclosing.text)
+    before, after = lines[: enclosing.start], lines[enclosing.start + len(lines_of(local)) :]
+    theirs, ours, both = (
+        "".join((*before, indent(middle, enclosing.margin or ""), *after))
+        for middle in (upstream, local, local + upstream)
+    )
+    if format := config_format_by_name(enclosing.name):
+        return parse_config(both, format) is not None
+    if reads_as_json(ours) and not reads_as_json(both):
+        return False
+    try:
+        sides = [parse_documents(text) for text in (theirs, ours)]
+    except DocumentError:  # free text has no syntax to break, but a template has
+        return not enclosing.name.endswith(MANIFEST_SUFFIXES)
+    if not any(isinstance(document.data, dict | list) for document in sides[1]):
+        return True
+    try:
+        result = parse_documents(both)
+    except DocumentError:
+        return False
+    if not count_duplicates(result) <= count_duplicates(sides[0]) | count_duplicates(sides[1]):
+        return False
+    # Git leaves the last lines out of a block if the sides share them. One item would lose them.
+    merged = [document.data for document in result]
+    return all(_includes(merged, [document.data for document in side]) for side in sides)
+
+
+def _includes(whole: Value, part: Value) -> bool:
+    """Return whether a value has every field, item and line of another one."""
+    if whole == part:
+        return True
+    if isinstance(whole, dict) and isinstance(part, dict):
+        return all(key in whole and _includes(whole[key], value) for key, value in part.items())
+    if isinstance(whole, list) and isinstance(part, list):
+        candidates = iter(whole)
+        return all(any(_includes(candidate, item) for candidate in candidates) for item in part)
+    if isinstance(whole, str) and isinstance(part, str):
+        return _is_subsequence(plain_lines(part), plain_lines(whole))
+    return False
+
+
+def _is_subsequence(part: Iterable[object], whole: Iterable[object]) -> bool:
+    remaining = iter(whole)
+    return all(item in remaining for item in part)
