@@ -356,6 +356,7 @@ class ReviewServer:
         if self._rest:
             raise MergePending
         self._done = write()
+        self._last_request = time.monotonic()  # a slow write must not use up the grace period
 
     def _find_section(self, number: str) -> ReviewSection | None:
         """Return the section with this number; otherwise None for the summary, or the first."""

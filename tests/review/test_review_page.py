@@ -328,7 +328,7 @@ def test_huge_texts_can_be_decided_but_are_not_rendered(shop: Path) -> None:
         page = visitor.read(f"/?r={number[1]}")
         assert "are too many to be compared here" in page and len(page) < 100_000
         first = page.partition('name="d" value="')[2].partition('"')[0]
-        visitor.send("/choose", r=number, d=first, answer="local")
+        visitor.send("/choose", r=number[1], d=first, answer="local")
         assert "xours\n" in visitor.read(f"/file?r={number[1]}")
 
 
@@ -494,7 +494,7 @@ def test_page_shows_the_counts_of_a_dry_run(shop: Path, run: Run) -> None:
 
 
 def test_page_opens_with_what_the_terminal_reports_before_the_changes(shop: Path, run: Run) -> None:
-    before_changes = run("update", "shop@v2", "--dry-run").out.partition("\nApplied")[0]
+    before_changes = run("update", "shop@v2", "--dry-run").out.partition("\nWould apply")[0]
     _, *lines = before_changes.splitlines()
     with reviewing("shop@v2", cwd=shop.parent) as (_, address):
         visitor = Visitor(address)
@@ -502,7 +502,7 @@ def test_page_opens_with_what_the_terminal_reports_before_the_changes(shop: Path
         protected = visitor.decide("protect")
         assert "the plan protects apps/Deployment/shop/web" in visitor.read()
     assert len(lines) > 5
-    assert all(" ".join(line.split()) in " ".join(page.split()) for line in lines)
+    assert [line for line in lines if " ".join(line.split()) not in " ".join(page.split())] == []
     assert "<code>kubectl apply -f</code> fails on pkgupdate.yaml" in protected
 
 

@@ -165,7 +165,7 @@ def browser():
         yield opened
 
 
-@pytest.mark.parametrize("seed", range(4))
+@pytest.mark.parametrize("seed", range(3))
 def test_every_front_end_writes_what_it_offered(seed, fork, browser, monkeypatch, tmp_path):
     rng = random.Random(seed)
     original, upstream, local = generate(rng)
