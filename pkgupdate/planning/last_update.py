@@ -1,7 +1,7 @@
 """Revisit the collisions of a package's last update without undoing it.
 
-The update is planned again from the earlier files. The difference that the new answers make is
-merged into the current files, which preserves later edits.
+The update is planned again from the earlier files. If the answered files were edited since, the
+difference that the new answers make is merged into them, which preserves those edits.
 """
 
 from __future__ import annotations
@@ -32,7 +32,7 @@ from pkgupdate.package.load.templates import LocalVersion
 from pkgupdate.package.model.sources import PackageVersion, path_in
 from pkgupdate.package.model.subpackages import find_kptfile
 from pkgupdate.package.package_merge import merge_trees
-from pkgupdate.package.tree import DiskTree, MemoryTree, Tree
+from pkgupdate.package.tree import DiskTree, MemoryTree, Tree, read_file_state
 from pkgupdate.planning.origins import attach_origin
 from pkgupdate.planning.plan import Plan, plan_tree
 from pkgupdate.planning.previous_files import find_last_update
@@ -245,6 +245,28 @@ class LastUpdate:
 
     def changes_for_answers(self, answers: Choices) -> list[FileChange]:
         """Return the changes that apply these answers to the current files."""
+        replanned = self._replanned_changes(answers)
+        return self._merged_changes(answers) if replanned is None else replanned
+
+    def _replanned_changes(self, answers: Choices) -> list[FileChange] | None:
+        """Return what the update would have written; None if those files were edited since."""
+        plans = (self.plan(self.current_answers), self.plan({**self.current_answers, **answers}))
+        old, new = ({change.path: change.after for change in plan.changes} for plan in plans)
+        paths = {path for path in {*old, *new} if old.get(path, False) != new.get(path, False)}
+        answered = (d for d in plans[1].decisions if any(q.key in answers for q in d.questions))
+        paths |= {
+            path for decision in answered for path in (decision.file, decision.new_path) if path
+        }
+        changes = []
+        for path in sorted(paths):
+            before, now = read_file_state(self.before, path), read_file_state(self._now, path)
+            if now != old.get(path, before):
+                return None
+            changes.append(FileChange(path, now, new.get(path, before)))
+        return [change for change in changes if change.before != change.after]
+
+    def _merged_changes(self, answers: Choices) -> list[FileChange]:
+        """Merge the difference that the answers make into files that have later edits."""
         others = {key: _opposite_side(choice) for key, choice in answers.items()}
         # Against a side, a value with lines of both would look like a later edit.
         typed = ((key, self.current_answers.get(key)) for key in answers)

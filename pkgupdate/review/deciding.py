@@ -376,10 +376,12 @@ class Review:
             self.warnings += [w for w in new if w not in old and w not in self.warnings]
             self._warned_alone[frozenset(files)] = new
         files = {*self._decisions, *self._changes} if files is None else files
-        before = (d for file in files for d in self._decisions.pop(file, ()))
+        before = (d for file in files for d in self._decisions.get(file, ()))
         origins = {d.key: d.origin for d in _overridable_decisions(before)}
         for file in files:
             self._changes.pop(file, None)
+            if file in self._decisions:  # it keeps its position, by which prompts number decisions
+                self._decisions[file] = []
         changed = {change.path: change for change in changes}
         items: list[Item] = []
         for decision in decisions:

@@ -839,13 +839,39 @@ def test_editing_a_plan_does_not_replan_after_each_answer(
     monkeypatch.setattr("pkgupdate.operations.plan.plan_update", counted)
     monkeypatch.setattr(plan_module, "plan_update", counted)
     numbers = []
-    for answers in (["*", ""], ["*", "1", "l", "2", "l", "1", "u", "2", "u", ""]):
+    for answers in (["*", ""], ["*", "1", "l", "1", "u", "1", "l", "1", "u", ""]):
         talk = Talk(*answers)
         monkeypatch.setattr(ask, "terminal_dialog", lambda talk=talk: talk.dialog)
         plans.clear()
         assert run("plan", "shop@v2", "--edit", "-o", tmp_path / "plan.json").code == 0
         numbers.append(len(plans))
     assert numbers == [2, 3]
+
+
+def test_decisions_keep_their_numbers_after_an_answer(
+    shop: Path, run: Run, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    talk = Talk("1", "u", "2", "l", "")
+    monkeypatch.setattr(ask, "terminal_dialog", lambda: talk.dialog)
+    assert run("plan", "shop@v2", "--edit", "-o", tmp_path / "plan.json").code == 0
+    assert run("apply", tmp_path / "plan.json").code == 0
+    assert "1Gi" in (shop / "web.yaml").read_text()
+    assert "correct-horse" not in (shop / "secret.yaml").read_text()
+
+
+def test_choose_does_not_match_answered_items_again(fork, monkeypatch: pytest.MonkeyPatch) -> None:
+    """With all its other fields answered, an item would no longer look like the same one."""
+    start = "steps:\n- {name: first, run: a}\n"
+    step = "- name: {0} name\n  id: same\n  if: {0} condition\n  run: {0} command\n"
+    fork.release({"a.yaml": start}, "v1")
+    fork.get("v1", {"a.yaml": start + step.format("our")})
+    fork.release({"a.yaml": start + step.format("their")}, "v2")
+    fork.ok("update", "p@v2")
+    talk = Talk(*"lll")
+    monkeypatch.setattr(ask, "terminal_dialog", lambda: talk.dialog)
+    monkeypatch.setattr(console, "is_interactive", lambda: True)
+    fork.ok("choose", "p")
+    assert fork.read("a.yaml") == start + step.format("our")
 
 
 def test_plan_output_path_cannot_be_a_format_name(run: Run, shop: Path) -> None:
