@@ -6,7 +6,15 @@ from collections.abc import Callable
 from typing import TYPE_CHECKING, Final
 
 from pkgupdate import profiles
-from pkgupdate.document.values import MISSING, NULL, MaybeValue, Missing, Typed, restore_null_fields
+from pkgupdate.document.values import (
+    MISSING,
+    NULL,
+    MaybeValue,
+    Missing,
+    Typed,
+    restore_null_fields,
+    restore_number_formatting,
+)
 from pkgupdate.document.write.edits import Content, FromData, FromEntry
 from pkgupdate.merge.comments.by_node import (
     lost_local_comments_note,
@@ -44,8 +52,15 @@ def _compare_three_versions(node: Node) -> Outcome | None:
     original, upstream, local = values = node.values
     options = node.context.options
     lacks_nulls = options.lacks_nulls and original != local
-    if node.path in options.as_fetched or (
-        lacks_nulls and restore_null_fields(original, local) == original
+    is_reformatted = (
+        not isinstance(local, Missing)
+        and local not in (original, upstream)
+        and restore_number_formatting(original, local) == original
+    )
+    if (
+        node.path in options.as_fetched
+        or is_reformatted
+        or (lacks_nulls and restore_null_fields(original, local) == original)
     ):
         return decide_three_way(original, upstream, original)
     if node.record.policy.refinements.frees_keys and is_deleted_and_lost_entries(node):
