@@ -26,7 +26,7 @@ from pkgupdate.bot.dashboard_entries import (
 from pkgupdate.bot.description import BODY_LIMIT, shorten
 from pkgupdate.bot.hosts.host import Host, Issue
 from pkgupdate.bot.records import key_of
-from pkgupdate.bot.stage_table import stage_table
+from pkgupdate.bot.stage_table import stages_section
 from pkgupdate.bot.summary import Outcome, version_text
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.operations.adopt.scan import Suggestion
@@ -178,7 +178,7 @@ def _render(
         head = ("package", "since", "why", "next step")
         lines = ["### Needs a person", ""]
         lines += [*table_lines(head, (_due_cells(own, log_url) for own in _joined(due))), ""]
-    lines += stage_table(row.outcome for row in rows)
+    lines += stages_section([row.outcome for row in rows])
     lines += [_last_run_line(), ""]
     for title, needs in _FOLDS.items():
         if folded := [row for row in rows if not row.is_due and row.entry.need in needs]:

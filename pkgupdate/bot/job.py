@@ -162,7 +162,10 @@ class Job:
                 may_step=may_step,
                 fetch_history=self._checkout.fetch_history,
             )
-            return selection.choose_targets(repositories), selection.version_keys()
+            outcomes = selection.choose_targets(repositories)
+            if options.dashboard:
+                selection.add_routes(outcomes, repositories)
+            return outcomes, selection.version_keys()
 
     @contextmanager
     def _pausing_on_error(self) -> Iterator[None]:

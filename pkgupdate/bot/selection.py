@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import replace
 from functools import partial
@@ -23,8 +23,9 @@ from pkgupdate.planning.repositories import Repositories, for_each_upstream
 from pkgupdate.planning.versions.addons import addon_of
 from pkgupdate.planning.versions.answers import VersionChoice
 from pkgupdate.planning.versions.choice import VersionRequest, choose_version, has_edited_ref
-from pkgupdate.planning.versions.leaders import copied_source
+from pkgupdate.planning.versions.leaders import copied_source, stages_of
 from pkgupdate.planning.versions.locks import abandoned_family_note
+from pkgupdate.planning.versions.routes import route_of
 from pkgupdate.planning.versions.version_range import KPTFILE_REF
 from pkgupdate.report.report import FORM_UNKNOWN
 from pkgupdate.upstream.address import normalize_directory
@@ -82,6 +83,14 @@ class Selection:
             if outcome.is_wanted and outcome.choice and (patch := outcome.choice.of_patch()):
                 outcomes.append(replace(outcome, choice=patch, held_back="", is_patch=True))
         return outcomes
+
+    def add_routes(self, outcomes: Iterable[Outcome], repositories: Repositories) -> None:
+        """Say how each package reaches production."""
+        for outcome in outcomes:
+            status = self._statuses[outcome.folder]
+            with suppress(PkgUpdateError):  # its update reports that
+                if status.package and (stages := stages_of(status.package, repositories)):
+                    outcome.route = route_of(status.package, stages)
 
     def version_keys(self) -> frozenset[str]:
         """Return the keys of the packages' present versions; none if any of them is unknown."""
@@ -159,7 +168,7 @@ class Selection:
     ) -> None:
         status = self._statuses[outcome.folder]
         assert status.package
-        package = status.followed.with_leaders(status.package, status.settings, repositories.run)
+        package = status.followed.for_update(status.package, status.settings, repositories)
         outcome.depth = 0
         if leaders := package.leaders:
             outcome.stage, outcome.depth = leaders.stage, leaders.depth
@@ -184,6 +193,8 @@ class Selection:
             outcome.hold_back(
                 choice.held_back, choice.remedy if choice.waiting else _NAME_A_VERSION
             )
+        elif is_at_target and status.copy.restored and (mismatch := status.mismatch):
+            outcome.held_back, outcome.hint = mismatch.problem, mismatch.remedy
         elif is_at_target and choice.held_back:
             outcome.hint = _NAME_A_VERSION if choice.target.kind == "commit" else choice.remedy
         elif is_at_target and (why := _why_newer_may_exist(upstream, status, choice)):

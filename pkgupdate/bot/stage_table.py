@@ -1,4 +1,4 @@
-"""The dashboard's table of which version each stage has."""
+"""The dashboard's section on which version each stage has, and on what is not staged."""
 
 from __future__ import annotations
 
@@ -7,13 +7,26 @@ from collections.abc import Iterable, Iterator, Sequence
 
 from pkgupdate.bot.states import UpdateState
 from pkgupdate.bot.summary import Outcome
-from pkgupdate.report.markup import escape, escape_prose, table_lines
+from pkgupdate.report.markup import escape, escape_prose, inline_code, table_lines
 from pkgupdate.report.report import short_ref
+from pkgupdate.secrets.printable import printable
 from pkgupdate.util.listing import abbreviate_names
 
 
-def stage_table(outcomes: Iterable[Outcome]) -> list[str]:
-    """Return the lines of the table, with a row for each add-on; none if there are no stages."""
+def stages_section(outcomes: Sequence[Outcome]) -> list[str]:
+    """Return its lines; none if nothing is known about stages."""
+    routes = {o.folder: o.route for o in outcomes if o.route and not o.route.after}
+    unstaged = [
+        f"- {inline_code(folder)} {escape_prose(printable(route.text))}."
+        for folder, route in routes.items()
+        if route.text
+    ]
+    lines = [*_table(outcomes), *(["Not staged:", "", *unstaged, ""] if unstaged else [])]
+    return ["### Stages", "", *lines] if lines else []
+
+
+def _table(outcomes: Iterable[Outcome]) -> list[str]:
+    """Return a row for each add-on."""
     staged = sorted((o for o in outcomes if o.stage), key=lambda o: (o.depth or 0, o.stage))
     by_addon = defaultdict(list)
     for outcome in staged:
@@ -28,7 +41,7 @@ def stage_table(outcomes: Iterable[Outcome]) -> list[str]:
         cells = (_cell([o for o in copies if o.stage == stage]) for stage in stages)
         rows.append((escape(addon.name), escape(short_ref(newest)), *cells))
     head = ("add-on", "newest", *map(escape, stages))
-    return ["### Stages", "", *table_lines(head, sorted(rows)), ""] if rows else []
+    return [*table_lines(head, sorted(rows)), ""] if rows else []
 
 
 def _cell(copies: Sequence[Outcome]) -> str:

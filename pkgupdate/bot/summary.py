@@ -11,6 +11,7 @@ from pkgupdate.bot.states import UpdateState
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.planning.versions.addons import Addon
 from pkgupdate.planning.versions.answers import VersionChoice
+from pkgupdate.planning.versions.routes import Route
 from pkgupdate.report.display import count
 from pkgupdate.report.markdown import escape, escape_prose, inline_code, table_lines
 from pkgupdate.report.report import Report, short_ref
@@ -45,7 +46,7 @@ class Outcome:
     is_with_reviewer: it stays out of its group, because a person has added to its pull request.
     stage: the name of its stage, if it follows or leads. depth: the number of stages before that.
     former: the addresses from which it was moved. Known only if it has an update.
-    source: equal for the copies of one part of an add-on.
+    source: equal for the copies of one part of an add-on. route: known only for a dashboard.
     """
 
     folder: str
@@ -70,6 +71,7 @@ class Outcome:
     depth: int | None = None
     former: Sequence[str] = ()
     source: Hashable = None
+    route: Route | None = None
 
     @property
     def is_proposed(self) -> bool:

@@ -202,13 +202,7 @@ class _BuildCheck:
         for needed in (*self._layer_bases(target), target):
             if needed in self._jobs:
                 continue
-            # Files outside its folder are allowed only if the user's build already reads some.
-            is_unrestricted = (needed.after if needed.is_new else needed.before).is_unrestricted
-            # For a plain folder, we list the files in a kustomization that is somewhere else.
-            only_lists_files = len(needed.after.folders) == 1 and any(
-                file.generated_from for file in needed.after.files.values()
-            )
-            is_unrestricted |= only_lists_files
+            is_unrestricted = needed.is_unrestricted
             # Old syntax shows an old kustomize only if the build had it before the update.
             build = partial(self.builder.build, allows_old_syntax=needed.before.has_old_syntax)
             after = self._pool.submit(build, needed.after, is_unrestricted=is_unrestricted)

@@ -75,6 +75,14 @@ class Target:
         return not self.before.folders
 
     @property
+    def is_unrestricted(self) -> bool:
+        """Whether it may read files outside its folder: only if the user's build already does."""
+        # For a plain folder, we list the files in a kustomization that is somewhere else.
+        is_generated = any(file.generated_from for file in self.after.files.values())
+        only_lists_files = len(self.after.folders) == 1 and is_generated
+        return only_lists_files or (self.after if self.is_new else self.before).is_unrestricted
+
+    @property
     def has_changed_inputs(self) -> bool:
         """Whether the update changes a file that the build reads."""
         return self.before.files != self.after.files

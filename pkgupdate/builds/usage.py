@@ -18,6 +18,7 @@ from pkgupdate.package.model.sources import is_below, path_in
 from pkgupdate.package.tree import DiskTree, FileKind, Tree
 from pkgupdate.references.files import join_path
 from pkgupdate.util.regex import regex
+from pkgupdate.util.repository import listed_paths_with
 
 _LINK: Final = regex(r"\x00. 120000 \w+ \d\t([^\x00]+)")
 _KUSTOMIZATION: Final = regex(r"ustomization(?:\.ya?ml)?\x00")
@@ -86,12 +87,7 @@ def reader_with_tree(outer: Reader, directory: str, tree: Tree) -> Reader:
 
 def parse_ls_files(listing: str) -> list[str]:
     """Return the kustomizations and symlinks in `Checkout.ls_files_output`."""
-    paths = []
-    for name in _KUSTOMIZATION.finditer(listing):  # faster than splitting a large listing
-        end = name.end() - 1
-        record = listing[listing.rfind("\0", 0, end) + 1 : end]
-        is_untracked = record.startswith("?")
-        paths.append(record[2:] if is_untracked else record.partition("\t")[2])
+    paths = listed_paths_with(listing, _KUSTOMIZATION)
     return [*filter(is_kustomization, paths), *_LINK.findall(listing)]
 
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import os
-from collections.abc import Collection, Iterable, Set
+from collections.abc import Collection, Iterable, Iterator, Mapping, Set
 from functools import cached_property, partial
 
 from pkgupdate.kptfile import ATTRIBUTES_FILE
@@ -41,6 +41,16 @@ class MemberRepository(TeamRepository):
             return None
         self._repository.cache_commits([commit], place)
         return self._repository.read_one(self._repository.tree_id(commit, place))
+
+    def read_blobs(self, commit: str, paths: Mapping[str, str]) -> Iterator[bytes]:
+        """Fetch them at once. A name with a control character is no address."""
+        places = (f"/{path}" if path.isprintable() else "/" for path in paths.values())
+        self._repository.ensure_all((commit, place) for place in places)
+        return (content for _, content in self._repository.read(paths))
+
+    def remote_urls(self) -> list[str]:
+        """That of the inventory."""
+        return [self._repository.repo]
 
     def search(self, words: Collection[str]) -> Iterable[str]:
         """Fetch all manifests and kustomizations at once. A server cannot search them."""

@@ -4,9 +4,10 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from contextlib import suppress
+from contextlib import ExitStack, suppress
 from dataclasses import replace
-from functools import lru_cache
+from functools import cached_property, lru_cache
+from itertools import groupby
 from typing import TYPE_CHECKING, NamedTuple
 
 from pkgupdate.errors import PkgUpdateError
@@ -20,11 +21,13 @@ from pkgupdate.planning.tracking.selected_files import is_earlier_commit
 from pkgupdate.planning.trees import CommitTree
 from pkgupdate.planning.update_options import UpdateRequest
 from pkgupdate.planning.versions.answers import AS_LOCKED, Arrival, VersionChoice
-from pkgupdate.planning.versions.choice import VersionRequest, choose_version
+from pkgupdate.planning.versions.choice import Followed, VersionRequest, choose_version
 from pkgupdate.planning.versions.copy_state import disagrees_with_lock, examine_copy
+from pkgupdate.planning.versions.leaders import Stages
 from pkgupdate.settings.config import VersionSettings, load_config
 from pkgupdate.settings.policy_file import SettingsFile, followed_paths, parse_policy
 from pkgupdate.upstream.address import normalize_directory
+from pkgupdate.upstream.downstream import Downstream
 from pkgupdate.upstream.gateway import run_concurrently
 from pkgupdate.upstream.refs import ResolvedRef, is_commit_id
 from pkgupdate.upstream.remote import same_repo
@@ -137,21 +140,50 @@ def find_fleet_packages(
     choices: dict[tuple[object, ...], VersionChoice | PkgUpdateError] = {}
     merge_times = MergeTimes(may_record=not is_dry_run)
     targeted = []
-    for package in chosen:
-        package = _with_copy_state(package, repositories)
-        fork = package.fork
-        if fork.followed and not package.error:
-            # Equal packages get the same version, unless that depends on where they are.
-            may_follow = followed_paths(_readable_policies(fork.policies))
-            own_place = (package.name, package.survey.tip) if may_follow else None
-            key = (fork.followed, package.group, fork.policies, own_place)
-            if key not in choices:
-                choices[key] = _choose_version(
-                    package, repositories, flags, merge_times, holds_back=holds_back
-                )
-            package = _with_choice(package, choices[key], repositories)
-        targeted.append(package)
+    for _, of_member in groupby(chosen, key=lambda package: id(package.survey)):
+        own = [_with_copy_state(package, repositories) for package in of_member]
+        with ExitStack() as stack:
+            stages = _MemberStages(own[0].survey, repositories, merge_times, stack)
+            for package in own:
+                fork = package.fork
+                if fork.followed and not package.error:
+                    # Equal packages get the same version, unless that depends on where they are.
+                    own_place = (package.name, package.survey.tip) if stages.exist else None
+                    key = (fork.followed, package.group, fork.policies, own_place)
+                    if key not in choices:
+                        choices[key] = _choose_version(
+                            package, repositories, flags, stages, holds_back=holds_back
+                        )
+                    package = _with_choice(package, choices[key], repositories)
+                targeted.append(package)
     return _assign_waves(_ignore_unrelated_commits(targeted, repositories))
+
+
+class _MemberStages:
+    """The stages in one repository, which is opened once, and only if a package has `follows`."""
+
+    def __init__(
+        self, survey: Survey, upstreams: Repositories, merge_times: MergeTimes, stack: ExitStack
+    ) -> None:
+        self._survey, self._upstreams = survey, upstreams
+        self._merge_times, self._stack = merge_times, stack
+        self._stages: Stages | None = None
+        self.exist = any(followed_paths(_readable_policies(f.policies)) for f in survey.forks)
+
+    @cached_property
+    def _repository(self) -> Downstream:
+        repository = open_member_repository(self._survey.member, self._upstreams.run)
+        return self._stack.enter_context(repository)
+
+    def apply(self, fork: Fork, followed: Followed, settings: VersionSettings) -> Followed:
+        self._repository.cache_commits([self._survey.tip], f"/{fork.site.folder}")
+        copy = fork.package(self._repository, self._survey.tip)
+        run = self._upstreams.run._replace(merge_time=self._merge_time)
+        self._stages = self._stages or Stages(copy, run)
+        return followed.for_update(copy, settings, self._upstreams, self._stages)
+
+    def _merge_time(self, arrival: Arrival) -> int:
+        return self._merge_times.of(self._repository, self._survey, arrival.commit, arrival.time)
 
 
 def _with_copy_state(package: Package, repositories: Repositories) -> Package:
@@ -166,7 +198,8 @@ def _with_copy_state(package: Package, repositories: Repositories) -> Package:
         with open_member_repository(survey.member, repositories.run) as repository:
             repository.cache_commits([survey.tip], f"/{fork.site.folder}")
             request = UpdateRequest(source=source_at_commit(repository, survey.tip, fork.site))
-            state = examine_copy(fork.package(repository, survey.tip), lock, repositories, request)
+            copy = fork.package(repository, survey.tip)
+            state = examine_copy(copy, lock, repositories, request, looks_back=True)
     except PkgUpdateError as error:
         return package._replace(error=error)
     return package._replace(fork=replace(fork, followed=followed._replace(copy=state)))
@@ -221,7 +254,7 @@ def _choose_version(
     package: Package,
     repositories: Repositories,
     flags: Mapping[str, object],
-    merge_times: MergeTimes,
+    stages: _MemberStages,
     *,
     holds_back: bool,
 ) -> VersionChoice | PkgUpdateError:
@@ -241,18 +274,9 @@ def _choose_version(
         followed = fork.followed
         if not holds_back:  # a copy that has left its Kptfile is still behind
             followed = followed._replace(copy=followed.copy._replace(missing=None))
-        if not (holds_back and settings.follows):
-            return choose_version(upstream, followed, settings, request)
-        survey = package.survey
-        with open_member_repository(survey.member, repositories.run) as repository:
-
-            def merge_time(arrival: Arrival) -> int:
-                return merge_times.of(repository, survey, arrival.commit, arrival.time)
-
-            repository.cache_commits([survey.tip], f"/{fork.site.folder}")
-            run = repositories.run._replace(merge_time=merge_time)
-            followed = followed.with_leaders(fork.package(repository, survey.tip), settings, run)
-            return choose_version(upstream, followed, settings, request)
+        if holds_back and stages.exist:
+            followed = stages.apply(fork, followed, settings)
+        return choose_version(upstream, followed, settings, request)
     except PkgUpdateError as error:
         return error
 

@@ -128,7 +128,8 @@ class PackageStatus:
         assert self.package
         with convert_read_errors(self.root):
             request = UpdateRequest(root=self.root)
-            self.copy = examine_copy(self.package, self.followed.lock, repositories, request)
+            lock = self.followed.lock
+            self.copy = examine_copy(self.package, lock, repositories, request, looks_back=True)
 
     @property
     def stores_base(self) -> bool:
@@ -144,6 +145,11 @@ class PackageStatus:
     def is_behind(self) -> bool:
         """Whether newer commits touch the package, files are pending or the lock is wrong."""
         return bool(self.commits_behind or self.pending_files or self.mismatch)
+
+    @property
+    def is_only_restored(self) -> bool:
+        """Whether the files have gone back to an earlier release, and no update is pending."""
+        return bool(self.copy.restored and not self.commits_behind)
 
     @property
     def held_back(self) -> str:
@@ -284,7 +290,7 @@ class _StatusCollector:
         if self._in_range:
             request = VersionRequest(default_range=LATEST, names_excluded=True)
             assert status.package
-            package = package.with_leaders(status.package, status.settings, self._repositories.run)
+            package = package.with_leaders(status.package, status.settings, self._repositories)
             status.choice = choose_version(upstream, package, status.settings, request)
             status.newest = status.choice.target
             status.is_fixed &= not has_edited_ref(upstream, package)

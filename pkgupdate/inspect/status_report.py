@@ -203,7 +203,7 @@ def _outdated_lines(status: PackageStatus, style: Style) -> Iterator[str]:
     name, lock, newest = printable(str(status.root)), status.lock, status.newest
     if status.error:
         yield f"{name}: {style(error_line(status), 'error')}"
-    elif status.copy.overwritten or status.copy.missing:
+    elif status.copy.overwritten or status.copy.missing or status.is_only_restored:
         yield f"{name}: {status.mismatch}"
     elif status.pending_files and not status.commits_behind:
         yield f"{name}: {_describe_pending_files(status)}"
@@ -257,6 +257,7 @@ def _copy_json(copy: CopyState) -> dict[str, Any]:
         "running": copy.running.ref if copy.running else None,
         "overwrittenWith": copy.overwritten.ref if copy.overwritten else None,
         "movedTo": [new for _, new in copy.missing.moves] if copy.missing else None,
+        **({"restoredTo": copy.restored} if copy.restored else {}),
     }
 
 

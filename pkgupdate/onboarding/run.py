@@ -33,7 +33,7 @@ from pkgupdate.onboarding.packages import (
 )
 from pkgupdate.onboarding.renovate import RenovateAdvice, renovate_advice
 from pkgupdate.onboarding.requirement import choose_requirement, requirement_notes
-from pkgupdate.onboarding.stages import plan_stages
+from pkgupdate.onboarding.stages import plan_stages, unstaged_notes
 from pkgupdate.onboarding.unfinished import UnfinishedSetup
 from pkgupdate.operations.adopt.all_copies import PlanAdoption, adopt_sure_copies
 from pkgupdate.operations.adopt.copy import Adoption
@@ -158,7 +158,8 @@ def set_up(options: SetupOptions) -> SetupResult:
     planned_flags = _policy_as_flags() if options.is_dry_run and not has_policy else {}
     choose_first_updates(packages, options.run, planned_flags)
     kptfiles = {package_path(Path(package.folder), KPTFILE).as_posix() for package in packages}
-    notes = [*stages.notes, *jobs.notes, *(_policy_notes(prefix) if has_policy else ())]
+    notes = [*stages.notes, *unstaged_notes(packages, writer.changes), *jobs.notes]
+    notes += _policy_notes(prefix) if has_policy else ()
     to_commit = sorted({*left_over, *(kptfiles & uncommitted)})
     notes += (f"commit {path}, so that the jobs see it" for path in to_commit)
     if jobs.texts or jobs.printed:

@@ -1,10 +1,10 @@
-"""Let production follow the stage before it, where the paths of their copies leave no doubt."""
+"""Let production follow the stage before it where paths leave no doubt, and name the rest."""
 
 from __future__ import annotations
 
 import posixpath
 from collections import defaultdict
-from collections.abc import Hashable, Iterable, Iterator, Sequence, Set
+from collections.abc import Hashable, Iterable, Iterator, Mapping, Sequence, Set
 from contextlib import suppress
 from pathlib import Path
 from typing import NamedTuple
@@ -17,7 +17,10 @@ from pkgupdate.package.changes import FileChange
 from pkgupdate.package.model.sources import is_below
 from pkgupdate.package.model.stage_folders import StageFolder, is_production, stage_folder
 from pkgupdate.package.tree import DiskTree, FileKind, FileState, Tree, read_file_state
-from pkgupdate.planning.versions.leaders import copied_source
+from pkgupdate.planning.tracking.package import LocalPackage
+from pkgupdate.planning.update_options import RunOptions
+from pkgupdate.planning.versions.leaders import Stages, copied_source
+from pkgupdate.planning.versions.routes import route_of
 from pkgupdate.secrets.printable import printable
 from pkgupdate.settings.field_reader import settings_text
 from pkgupdate.settings.policy_edit import with_follows
@@ -66,8 +69,35 @@ def plan_stages(packages: Sequence[TrackedPackage], uncommitted: Set[str]) -> Pl
     return plan
 
 
+def unstaged_notes(
+    packages: Sequence[TrackedPackage], changes: Mapping[Path, Sequence[FileChange]]
+) -> Iterator[str]:
+    """Name the packages that no stage protects. changes: may not be written yet."""
+    planned = {
+        package_path(root, change.path).as_posix(): change.after.content
+        for root, own in changes.items()
+        for change in own
+        if change.after
+    }
+    stages = Stages(LocalPackage(Path()), RunOptions(), planned)
+    for package in packages:
+        with suppress(PkgUpdateError):  # `check` reports it
+            copy = LocalPackage(Path(package.folder)).with_files(package.tree)
+            route = route_of(copy, stages)
+            # A repository with a single cluster has nothing to put before it.
+            is_bypass = route.direct and stages.followed_places
+            if stages.is_exempt(copy.site) or not (route.shared_by or is_bypass):
+                continue
+            words = [f"{package.folder} {route.text}"]
+            if route.shared_by:
+                words.append("`pkgupdate explain shared-base` shows how to give each stage a copy")
+            if is_bypass:
+                words.append("its updates need a review, unless its policy has `follows: []`")
+            yield printable("; ".join(words))
+
+
 def _unordered_copies(packages: Iterable[TrackedPackage]) -> Iterator[list[TrackedPackage]]:
-    """Group the copies of each upstream. Once one has `follows`, only new copies need it."""
+    """Group the copies of each upstream. Once one has `follows`, only later ones need it."""
     groups, decided = defaultdict(list), set()
     namesakes: dict[Hashable, Hashable] = {}
     for package in packages:
@@ -84,7 +114,9 @@ def _unordered_copies(packages: Iterable[TrackedPackage]) -> Iterator[list[Track
     for group in groups.values():
         copies = group
         if any(package.folder in decided for package in group):
-            added = [p for p in group if p.is_new and p.folder not in decided]
+            # A cluster that was copied with its Kptfile is not new to `setup`.
+            later = (p for p in group if p.is_new or is_production(p.folder))
+            added = [package for package in later if package.folder not in decided]
             leaders = [p for p in group if not (p.is_new or is_production(p.folder))]
             leaders.sort(key=lambda package: stage_folder(package.folder) is None)
             may_follow = any(is_production(p.folder) or not stage_folder(p.folder) for p in added)

@@ -31,7 +31,7 @@ from pkgupdate.merge.warnings import fatal_warning_error
 from pkgupdate.operations.frontend import Frontend
 from pkgupdate.operations.target import PackageTarget, Targets
 from pkgupdate.planning.checkout import Checkout
-from pkgupdate.planning.plan import Plan, lock_and_recover
+from pkgupdate.planning.plan import Plan, lock_and_recover, plan_update
 from pkgupdate.planning.planner import choose_for_root, examined_root
 from pkgupdate.planning.refusals import check_package, collisions_error, require_clean_work_tree
 from pkgupdate.planning.repositories import Repositories
@@ -169,7 +169,10 @@ def update_stepwise(
         if not resume:
             choice = _choose_target(root, kptfile, settings, request, repositories)
             state, resolved = state._replace(target=choice.ref), choice.target
-            notes += choice.notes
+            at_once = request._replace(choice=choice)
+            notes += choice.notes_of_walk(
+                lambda: plan_update(root, settings, at_once, repositories).notes
+            )
         # With merged branches, the lock alone does not determine the remaining steps.
         since = (state.since if pace is Pace.ALL else "") or state.base or None
         history = find_upstream_steps(

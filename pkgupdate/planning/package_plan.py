@@ -23,6 +23,7 @@ from pkgupdate.verdict.versions import VersionStep
 if TYPE_CHECKING:
     from pkgupdate.builds.outcome import Build
     from pkgupdate.package.changes import FileChange
+    from pkgupdate.planning.versions.answers import Promotion
 
 T = TypeVar("T")
 
@@ -51,6 +52,7 @@ class PackagePlan:
     remembered: the `customize` rules to add to its policy file.
     has_new_rules: changed `customize` rules edited local files before the merge.
     program_steps: that of a chart's `appVersion`, if the verdict is strict.
+    promotion: what its leaders deployed, which the result is compared with.
     """
 
     record: PackageRecord
@@ -61,6 +63,7 @@ class PackagePlan:
     has_new_rules: bool = field(default=False, kw_only=True)
     upstream_settings: UpstreamSettings = field(default_factory=UpstreamSettings, kw_only=True)
     program_steps: tuple[VersionStep, ...] = field(default=(), kw_only=True)
+    promotion: Promotion | None = field(default=None, repr=False, kw_only=True)
 
     # A new fact needs no line here.
     directory = _Recorded[str]()

@@ -122,6 +122,7 @@ class VersionSettings(NamedTuple):
     is_strict: bool = False
     shortened_age: ShortenedAge | None = None
     follows: tuple[FollowedPath, ...] = ()
+    may_build: bool = True
 
     @classmethod
     def from_config(cls, config: Config) -> VersionSettings:
@@ -131,7 +132,8 @@ class VersionSettings(NamedTuple):
         overridden = config.overridden_value("minimum_release_age") or 0
         shortened = ShortenedAge(age, overridden) if overridden > age else None
         follows = followed_paths(config.policies)
-        return cls(config["range"] or "", config["prereleases"], age, is_strict, shortened, follows)
+        versions, prereleases = config["range"] or "", config["prereleases"]
+        return cls(versions, prereleases, age, is_strict, shortened, follows, config["build"])
 
 
 def load_config(

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from pathlib import Path
 
 from pkgupdate.util.package_site import PackageSite, package_folder, site_on_disk
@@ -38,3 +39,14 @@ def _git_directory(top: Path) -> Path | None:
             return None
         link = top / text.removeprefix("gitdir:").strip()
     return link.resolve() if (link / "HEAD").is_file() else None
+
+
+def listed_paths_with(listing: str, ending: re.Pattern[str]) -> list[str]:
+    """Return the paths in `Checkout.ls_files_output` with an ending, which includes the NUL."""
+    paths = []
+    for name in ending.finditer(listing):  # faster than splitting a large listing
+        end = name.end() - 1
+        record = listing[listing.rfind("\0", 0, end) + 1 : end]
+        is_untracked = record.startswith("?")
+        paths.append(record[2:] if is_untracked else record.partition("\t")[2])
+    return paths

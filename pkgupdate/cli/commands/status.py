@@ -99,7 +99,7 @@ def outdated(
     if text is None:
         text = console.wrap_for_terminal(render_outdated(statuses, style=console.style))
     console.print_result(text)
-    behind = [status for status in found if status.is_behind and not status.copy.missing]
+    behind = [s for s in found if s.is_behind and not (s.copy.missing or s.is_only_restored)]
     if form is StatusFormat.TEXT and behind:
         console.print_note(f"next: {_suggest_update_command(behind)}")
     return _exit_code(found, wanted=exit_code and any(s.is_behind for s in found))

@@ -56,7 +56,7 @@ def check_users(
     originals: Mapping[str, Tree],
     check_builds: CheckBuilds,
 ) -> None:
-    """Add the findings of the builds that use the package, and of version pins beside it."""
+    """Add the findings of the builds that use the package, its leaders, and pins beside it."""
     builds = _add_builds(plan, tree, originals, check_builds) if plan.changes_content else None
     step = plan.packages[0].record
     if package and step.version_step and (builds or _may_have_pins(package, step)):
@@ -64,6 +64,11 @@ def check_users(
 
         changes = plan.changes if plan.changes_content else []
         plan.notes += neighbour_notes(package, step, changes, builds, plan.notes)
+    # Only now is it known what a follower would deploy, which its leaders must have deployed too.
+    if package and any(own.promotion and own.promotion.runs for own in plan.packages):
+        from pkgupdate.planning.findings.leader_doubts import compare_with_leaders
+
+        compare_with_leaders(plan, tree, package, builds)
 
 
 def lfs_notes(changes: list[FileChange]) -> Iterator[NamedNote]:

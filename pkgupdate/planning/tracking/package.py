@@ -6,20 +6,25 @@ import os
 from collections.abc import Callable, Iterable
 from functools import cache, cached_property
 from pathlib import Path
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Final
 
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.kptfile import Kptfile, LockSection, read_kptfile, read_package_kptfile
 from pkgupdate.package.model.ownership import Ownership
-from pkgupdate.package.model.sources import path_in
+from pkgupdate.package.model.sources import is_below, path_in
 from pkgupdate.package.tree import Tree
 from pkgupdate.planning.checkout import Checkout
 from pkgupdate.planning.refusals import refuse_part_of_parent
+from pkgupdate.settings.policy_file import POLICY_FILES
 from pkgupdate.util.file_names import YAML_SUFFIXES
-from pkgupdate.util.package_site import PackageSite
+from pkgupdate.util.package_site import PackageSite, split_own_file
+from pkgupdate.util.regex import regex
+from pkgupdate.util.repository import listed_paths_with
 
 if TYPE_CHECKING:
     from pkgupdate.planning.tracking.team_repository import TeamRepository
+
+_POLICY_NAME: Final = regex(r"pkgupdate\.[^/\x00]+\x00")
 
 
 class Package:
@@ -36,7 +41,8 @@ class Package:
         open_repository: Callable[[], TeamRepository | None] = lambda: None,
         top: Path | None = None,
     ) -> None:
-        self.site, self._top = site, top
+        self.site, self.top = site, top
+        self._list_policies: Callable[[], Iterable[str]] = self._repository_paths
         self._read_folder, self._open_repository = read_folder, cache(open_repository)
 
     @staticmethod
@@ -69,6 +75,18 @@ class Package:
         """Whether there may be manifests that it does not own."""
         return True
 
+    @property
+    def has_other_policies(self) -> bool:
+        """Whether the repository has a policy that does not apply to the package."""
+        for site, name in filter(None, map(split_own_file, self._list_policies())):
+            is_inherited = not site.file and is_below(f"{self.site.folder}/", site.folder)
+            if name in POLICY_FILES and not (site == self.site or is_inherited):
+                return True
+        return False
+
+    def _repository_paths(self) -> Iterable[str]:
+        return self.repository.paths if self.repository else ()
+
     def ignored_files(self, names: Iterable[str]) -> set[str]:
         """Return those of the folder's files that have the Git attribute `pkgupdate-ignore`."""
         by_path = {self.site.path(name): name for name in names}
@@ -78,11 +96,13 @@ class Package:
     def with_files(self, folder: Tree, directory: str = "") -> Package:
         """Return this package with planned files, or its subpackage in a directory."""
         site = PackageSite(path_in(self.site.folder, directory)) if directory else self.site
-        return Package(site, lambda: folder, self._open_repository, self._top)
+        package = Package(site, lambda: folder, self._open_repository, self.top)
+        package._list_policies = self._list_policies
+        return package
 
     def path_for_command(self, path: str) -> str:
         """Return a path of the repository as the user would type it."""
-        return os.path.relpath(self._top / path) if self._top else path
+        return os.path.relpath(self.top / path) if self.top else path
 
 
 class LocalPackage(Package):
@@ -107,6 +127,8 @@ class LocalPackage(Package):
             return WorkTree(*checkout.repository, fetch_history) if checkout.repository else None
 
         super().__init__(checkout.site, lambda: checkout.files, open_repository, checkout.top)
+        if lists_all:  # this spares every update a process
+            self._list_policies = self._listed_policies
 
     @cached_property
     def kptfile(self) -> Kptfile:
@@ -121,6 +143,9 @@ class LocalPackage(Package):
         owner, paths = self.ownership, all_listed_paths(self.checkout.ls_files_output)
         manifests = (path for path in paths if path.endswith(YAML_SUFFIXES))
         return not all(map(owner.owns_path, manifests))
+
+    def _listed_policies(self) -> list[str]:
+        return listed_paths_with(self.checkout.ls_files_output, _POLICY_NAME)
 
     @property
     def name(self) -> str:

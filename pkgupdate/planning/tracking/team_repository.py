@@ -5,9 +5,10 @@ from __future__ import annotations
 import os
 from abc import ABC, abstractmethod
 from codecs import BOM_UTF16_BE, BOM_UTF16_LE
-from collections.abc import Callable, Collection, Iterable, Set
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence, Set
 from contextlib import AbstractContextManager, suppress
 from functools import cache, cached_property
+from io import BytesIO
 from pathlib import Path
 from typing import Final, NamedTuple
 
@@ -16,9 +17,10 @@ from pkgupdate.kptfile import ATTRIBUTES_FILE
 from pkgupdate.package.model.ownership import IGNORE_ATTRIBUTE, ignored_paths
 from pkgupdate.package.model.sources import parent_folders, path_in
 from pkgupdate.package.tree import DiskTree
-from pkgupdate.secrets.printable import sanitize_program_output
+from pkgupdate.secrets.printable import printable, sanitize_program_output
 from pkgupdate.upstream.gateway import Gateway, GitFailure
 from pkgupdate.util.file_names import MANIFEST_SUFFIXES
+from pkgupdate.util.lines import plain_lines
 from pkgupdate.util.locks import locked_file
 
 NOW: Final = ""
@@ -27,6 +29,7 @@ _GREP: Final = ("grep", "-l", "-z", "-F", "-f", "-", "--no-color", "--no-recurse
 _NOTHING_FOUND: Final = 1
 FETCH_FLAGS: Final = ("--quiet", "--no-tags", "--no-recurse-submodules")
 _HISTORY_SECONDS: Final = 1800
+_STATUSES: Final = ("-z", "--name-status", "--no-renames")
 
 
 class Revision(NamedTuple):
@@ -34,6 +37,15 @@ class Revision(NamedTuple):
 
     id: str
     parents: tuple[str, ...]
+
+
+class LogEntry(NamedTuple):
+    """A commit. time: its committer's. changes: the status of each changed file, such as `A`."""
+
+    revision: Revision
+    time: int
+    subject: str
+    changes: dict[str, str]
 
 
 class TeamRepository(ABC):
@@ -55,6 +67,14 @@ class TeamRepository(ABC):
     @abstractmethod
     def read(self, path: str, revision: str = NOW) -> bytes | None:
         """Return a file's content; None if it does not exist. Also raises OSError."""
+
+    @abstractmethod
+    def read_blobs(self, commit: str, paths: Mapping[str, str]) -> Iterator[bytes]:
+        """Yield the contents of several files of a commit. paths: by blob id."""
+
+    @abstractmethod
+    def remote_urls(self) -> list[str]:
+        """Return the addresses by which a deployer may know this repository."""
 
     @abstractmethod
     def search(self, words: Collection[str]) -> Iterable[str]:
@@ -89,11 +109,31 @@ class TeamRepository(ABC):
         lines = (line.split() for line in log.split("\n") if line)
         return [Revision(commit, tuple(parents)) for commit, *parents in lines]
 
-    def last_change(self, path: str, start: str) -> tuple[Revision, int]:
-        """Return the commit or merge that last changed a file on a branch, and its Unix time."""
-        options = ("--first-parent", "--no-follow", "--no-show-signature", "--format=%ct %H %P")
-        time, commit, *parents = self._query("log", "-1", *options, start, "--", path).split()
-        return Revision(commit, tuple(parents)), int(time)
+    def first_parent_log(self, start: str, most: int) -> Iterator[LogEntry]:
+        """Yield a commit and its first parents, each with its changes to the first parent."""
+        options = ("--first-parent", "--diff-merges=first-parent", "--no-show-signature")
+        form = "--format=%x00%ct %H %P%x09%s"
+        log = self._run_query("log", *options, *_STATUSES, form, f"--max-count={most}", start, "--")
+        for record in f"\0{log}".removesuffix("\0").split("\0\0")[1:]:
+            head, _, changes = record.partition("\0\n")
+            ids, _, subject = head.partition("\t")
+            time, commit, *parents = ids.split()
+            revision = Revision(commit, tuple(parents))
+            yield LogEntry(revision, int(time), subject, _by_path(changes.split("\0")))
+
+    def changes_between(self, old: str, new: str) -> dict[str, str]:
+        """Return the status of each file that differs between two commits."""
+        return _by_path(_split(self._run_query("diff-tree", "-r", *_STATUSES, old, new)))
+
+    def list_files(self, commit: str) -> dict[str, tuple[str, str]]:
+        """Return the mode and the blob id of each file of a commit."""
+        files = {}
+        for record in _split(self._run_query("ls-tree", "-r", "-z", "--full-tree", commit)):
+            entry, _, path = record.partition("\t")
+            mode, kind, blob = entry.split()
+            if kind == "blob":
+                files[path] = mode, blob
+        return files
 
     def changed_paths(self, revision: Revision) -> list[str]:
         """List the files of its first parent that a revision edits or deletes."""
@@ -101,11 +141,6 @@ class TeamRepository(ABC):
             return self._uncommitted_paths()
         options = ("-r", "-z", "--name-only", "--no-renames", "--diff-filter=a")
         return _split(self._query("diff-tree", *options, revision.parents[0], revision.id))
-
-    def differing_paths(self, folder: str, old: str, new: str) -> set[str]:
-        """Return the files in a folder that differ between two commits."""
-        options = ("-r", "-z", "--name-only", "--no-renames")
-        return set(_split(self._query("diff-tree", *options, old, new, "--", folder or ".")))
 
     @property
     def is_shallow(self) -> bool:
@@ -169,6 +204,21 @@ class WorkTree(TeamRepository):
             if self._run("rev-parse", "--verify", "--quiet", name):
                 raise  # a partial clone could not download it
             return None
+
+    def read_blobs(self, commit: str, paths: Mapping[str, str]) -> Iterator[bytes]:
+        """One process reads them all."""
+        requests = "".join(f"{blob}\n" for blob in paths).encode()
+        output = BytesIO(self._run("cat-file", "--batch=%(objectsize)", stdin=requests))
+        for path in paths.values():
+            size = output.readline().strip()
+            if not size.isdigit():  # a partial clone could not download it
+                raise PackageError("git-failed", printable(f"cannot read {path} at {commit[:12]}"))
+            yield output.read(int(size) + 1)[:-1]
+
+    def remote_urls(self) -> list[str]:
+        """Those of all remotes."""
+        settings = self._query("config", "--get-regexp", r"^remote\..*\.url$")
+        return [line.partition(" ")[2] for line in plain_lines(settings)]
 
     def search(self, words: Collection[str]) -> Iterable[str]:
         """Git cannot search UTF-16, so all such files are returned."""
@@ -258,6 +308,10 @@ class PastCommit(WorkTree):
 def history_lock(git_directory: Path) -> AbstractContextManager[object]:
     """Packages are planned concurrently, but Git deepens a clone only once at a time."""
     return locked_file(git_directory / "pkgupdate-history.lock", _HISTORY_SECONDS)
+
+
+def _by_path(fields: Sequence[str]) -> dict[str, str]:
+    return dict(zip(fields[1::2], fields[::2], strict=False))
 
 
 def _split(output: str) -> list[str]:

@@ -2,13 +2,20 @@
 
 from __future__ import annotations
 
-from typing import Final, NamedTuple
+from collections.abc import Callable, Iterable
+from typing import TYPE_CHECKING, Final, NamedTuple
 
 from pkgupdate.errors import UpstreamError
 from pkgupdate.secrets.printable import printable
 from pkgupdate.upstream.refs import ResolvedRef
 from pkgupdate.verdict.notes import NamedNote, Note
 
+if TYPE_CHECKING:
+    from pkgupdate.builds.deployed import Deployed
+
+NOT_COMPARED: Final = NamedNote(
+    Note.NOT_IN_LEADER, "the result was not compared with what the earlier stage deploys"
+)
 _UNKNOWN_AGE: Final = "the release age is unknown, because the source does not date its versions"
 
 
@@ -36,12 +43,14 @@ class CopyState(NamedTuple):
         the lock is at a commit.
     overwritten: the later release that the manifests are a copy of.
     is_partly_upgraded: they are closer to a later release, but lack some of its changes.
+    restored: the earlier release that the program has gone back to. No update looks for it.
     """
 
     running: ResolvedRef | None = None
     overwritten: ResolvedRef | None = None
     missing: MissingFiles | None = None
     is_partly_upgraded: bool = False
+    restored: str = ""
 
 
 AS_LOCKED: Final = CopyState()
@@ -56,12 +65,40 @@ class Arrival(NamedTuple):
     time: int
 
 
+class LeaderChange(NamedTuple):
+    """A change to what a leader deploys, up to a commit. is_update: that one changed the lock."""
+
+    before: Deployed
+    after: Deployed
+    commit: str
+    is_update: bool
+
+
+class LeaderRun(NamedTuple):
+    """What a leader deployed at the end of its time with a version.
+
+    changes: all since it left the follower's version. later: what it has deployed since.
+    deployed: None for the leader of a leader, of which only a rollback matters.
+    has_same_files: it takes the follower's upstream files, and no Helm values select among them.
+    """
+
+    address: str
+    deployed: Deployed | None
+    changes: tuple[LeaderChange, ...]
+    later: tuple[Deployed, ...]
+    has_same_files: bool = False
+
+
 class Promotion(NamedTuple):
-    """What a follower's leaders did with a version. digest: that of the download they took."""
+    """What a follower's leaders did with a version. digest: that of the download they took.
+
+    runs: if there are any, the note holds only once a plan has compared its result with them.
+    """
 
     ref: str
     note: NamedNote
     digest: str = ""
+    runs: tuple[LeaderRun, ...] = ()
 
 
 class VersionChoice(NamedTuple):
@@ -113,7 +150,7 @@ class VersionChoice(NamedTuple):
         """What the update records about the choice."""
         notes = [NamedNote(Note.VERSION_WAITS, self.waiting)] if self.waiting else []
         if self.promotion:
-            notes.append(self.promotion.note)
+            notes.append(NOT_COMPARED if self.promotion.runs else self.promotion.note)
         if self.has_unknown_age:
             notes.append(NamedNote(Note.RELEASE_AGE_UNKNOWN, _UNKNOWN_AGE))
         if self.target.passed_over:
@@ -123,6 +160,13 @@ class VersionChoice(NamedTuple):
             )
             notes.append(NamedNote(Note.HIGHEST_VERSION_IS_OLDER, printable(text)))
         return notes
+
+    def notes_of_walk(self, plan_at_once: Callable[[], Iterable[NamedNote]]) -> list[NamedNote]:
+        """Return the `notes` for a walk. Only its whole update can be compared with the leaders."""
+        if not (self.promotion and self.promotion.runs):
+            return self.notes
+        judged = [n for n in plan_at_once() if n.name in (Note.IN_LEADER, Note.NOT_IN_LEADER)]
+        return [*(note for note in self.notes if note != NOT_COMPARED), *judged]
 
     def of_patch(self) -> VersionChoice | None:
         """Return the choice for the pull request of `patch`."""

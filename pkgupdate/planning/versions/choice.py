@@ -41,10 +41,12 @@ from pkgupdate.upstream.remote import same_repo
 from pkgupdate.upstream.versions import LATEST, higher_version, is_constraint, parse_version
 
 if TYPE_CHECKING:
+    from pkgupdate.planning.repositories import Repositories
     from pkgupdate.planning.tracking.package import Package
-    from pkgupdate.planning.update_options import RunOptions
-    from pkgupdate.planning.versions.leaders import Leaders
+    from pkgupdate.planning.versions.leader_versions import Leaders
+    from pkgupdate.planning.versions.leaders import Stages
     from pkgupdate.planning.versions.promotion import LeaderReleases
+    from pkgupdate.planning.versions.routes import Route
     from pkgupdate.upstream.repository import Upstream
 
 
@@ -54,7 +56,8 @@ class Followed(NamedTuple):
     is_adopted: annotations track it, and not the Kptfile's `upstream` section.
     has_one_ref: one field is both ref and lock, so only the locked commit reveals an edit.
     paths: what it takes from a Git upstream. copy: the answer of `examine_copy`.
-    leaders: None unless its policy has `follows`.
+    leaders: None unless its policy has `follows`. may_build: see `LeaderReleases`.
+    route: known if it follows nothing, although other packages of its repository do.
     """
 
     follows: UpstreamSection
@@ -64,6 +67,8 @@ class Followed(NamedTuple):
     paths: tuple[str, ...] = ()
     copy: CopyState = AS_LOCKED
     leaders: Leaders | None = None
+    may_build: bool | None = None
+    route: Route | None = None
 
     @classmethod
     def from_kptfile(
@@ -77,13 +82,38 @@ class Followed(NamedTuple):
             kptfile.require_upstream(), lock, is_adopted, has_one_ref, upstream_paths(kptfile)
         )
 
-    def with_leaders(self, copy: Package, settings: VersionSettings, run: RunOptions) -> Followed:
+    def with_leaders(
+        self, copy: Package, settings: VersionSettings, repositories: Repositories
+    ) -> Followed:
         """Apply the setting `follows`. Raises PolicyError `bad-follows`."""
         if not settings.follows:
             return self
-        from pkgupdate.planning.versions.leaders import find_leaders
+        return self.for_update(copy, settings, repositories)._replace(may_build=None)
 
-        return self._replace(leaders=find_leaders(copy, settings.follows, run))
+    def for_update(
+        self,
+        copy: Package,
+        settings: VersionSettings,
+        repositories: Repositories,
+        stages: Stages | None = None,
+    ) -> Followed:
+        """Like `with_leaders`, but the choice also gets what the verdict needs of the stages.
+
+        stages: those of a repository that has no work tree.
+        """
+        if not (settings.follows or copy.has_other_policies):
+            return self
+        from pkgupdate.planning.versions.leaders import find_leaders, stages_of
+
+        stages = stages or stages_of(copy, repositories)
+        if settings.follows:
+            leaders = find_leaders(copy, settings.follows, stages)
+            return self._replace(leaders=leaders, may_build=settings.may_build)
+        if not (stages and stages.followed_places):
+            return self
+        from pkgupdate.planning.versions.routes import route_of
+
+        return self._replace(route=route_of(copy, stages))
 
     @property
     def directory(self) -> str:
@@ -125,6 +155,13 @@ def choose_version(
         if choice.target.commit.startswith(lock.commit) and choice.waiting:
             return choice  # time brings the manifests up, which a range never does
         return _stay(package, lock)
+    is_at_lock = lock and choice.target.commit.startswith(lock.commit)
+    if lock and is_at_lock and copy.restored and request.is_unattended and not choice.waiting:
+        return _stay(package, lock)
+    if lock and package.route and package.route.skips_stage:
+        chosen = filter(None, (choice.target, choice.patch))
+        moves = (version for version in chosen if not version.commit.startswith(lock.commit))
+        return choice._replace(promotions=tuple(map(package.route.bypass_of, moves)))
     return choice
 
 
@@ -160,7 +197,7 @@ def _choose_update(
     if package.leaders and package.lock:
         from pkgupdate.planning.versions.promotion import LeaderReleases
 
-        releases = LeaderReleases(upstream, package.leaders, package.lock)
+        releases = LeaderReleases(upstream, package.leaders, package.lock, package.may_build)
         if is_constraint(request.ref or LATEST):
             upstream = releases.listing_upstream()
     versions = settings.range or request.default_range

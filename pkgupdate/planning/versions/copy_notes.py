@@ -76,6 +76,13 @@ def describe_copy(state: CopyState, lock: LockSection, package: str) -> Mismatch
             "bring them up to it",
             update_command(package, tag),
         )
+    if state.restored:
+        tag = printable(state.restored)
+        return Mismatch(
+            f"the files have gone back to {tag}, but the lock still says {locked}",
+            f"restore the Kptfile too, or take {locked} again",
+            update_command(package, locked, "--original", tag),
+        )
     return None
 
 

@@ -1,12 +1,12 @@
 """Find out whether a copy still is its locked version plus the team's edits.
 
 Every front end asks here before it chooses a version. Nothing is fetched or parsed unless a cheap
-sign disagrees with the lock: the files name a later release, or there are no manifests.
+sign disagrees with the lock: the files name another release, or there are no manifests.
 """
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence, Set
 from contextlib import suppress
 from functools import cached_property, cmp_to_key
 from typing import TYPE_CHECKING, Final
@@ -34,7 +34,7 @@ from pkgupdate.planning.versions.signs import (
 from pkgupdate.upstream.address import normalize_directory
 from pkgupdate.upstream.refs import ResolvedRef, is_commit_id, is_short_id, package_versions
 from pkgupdate.upstream.remote import same_repo
-from pkgupdate.upstream.versions import Version, compare_versions, parse_version
+from pkgupdate.upstream.versions import Version, compare_versions, higher_version, parse_version
 from pkgupdate.verdict.versions import version_of
 
 if TYPE_CHECKING:
@@ -51,11 +51,17 @@ _MAX_LAG: Final = 2
 
 
 def examine_copy(
-    copy: Package, lock: LockSection | None, repositories: Repositories, request: UpdateRequest
+    copy: Package,
+    lock: LockSection | None,
+    repositories: Repositories,
+    request: UpdateRequest,
+    *,
+    looks_back: bool = False,
 ) -> CopyState:
     """Compare a copy with its lock. Raises UpstreamError if a sign cannot be followed up.
 
     request: its `root` and `source` give the values with which a chart is rendered.
+    looks_back: also find `restored`.
     """
     follows = copy.kptfile.require_upstream()
     is_comparable = lock and same_repo(lock.repo, follows.repo)
@@ -72,7 +78,12 @@ def examine_copy(
             scanned = examination.scan_renamed_files()
         elif _is_named_beside(upstream, lock, scanned):
             scanned = examination.scan_renamed_files()
-        return examination.state(_named_releases(upstream, lock, scanned))
+        state = examination.state(_named_releases(upstream, lock, scanned))
+        if looks_back and state == AS_LOCKED:
+            with suppress(UpstreamError):  # offline, the locked version may not be at hand
+                earlier = _earlier_releases(upstream, lock, scanned.numbers)
+                return CopyState(restored=examination.restored_release(earlier))
+        return state
     except UpstreamError as error:
         if error.code != "commit-gone":  # the update reports that, with the ways to repair it
             raise
@@ -83,7 +94,8 @@ def disagrees_with_lock(upstream: Upstream, lock: LockSection, scanned: ScannedC
     """Return whether `examine_copy` would look closer, for a caller without the files at hand."""
     if not scanned.has_manifests or _is_named_beside(upstream, lock, scanned):
         return True
-    return bool(_named_releases(upstream, lock, scanned))
+    later = _named_releases(upstream, lock, scanned)
+    return bool(later or _earlier_releases(upstream, lock, scanned.numbers))
 
 
 def _is_named_beside(upstream: Upstream, lock: LockSection, scanned: ScannedCopy) -> bool:
@@ -140,6 +152,20 @@ def _named_releases(upstream: Upstream, lock: LockSection, scanned: ScannedCopy)
     # The tag `v1.6.0-rc.1` also has the number 1.6.0, which is not what runs.
     announced = {release.numbers for release in named if release.is_candidate}
     return [r for r in reversed(named) if r.is_candidate or r.numbers not in announced]
+
+
+def _earlier_releases(upstream: Upstream, lock: LockSection, numbers: Set[str]) -> list[Version]:
+    """Return the releases before the lock whose number is in the files, highest first."""
+    locked = version_of(lock.ref)
+    if locked and not is_chart(lock):
+        numbers = {n for n in numbers if higher_version(n, locked.number) == locked.number}
+    with suppress(UpstreamError):  # offline, the releases may be unknown
+        if locked and numbers and upstream.is_pinned_ref(lock.ref, lock.directory):
+            releases = _releases(upstream, lock) or _guessed_releases(lock, numbers)
+            earlier = [release for release in releases if compare_versions(release, locked) < 0]
+            charts = _charts_of_programs(upstream, earlier, numbers) if is_chart(lock) else ()
+            return [r for r in reversed(earlier) if r.number in numbers or r in charts]
+    return []
 
 
 def _guessed_releases(lock: LockSection, numbers: Iterable[str]) -> list[Version]:
@@ -231,6 +257,18 @@ class _Examination:
                         is_partly_upgraded=bool(copied) and not is_complete,
                     )
         return AS_LOCKED
+
+    def restored_release(self, earlier: Iterable[Version]) -> str:
+        """Return the first of some releases whose number an image or label of the lock's has."""
+        locked = version_of(self._lock.ref)
+        for release in earlier:
+            assert locked
+            base = manifest_texts(self.base)
+            own = {sign.carrier for sign in self._signs_in(base, locked)}
+            signs = self._signs_in(self._texts(), release) - self._signs_in(base, release)
+            if any(sign.carrier in own for sign in signs):
+                return release.tag
+        return ""
 
     def _signs_in(self, texts: Mapping[str, str], release: Version) -> set[Sign]:
         program = self._upstream.program_number(release)

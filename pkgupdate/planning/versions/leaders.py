@@ -4,79 +4,59 @@ from __future__ import annotations
 
 import posixpath
 import re
-from collections.abc import Hashable, Iterator, Sequence
+from collections.abc import Hashable, Iterator, Mapping, Sequence, Set
+from contextlib import suppress
 from functools import cache, cached_property
+from posixpath import dirname
 from typing import NamedTuple
 
 from pkgupdate.errors import Location, PkgUpdateError, PolicyError
 from pkgupdate.kptfile import KPTFILE
-from pkgupdate.kptfile.kptfile import Kptfile, UpstreamSection, normalized_source
+from pkgupdate.kptfile.kptfile import UpstreamSection, normalized_source
 from pkgupdate.package.model.sources import is_below
+from pkgupdate.package.model.stage_folders import stage_folder
+from pkgupdate.planning.repositories import Repositories
 from pkgupdate.planning.tracking.package import Package
-from pkgupdate.planning.tracking.team_repository import TeamRepository
 from pkgupdate.planning.update_options import RunOptions
+from pkgupdate.planning.versions.branch_history import BranchHistory
+from pkgupdate.planning.versions.leader_versions import Leader, Leaders
 from pkgupdate.planning.versions.lock_history import Period, read_locked, read_shared_kptfile
 from pkgupdate.secrets.printable import printable
 from pkgupdate.settings.policy_file import (
+    POLICY_FILES,
     FollowedPath,
     followed_paths,
+    parse_policy,
     policy_files_in_repository,
 )
 from pkgupdate.upstream.remote import repository_name, same_repo
-from pkgupdate.util.package_site import PackageSite, site_among, site_of_kptfile
-
-
-class Leader(NamedTuple):
-    """stage: its stage's name. present: None if it has no committed lock."""
-
-    address: str
-    stage: str
-    present: Period | None
-
-
-class Leaders(NamedTuple):
-    """What a package follows.
-
-    places: the paths of `follows`, from the top of the repository.
-    stage: the name of the follower's own stage. depth: the number of stages before it.
-    indirect: the leaders of its leaders, and so on.
-    """
-
-    packages: Sequence[Leader]
-    places: Sequence[str]
-    stage: str
-    depth: int
-    indirect: Sequence[Leader]
+from pkgupdate.util.package_site import PackageSite, plain_name, site_among, site_of_kptfile
 
 
 def find_leaders(
-    package: Package, follows: Sequence[FollowedPath], run: RunOptions
+    package: Package, follows: Sequence[FollowedPath], stages: Stages | None
 ) -> Leaders | None:
     """Return None if a package follows nothing. Raises PolicyError `bad-follows`.
 
-    follows: the package's setting, if it is known.
+    follows: the package's setting, if it is known. stages: None outside a repository.
     """
-    repository, site = package.repository, package.site
-    if repository is None:
-        if follows:
-            why = "`follows` needs a Git repository, whose history has the versions of a stage"
-            raise _error(why, follows[0].where, "run the command in a clone")
-        return None
-    stages = _Stages(repository, package)
-    places = stages.places(site)
-    if not places:
-        return None
-    depth = stages.depth(site, ())
-    sites = dict.fromkeys(leader for place in places for leader in stages.leaders(site, place))
+    if follows and stages is None:
+        why = "`follows` needs a Git repository, whose history has the versions of a stage"
+        raise _error(why, follows[0].where, "run the command in a clone")
+    return stages.leaders_of(package) if stages else None
 
-    def read_leader(leader: PackageSite) -> Leader:
-        locked = read_locked(repository, leader, repository.head)
-        present = locked and Period(repository, locked, run)
-        return Leader(leader.address, stage_name(leader.address, site.address), present)
 
-    indirect = [read_leader(leader) for leader in sorted(set(stages.reached) - set(sites))]
-    stage = stage_name(site.address, next(iter(places)))
-    return Leaders([*map(read_leader, sites)], list(places), stage, depth, indirect)
+def stages_of(package: Package, repositories: Repositories) -> Stages | None:
+    """Return those of the repository around a package, if there is one."""
+    if package.repository is None:
+        return None
+    known: Stages | None = repositories.stages.get(package.top) if package.top else None
+    # The head moves if the run commits its updates.
+    if known is None or known.head != package.repository.head:
+        known = Stages(package, repositories.run)
+    if package.top:
+        repositories.stages[package.top] = known
+    return known
 
 
 def stage_name(address: str, other: str) -> str:
@@ -85,83 +65,197 @@ def stage_name(address: str, other: str) -> str:
     return address.removeprefix(shared).strip("/").partition("/")[0] or address or "."
 
 
-class _Stages:
-    """The stages before one package."""
+class Stages:
+    """The order that a repository's policies declare. All packages of a run share it.
 
-    def __init__(self, repository: TeamRepository, package: Package) -> None:
-        self._repository, self._package = repository, package
-        self._upstream = package.kptfile.require_upstream()
-        self._read = cache(repository.read)
-        self.reached: list[PackageSite] = []
-        """The packages that `depth` has passed."""
-        self._depths: dict[PackageSite, int] = {}
+    package: any of the repository's. planned: files that are not written yet, by path.
+    """
+
+    def __init__(
+        self, package: Package, run: RunOptions, planned: Mapping[str, bytes] = {}
+    ) -> None:
+        assert package.repository
+        self._repository, self._planned = package.repository, planned
+        self.head, self._path_for_command = package.repository.head, package.path_for_command
+        self._history = BranchHistory(self._repository, run)
+        self._groups: dict[Hashable, Leaders] = {}
+        self._depths: dict[Hashable, tuple[int, set[PackageSite]]] = {}
+        self._places, self._exists = cache(self._read_places), cache(self._is_in_repository)
+        self._candidates, self._present = cache(self._find_candidates), cache(self._read_present)
+        self._setting = cache(self._read_setting)
+
+    @cached_property
+    def _paths(self) -> Set[str]:
+        return {*self._repository.paths, *self._planned}
 
     @cached_property
     def _sites(self) -> list[PackageSite]:
-        return sorted(filter(None, map(site_of_kptfile, self._repository.paths)))
+        return sorted(filter(None, map(site_of_kptfile, self._paths)))
 
-    def places(self, site: PackageSite) -> dict[str, Location]:
+    def _read(self, path: str) -> bytes | None:
+        return self._planned.get(path) or self._history.read(path)
+
+    def leaders_of(self, package: Package) -> Leaders | None:
+        """Return None if a package follows nothing. Raises PolicyError `bad-follows`."""
+        site, places = package.site, tuple(self._places(package.site))
+        if not places:
+            return None
+        upstream = package.kptfile.require_upstream()
+        source = _Source(upstream.repo, copied_source(upstream))
+        sites = tuple(dict.fromkeys(s for p in places for s in self._leaders(site, p, source)))
+        stage = stage_name(site.address, places[0])
+        # The names of the stages depend on where the paths part.
+        partings = tuple(posixpath.commonpath([site.address, place]) for place in places)
+        key = (sites, places, partings, stage, source)
+        if key not in self._groups:
+            depth, reached = self._stages_before(site, source, ())
+
+            def leader(own: PackageSite) -> Leader:
+                name = stage_name(own.address, site.address)
+                return Leader(own.address, name, self._present(own))
+
+            indirect = [*map(leader, sorted(reached.difference(sites)))]
+            self._groups[key] = Leaders([*map(leader, sites)], places, stage, depth, indirect)
+        return self._groups[key]
+
+    def users_of(self, package: Package) -> tuple[list[str], list[str]]:
+        """Return the overlays that use a package in the last commit, and its deployers' files."""
+        if not self.head:
+            return [], []
+        deployment = self._history.files(self.head).deployment(package.ownership)
+        return deployment.overlays, deployment.deployer_files
+
+    @cached_property
+    def followed_places(self) -> list[str]:
+        """The paths that any policy follows. Without one, the repository declares no order."""
+        places: list[str] = []
+        for path in filter(lambda path: plain_name(path) in POLICY_FILES, self._paths):
+            if b"follows" in (content := self._read(path) or b""):
+                with suppress(PkgUpdateError):  # the packages that it applies to report it
+                    places += map(_place, parse_policy(content, path).follows or ())
+        return places
+
+    def is_exempt(self, site: PackageSite) -> bool:
+        """Return whether a package has `follows: []`."""
+        return self._setting(site) == ()
+
+    def later_stage_of(self, path: str) -> str:
+        """Return the folder of the follower or of production that a path is in; else nothing."""
+        with suppress(PkgUpdateError):  # the packages that the policy applies to report it
+            if follows := self._setting(
+                PackageSite(dirname(path) if path in self._paths else path)
+            ):
+                return dirname(follows[0].where.file) or "."
+        # A canary may have production's name, and still be the first stage.
+        is_followed = any(_is_in(path, place) for place in self.followed_places)
+        folder = stage_folder(path)
+        return folder.path if folder and folder.is_production and not is_followed else ""
+
+    def _read_setting(self, site: PackageSite) -> tuple[FollowedPath, ...] | None:
+        policies = policy_files_in_repository(site, self._read)
+        return followed_paths(policies) if any(p.follows is not None for p in policies) else None
+
+    def _read_places(self, site: PackageSite) -> dict[str, Location]:
         """Return the paths that a package or folder follows, and where a policy says so."""
         places = {}
-        for text, where in followed_paths(policy_files_in_repository(site, self._read)):
-            place = posixpath.normpath(posixpath.join(posixpath.dirname(where.file), text))
-            place = "" if place == "." else place
-            where = where._replace(file=self._package.path_for_command(where.file))
+        for followed in self._setting(site) or ():
+            place, (text, where) = _place(followed), followed
+            where = where._replace(file=self._path_for_command(where.file))
             hint = "give a folder or package of this repository, relative to this file"
             if f"{place}/".startswith("../") or posixpath.isabs(place):
                 raise _error(f"`follows` leads out of the repository: {text}", where, hint)
-            if not any(_is_in(path, place) for path in self._repository.paths):
+            if not self._exists(place):
                 raise _error(f"`follows` leads to {place}, which does not exist", where, hint)
             places[place] = where
         return places
 
-    def depth(self, site: PackageSite, followers: tuple[PackageSite, ...]) -> int:
-        """Count the stages before a package. Those that lack its upstream count too."""
-        if site not in self._depths:
-            chain, depth = (*followers, site), 0
-            for place, where in self.places(site).items():
-                leaders = list(self.leaders(site, place))
-                self.reached += leaders
-                for leader in leaders or [site_among(place, self._repository.paths)]:
+    def _is_in_repository(self, place: str) -> bool:
+        return any(_is_in(path, place) for path in self._paths)
+
+    def _read_present(self, site: PackageSite) -> Period | None:
+        locked = read_locked(self._history, site, self.head)
+        return locked and Period(self._history, locked)
+
+    def _stages_before(
+        self, site: PackageSite, source: _Source, followers: tuple[PackageSite, ...]
+    ) -> tuple[int, set[PackageSite]]:
+        """Count them, also those that lack the upstream, and return their packages."""
+        if (site, source) not in self._depths:
+            chain, depth, reached = (*followers, site), 0, set[PackageSite]()
+            for place, where in self._places(site).items():
+                leaders = list(self._leaders(site, place, source))
+                for leader in leaders or [site_among(place, self._paths)]:
                     if leader in chain:
                         raise _cycle_error([*chain[chain.index(leader) :], leader], where)
-                    depth = max(depth, self.depth(leader, chain) + 1)
-            self._depths[site] = depth
-        return self._depths[site]
+                    own_depth, earlier = self._stages_before(leader, source, chain)
+                    depth = max(depth, own_depth + 1)
+                    reached |= earlier
+                reached.update(leaders)
+            self._depths[site, source] = depth, reached
+        return self._depths[site, source]
 
-    def leaders(self, follower: PackageSite, place: str) -> Iterator[PackageSite]:
+    def _leaders(self, follower: PackageSite, place: str, source: _Source) -> Iterator[PackageSite]:
         """Yield the packages of the same upstream at a path.
 
         One repository may have many add-ons, so the path in it must be the same too, unless the
         local name is. Staging may take `install.yaml`, and production `ha/install.yaml`.
         """
-        source = copied_source(self._upstream)
-        for site in self._sites:
-            if _is_in(site.address, place):
-                name = site.address.removeprefix(place).strip("/")
-                is_namesake = not name or f"/{follower.address}".endswith(f"/{name}")
-                kptfile = self._kptfile_of_same_repo(site, is_namesake=is_namesake)
-                if kptfile and (is_namesake or copied_source(kptfile.require_upstream()) == source):
-                    yield site
-            elif site.folder == posixpath.dirname(place):
-                # The first package in a folder has that as its address, but people name its file.
-                kptfile = self._kptfile_of_same_repo(site, is_namesake=False)
-                if kptfile and posixpath.basename(place) in kptfile.listed_files:
-                    yield site
+        address = f"/{follower.address}"
+        for site, ending, is_copy, error in self._candidates(place, source):
+            if is_copy or address.endswith(ending):
+                if error:
+                    raise error
+                yield site
 
-    def _kptfile_of_same_repo(self, site: PackageSite, *, is_namesake: bool) -> Kptfile | None:
-        path = site.path(KPTFILE)
-        content = self._read(path)
-        if content is None:  # it is deleted, but still in the index
-            return None
-        try:
-            kptfile = read_shared_kptfile(content, path)
-            is_same = kptfile.upstream and same_repo(kptfile.upstream.repo, self._upstream.repo)
-        except PkgUpdateError:
-            if is_namesake or repository_name(self._upstream.repo).encode() in content:
-                raise  # it may be a leader
-            return None
-        return kptfile if is_same else None
+    def _find_candidates(self, place: str, source: _Source) -> list[_Candidate]:
+        candidates = []
+        for site in self._sites:
+            is_inside = _is_in(site.address, place)
+            # The first package in a folder has that as its address, but people name its file.
+            content = None
+            if is_inside or site.folder == dirname(place):
+                content = self._read(site.path(KPTFILE))
+            if content is None:  # it may be deleted, but still in the index
+                continue
+            ending = site.address.removeprefix(place) if place else f"/{site.address}"
+            try:
+                kptfile = read_shared_kptfile(content, site.path(KPTFILE))
+                upstream = kptfile.upstream
+                if not (upstream and same_repo(upstream.repo, source.repo)):
+                    continue
+            except PkgUpdateError as error:
+                may_be_copy = repository_name(source.repo).encode() in content
+                if is_inside or may_be_copy:
+                    candidates.append(_Candidate(site, ending, may_be_copy, error))
+                continue
+            if is_inside:
+                candidates.append(_Candidate(site, ending, copied_source(upstream) == source.key))
+            elif posixpath.basename(place) in kptfile.listed_files:
+                candidates.append(_Candidate(site, ending, True))
+        return candidates
+
+
+class _Source(NamedTuple):
+    repo: str
+    key: Hashable
+
+
+class _Candidate(NamedTuple):
+    """A package that leads all copies of a source, or else those whose address has this ending.
+
+    error: why its Kptfile cannot be read.
+    """
+
+    site: PackageSite
+    ending: str
+    is_copy: bool
+    error: PkgUpdateError | None = None
+
+
+def _place(followed: FollowedPath) -> str:
+    text, where = followed
+    place = posixpath.normpath(posixpath.join(dirname(where.file), text))
+    return "" if place == "." else place
 
 
 def copied_source(upstream: UpstreamSection) -> Hashable:

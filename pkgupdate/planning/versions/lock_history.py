@@ -1,23 +1,27 @@
-"""Read which versions a package has had on the current branch, and since when."""
+"""Read which versions a package has had on the current branch, and what it deployed of each."""
 
 from __future__ import annotations
 
 from collections.abc import Iterator
 from contextlib import suppress
 from difflib import SequenceMatcher
-from functools import cached_property, lru_cache
-from typing import NamedTuple
+from functools import cache, cached_property, lru_cache
+from typing import TYPE_CHECKING, NamedTuple
 
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.kptfile import LockSection, read_kptfile
-from pkgupdate.planning.tracking.team_repository import Revision, TeamRepository
-from pkgupdate.planning.update_options import RunOptions
+from pkgupdate.package.model.file_types import is_kustomization
+from pkgupdate.package.model.ownership import Ownership
 from pkgupdate.planning.versions.answers import Arrival
+from pkgupdate.planning.versions.branch_history import BranchHistory, Commit
 from pkgupdate.planning.versions.locks import fetched_lock
-from pkgupdate.planning.versions.rollbacks import describe_rollback
 from pkgupdate.upstream.remote import same_repo
+from pkgupdate.util.file_names import YAML_SUFFIXES
 from pkgupdate.util.package_site import PackageSite, site_of_kptfile
+
+if TYPE_CHECKING:
+    from pkgupdate.builds.deployed import Deployed, Deployment
 
 # Every follower reads all Kptfiles of the stage before it.
 read_shared_kptfile = lru_cache(maxsize=1024)(read_kptfile)
@@ -27,7 +31,6 @@ class Locked(NamedTuple):
     """A package in a commit. digest: that of its download; empty for Git."""
 
     site: PackageSite
-    revision: str
     lock: LockSection
     digest: str
 
@@ -37,74 +40,154 @@ class Locked(NamedTuple):
         return self.lock.ref, self.digest or self.lock.commit
 
 
-def read_locked(repository: TeamRepository, site: PackageSite, revision: str) -> Locked | None:
+def read_locked(history: BranchHistory, site: PackageSite, revision: str) -> Locked | None:
     """Return None if a commit has no readable lock there."""
 
     def read_file(name: str) -> bytes:
-        return repository.read(site.path(name), revision) or b""
+        return history.read(site.path(name), revision) or b""
 
     content = read_file(KPTFILE) if revision else b""
     with suppress(PkgUpdateError):
         kptfile = read_shared_kptfile(content, site.path(KPTFILE))
         if lock := fetched_lock(kptfile, kptfile.lock, read_file):
-            return Locked(site, revision, lock, kptfile.tracking.get("digest", ""))
+            return Locked(site, lock, kptfile.tracking.get("digest", ""))
     return None
 
 
-class Period:
-    """The time in which a package had one version. The history is read only on demand."""
+class State(NamedTuple):
+    """What a package deployed from a commit on."""
 
-    def __init__(self, repository: TeamRepository, locked: Locked, run: RunOptions) -> None:
-        self._repository, self._run = repository, run
+    deployed: Deployed
+    since: Arrival
+
+
+class _Start(NamedTuple):
+    """How a period began.
+
+    commits: those of the period, the oldest first, each with where the package was.
+    is_known: False if a shallow clone lacks the first of them.
+    """
+
+    commits: list[tuple[Commit, PackageSite]]
+    is_known: bool
+    earlier: Period | None = None
+
+
+class Period:
+    """The time in which a package had one version. The history is read only on demand.
+
+    end: the position of its last commit in the history. later: the period that follows it.
+    """
+
+    def __init__(
+        self, history: BranchHistory, locked: Locked, end: int = 0, later: Period | None = None
+    ) -> None:
+        self._history, self._end, self.later = history, end, later
         self.locked, self.lock = locked, locked.lock
+        self.states, self.last = cache(self._find_states), cache(self._build_last)
+
+    @property
+    def earlier(self) -> Period | None:
+        """The period before this one, if it is known."""
+        return self._start.earlier
 
     def and_earlier(self) -> Iterator[Period]:
         """Yield this period, and then those before it."""
         period: Period | None = self
         while period:
             yield period
-            _, period = period._start
+            period = period.earlier
+
+    def later_ones(self) -> Iterator[Period]:
+        """Yield the periods after this one, the oldest first."""
+        period = self.later
+        while period:
+            yield period
+            period = period.later
 
     @cached_property
     def arrival(self) -> Arrival | None:
         """How the version reached the branch; None if a shallow clone does not show that."""
-        arrival, _ = self._start
-        if arrival and self._run.merge_time:
-            return arrival._replace(time=max(arrival.time, self._run.merge_time(arrival)))
-        return arrival
+        commits, is_known, _ = self._start
+        return self._arrival_of(*commits[0], not_before=0) if is_known else None
 
-    @cached_property
-    def rollback(self) -> str:
-        """What of the update people had undone by the end of the period; empty if nothing."""
-        arrival, earlier = self._start
-        folder, end = self.locked.site.folder, self.locked.revision
-        if not (arrival and earlier) or arrival.commit == end:
-            return ""
-        return describe_rollback(self._repository, folder, arrival.commit, end)
+    def _arrival_of(self, commit: Commit, site: PackageSite, not_before: int) -> Arrival:
+        arrival = Arrival(site.address, self.lock.ref, commit.id, commit.time)
+        merge_time = self._history.run.merge_time
+        merged = merge_time(arrival) if merge_time else 0
+        return arrival._replace(time=max(commit.time, merged, not_before))
 
-    @cached_property
-    def _start(self) -> tuple[Arrival | None, Period | None]:
-        repository, locked = self._repository, self.locked
-        while True:
-            change, time = repository.last_change(locked.site.path(KPTFILE), locked.revision)
-            if repository.is_cut_off(change):
-                if self._run.offline or not repository.fetch_ancestors(change.id):
-                    return None, None
+    def _find_states(self, may_build: bool) -> list[State]:
+        """Build the first commit, and each one that touches the inputs. Needs the `arrival`."""
+        from pkgupdate.builds.deployed import Deployed, Use
+        from pkgupdate.builds.kustomize import Builder
+
+        history, commits = self._history, self._start.commits
+        builder = Builder() if may_build else None
+        # An overlay that uses the package only at the end was edited to do so in between.
+        final_inputs = self._last_deployment.inputs
+        states: list[State] = []
+        usual_use = self.earlier._last_deployment.use if self.earlier else Use.NONE
+        owner, inputs, clock = None, final_inputs, 0
+        for commit, site in commits:
+            clock = max(clock, commit.time)  # no commit has reached the branch before its parent
+            if owner and not self._touches(commit, owner, inputs):
                 continue
-            before = self._before(change, locked) if change.parents else None
-            if before is None or before.release != locked.release:
-                arrival = Arrival(locked.site.address, locked.lock.ref, change.id, time)
-                return arrival, before and Period(repository, before, self._run)
-            locked = before
+            files = history.files(commit.id)
+            owner = files.ownership(site)
+            deployment = files.deployment(owner)
+            inputs = final_inputs | deployment.inputs
+            usual_use = usual_use if states else max(usual_use, deployment.use)
+            # Its files are not what runs after the last overlay or deployer has dropped it.
+            deployed = deployment.deployed(builder) if deployment.use >= usual_use else Deployed()
+            if not states or not deployed.is_same_as(states[-1].deployed):
+                not_before = max(clock, states[-1].since.time) if states else 0
+                states.append(State(deployed, self._arrival_of(commit, site, not_before)))
+        return states
 
-    def _before(self, change: Revision, after: Locked) -> Locked | None:
+    def _touches(self, commit: Commit, owner: Ownership, inputs: set[str]) -> bool:
+        if any(path in inputs or owner.owns_path(path) for path in commit.changes):
+            return True
+        added = (path for path, status in commit.changes.items() if status == "A")
+        possible_users = (p for p in added if p.endswith(YAML_SUFFIXES) or is_kustomization(p))
+        return any(self._history.files(commit.id).may_use_packages(p) for p in possible_users)
+
+    def _build_last(self, may_build: bool) -> Deployed:
+        from pkgupdate.builds.kustomize import Builder
+
+        return self._last_deployment.deployed(Builder() if may_build else None)
+
+    @cached_property
+    def _last_deployment(self) -> Deployment:
+        """Needs no history before the period's end."""
+        history = self._history
+        last = self.later._start.commits[0][0].parent if self.later else history.repository.head
+        files = history.files(last)
+        return files.deployment(files.ownership(self.locked.site))
+
+    @cached_property
+    def _start(self) -> _Start:
+        locked, commits = self.locked, list[tuple[Commit, PackageSite]]()
+        kptfile = locked.site.path(KPTFILE)
+        while commit := self._history.commit(self._end + len(commits)):
+            commits.append((commit, locked.site))
+            if kptfile not in commit.changes:
+                continue
+            before = self._before(commit, locked)
+            if before is None or before.release != locked.release:
+                earlier = before and Period(self._history, before, self._end + len(commits), self)
+                return _Start(commits[::-1], True, earlier)
+            locked, kptfile = before, before.site.path(KPTFILE)
+        return _Start(commits[::-1], False)
+
+    def _before(self, commit: Commit, after: Locked) -> Locked | None:
         """Find the package in a commit's parent, also if the commit moves it."""
-        repository, parent = self._repository, change.parents[0]
-        if before := read_locked(repository, after.site, parent):
+        history = self._history
+        if before := read_locked(history, after.site, commit.parent):
             return before if same_repo(before.lock.repo, after.lock.repo) else None
-        sites = filter(None, map(site_of_kptfile, repository.changed_paths(change)))
-        removed = (s for s in sites if repository.read(s.path(KPTFILE), change.id) is None)
-        packages = filter(None, (read_locked(repository, site, parent) for site in removed))
+        removed = (path for path, status in commit.changes.items() if status == "D")
+        sites = filter(None, map(site_of_kptfile, removed))
+        packages = filter(None, (read_locked(history, site, commit.parent) for site in sites))
         sources = [p for p in packages if same_repo(p.lock.repo, after.lock.repo)]
 
         def similarity(source: Locked) -> float:

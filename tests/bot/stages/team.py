@@ -1,6 +1,7 @@
 """A team with copies of one add-on in several stages, its Git host, and a clock."""
 
 import json
+import os
 import re
 import time
 from contextlib import chdir
@@ -9,6 +10,7 @@ from pathlib import Path
 
 from pkgupdate.bot import job
 from pkgupdate.bot.main import main
+from tests.support.conda_programs import program
 from tests.support.copies import deployment
 from tests.support.forks import POLICY
 from tests.support.memory_host import MemoryHost
@@ -17,6 +19,23 @@ from tests.support.upstream_repo import git
 DAY = 86400
 AGE = 3
 """The minimum release age, in days."""
+IMAGE = "registry.example.com/acme/gate"
+
+
+def overlay(*resources, **fields):
+    return json.dumps({"resources": resources, **fields})
+
+
+def pin(version):
+    return [{"name": IMAGE, "newTag": f"v{version}"}]
+
+
+def flux(path, **fields):
+    source = {"kind": "GitRepository", "name": "flux-system"}
+    head = (
+        "apiVersion: kustomize.toolkit.fluxcd.io/v1\nkind: Kustomization\nmetadata: {name: gate}\n"
+    )
+    return f"{head}spec: {json.dumps({'path': f'./{path}', 'sourceRef': source, **fields})}\n"
 
 
 class Team:
@@ -67,6 +86,30 @@ class Team:
     def add(self, package, version="1.0.0"):
         self.copies.commit({f"{package}/gate.yaml": deployment(version)})
         self.copies.adopt(f"{package}/gate.yaml", version)
+
+    def enable_builds(self):
+        self.monkeypatch.setenv("PKGUPDATE_BUILD", "true")
+        self.monkeypatch.setenv("PATH", str(Path(program("kustomize")).parent), prepend=os.pathsep)
+
+    def edit(self, path, old, new):
+        text = self.copies.read(path)
+        assert old in text
+        return self.copies.commit({path: text.replace(old, new)})
+
+    def doubt(self, package="prod/gate", ref="latest", *options):
+        """Return why an update has not passed the earlier stage; empty if it has."""
+        words = ("update", f"{package}@{ref}", "--dry-run", "--format=json", *options)
+        report = json.loads(self.copies.ok(*words))
+        assert report["packages"][0]["from"] != report["packages"][0]["to"]
+        reasons = report["verdict"]["reasons"]
+        return " ".join(r["message"] for r in reasons if r["name"] == "skipped-stage")
+
+    def pull_unrelated_commit(self, start, *, subject="Merge branch 'main' of example.com:team"):
+        """Someone commits on an outdated clone, runs `git pull`, and pushes the merge."""
+        tip = self.git("rev-parse", "HEAD")
+        self.git("reset", "-q", "--hard", start)
+        self.copies.commit({f"notes/{tip}.txt": "Unrelated."})
+        self.git("merge", "-q", "--no-ff", "-m", subject, tip)
 
     def policy(self, folder, *lines):
         text = POLICY + "".join(f"{line}\n" for line in lines)

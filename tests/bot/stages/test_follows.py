@@ -118,9 +118,10 @@ def test_a_release_that_changed_since_staging_took_it_stops(team, source, tmp_pa
 
 
 def test_a_minor_version_that_staging_skipped_is_a_step_for_a_review(team):
+    team.take(PROD, "1.0.1")
     team.release("1.1.0", "1.1.1", "1.1.2", "1.2.0")
     team.policy(PROD, "warnings: [{check: minor-version, then: ignore}]")
-    for version in ("1.1.2", "1.0.0", "1.2.0"):
+    for version in ("1.1.2", "1.0.1", "1.2.0"):
         team.take(STAGING, version)
     assert not team.run_bot()
     team.wait()
@@ -158,9 +159,25 @@ def test_staging_below_production_needs_a_person(team):
     assert f"{STAGING} went back to v1.0.0, below v1.0.1" in team.needs_a_person
 
 
-def test_a_range_that_staging_has_left_needs_a_person(team):
+def test_a_patch_of_a_minor_version_that_staging_has_left_is_offered_for_a_review(team):
     team.release("1.1.0")
     team.take(STAGING, "1.1.0")
+    team.wait()
+    requests = team.run_bot()
+    assert set(requests) == {f"{PROD}@1.0.1", f"{PROD}@1.1.0"}
+    patch = requests[f"{PROD}@1.0.1"]
+    assert not patch.may_auto_merge and "because it is on a later minor version" in patch.body
+    assert "the patch v1.0.1 is available too" in team.copies.output(
+        "update", f"{PROD}@latest", "--dry-run"
+    )
+    team.policy(PROD, "range: patch")
+    assert list(team.run_bot()) == [f"{PROD}@1.0.1"]
+
+
+def test_a_patch_that_staging_reverted_is_no_backport(team):
+    team.release("1.1.0")
+    for version in ("1.0.1", "1.0.0", "1.1.0"):
+        team.take(STAGING, version)
     team.policy(PROD, "range: patch")
     assert not team.run_bot() and "has not run v1.0.1" in team.needs_a_person
 
@@ -316,8 +333,12 @@ def test_setup_lets_production_follow(new_team, packages, folder, line):
 def test_setup_orders_a_cluster_that_is_added_later(team, cluster, note):
     team.add("monitoring/gate")
     team.add("prod-old/gate")
+    team.policy("prod-old", "follows: []")
     team.add(f"{cluster}/gate")
-    packages = [replace(p, is_new=p.folder == f"{cluster}/gate") for p in tracked_packages({})]
+    # Production counts also if it was copied with its Kptfile.
+    is_adopted = not cluster.startswith("prod")
+    new = f"{cluster}/gate" if is_adopted else ""
+    packages = [replace(p, is_new=p.folder == new) for p in tracked_packages({})]
     plan = plan_stages(packages, set())
     assert note in "".join(plan.notes) and bool(plan.notes) == bool(note)
     assert list(map(str, plan.changes)) == ([cluster] if cluster == "prod-us" else [])
@@ -330,26 +351,6 @@ def test_setup_prints_the_line_where_paths_leave_a_doubt(new_team):
     )
     assert "`follows: ../../blue/gate` to green/gate/pkgupdate.policy" in output
     assert "a new file that starts with `apiVersion: " in output
-
-
-@pytest.mark.parametrize(
-    ("name", "text", "doubt"),
-    [
-        ("gate.yaml", deployment("1.0.0"), "restored the earlier staging/gate/gate.yaml"),
-        ("gate.yaml", deployment("1.0.0", replicas=7), "set the image gate back to 1.0.0"),
-        ("kustomization.yaml", "images: [{name: gate, newTag: v1.0.0}]\n", "back to 1.0.0"),
-        ("gate.yaml", deployment("1.0.1", replicas=7), ""),
-    ],
-    ids=["file", "image", "pin", "other edit"],
-)
-def test_a_rollback_without_the_lock_asks_for_a_review(new_team, name, text, doubt):
-    team = new_team("staging/gate", "prod/gate")
-    team.release("1.0.1")
-    team.take("staging/gate", "1.0.1")
-    team.copies.commit({f"staging/gate/{name}": text})
-    team.wait()
-    request = team.run_bot()["prod/gate@1.0.1"]
-    assert request.may_auto_merge == (not doubt) and doubt in request.body
 
 
 def test_a_revert_two_stages_back_asks_for_a_review(new_team):

@@ -1,0 +1,208 @@
+"""Find what one version of a repository deploys of a package: its built resources, or its files."""
+
+from __future__ import annotations
+
+import posixpath
+from collections import Counter, defaultdict
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from enum import IntEnum
+from functools import cached_property, lru_cache
+from itertools import zip_longest
+from typing import NamedTuple
+
+from pkgupdate.builds.gitops_search import Users
+from pkgupdate.builds.inputs import BuildInputs
+from pkgupdate.builds.kustomize import Builder, BuildSkipped
+from pkgupdate.builds.resources import (
+    GENERATED,
+    Layers,
+    built_resources,
+    name_without_hash,
+    source_resources,
+)
+from pkgupdate.builds.targets import RepositoryUpdate, Target, Targets
+from pkgupdate.document.encoding import decode_lenient
+from pkgupdate.document.stream import Part
+from pkgupdate.document.values import MISSING
+from pkgupdate.package.checks.routine.differences import Difference
+from pkgupdate.package.checks.routine.documents import document_differences
+from pkgupdate.package.model.file_types import is_kustomization
+from pkgupdate.package.model.identity import document_identity
+from pkgupdate.package.model.kustomization import kustomization_paths
+from pkgupdate.package.model.manifests import split_manifests
+from pkgupdate.package.model.ownership import Ownership
+from pkgupdate.package.model.resource_changes import is_deployed
+from pkgupdate.package.tree import EMPTY_TREE
+from pkgupdate.references.fields import field_values
+from pkgupdate.references.index import Manifest
+from pkgupdate.util.file_names import MANIFEST_SUFFIXES
+from pkgupdate.util.package_site import split_own_file
+
+SourceName = tuple[str, str]
+"""A resource's kind, and its name in the package, which no stage's prefix alters."""
+
+
+class ResourceChange(NamedTuple):
+    """One difference in a resource. A side is None if the resource is added or removed."""
+
+    name: SourceName
+    old: Manifest | None
+    new: Manifest | None
+    difference: Difference
+
+
+class Deployed(NamedTuple):
+    """resources: the sorted texts of each, one for every build. problem: why they are unknown."""
+
+    resources: Mapping[SourceName, Sequence[str]] = {}
+    problem: str = ""
+
+    def changes_to(self, later: Deployed, names: Iterable[SourceName]) -> Iterator[ResourceChange]:
+        """Yield each difference by value in some resources."""
+        for name in sorted(names):
+            before, after = (Counter(side.resources.get(name, ())) for side in (self, later))
+            for old, new in zip_longest((before - after).elements(), (after - before).elements()):
+                yield from _changes(name, old, new)
+
+    def differing_names(self, other: Deployed) -> set[SourceName]:
+        """Compare only the texts, since a CRD takes long to parse."""
+        names = {*self.resources, *other.resources}
+        return {n for n in names if {*self.resources.get(n, ())} != {*other.resources.get(n, ())}}
+
+    def is_same_as(self, other: Deployed) -> bool:
+        """Comments and formatting deploy nothing."""
+        changes = self.changes_to(other, {*self.resources, *other.resources})
+        return self.problem == other.problem and not any(changes)
+
+
+@lru_cache(maxsize=1024)  # each follower compares the same versions of its leaders
+def _changes(name: SourceName, old: str | None, new: str | None) -> list[ResourceChange]:
+    before, after = (None if text is None else parsed_resource(text) for text in (old, new))
+    if before and after:
+        differences = list(document_differences(before, after))
+    else:
+        differences = [Difference((), old or MISSING, new or MISSING)]
+    return [ResourceChange(name, before, after, difference) for difference in differences]
+
+
+@lru_cache(maxsize=4096)
+def parsed_resource(text: str) -> Manifest:
+    """Return one of the texts of a `Deployed`."""
+    part = Part(text, "", 1)
+    return Manifest(part, document_identity(part))
+
+
+class Use(IntEnum):
+    """The strongest evidence in the repository that a package is deployed."""
+
+    NONE = 0
+    OVERLAY = 1
+    DEPLOYER = 2
+
+
+class Deployment:
+    """How a version of the repository uses a package. paths: at least the package's files."""
+
+    def __init__(self, owner: Ownership, paths: Iterable[str], users: Users) -> None:
+        self._owner, self._users, read = owner, users, users.after
+        self._paths = sorted(filter(owner.owns_path, paths))
+        self._unchanged = RepositoryUpdate(owner, read, read, read, EMPTY_TREE, ())
+        self._targets = Targets(self._unchanged, users.folders)
+
+    @cached_property
+    def _builds(self) -> list[Target]:
+        """The deployed builds. What an overlay includes is deployed as that overlay changes it."""
+        return _outermost(self._targets.select().deployed)
+
+    @cached_property
+    def deployer_files(self) -> list[str]:
+        """The files of the Flux and Argo CD resources outside the package that deploy it."""
+        deployers = self._users.deployers()
+        files = {d.file for d, inputs in deployers if any(map(self._owner.owns_path, inputs.files))}
+        return sorted(file for file in files if not self._owner.owns_path(file))
+
+    @property
+    def overlays(self) -> list[str]:
+        """The folders of the outermost kustomizations that use the package from outside it."""
+        outside = [t for t in self._targets.all if t.is_outside and "#" not in t.folder]
+        return [target.folder for target in _outermost(outside)]
+
+    @property
+    def use(self) -> Use:
+        """Whether something is seen to deploy it."""
+        return Use.DEPLOYER if self.deployer_files else Use.OVERLAY if self.overlays else Use.NONE
+
+    @cached_property
+    def inputs(self) -> set[str]:
+        """The files outside the package that decide what it deploys, also the missing ones."""
+        paths = set(self.deployer_files)
+        for inputs in (target.after for target in self._targets.all):
+            paths |= {file.generated_from or path for path, file in inputs.files.items()}
+            paths |= inputs.named
+            paths.update(path for folder in inputs.folders for path in kustomization_paths(folder))
+        return paths
+
+    def deployed(self, builder: Builder | None) -> Deployed:
+        """Build the package. builder: None if the setting `build` is off."""
+        if not self._builds:
+            return self.files()
+        if not (builder and builder.command):
+            why = "neither kustomize nor kubectl is on PATH" if builder else "`build` is off"
+            return Deployed(problem=why)
+        resources: list[tuple[SourceName, str]] = []
+        for target in self._builds:
+            try:
+                output = builder.build(
+                    target.after,
+                    is_unrestricted=target.is_unrestricted,
+                    allows_old_syntax=target.after.has_old_syntax,
+                )
+            except BuildSkipped as reason:
+                return Deployed(problem=f"the build of {target.name} is skipped ({reason})")
+            if output.error:
+                return Deployed(problem=f"the build of {target.name} fails ({output.error})")
+            resources += self._own_resources(built_resources(output, target.after), target.after)
+        return _by_name(resources)
+
+    def files(self) -> Deployed:
+        """Return the documents of the package's files, as if no build used them."""
+        manifests = (p for p in self._paths if p.endswith(MANIFEST_SUFFIXES))
+        paths = (p for p in manifests if not (is_kustomization(p) or split_own_file(p)))
+        # A file of values has no kind, but a program outside the repository deploys it.
+        documents = (m for m in self._documents(paths) if is_deployed(m) or not m.kind)
+        return _by_name(((m.kind, m.name or posixpath.basename(m.file)), m.text) for m in documents)
+
+    def _own_resources(
+        self, built: Iterable[Manifest], inputs: BuildInputs
+    ) -> Iterator[tuple[SourceName, str]]:
+        sources = Layers([source_resources(inputs)])
+        own_files = filter(self._unchanged.is_in_package, inputs.non_resource_files)
+        kustomizations = self._documents(filter(is_kustomization, own_files))
+        generators = "configMapGenerator.*.name", "secretGenerator.*.name"
+        names = [str(name) for m in kustomizations for name in field_values(m.data, *generators)]
+        for resource in built:
+            if resource.file == GENERATED:
+                fitting = (name for name in names if name in name_without_hash(resource))
+                if name := max(fitting, key=len, default=""):
+                    yield (resource.kind, name), resource.text
+            elif self._owner.owns_path(resource.file):
+                source = sources.find_source_resource(resource) or resource
+                yield (resource.kind, source.name), resource.text
+
+    def _documents(self, paths: Iterable[str]) -> Iterator[Manifest]:
+        for path in paths:
+            file = self._users.after(path)
+            documents = split_manifests(path, decode_lenient(file.content)) if file else ()
+            yield from (document for document in documents if not document.part.is_empty)
+
+
+def _outermost(targets: Sequence[Target]) -> list[Target]:
+    bases = {base for target in targets for base in target.after.folders - {target.folder}}
+    return [target for target in targets if target.folder not in bases]
+
+
+def _by_name(resources: Iterable[tuple[SourceName, str]]) -> Deployed:
+    texts = defaultdict(list)
+    for name, text in sorted(resources):
+        texts[name].append(text)
+    return Deployed(dict(texts))

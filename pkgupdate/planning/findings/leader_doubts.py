@@ -1,0 +1,225 @@
+"""Compare what a follower would deploy after its update with what its leaders deployed."""
+
+from __future__ import annotations
+
+import json
+from collections import defaultdict
+from collections.abc import Iterable, Sequence, Set
+from enum import Enum, auto
+from functools import lru_cache
+from typing import Final
+
+from pkgupdate.builds.deployed import Deployed, Deployment, ResourceChange, parsed_resource
+from pkgupdate.builds.findings import BuildReport
+from pkgupdate.builds.gitops_search import Users
+from pkgupdate.builds.kustomize import Builder
+from pkgupdate.builds.usage import reader_with_tree
+from pkgupdate.document.values import MISSING, MaybeValue, Missing, key_text
+from pkgupdate.field_paths import Segment
+from pkgupdate.merge.match.item_names import key_by_name
+from pkgupdate.merge.resource_id import CRD_KIND
+from pkgupdate.package.checks.routine.differences import Action
+from pkgupdate.package.checks.routine.wording import describe_difference
+from pkgupdate.package.model.images import pulled_images
+from pkgupdate.package.model.ownership import Ownership
+from pkgupdate.package.model.sources import path_in
+from pkgupdate.package.tree import Tree, translated_tree
+from pkgupdate.planning.package_plan import Plan
+from pkgupdate.planning.tracking.package import Package
+from pkgupdate.planning.trees import changed_tree
+from pkgupdate.planning.versions.answers import NOT_COMPARED, LeaderRun
+from pkgupdate.references.image_ref import ImageRef, base_name
+from pkgupdate.secrets.documents import hide_secrets, secret_locations
+from pkgupdate.secrets.printable import printable
+from pkgupdate.upstream.versions import higher_version
+from pkgupdate.util.listing import abbreviate_names
+from pkgupdate.util.package_site import PackageSite
+from pkgupdate.verdict.notes import NamedNote, Note
+
+_MAX_CHANGES: Final = 5
+
+
+class _Side(Enum):
+    """Which side of a change a resource has."""
+
+    OLD = auto()
+    NEW = auto()
+    OTHER = auto()
+
+
+def compare_with_leaders(plan: Plan, tree: Tree, root: Package, builds: BuildReport | None) -> None:
+    """Replace each follower's note `NOT_COMPARED` with the result. tree: the files before."""
+    folder, trees = root.site.folder, (tree, changed_tree(tree, plan.changes))
+    stored = [translated_tree(own, root.site) for own in trees]
+    paths = {path_in(folder, name) for own in stored for name in own.entries}
+    before, after = (reader_with_tree(lambda _: None, folder, own) for own in stored)
+    users = (builds and builds.users) or Users([], before, after)
+    for package in plan.packages:
+        directory, promotion = package.directory, package.promotion
+        if not (promotion and promotion.runs):
+            continue
+        owner = root.with_files(trees[1]).ownership.including(c.path for c in plan.changes)
+        if directory:
+            owner = Ownership(PackageSite(path_in(folder, directory)))
+        readers = users.before, users.after
+        sides = [Deployment(owner, paths, users._replace(after=read)) for read in readers]
+        old, new = (side.deployed(Builder() if plan.builds else None) for side in sides)
+        if old.problem or new.problem:  # that is a reason of its own, which a policy can waive
+            old, new = (side.files() for side in sides)
+        doubts = _doubts(promotion.runs, _FollowerUpdate(old, new, package.has_new_rules))
+        name = printable(directory)
+        plan.notes = [note for note in plan.notes if note != NOT_COMPARED.in_package(name)]
+        plan.notes += (note.in_package(name) for note in doubts or [promotion.note])
+
+
+def _doubts(runs: Iterable[LeaderRun], update: _FollowerUpdate) -> list[NamedNote]:
+    addresses = defaultdict(list)
+    for run in runs:
+        if doubt := update.undone_in(run) or update.lacking_from(run):
+            addresses[doubt].append(run.address)
+    texts = (f"in {abbreviate_names(own)}, {doubt}" for doubt, own in addresses.items())
+    return [NamedNote(Note.NOT_IN_LEADER, printable(text)) for text in texts]
+
+
+class _FollowerUpdate:
+    def __init__(self, before: Deployed, after: Deployed, has_new_rules: bool) -> None:
+        self._before, self._after, self._has_new_rules = before, after, has_new_rules
+        self._old_images, self._images = _images(before), _images(after)
+        self._new_images = sorted(self._images - self._old_images)
+
+    def undone_in(self, run: LeaderRun) -> str:
+        """Name a part of the update that the leader did not deploy, or has undone since."""
+        for deployed in filter(None, (run.deployed, *run.later)):
+            running = _images(deployed)
+            for image in self._new_images:
+                if earlier := self._earlier_version(image, running):
+                    return f"the image was set to `{''.join(earlier)}`, not `{''.join(image)}`"
+        if run.deployed is None:
+            return ""
+        running = _images(run.deployed)
+        if absent := [f"`{''.join(i)}`" for i in self._new_images if not self._runs(i, running)]:
+            return f"nothing that is deployed has the image {abbreviate_names(absent)}"
+        # Without an image, only the fields show a rollback from a later version.
+        states = [run.deployed, *(() if self._new_images else run.later[-1:])]
+        untried = [
+            change
+            for state in (() if self._has_new_rules else states)
+            for change in self._before.changes_to(self._after, self._after.differing_names(state))
+            if _is_comparable(change, run) and _Side.OLD in _sides(change, state)
+        ]
+        return f"this part of the update is not deployed: {_listed(untried)}" if untried else ""
+
+    def lacking_from(self, run: LeaderRun) -> str:
+        """Describe the changes that came with or after the leader's update, such as a fix."""
+        if run.deployed is None or self._before == self._after:  # then only the lock moves
+            return ""
+        lacking, commits, names = [], [], self._after.differing_names(run.deployed)
+        for step in run.changes:
+            for change in step.before.changes_to(step.after, names):
+                own = _sides(change, self._after)
+                if step.is_update:  # upstream's changes may meet an edit of the follower's
+                    is_lacking = _Side.OLD in own and _is_comparable(change, run)
+                else:
+                    is_lacking = own != {_Side.NEW}
+                if is_lacking and _Side.NEW in _sides(change, run.deployed):
+                    lacking.append(change)
+                    commits.append(step.commit[:12])
+        if not lacking:
+            return ""
+        return (
+            f"a change came with or after the update ({', '.join(dict.fromkeys(commits))}), and "
+            f"this package lacks it: {_listed(lacking)}. Copy it, unless only that stage needs it"
+        )
+
+    def _earlier_version(self, image: ImageRef, running: Set[ImageRef]) -> ImageRef | None:
+        for other in sorted(running):
+            # Another container of the follower may keep an earlier version too.
+            if other.name == image.name and not _is_among(other, self._images):
+                is_lower = higher_version(other.tag[1:], image.tag[1:]) == image.tag[1:]
+                if is_lower or _is_among(other, self._old_images):
+                    return other
+        return None
+
+    def _runs(self, image: ImageRef, running: Set[ImageRef]) -> bool:
+        """An overlay may have given the image a name that the follower does not have."""
+        own_names = {own.name for own in self._images}
+        renamed = (
+            other._replace(name=image.name) for other in running if other.name not in own_names
+        )
+        namesakes = [other for other in running if other.name == image.name]
+        return _is_among(image, namesakes or renamed)
+
+
+def _is_comparable(change: ResourceChange, run: LeaderRun) -> bool:
+    """With other files or Helm values, one release adds and removes different things."""
+    is_edit = bool(change.difference.path) and change.difference.action is Action.CHANGED
+    return run.has_same_files or is_edit
+
+
+def _is_among(image: ImageRef, others: Iterable[ImageRef]) -> bool:
+    """One stage may add the digest to a tag."""
+    for other in others:
+        shared = [(a, b) for a, b in zip(image.version, other.version, strict=True) if a and b]
+        if other.name == image.name and shared and all(a == b for a, b in shared):
+            return True
+    return False
+
+
+def _images(deployed: Deployed) -> set[ImageRef]:
+    texts = (t for (kind, _), own in deployed.resources.items() if kind != CRD_KIND for t in own)
+    return {image for text in texts for image in _images_in(text)}
+
+
+@lru_cache(maxsize=4096)
+def _images_in(text: str) -> list[ImageRef]:
+    """Return them by the final path component, which a mirror keeps."""
+    if "image" not in text.lower():
+        return []
+    resource = parsed_resource(text)
+    public = hide_secrets(resource.data, (), secret_locations([resource.data]))
+    if public is not resource.data:  # a password may look like an image
+        resource = parsed_resource(json.dumps(public, default=str))
+    return [image._replace(name=base_name(image.name)) for image in pulled_images(resource)]
+
+
+def _sides(change: ResourceChange, deployed: Deployed) -> set[_Side]:
+    """Return the side that each build has."""
+    texts, (path, old, new, *_) = deployed.resources.get(change.name, ()), change.difference
+    if not path and MISSING in (old, new):
+        return {_Side.NEW if bool(texts) == (new is not MISSING) else _Side.OLD}
+    return {_side(change, parsed_resource(text).value) for text in texts}
+
+
+def _side(change: ResourceChange, resource: MaybeValue) -> _Side:
+    path, old, new, *_ = change.difference
+    parent = resource
+    for segment in path[:-1]:
+        parent = _child(parent, segment)
+    if not path or isinstance(parent, Missing):
+        return _Side.OTHER
+    if isinstance(path[-1], int) and isinstance(parent, list):  # its position may differ
+        value = next((item for item in (new, old) if item in parent), MISSING)
+    else:
+        value = _child(parent, path[-1])
+    return _Side.NEW if value == new else _Side.OLD if value == old else _Side.OTHER
+
+
+def _child(parent: MaybeValue, segment: Segment) -> MaybeValue:
+    if isinstance(parent, dict):
+        return next((value for key, value in parent.items() if key_text(key) == segment), MISSING)
+    items = enumerate(parent) if isinstance(parent, list) else ()
+    return next((item for index, item in items if segment in (index, key_by_name(item))), MISSING)
+
+
+def _listed(changes: Sequence[ResourceChange]) -> str:
+    texts = [*dict.fromkeys(map(_describe, changes))]
+    more = len(texts) - _MAX_CHANGES
+    return "; ".join([*texts[:_MAX_CHANGES], *([f"and {more} more"] if more > 0 else [])])
+
+
+def _describe(change: ResourceChange) -> str:
+    kind, name = change.name
+    resource = f"{kind} `{name}`".lstrip()
+    if not (change.old and change.new):
+        return f"{resource} is {change.difference.action}"
+    return f"in {resource}, {describe_difference(change.old, change.new, change.difference)}"

@@ -1,0 +1,302 @@
+"""A version has passed a stage if that deployed it, unchanged, for the minimum age."""
+
+import json
+from concurrent.futures import ThreadPoolExecutor
+
+import pytest
+
+from pkgupdate.builds import kustomize
+from pkgupdate.fleet import engine
+from pkgupdate.planning.tracking.team_repository import TeamRepository
+from tests.bot.stages.team import IMAGE, flux, overlay, pin
+from tests.support.copies import SOURCES, deployment, settings, stream
+
+STAGING, PROD = "staging/gate", "prod/gate"
+MANIFEST, OVERLAY = f"{STAGING}/gate.yaml", "staging/kustomization.yaml"
+OLD_IMAGE = "the image was set to `gate:v1.0.0`, not `gate:v1.0.1`"
+TOO_SHORT = "less than the minimum release age"
+FIX = "in Deployment `gate`, `replicas` changes from `1` to `3`"
+ROLLBACKS = {
+    "file": {MANIFEST: deployment("1.0.0")},
+    "overlay": {OVERLAY: overlay("gate/gate.yaml", namePrefix="s-", images=pin("1.0.0"))},
+    "flux": {"flux/staging.yaml": flux("staging", images=pin("1.0.0"))},
+    "new overlay": {"live/kustomization.yaml": overlay("../staging", images=pin("1.0.0"))},
+}
+
+
+@pytest.fixture
+def team(new_team):
+    """Each stage has an overlay, and staging has just taken v1.0.1."""
+    team = new_team(STAGING, PROD)
+    team.enable_builds()
+    team.start = team.copies.commit(
+        {
+            OVERLAY: overlay("gate/gate.yaml", namePrefix="s-"),
+            "prod/kustomization.yaml": overlay("gate/gate.yaml", namespace="live"),
+        }
+    )
+    team.release("1.0.1")
+    team.take(STAGING, "1.0.1")
+    return team
+
+
+@pytest.mark.parametrize("means", ROLLBACKS)
+def test_a_rollback_needs_a_review_and_a_retry_waits_again(team, means):
+    team.copies.commit(ROLLBACKS[means])
+    team.wait(10)
+    assert OLD_IMAGE in team.doubt()
+    team.git("revert", "--no-edit", "HEAD")
+    team.wait(2)
+    assert TOO_SHORT in team.doubt()
+    team.wait(1)
+    assert not team.doubt()
+
+
+@pytest.mark.parametrize("source", SOURCES)
+def test_an_image_that_was_kept_in_stagings_own_pull_request(team):
+    team.edit(MANIFEST, "gate:v1.0.1", "gate:v1.0.0")
+    team.git("reset", "--soft", "HEAD~2")
+    team.copies.commit({})
+    team.wait()
+    assert OLD_IMAGE in team.doubt()
+
+
+def test_a_version_without_images_that_was_undone_in_its_own_pull_request(new_team):
+    team = new_team(STAGING, PROD)
+    for version in ("1.0.1", "1.0.2"):
+        team.copies.release(version, deployment("1.0.0"), settings(version))
+    for package in (STAGING, PROD):
+        team.take(package, "1.0.1")
+    team.copies.update(STAGING, "1.0.2", "--minimum-release-age=0")
+    team.edit(MANIFEST, "l1.0.2", "l1.0.1")
+    team.wait()
+    assert "is not deployed: in ConfigMap `rules`, `data.level` changes" in team.doubt()
+
+
+def test_a_package_that_the_overlay_has_dropped_is_not_deployed(team):
+    team.copies.commit({"staging/a.yaml": settings(1), OVERLAY: overlay("a.yaml")})
+    team.wait()
+    assert "nothing that is deployed has the image `gate:v1.0.1`" in team.doubt()
+
+
+def test_one_cluster_of_staging_that_goes_back_is_enough(team):
+    team.copies.commit(
+        {
+            "eu/kustomization.yaml": overlay("../staging"),
+            "us/kustomization.yaml": overlay("../staging", images=pin("1.0.0")),
+        }
+    )
+    team.wait()
+    assert OLD_IMAGE in team.doubt()
+
+
+@pytest.mark.parametrize("name", ["mirror.example.com/gate", "mirror.example.com/edge"])
+def test_staging_may_pull_the_image_from_a_mirror(team, name):
+    team.git("reset", "--hard", team.start)
+    team.copies.commit(
+        {OVERLAY: overlay("gate/gate.yaml", images=[{"name": IMAGE, "newName": name}])}
+    )
+    team.take(STAGING, "1.0.1")
+    team.wait()
+    assert not team.doubt()
+
+
+@pytest.mark.parametrize("place", ["file", "overlay", "same commit"])
+def test_a_fix_is_shown_until_production_has_it(team, place):
+    if place == "overlay":
+        replicas = [{"name": "gate", "count": 3}]
+        team.copies.commit({OVERLAY: overlay("gate/gate.yaml", namePrefix="s-", replicas=replicas)})
+    else:
+        team.edit(MANIFEST, "replicas: 1", "replicas: 3")
+    if place == "same commit":
+        team.git("reset", "--soft", "HEAD~2")
+        team.copies.commit({})
+    commit = team.git("rev-parse", "--short=12", "HEAD")
+    team.wait()
+    assert f"({commit}), and this package lacks it: {FIX}" in team.doubt()
+    team.edit(f"{PROD}/gate.yaml", "replicas: 1", "replicas: 3")
+    assert not team.doubt()
+
+
+def test_a_fix_of_a_version_that_production_skips_still_counts(team):
+    team.edit(MANIFEST, "replicas: 1", "replicas: 3")
+    team.release("1.0.2")
+    team.take(STAGING, "1.0.2")
+    team.wait()
+    assert FIX in team.doubt()
+
+
+def test_what_staging_always_had_or_only_rewrote_is_no_fix(new_team):
+    team = new_team(STAGING, PROD)
+    team.edit(MANIFEST, "replicas: 1", "replicas: 3")
+    team.release("1.0.1")
+    team.take(STAGING, "1.0.1")
+    team.wait()
+    team.edit(MANIFEST, "replicas: 3", "replicas:   3 # for the load test")
+    assert not team.doubt()
+
+
+def test_a_fix_shows_no_secret(team):
+    secret = "apiVersion: v1\nkind: Secret\nmetadata: {name: s}\nstringData: {image: acme/a:%s}\n"
+    for package in (PROD, STAGING):
+        text = stream(team.copies.read(f"{package}/gate.yaml"), secret % "invented1")
+        team.copies.commit({f"{package}/gate.yaml": text})
+    team.release("1.0.2")
+    team.take(STAGING, "1.0.2")
+    team.edit(MANIFEST, "invented1", "invented2")
+    team.wait()
+    doubt = team.doubt()
+    assert "Secret `s`" in doubt and "invented" not in doubt
+
+
+def test_a_version_that_staging_left_early_says_how_long_it_ran(team):
+    team.copies.release("1.1.0", deployment("1.1.0"))
+    team.wait(1)
+    team.take(STAGING, "1.1.0")
+    team.wait(10)
+    assert f"v1.0.1 ran in {STAGING} for only 1d before v1.1.0" in team.doubt(PROD, "~1.0")
+
+
+def test_a_rollback_from_a_later_version_undoes_the_earlier_ones(team):
+    team.release("1.1.0")
+    team.take(STAGING, "1.1.0")
+    assert not team.doubt(PROD, "~1.0")
+    team.copies.commit(ROLLBACKS["overlay"])
+    assert OLD_IMAGE in team.doubt(PROD, "~1.0")
+
+
+def test_a_rollback_two_stages_back_needs_a_review(team):
+    team.add("dev/gate", "1.0.1")
+    team.policy("staging", "follows: ../dev")
+    team.wait()
+    assert not team.doubt()
+    team.edit("dev/gate/gate.yaml", "gate:v1.0.1", "gate:v1.0.0")
+    assert f"in dev/gate, {OLD_IMAGE}" in team.doubt()
+
+
+@pytest.mark.parametrize("event", ["pull", "rename"])
+@pytest.mark.parametrize("is_retried", [False, True])
+def test_an_unrelated_event_changes_nothing(team, event, is_retried):
+    team.wait()
+    if is_retried:
+        team.copies.commit(ROLLBACKS["file"])
+        team.git("revert", "--no-edit", "HEAD")
+    team.wait(1)
+    before = team.doubt()
+    assert (TOO_SHORT in before) == is_retried
+    if event == "pull":
+        team.pull_unrelated_commit(team.start)
+    else:
+        team.git("mv", STAGING, "staging/edge")
+        team.edit(OVERLAY, "gate/gate.yaml", "edge/gate.yaml")
+    assert team.doubt() == before
+
+
+def test_a_merge_of_a_branch_is_no_pull(team):
+    team.wait()
+    team.pull_unrelated_commit(team.start, subject="Merge branch 'update' of example.com:team")
+    assert team.offered().startswith("v1.0.1 follows staging on")
+
+
+def test_an_unknown_build_needs_a_review(team, monkeypatch):
+    team.wait()
+    team.edit(OVERLAY, "gate/gate.yaml", 'gate/gate.yaml", "missing.yaml')
+    assert f"cannot determine what {STAGING} deployed: the build of staging fails" in team.doubt()
+    team.git("revert", "--no-edit", "HEAD")
+    assert TOO_SHORT in team.doubt()
+    monkeypatch.setenv("PKGUPDATE_BUILD", "false")
+    assert "`build` is off" in team.doubt()
+
+
+def test_a_walk_is_compared_as_a_whole(team):
+    team.release("1.0.2")
+    team.take(STAGING, "1.0.2")
+    team.wait()
+    assert not team.doubt(PROD, "latest", "--walk")
+    team.edit(MANIFEST, "replicas: 1", "replicas: 3")
+    team.wait()
+    assert FIX in team.doubt(PROD, "latest", "--walk")
+
+
+@pytest.fixture
+def preview_fleet(tmp_path, monkeypatch):
+    monkeypatch.setattr(engine, "_start_local_pool", lambda *_: (ThreadPoolExecutor(1), lambda: 1))
+
+    def preview(team):
+        team.git("push", "-q", "origin", "main")
+        inventory = tmp_path / "fleet.yaml"
+        head = "apiVersion: pkgupdate.dev/v1alpha1\nkind: Fleet\n"
+        inventory.write_text(f"{head}repositories: [{{url: '{team.origin}'}}]\n")
+        words = ("fleet", "update", "--fleet", inventory, "--dry-run", "--format=json")
+        return {p["directory"]: str(p) for p in json.loads(team.copies.ok(*words))["packages"]}
+
+    return preview
+
+
+def test_a_fleet_sees_a_rollback(team, preview_fleet):
+    team.copies.commit(ROLLBACKS["file"])
+    team.wait()
+    packages = preview_fleet(team)
+    assert OLD_IMAGE in packages[PROD] and "gone back to v1.0.0" in packages[STAGING]
+
+
+def test_the_doubt_comes_first_in_the_pull_request(team):
+    team.edit(f"{PROD}/gate.yaml", "replicas: 1", "replicas: 5")
+    team.release("1.0.2", replicas=2)
+    team.take(STAGING, "1.0.2")
+    team.copies.commit(ROLLBACKS["flux"])
+    team.wait()
+    (request,) = team.run_bot().values()
+    assert request.title == f"Update {PROD} from v1.0.0 to v1.0.2 in prod"
+    assert not request.may_auto_merge and "In staging since" not in request.body
+    first, second, *_ = request.body.partition("### Before you merge\n\n")[2].split("\n")
+    assert "the image was set to `gate:v1.0.0`" in first and "replicas" in second
+
+
+def test_a_leader_is_read_once_and_built_only_for_a_change(team, monkeypatch):
+    logs, read_log = [], TeamRepository.first_parent_log
+    monkeypatch.setattr(
+        TeamRepository, "first_parent_log", lambda *args: logs.append(args) or read_log(*args)
+    )
+    builds, build = [], kustomize.Builder.build
+
+    def record_build(builder, inputs, **options):
+        builds.append(inputs.folder)
+        return build(builder, inputs, **options)
+
+    monkeypatch.setattr(kustomize.Builder, "build", record_build)
+    for cluster in ("eu", "us"):
+        team.add(f"prod/{cluster}/gate")
+    team.copies.ok("bot")
+    assert not builds
+    team.wait()
+    logs.clear()
+    team.copies.ok("outdated")
+    assert len(logs) == 1 and not builds
+    team.copies.ok("bot")
+    assert builds.count("staging") == 2  # before the update, and after it
+
+
+@pytest.mark.parametrize("source", SOURCES)
+def test_a_restored_copy_is_not_up_to_date(new_team):
+    team = new_team(PROD)
+    team.release("1.0.1")
+    team.take(PROD, "1.0.1")
+    team.copies.commit({f"{PROD}/gate.yaml": deployment("1.0.0")})
+    old, new = map(team.copies.tag, ("1.0.0", "1.0.1"))
+    problem = f"the files have gone back to {old}, but the lock still says {new}"
+    assert not team.run_bot() and problem in team.needs_a_person
+    (status,) = json.loads(team.copies.ok("outdated", "--format=json"))["packages"]
+    assert status["copy"]["restoredTo"] == old
+    team.copies.run_printed_command(team.copies.output("outdated"))
+    assert f"{IMAGE}:v1.0.1" in team.copies.read(f"{PROD}/gate.yaml")
+    assert "Everything is up to date" in team.copies.output("outdated")
+
+
+def test_a_sidecar_with_the_number_of_an_earlier_release_is_no_rollback(new_team):
+    team = new_team(PROD)
+    team.release("1.0.1")
+    team.take(PROD, "1.0.1")
+    text = stream(deployment("1.0.1"), deployment("1.0.0", name="proxy"))
+    team.copies.commit({f"{PROD}/gate.yaml": text})
+    assert "Everything is up to date" in team.copies.output("outdated")
