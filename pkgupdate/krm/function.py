@@ -47,6 +47,7 @@ from pkgupdate.settings.policy_file import (
     parse_policy,
 )
 from pkgupdate.settings.table import did_you_mean
+from pkgupdate.verdict.reasons import ReasonName, review_finding
 
 if TYPE_CHECKING:
     from pkgupdate.settings.config import Config
@@ -201,6 +202,11 @@ class _FunctionRun:
         with Repositories(RunOptions.load(self._config.settings)) as repositories:
             plan = plan_tree(self._local, own, request, repositories, self._item_trees)
         plan.changes = self._record_skipped_files(plan.changes)
+        stale = (
+            review_finding(ReasonName.NOT_APPLIED, "a function cannot update this file", path)
+            for path in self._item_trees.deployed
+        )
+        plan.found = replace(plan.found, review_reasons=(*plan.review_reasons, *stale))
         report = report_plan("fn", plan, dry_run=dry_run)
         return _Merged(report, plan.changes, self._item_trees.left_out)
 

@@ -25,6 +25,7 @@ from pkgupdate.krm.kpt_layout import (
 from pkgupdate.krm.kustomize_layout import is_build_input, one_resource_per_file
 from pkgupdate.krm.resource_list import plain_documents
 from pkgupdate.merge.sides import Sides
+from pkgupdate.package.checks.routine.documents import is_never_deployed
 from pkgupdate.package.model.file_types import Route, file_type
 from pkgupdate.package.model.identity import Identity, document_identity, parse_identity
 from pkgupdate.package.model.krmignore import Ignore
@@ -39,6 +40,7 @@ class ItemTrees:
     """Adapts the trees of each package in an update.
 
     left_out: files that upstream changed but that cannot be items.
+    deployed: those of them that may reach a cluster, unlike a README.
     skipped: the same files by package directory, if the result is written back to files.
     restored: the formatting restored to each item, by index.
     """
@@ -46,6 +48,7 @@ class ItemTrees:
     def __init__(self, package: ItemPackage) -> None:
         self._package = package
         self.left_out: list[str] = []
+        self.deployed: list[str] = []
         self.skipped: dict[str, set[str]] = {}
         self.restored: dict[int, RestoredItem] = {}
 
@@ -60,7 +63,7 @@ class ItemTrees:
         ]
         if self._package.is_flat:
             old, new = _build_inputs(original), _build_inputs(upstream)
-            self.left_out += sorted(set(changed).difference(old, new))
+            self._leave_out(set(changed).difference(old, new), "", sides)
             return Sides(
                 one_resource_per_file(original, old), one_resource_per_file(upstream, new), local
             )
@@ -74,13 +77,19 @@ class ItemTrees:
                 or not all(_kpt_can_pass_file(t, path) for t in (original, upstream))
             )
         }
-        self.left_out += (prefix + path for path in sorted(hidden))
+        self._leave_out(hidden, prefix, sides)
         self.skipped[directory] = hidden
         contents = self._restore_all_formatting(prefix, _split_files(original, changed), local)
         visible = [
             FilteredTree(tree, lambda path: path not in hidden) for tree in (original, upstream)
         ]
         return Sides(visible[0], visible[1], _RestoredTree(local, contents))
+
+    def _leave_out(self, paths: Iterable[str], prefix: str, sides: Sides[Tree]) -> None:
+        for path in sorted(paths):
+            self.left_out.append(prefix + path)
+            if not all(is_never_deployed(path, tree) for tree in (sides.upstream, sides.local)):
+                self.deployed.append(prefix + path)
 
     def _restore_all_formatting(
         self, prefix: str, fetched: Mapping[str, _Fetched], local: Tree

@@ -206,6 +206,7 @@ def test_skipped_non_resource_files_are_reported(shop: Shop) -> None:
         f["file"]["path"] for f in outcome.results if "cannot update this file" in f["message"]
     }
     assert warned == {"README.md", "values.yaml"}
+    assert "not-applied" in outcome.results[0]["message"]
     assert "README.md" not in {path for _, path, _ in places(data)}
     assert data["items"][0]["upstream"]["git"]["ref"] == "v4"
 
