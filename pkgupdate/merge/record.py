@@ -171,9 +171,9 @@ class Record:
         finally:
             self.policy = policy
 
-    def add_note(self, path: Path, values: Sides[MaybeValue], rule: Rule, text: str) -> None:
-        """Record a note that changes nothing."""
-        self.decisions.append(note_decision(self.make_case(path, values), rule, text))
+    def add_note(self, path: Path, rule: Rule, text: str) -> None:
+        """Record a note. It has no values, because other decisions may change what it is about."""
+        self.decisions.append(note_decision(Case(self.place, path), rule, text))
 
     def warn_of_duplicate(self, path: Path, message: str) -> None:
         """Record that the result has two additions that are nearly the same."""

@@ -59,7 +59,6 @@ from pkgupdate.merge.slots import (
     root_slot,
     slot_collection,
     slot_value,
-    value_with_aliases,
 )
 from pkgupdate.merge.three_way import Outcome, decide_three_way, forced_collision
 from pkgupdate.schema import Schema, SchemaSet
@@ -284,7 +283,7 @@ class DocumentMerge:
             and names.local not in self._upstream_anchors
         ):
             note = f"the anchor stays &{names.local}; upstream renamed it to &{names.upstream}"
-            self.record.add_note(path, sides.map(value_with_aliases), Rule.UPSTREAM_ONLY, note)
+            self.record.add_note(path, Rule.UPSTREAM_ONLY, note)
 
     def _merge_fields(self, sides: SlotSides, path: Path, schema: Schema) -> None:
         """Merge a map field by field; a field that only one side has is added or deleted whole."""
@@ -327,9 +326,7 @@ class DocumentMerge:
             )
         for key in fields.requoted:
             note = "upstream changed the quoting of this key; the local quoting is kept"
-            self.record.add_note(
-                (*path, key_text(key)), fields.values_by_side(key), Rule.UPSTREAM_ONLY, note
-            )
+            self.record.add_note((*path, key_text(key)), Rule.UPSTREAM_ONLY, note)
 
     def merge_items(
         self,
@@ -365,7 +362,7 @@ class DocumentMerge:
             self.record.register_item_names(path, matching.rows, matching.segments, names)
         rows = dict(zip(matching.segments, matching.rows, strict=True))
         for place, note in self._regrouped.record_moved_entries(path, items, rows):
-            self.record.add_note(place, Sides(MISSING, MISSING, MISSING), Rule.UPSTREAM_ONLY, note)
+            self.record.add_note(place, Rule.UPSTREAM_ONLY, note)
         deleted: set[int] = set()
         for number, (segment, row) in enumerate(rows.items()):
             slots = self._item_versions(sides, (*path, segment), matching, row)
@@ -415,9 +412,7 @@ class DocumentMerge:
         """Record the evidence from matching, for the report and for the value rules."""
         if matching.has_repeats:
             note = "merge keys repeat in this list, so its items were merged by position"
-            self.record.add_note(
-                path, sides.map(lambda s: list_items(s) or MISSING), Rule.REPEATED_KEYS, note
-            )
+            self.record.add_note(path, Rule.REPEATED_KEYS, note)
         self._context.renamed_keys.update((*path, *key) for key in matching.new_keys)
         for segment in matching.edited_options:
             self._context.contested[*path, segment] = "the other side changed its value"
