@@ -50,7 +50,16 @@ LAYERS = (
 # Modules that are not listed form the data model, which every stage may import.
 STAGES = {
     "merge": ("text", "match", "record", "comments", "rules", "walk"),
-    "package": ("load", "match", "combine", "assemble", "checks", "package_merge", "comparison"),
+    "package": (
+        "load",
+        "match",
+        "combine",
+        "assemble",
+        "checks",
+        "package_merge",
+        "comparison",
+        "difference_index",
+    ),
 }
 RANK = {part: rank for rank, layer in enumerate(LAYERS) for part in layer}
 FOLDERS = {path.parent.name for path in PROGRAM.glob("*/__init__.py")}
@@ -194,6 +203,15 @@ def test_the_page_names_every_entry_once_and_only_files_that_exist() -> None:
     chain = page.partition("## Imports point one way")[2].partition(":")[0].split("<")
     ranks = [tuple(part for part in layer if part in FOLDERS) for layer in LAYERS]
     assert [set(re.findall(r"`(\w+)`", names)) for names in chain] == [set(r) for r in ranks if r]
+
+
+def test_the_main_path_names_functions_that_exist() -> None:
+    page = (PROGRAM.parent / "docs" / "architecture.md").read_text()
+    rows = re.findall(r"(?m)^\| \d+ \| (`.*?`) \| `([\w/]+\.py)` \|", page)
+    assert len(rows) > 8
+    for functions, file in rows:
+        for name in re.findall(r"\w+", functions):
+            assert f"def {name}(" in (PROGRAM / "planning" / file).read_text()
 
 
 def test_the_rule_table_names_existing_files() -> None:

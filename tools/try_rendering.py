@@ -1,11 +1,12 @@
 #!/usr/bin/env python3
 """Compare `update --render` with a fresh render, on the commits of a real repository.
 
-    tools/try_rendering.py GIT_DIR [--count 50] [--command pkgupdate] [--keep DIR]
+    tools/try_rendering.py GIT_DIR [--count 50] [--command pkgupdate] [--keep DIR] [--own-step]
 
 Each case is a commit that changes a package's pipeline or a function config, or else another of its
 files. The old version is fetched for deployment, given its own setter values, rendered and updated.
-The new version is fetched, given the same values and rendered. The two should hold the same data.
+The new version is fetched, given the same values and rendered. The two should hold the same data,
+and the report of the update should match the files. `--own-step` adds a script to both pipelines.
 Only built-in functions run, and nothing uses the network. A case is left out if either version does
 not render with them, or if a subpackage follows another repository.
 """
@@ -24,9 +25,24 @@ from pathlib import Path
 import yaml
 
 from pkgupdate import profiles
+from tests.support.report_audit import audit, read_folder
 
 BUILT_IN = {row["name"] for row in profiles.rows("functions", "version")}
 SETTER = re.compile(r"(?m)^( +(?:namespace|[\w-]*name|project-id): *)([a-z][\w.-]*)$")
+OWN_SCRIPT = """apiVersion: fn.kpt.dev/v1alpha1
+kind: StarlarkRun
+metadata:
+  name: own-step
+  annotations: {config.kubernetes.io/local-config: "true"}
+source: |
+  for r in ctx.resource_list["items"]:
+    annotations = r["metadata"].get("annotations") or {}
+    if r["kind"] != "Kptfile" and "config.kubernetes.io/local-config" not in annotations:
+      r["metadata"]["labels"] = dict(r["metadata"].get("labels") or {}, team="blue")
+      if r["metadata"].get("name", "") < "m":
+        r["metadata"]["annotations"] = dict(annotations, owner=r["kind"].lower())
+"""
+OWN_STEP = {"image": "gcr.io/kpt-fn/starlark:v0.5.0", "configPath": "own-step.yaml"}
 
 
 def git(repository, *words):
@@ -84,8 +100,8 @@ def canonical(document):
 class Case:
     """One commit of one package, in a scratch folder."""
 
-    def __init__(self, work, command):
-        self.work, self.command = work, command
+    def __init__(self, work, command, *, has_own_step=False):
+        self.work, self.command, self.has_own_step = work, command, has_own_step
         (work / "bin").mkdir(parents=True)
         (work / "bin/git").symlink_to(shutil.which("git"))
         (work / ".gitconfig").write_text("[user]\nname = T\nemail = t@example.com\n")
@@ -133,7 +149,19 @@ class Case:
                 settings |= {key: f"my-{value}" for key, value in SETTER.findall(data)}
             data = SETTER.sub(lambda match: match[1] + settings.get(match[1], match[2]), data)
             setters.write_text(head + mark + data)
+        if self.has_own_step:
+            self.add_own_step(self.work / folder / "site")
         return self.run(folder, *self.command, "render", "site").returncode == 0
+
+    def add_own_step(self, package):
+        """Append a script that labels every resource, and annotates some by their names."""
+        (package / OWN_STEP["configPath"]).write_text(OWN_SCRIPT)
+        kptfile = yaml.safe_load((package / "Kptfile").read_text())
+        pipeline = kptfile["pipeline"] = kptfile.get("pipeline") or {}
+        steps = pipeline.get("mutators") or []
+        name = {"name": "own-step"} if any("name" in step for step in steps) else {}
+        pipeline["mutators"] = [*steps, name | OWN_STEP]
+        (package / "Kptfile").write_text(yaml.safe_dump(kptfile, sort_keys=False))
 
     def resources(self, folder):
         """Return the documents of each YAML file, and the pipeline of each Kptfile."""
@@ -155,6 +183,7 @@ class Case:
         if not (self.deploy("old", "v1.0.0", settings) and self.deploy("new", "v1.0.1", settings)):
             return None
         self.commit("old", "deployed")
+        before = read_folder(self.work / "old/site")
         options = ["--render", "--no-build", "--format=json"]
         done = self.run("old", *self.command, "update", "site@v1.0.1", *options)
         if "repo-unreachable" in done.stderr:
@@ -173,9 +202,10 @@ class Case:
         findings = Counter(warning["check"] for warning in report["warnings"])
         findings.update(d["rule"] for d in report["decisions"] if d["kind"] == "collision")
         verdict = report["verdict"]["status"]
+        errors = audit(before, read_folder(self.work / "old/site"), report)
         return (
-            f"{'differs' if differing else 'equal'}, {verdict}",
-            f"{differing[:3]} {dict(findings)}",
+            f"{'differs' if differing else 'equal'}, {verdict}{', misreported' if errors else ''}",
+            f"{differing[:3]} {dict(findings)} {errors[:3]}",
         )
 
 
@@ -187,6 +217,7 @@ def main():
     parser.add_argument("--command", default="pkgupdate")
     parser.add_argument("--only", default="", help="a regular expression for the commits to try")
     parser.add_argument("--keep", help="a folder in which to leave the packages")
+    parser.add_argument("--own-step", action="store_true")
     options = parser.parse_args()
     program, *arguments = shlex.split(options.command)
     command = [str(Path(shutil.which(program)).absolute()), *arguments]
@@ -198,7 +229,8 @@ def main():
             with tempfile.TemporaryDirectory() as scratch:
                 work = Path(options.keep or scratch).absolute() / commit[:8]
                 shutil.rmtree(work, ignore_errors=True)
-                result = Case(work, command).outcome(options.repository, commit, package)
+                case = Case(work, command, has_own_step=options.own_step)
+                result = case.outcome(options.repository, commit, package)
             if result:
                 counts[result[0]] += 1
                 change = "resources" if keeps_pipeline else "pipeline"

@@ -130,6 +130,10 @@ class Rule(StrEnum):
     """Both sides changed a version, and `prefer_newer` took the higher one."""
     KEYS = "config-keys"
     """Properties, env, INI or TOML were merged by key."""
+    RENDERED = "rendered"
+    """A function of the pipeline made the change, before or after the merge."""
+    CUSTOMIZED = "customized"
+    """The change follows from `customize` rules that are new, changed or remembered."""
 
 
 class Then(StrEnum):
@@ -273,7 +277,12 @@ class Decision(NamedTuple):
     @property
     def is_question(self) -> bool:
         """Whether the user can override it. Inside a string, only collisions qualify."""
-        return self.text is None or self.kind is Kind.COLLISION
+        return not self.is_beside_merge and (self.text is None or self.kind is Kind.COLLISION)
+
+    @property
+    def is_beside_merge(self) -> bool:
+        """Whether neither side made this change. `upstream` then holds the new value too."""
+        return self.rule in (Rule.RENDERED, Rule.CUSTOMIZED)
 
     @property
     def is_whole(self) -> bool:

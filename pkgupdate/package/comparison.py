@@ -5,7 +5,7 @@ This reuses the merge: when local equals the original, the decisions list upstre
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 from typing import Literal
 
@@ -17,6 +17,7 @@ from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.three_way import decide_three_way
 from pkgupdate.merge.warnings import rules_enabling_only
+from pkgupdate.package.changes import FileChange
 from pkgupdate.package.load.links import without_uncreated_links
 from pkgupdate.package.load.normalize import (
     IDENTIFIER,
@@ -25,7 +26,7 @@ from pkgupdate.package.load.normalize import (
 )
 from pkgupdate.package.model.file_types import Route, file_type
 from pkgupdate.package.package_merge import merge_trees
-from pkgupdate.package.tree import Tree
+from pkgupdate.package.tree import MemoryTree, Tree
 
 _MOVED = (Rule.MOVED, Rule.FILE_MOVED)
 
@@ -50,6 +51,12 @@ class Difference:
         return "deleted" if self.after is MISSING else "changed"
 
     @property
+    def changes_data(self) -> bool:
+        """Whether a value, resource or file is added, changed or removed."""
+        is_data = self.place.subject in (Subject.VALUE, Subject.RESOURCE, Subject.FILE)
+        return is_data and self.change_type != "moved"
+
+    @property
     def key(self) -> DecisionKey:
         """The location, as a dictionary key."""
         return self.place.key
@@ -72,6 +79,14 @@ def diff_trees(before: Tree, after: Tree) -> list[Difference]:
     ]
     found += _mode_differences(before, after)
     return sorted(found, key=lambda d: (d.place.file, d.place.resource))
+
+
+def diff_changes(changes: Iterable[FileChange]) -> list[Difference]:
+    """Like `diff_trees`, for the two versions of some changed files."""
+    stored = [change.as_stored for change in changes]
+    before = MemoryTree({change.path: change.before for change in stored if change.before})
+    after = MemoryTree({change.path: change.after for change in stored if change.after})
+    return diff_trees(before, after) if stored else []
 
 
 def has_all_changes(sides: Sides[Tree], policy: Policy) -> bool:

@@ -142,7 +142,7 @@ class Plan:
     def decisions(self) -> list[Decision]:
         """The decisions of all packages, with paths relative to the root."""
         return [
-            _relative_to_root(decision, package.directory)
+            relative_to_root(decision, package.directory)
             for package in self.packages
             for decision in package.decisions
         ]
@@ -168,7 +168,8 @@ class Plan:
         return not all(is_kptfile(change.path) for change in self.changes)
 
 
-def _relative_to_root(decision: Decision, directory: str) -> Decision:
+def relative_to_root(decision: Decision, directory: str) -> Decision:
+    """Return a decision of the package in a directory, with paths relative to the root."""
     if not directory:
         return decision
     new_path = path_in(directory, decision.new_path) if decision.new_path else ""

@@ -141,6 +141,8 @@ _REASONS: Final = {
     Rule.ITEM_RENAMED: "; it is the same item under a new name",
     Rule.FREE_KEYS: "; entries merged separately",
     Rule.ORDER: "; only one side changed the order",
+    Rule.RENDERED: " by the pipeline",
+    Rule.CUSTOMIZED: " by the changed customize rules",
 }
 """Why a rule could combine changes that would otherwise collide."""
 
@@ -164,8 +166,9 @@ def _describe_applied(decision: Decision) -> str:
     if replaces_own_comment(decision):
         new, own = format_value(decision, decision.result), format_value(decision, decision.local)
         return f"upstream's comment {new} replaces {own}"
+    side = "" if decision.is_beside_merge else " upstream"
     if isinstance(decision.upstream, Missing) and not isinstance(decision.original, Missing):
-        return "deleted upstream"
+        return f"deleted{side}"
     if isinstance(decision.original, Missing):
         return (
             f"added {format_value(decision, decision.result)}"
@@ -173,7 +176,7 @@ def _describe_applied(decision: Decision) -> str:
             else "added"
         )
     if not _is_about_value_or_comment(decision):
-        return "changed on both sides" if decision.rule is Rule.TEXT else "changed upstream"
+        return "changed on both sides" if decision.rule is Rule.TEXT else f"changed{side}"
     before, after = decision.local, decision.result
     if isinstance(before, str) and isinstance(after, str) and "\n" in before + after:
         return f"text changed, {format_line_counts(before, after)}"
@@ -309,6 +312,8 @@ def winner_name(decision: Decision) -> str:
 
     Takes the decision with its true values: hidden ones all look equal.
     """
+    if decision.is_beside_merge:
+        return "merged"
     upstream = decision.result == decision.upstream
     local = decision.result == decision.local
     if upstream and local:

@@ -103,6 +103,8 @@ class Item(NamedTuple):
     def from_decision(cls, decision: Decision) -> Item:
         """Build an item from an unredacted decision."""
         sides = {"upstream": decision.upstream, "local": decision.local}
+        if decision.is_beside_merge:
+            sides = {}
         changed_by = tuple(name for name, side in sides.items() if side != decision.original)
         return cls(redact_decision(decision), winner_name(decision), changed_by)
 

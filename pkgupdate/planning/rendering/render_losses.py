@@ -1,192 +1,204 @@
-"""Find the local values that `--render` changes although no decision of the merge says so."""
+"""Find what an update with `--render` undoes of the team's work.
+
+Something is the team's if it differs from what upstream's own pipeline made of the original. It is
+either the output of the team's settings and steps, or a hand edit.
+"""
 
 from __future__ import annotations
 
-from collections import defaultdict
-from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from functools import cached_property
 from itertools import chain
-from typing import Final, NamedTuple, TypeAlias
+from typing import Final
 
-from pkgupdate.document.encoding import decode
-from pkgupdate.document.values import MaybeValue, Missing, to_plain
-from pkgupdate.field_paths import Path, covers_path
+from pkgupdate.document.values import MISSING, Typed, to_plain
+from pkgupdate.errors import PackageError
+from pkgupdate.functions.kpt_render import RenderSettings
+from pkgupdate.functions.steps import steps_in_order
 from pkgupdate.kptfile import is_kptfile
-from pkgupdate.merge.decisions import Subject
-from pkgupdate.merge.policy import Target
+from pkgupdate.merge.decisions import Decision, Kind, Rule
+from pkgupdate.merge.policy import Policy
+from pkgupdate.merge.resource_id import parse_resource_id
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.warnings import MergeWarning
+from pkgupdate.package.changes import FileChange
 from pkgupdate.package.comparison import Difference, diff_trees
-from pkgupdate.package.model.local_config import says_local_config
-from pkgupdate.package.tree import MemoryTree, Tree
-from pkgupdate.planning.trees import changed_paths
+from pkgupdate.package.difference_index import DifferenceIndex, Location, location_of
+from pkgupdate.package.model.sources import FilteredTree
+from pkgupdate.package.tree import Tree
+from pkgupdate.planning.accounting import MergedChanges
+from pkgupdate.planning.rendering.rendered_merge import CHECK, rendered_if_possible
 
-Loss: TypeAlias = tuple[tuple[str, str, Path], str]
-"""The file, resource and field, and what happens there."""
-CHECK: Final = "render-differs"
-_DATA: Final = (Subject.VALUE, Subject.RESOURCE, Subject.FILE)
-
-
-def overwrite_warning(loss: Loss) -> MergeWarning:
-    """Return the warning about a value that a function overwrites."""
-    place, message = loss
-    hint = "To keep the value, set it in the function's config, or exclude the resource from it."
-    return MergeWarning(CHECK, *place, message, hint)
+_OVERWRITTEN: Final = (
+    "To keep your edit, make it in the function's config, or exclude the resource from it."
+)
+_NO_EFFECT: Final = "Adapt your step or setting to the new version, or make the change by hand."
+_DECIDED_BY_TEAM: Final = (Rule.CHOICE, Rule.POLICY_RULE, Rule.STRATEGY)
 
 
-def overwritten_edits(merged: Tree, rendered: Tree, edited: Collection[str]) -> Iterator[Loss]:
-    """Report what the merged pipeline overwrites in files that were edited or added locally."""
-    for difference in _changed_values(merged, rendered, edited):
-        if difference.change_type == "changed":
-            yield _place(difference), "the updated pipeline overwrites this local value"
+class Losses:
+    """Compares the result of an update with the versions that show what is the team's.
 
-
-def rendered_values(local: Tree, rendered: Tree) -> list[Difference]:
-    """Return the values that rendering adds, changes or removes."""
-    return _changed_values(local, rendered, changed_paths(local, rendered))
-
-
-class Evidence(NamedTuple):
-    """What shows that a value is no hand edit. Each part is read only if it is needed.
-
-    other_outputs: the original, as settings other than the local ones render it.
+    sides: the root package with its subpackages; the upstream versions are not rendered.
+    merged: what the merges changed.
     history: the committed versions of the local package, newest first.
-    output_with: renders the original with the pipelines of such a version.
     """
 
-    other_outputs: Iterable[Tree]
-    history: Callable[[], Iterable[Tree]]
-    output_with: Callable[[Tree], Tree]
+    def __init__(
+        self,
+        sides: Sides[Tree],
+        result: Tree,
+        merged: Sequence[FileChange],
+        render: RenderSettings,
+        history: Callable[[], Iterable[Tree]] = tuple,
+    ) -> None:
+        self._sides, self._result = sides, result
+        self._by_merges = MergedChanges(merged, sides.local, result).differences
+        self._render, self._history = render, history
+
+    def warnings(self, decisions: Sequence[Decision], policy: Policy) -> Iterator[MergeWarning]:
+        """Yield a warning for each loss that no decision explains."""
+        decided = [d for d in decisions if d.kind is Kind.COLLISION or d.rule in _DECIDED_BY_TEAM]
+        edits = []
+        for change in self._changes:
+            file, resource, path, _ = location = location_of(change)
+            is_protected = policy.is_protected(resource, file, change.place.path)
+            if is_protected and change not in self._by_merges:
+                yield _warning(change, "the pipeline overwrites this protected value")
+            elif self._with_own_settings.touches(location):
+                # A merge reports what it does to a hand edit, but a function does not.
+                edits += [] if change in self._by_merges else [change]
+            elif self._ends_own_output(change) and not _is_explained(change, decided):
+                what = "field" if path else "resource"
+                if change.after is MISSING and not self._as_upstream_rendered_it.lacks(location):
+                    what += "'s successor"
+                message = f"your step or setting of the pipeline no longer applies to this {what}"
+                yield _warning(change, message, _NO_EFFECT)
+        for change in self._deleted_by_hand([c for c in edits if c.before is MISSING]):
+            what = "field" if change.place.path else "resource"
+            yield _warning(change, f"the pipeline adds this {what}, which was deleted locally")
+        for change in self._set_by_hand([c for c in edits if c.before is not MISSING]):
+            verb = "removes" if change.after is MISSING else "overwrites"
+            what = "value" if change.place.path else "resource"
+            yield _warning(change, f"the pipeline {verb} this local {what}")
+
+    def _compared_with(self, version: Tree) -> DifferenceIndex:
+        """Every index has the locations of the local files, so all can be asked about a change."""
+        local, other = (
+            FilteredTree(tree, lambda path: not is_kptfile(path))
+            for tree in (self._sides.local, version)
+        )
+        return DifferenceIndex(d for d in diff_trees(local, other) if d.changes_data)
+
+    @cached_property
+    def _changes(self) -> DifferenceIndex:
+        return self._compared_with(self._result)
+
+    @cached_property
+    def _as_fetched(self) -> DifferenceIndex:
+        return self._compared_with(self._sides.original)
+
+    @cached_property
+    def _as_upstream_rendered_it(self) -> DifferenceIndex:
+        return self._compared_with(self._with_own_pipeline(self._sides.original))
+
+    @cached_property
+    def _as_upstream_renders_it(self) -> DifferenceIndex:
+        return self._compared_with(self._with_own_pipeline(self._sides.upstream))
+
+    @cached_property
+    def _with_own_settings(self) -> DifferenceIndex:
+        return self._with_settings_of(rendered_if_possible(self._sides.local, self._render))
+
+    def _with_settings_of(self, local: Tree) -> DifferenceIndex:
+        return self._compared_with(rendered_if_possible(self._sides.original, self._render, local))
+
+    def _with_own_pipeline(self, upstream: Tree) -> Tree:
+        """Render a version as upstream would, but start no program that the team has left out."""
+        accepted = _programs(self._sides.local) | _programs(self._result)
+        is_accepted = _programs(upstream) <= accepted
+        render = self._render._replace(best_effort=True, built_in_only=not is_accepted)
+        return rendered_if_possible(upstream, render)
+
+    def _ends_own_output(self, change: Difference) -> bool:
+        """Return whether output of the team's pipeline becomes what upstream alone would have."""
+        location = location_of(change)
+        if not self._as_upstream_rendered_it.touches(location):
+            return False
+        if change.before is MISSING and not self._as_upstream_rendered_it.at(location):
+            return False  # it is new, and only the map around it is the team's
+        if change.after is not MISSING:
+            return change in self._as_upstream_renders_it
+        if self._as_upstream_rendered_it.lacks(location):
+            return self._as_upstream_renders_it.lacks(location)
+        # Upstream may remove what a step has worked on, but a successor should get the same work.
+        added = (other for other in self._changes if other.before is MISSING)
+        successors = (other for other in added if _are_siblings(change.place, other.place))
+        return any(successor in self._as_upstream_renders_it for successor in successors)
+
+    def _deleted_by_hand(self, added: list[Difference]) -> Iterator[Difference]:
+        """Output that no earlier version had was not deleted: the copy was never rendered."""
+        added = [change for change in added if self._with_own_settings.at(location_of(change))]
+        versions = chain([self._sides.original], self._history()) if added else ()
+        for version in map(self._compared_with, versions):
+            yield from (change for change in added if version.at(location_of(change)))
+            added = [change for change in added if not version.at(location_of(change))]
+            if not added:
+                return
+
+    def _set_by_hand(self, changes: list[Difference]) -> list[Difference]:
+        """Drop what upstream shipped or rendered, and what a setting wrote before it changed.
+
+        After `namespace: test` becomes `prod` in the Kptfile, the resources still have `test`. That
+        looks like a hand edit of them all, but a commit has these values with that setting.
+        """
+        changes = [c for c in changes if self._as_fetched.touches(location_of(c))]
+        changes = [c for c in changes if self._as_upstream_rendered_it.touches(location_of(c))]
+        edits: list[Difference] = []
+        for commit in self._history() if changes else ():
+            # A value that appeared after this commit cannot be the output of any older settings.
+            since = self._compared_with(commit)
+            edits += (change for change in changes if since.touches(location_of(change)))
+            changes = [change for change in changes if not since.touches(location_of(change))]
+            if not changes:
+                break
+            output = self._with_settings_of(commit)
+            changes = [change for change in changes if output.touches(location_of(change))]
+        return edits + changes
 
 
-def reset_hand_edits(
-    unrendered: Sides[Tree], rendered: Sides[Tree], result: Tree, evidence: Evidence
-) -> Iterator[Loss]:
-    """Report the hand edits that the local pipeline reverts before the merge can see them.
-
-    A value is no hand edit if upstream shipped it, or if a function wrote it.
-    """
-    local = unrendered.local
-    values = rendered_values(local, rendered.local)
-    edits = [value for value in values if value.change_type != "added"]
-    for version in (unrendered.original, rendered.original, result):
-        edits = _with_other_value_in(version, local, edits)
-    for version in evidence.other_outputs if edits else ():
-        edits = _with_other_value_in(version, local, edits)
-    for edit in _without_earlier_output(edits, local, evidence):
-        yield _place(edit), "the pipeline overwrites this local value"
-
-    added = [value for value in values if value.change_type == "added"]
-    added = _except(added, _with_other_value_in(result, rendered.local, added))
-    for version in chain([unrendered.original], evidence.history()) if added else ():
-        # The field is there, and with the value that rendering would bring back.
-        deleted = _with_other_value_in(version, local, added, only_additions=True)
-        deleted = _except(deleted, _with_other_value_in(version, rendered.local, deleted))
-        for field in deleted:
-            yield _place(field), "the pipeline adds this field, which was deleted locally"
-        added = _except(added, deleted)
+def _warning(change: Difference, message: str, hint: str = _OVERWRITTEN) -> MergeWarning:
+    place = change.place
+    return MergeWarning(CHECK, place.file, place.resource, place.path, message, hint)
 
 
-def _without_earlier_output(
-    values: list[Difference], local: Tree, evidence: Evidence
-) -> list[Difference]:
-    """Drop the values that a function wrote before its setting changed.
-
-    After `namespace: test` becomes `prod` in the Kptfile, the resources still have `test`. That
-    looks like a hand edit of them all, but a commit has these values together with that setting.
-    """
-    edits: list[Difference] = []
-    for commit in evidence.history() if values else ():
-        # A value that appeared after this commit cannot be the output of any older settings.
-        edits += _with_other_value_in(commit, local, values)
-        values = _except(values, edits)
-        if not values:
-            break
-        values = _with_other_value_in(evidence.output_with(commit), local, values)
-    return edits + values
+def _is_explained(change: Difference, decided: Iterable[Decision]) -> bool:
+    """A decision explains a change at its location, and the end of a setting that it replaced."""
+    location = location_of(change)
+    for decision in decided:
+        there = Location.of(decision, decision.result)
+        if there.contains(location) or location.contains(there):
+            return True
+        setting = decision.local
+        is_replaced = isinstance(setting, str | Typed) and decision.result != setting
+        text = str(to_plain(setting)) if is_replaced else ""
+        if text and text in str(to_plain(change.before)):
+            return True
+    return False
 
 
-def _except(values: list[Difference], others: list[Difference]) -> list[Difference]:
-    places = set(map(_place, others))
-    return [value for value in values if _place(value) not in places]
+def _are_siblings(one: Decision, other: Decision) -> bool:
+    if one.path or other.path:
+        is_same_resource = (one.file, one.resource) == (other.file, other.resource)
+        return is_same_resource and one.path[:-1] == other.path[:-1]
+    return parse_resource_id(one.resource).kind == parse_resource_id(other.resource).kind
 
 
-def _with_other_value_in(
-    version: Tree, local: Tree, values: list[Difference], *, only_additions: bool = False
-) -> list[Difference]:
-    """Return those of some local values that a version of the package does not share."""
-    by_file = defaultdict(list)
-    for difference in diff_trees(local, version) if values else ():
-        if only_additions and difference.change_type != "added":
-            continue
-        if difference.place.subject in _DATA and difference.change_type != "moved":
-            by_file[difference.place.file].append(difference.place)
-
-    def differs(file: str, resource: str, path: Path) -> bool:
-        in_resource = (place for place in by_file[file] if place.resource in ("", resource))
-        return any(covers_path(p.path, path) or covers_path(path, p.path) for p in in_resource)
-
-    return [value for value in values if differs(*_place(value))]
-
-
-def overwritten_protections(
-    local: Tree, rendered: Tree, protected: Sequence[Target]
-) -> Iterator[Loss]:
-    """Report the protected values that the local pipeline overwrites."""
-    paths = changed_paths(local, rendered) if protected else ()
-    for difference in _changed_values(local, rendered, paths):
-        file, resource, path = _place(difference)
-        if any(t.names(resource, file) and covers_path(t.path, path) for t in protected):
-            yield (file, resource, path), "the pipeline overwrites this protected value"
-
-
-def lost_settings(
-    unrendered: Sides[Tree], rendered: Sides[Tree], result: Tree, decided: Collection[str]
-) -> Iterator[Loss]:
-    """Report fields that held a local setting of a function, and no longer do.
-
-    Upstream can remove the step and keep its config file, or remove a setter's comment.
-    decided: the files with a collision or a withheld change, which the report shows anyway.
-    """
-    settings = _local_settings(unrendered.original, unrendered.local)
-    if not settings:
-        return
-    paths = set(changed_paths(rendered.local, result)).difference(decided)
-    output = {
-        (difference.place.file, difference.place.path, _text(difference.after))
-        for difference in _changed_values(unrendered.original, rendered.original, paths)
-        if _text(difference.after) in settings
-    }
-    for difference in _changed_values(rendered.local, result, {file for file, _, _ in output}):
-        if (difference.place.file, difference.place.path, _text(difference.before)) in output:
-            yield _place(difference), "your setting of a function no longer applies to this field"
-
-
-def _local_settings(original: Tree, local: Tree) -> set[str]:
-    """Return the values that were changed locally in pipelines and function configs."""
-    paths = [
-        path
-        for path in changed_paths(original, local)
-        if path in original.entries and path in local.entries
-        if is_kptfile(path) or says_local_config(decode(local.read(path)) or "")
-    ]
-    differences = diff_trees(_only(original, paths), _only(local, paths)) if paths else ()
-    return {_text(d.after) for d in differences if d.change_type == "changed"}
-
-
-def _changed_values(before: Tree, after: Tree, paths: Iterable[str]) -> list[Difference]:
-    resources = [path for path in paths if not is_kptfile(path)]
-    differences = diff_trees(_only(before, resources), _only(after, resources)) if resources else ()
-    return [d for d in differences if d.place.subject is Subject.VALUE]
-
-
-def _only(tree: Tree, paths: Iterable[str]) -> Tree:
-    return MemoryTree({path: tree.read(path) for path in paths if path in tree.entries})
-
-
-def _place(difference: Difference) -> tuple[str, str, Path]:
-    return difference.place.file, difference.place.resource, difference.place.path
-
-
-def _text(value: MaybeValue) -> str:
-    """A setter is always a string, but the field that it sets may be a number."""
-    return "" if isinstance(value, Missing) else str(to_plain(value))
+def _programs(tree: Tree) -> set[str]:
+    """Return the images and commands of a package's mutators; none if its pipeline is invalid."""
+    try:
+        return {
+            str(step.entry.get("image") or step.entry.get("exec")) for step in steps_in_order(tree)
+        }
+    except PackageError:
+        return set()

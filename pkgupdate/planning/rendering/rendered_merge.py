@@ -13,9 +13,9 @@ file, rendering the result must give the file that `fresh` has. Otherwise the up
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Iterator, Mapping
+from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
-from functools import partial
+from typing import Final
 
 from pkgupdate.errors import PackageError
 from pkgupdate.functions.kpt_render import RenderSettings, run_pipelines
@@ -24,25 +24,19 @@ from pkgupdate.kptfile import KPTFILE, is_kptfile
 from pkgupdate.merge.decisions import Kind
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
-from pkgupdate.merge.warnings import MergeWarning
+from pkgupdate.merge.warnings import MergeWarning, rules_enabling_only
 from pkgupdate.package.changes import FileChange, PackageMerge, Stats
 from pkgupdate.package.load.normalize import is_file_unchanged
 from pkgupdate.package.model.identity import Identity
-from pkgupdate.package.model.sources import PackageVersion
+from pkgupdate.package.model.sources import FilteredTree, PackageVersion
+from pkgupdate.package.package_merge import merge_trees
 from pkgupdate.package.tree import Tree, read_file_state
-from pkgupdate.planning.rendering.render_losses import (
-    CHECK,
-    Evidence,
-    lost_settings,
-    overwrite_warning,
-    overwritten_edits,
-    overwritten_protections,
-    reset_hand_edits,
-)
 from pkgupdate.planning.rendering.rendered import renamed_identities
 from pkgupdate.planning.resource_merge import MergeSettings
 from pkgupdate.planning.strategies import Strategy
 from pkgupdate.planning.trees import changed_tree
+
+CHECK: Final = "render-differs"
 
 
 @dataclass(slots=True)
@@ -78,9 +72,7 @@ def render_sides(
         doubts.append("the local pipeline fails, so its earlier output counts as local edits")
         local_run = original_run = Rendering()
     original = changed_tree(sides.original, original_run.changes)
-    # Catch up on files that were not rendered. A second run could spoil those that were.
-    is_rendered = _SameData(original, sides.local)
-    local = changed_tree(sides.local, [c for c in local_run.changes if not is_rendered(c.path)])
+    local = _caught_up(sides.local, local_run.changes, original, render)
 
     edited = _without_output(sides.original, original_run.changes, original, local)
     unrendered = Sides(sides.original, sides.upstream, edited)
@@ -98,6 +90,47 @@ def render_sides(
     return RenderedSides(Sides(original, upstream, local), identities, fresh, doubts, sides)
 
 
+def _caught_up(
+    local: Tree, output: list[FileChange], original: Tree, render: RenderSettings
+) -> Tree:
+    """Render the local files that lack output, so that the merge does not take that for an edit.
+
+    The update's last render will run on them again, so only an idempotent result may be used.
+    """
+    is_rendered = _SameData(original, local)
+    pending = [change for change in output if not is_rendered(change.path)]
+    if not pending:
+        return local
+    once = changed_tree(local, output)
+    is_idempotent = _SameData(once, rendered_if_possible(once, render))
+    return changed_tree(local, [change for change in pending if is_idempotent(change.path)])
+
+
+def without_repeated_output(
+    rendered: RenderedSides, changes: list[FileChange], render: RenderSettings
+) -> list[FileChange]:
+    """Take output out of the merged files if the update's last render would add it once more."""
+    _, upstream, local = rendered.sides
+    merged = changed_tree(local, changes)
+    is_stable = _SameData(merged, rendered_if_possible(merged, render))
+    is_unedited = _SameData(upstream, merged)
+    fetched = rendered.unrendered.upstream
+    paths = fetched.entries.keys() & merged.entries.keys()
+    unstable = {p for p in paths if not is_kptfile(p) and not is_stable(p) and is_unedited(p)}
+    if not unstable:
+        return changes
+    # A merge keeps the comments and layout of the local file.
+    trees = (FilteredTree(tree, unstable.__contains__) for tree in (upstream, fetched, merged))
+    sides: Sides[Tree] = Sides(*trees)
+    reverts = merge_trees(sides, policy=Policy(warning_rules=rules_enabling_only())).changes
+    result = changed_tree(merged, reverts)
+    written = {change.path for change in (*changes, *reverts)}
+    return [
+        FileChange(path, read_file_state(local, path), read_file_state(result, path))
+        for path in sorted(written)
+    ]
+
+
 def _without_output(fetched: Tree, output: list[FileChange], rendered: Tree, local: Tree) -> Tree:
     """Return `local` with each file that holds nothing but function output as it was fetched."""
     is_unedited = _SameData(rendered, local)
@@ -110,22 +143,14 @@ def _without_output(fetched: Tree, output: list[FileChange], rendered: Tree, loc
 
 
 def compare_with_fresh_render(
-    rendered: RenderedSides,
-    merged: PackageMerge,
-    render: RenderSettings,
-    policy: Policy,
-    history: Callable[[], Iterable[Tree]] = tuple,
+    rendered: RenderedSides, merged: PackageMerge, render: RenderSettings
 ) -> Iterator[MergeWarning]:
-    """Warn where rendering gives something else than a fresh render, or than the report says.
-
-    history: see `Evidence`.
-    """
+    """Warn where rendering gives something else than a fresh render."""
     for doubt in rendered.doubts:
         yield MergeWarning(CHECK, KPTFILE, "", (), doubt)
-    original, upstream, local = rendered.sides
+    _, upstream, local = rendered.sides
     as_merged = changed_tree(local, merged.changes)
-    last_run = run_pipelines(as_merged, render)
-    result = changed_tree(as_merged, last_run.changes)
+    result = changed_tree(as_merged, run_pipelines(as_merged, render).changes)
     is_as_fresh, is_unedited = (
         _SameData(rendered.fresh, result),
         _SameData(upstream, rendered.fresh),
@@ -136,18 +161,6 @@ def compare_with_fresh_render(
         if not is_as_fresh(path) and is_unedited(path):
             message = "differs from the new version rendered once with the same settings"
             yield MergeWarning(CHECK, path, "", (), message)
-    has_no_hand_edits = _SameData(original, local)
-    edited = [change.path for change in last_run.changes if not has_no_hand_edits(change.path)]
-    output_with = partial(rendered_if_possible, rendered.unrendered.original, render)
-    evidence = Evidence(map(output_with, [None]), history, output_with)
-    overwritten = [
-        *reset_hand_edits(rendered.unrendered, rendered.sides, result, evidence),
-        *overwritten_edits(as_merged, result, edited),
-        *overwritten_protections(rendered.unrendered.local, local, policy.protected),
-    ]
-    yield from map(overwrite_warning, dict(overwritten).items())
-    for place, message in lost_settings(rendered.unrendered, rendered.sides, result, decided):
-        yield MergeWarning(CHECK, *place, message)
 
 
 def rendered_if_possible(tree: Tree, render: RenderSettings, pipelines: Tree | None = None) -> Tree:

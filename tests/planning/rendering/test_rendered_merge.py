@@ -16,8 +16,13 @@ from pkgupdate.functions.rendering import render
 from pkgupdate.merge.decisions import Kind
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.tree import MemoryTree
+from pkgupdate.planning.rendering.render_losses import Losses
 from pkgupdate.planning.rendering.rendered import sides_with_pipeline_rules
-from pkgupdate.planning.rendering.rendered_merge import compare_with_fresh_render, render_sides
+from pkgupdate.planning.rendering.rendered_merge import (
+    compare_with_fresh_render,
+    render_sides,
+    without_repeated_output,
+)
 from pkgupdate.planning.resource_merge import MergeSettings, resource_merge
 from pkgupdate.planning.trees import changed_tree
 from tests.builds.conftest import Site
@@ -89,10 +94,12 @@ def update(original, upstream, local, protected=()):
     prepared = render_sides(Sides(original, upstream, local), BUILT_IN, resource_merge, settings)
     merged = resource_merge(prepared.sides, settings)
     findings = [d.rule.value for d in merged.decisions if d.kind is Kind.COLLISION]
-    findings += (
-        w.check for w in compare_with_fresh_render(prepared, merged, BUILT_IN, settings.policy)
-    )
-    return rendered(changed_tree(local, merged.changes)), findings
+    merged.changes = without_repeated_output(prepared, merged.changes, BUILT_IN)
+    result = rendered(changed_tree(local, merged.changes))
+    losses = Losses(Sides(original, upstream, local), result, merged.changes, BUILT_IN)
+    findings += (w.check for w in compare_with_fresh_render(prepared, merged, BUILT_IN))
+    findings += (w.check for w in losses.warnings(merged.decisions, settings.policy))
+    return result, findings
 
 
 def random_package(chance):
@@ -154,7 +161,8 @@ def configured(files, seed):
 
 def loses_setting(before, after):
     shared = before.entries.keys() & after.entries.keys()
-    return any(after.read(p).count(b"harbour") < before.read(p).count(b"harbour") for p in shared)
+    settings = (b"harbour", b"Cedar")
+    return any(after.read(p).count(s) < before.read(p).count(s) for p in shared for s in settings)
 
 
 @pytest.mark.integration
@@ -194,16 +202,16 @@ APPENDING = {
 }
 
 
-def test_a_function_that_is_not_idempotent_needs_a_review(tmp_path, run, monkeypatch):
+def test_a_function_that_is_not_idempotent_runs_once_on_unedited_files(tmp_path, run, monkeypatch):
     site = Site(tmp_path, run, monkeypatch)
-    site.prepare(texts(APPENDING), texts({"hours.yaml": config_map("hours", open="9")}), {})
+    site.prepare(texts(APPENDING), texts({"hours.yaml": config_map("hours", town="far")}), {})
     assert run("render", "base").code == 0
     site.use.commit({})
     report = site.report("--render")
-    assert [(w["check"], w["file"]) for w in report["warnings"]] == [
-        ("render-differs", "menu.yaml")
-    ]
-    assert report["verdict"]["status"] == "review"
+    assert report["warnings"] == []
+    assert run("update", "base@v2", "--render").code == 0
+    for name, town in (("menu", "near-Alder"), ("hours", "far-Alder")):
+        assert f"town: {town}\n" in (site.use.path / f"base/{name}.yaml").read_text()
 
 
 def test_an_update_can_repair_a_pipeline_that_fails():

@@ -1,0 +1,222 @@
+"""Make the decisions of an update true of the files that it writes.
+
+A merge's decisions describe its own input and output. Changed rules and rendering edit the same
+files before and after it, so those files are compared with the disk once they are final.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterable, Iterator, Sequence
+from contextlib import suppress
+from dataclasses import replace
+
+from pkgupdate.document.encoding import decode_lenient
+from pkgupdate.document.stream import Stream
+from pkgupdate.document.values import MISSING, MaybeValue, to_plain
+from pkgupdate.errors import DocumentError, PackageError
+from pkgupdate.field_paths import Foreign, Path
+from pkgupdate.kptfile import is_kptfile
+from pkgupdate.kptfile.kptfile import read_kptfile
+from pkgupdate.kptfile.rewrite import set_tracking
+from pkgupdate.merge.decisions import Decision, Kind, Rule, Subject
+from pkgupdate.package.changes import FileChange
+from pkgupdate.package.comparison import Difference, diff_changes
+from pkgupdate.package.difference_index import DifferenceIndex, Location, location_of
+from pkgupdate.package.model.identity import document_identity
+from pkgupdate.package.model.sources import path_in
+from pkgupdate.package.tree import FileState, Tree, read_file_state
+from pkgupdate.planning.merging import MergeLog
+from pkgupdate.planning.package_plan import Plan, relative_to_root
+from pkgupdate.planning.rendering.rendered import renamed_identities
+from pkgupdate.planning.trees import changed_tree
+from pkgupdate.references.fields import segment_selects
+from pkgupdate.settings.policy_file import is_policy_file
+
+_CORRECTED = {
+    Rule.RENDERED: "the pipeline changed it too",
+    Rule.CUSTOMIZED: "the changed customize rules changed it too",
+}
+
+
+def account_for_changes(plan: Plan, local: Tree, log: MergeLog, rewritten: Collection[str]) -> None:
+    """Add a decision for each change that lacks one, and correct those that the files contradict.
+
+    rewritten: the files that something other than a merge has changed.
+    """
+    files = _with_move_partners(rewritten, plan.decisions)
+    written, merged, by_rules = (
+        [change for change in changes if change.path in files]
+        for changes in (plan.changes, log.merged, log.by_rules)
+    )
+    comparison = _Comparison(
+        written, MergedChanges(merged, local, changed_tree(local, written)), by_rules
+    )
+    for package in plan.packages:
+        checked = (
+            comparison.corrected(decision, package.directory)
+            if path_in(package.directory, decision.file) in files
+            else decision
+            for decision in package.decisions
+        )
+        package.decisions = [decision for decision in checked if decision]
+    plan.packages[0].decisions += comparison.missing_decisions()
+
+
+def _with_move_partners(files: Collection[str], decisions: Iterable[Decision]) -> set[str]:
+    """Without the other end of a move, a resource would seem to be added or deleted."""
+    moves = [{d.file, d.new_path} for d in decisions if d.new_path]
+    partners = set(files)
+    while linked := [move for move in moves if len(move & partners) == 1 < len(move)]:
+        partners.update(*linked)
+    return partners
+
+
+class MergedChanges:
+    """What the merges changed, with resources under the ids that they have before the update.
+
+    A new resource has its final id. Rules and functions can change an id before or after a merge.
+    """
+
+    def __init__(self, changes: Sequence[FileChange], local: Tree, result: Tree) -> None:
+        self._ids: dict[tuple[str, str], str] = {}
+        # A subpackage can be merged twice: with its parent, and then from its own upstream.
+        net: dict[str, FileChange] = {}
+        for change in changes:
+            net[change.path] = net.get(change.path, change)._replace(after=change.after)
+        for path, change in net.items():
+            for seen, tree in ((change.after, result), (change.before, local)):
+                renames = renamed_identities([FileChange(path, seen, read_file_state(tree, path))])
+                self._ids |= {(path, str(old)): str(new) for new, old in renames}
+        self.differences = DifferenceIndex(
+            replace(difference, place=self.with_real_id(difference.place))
+            for difference in diff_changes(net.values())
+        )
+
+    def with_real_id(self, decision: Decision) -> Decision:
+        """Return a decision with the id that the report gives its resource."""
+        resource = self._ids.get((decision.file, decision.resource))
+        return decision._replace(resource=resource) if resource else decision
+
+
+class _Comparison:
+    """What an update changes in some files, beside what its merges changed in them."""
+
+    def __init__(
+        self,
+        written: Sequence[FileChange],
+        merged: MergedChanges,
+        by_rules: Sequence[FileChange],
+    ) -> None:
+        self._written = {change.path: change for change in written}
+        self._merged = merged
+        self._actual = DifferenceIndex(diff_changes(map(_without_tracking, written)))
+        self._by_rules = DifferenceIndex(diff_changes(by_rules))
+        self._by_merges = merged.differences
+        self._added = DifferenceIndex(d for d in self._actual if d not in self._by_merges)
+        self._undone = DifferenceIndex(d for d in self._by_merges if d not in self._actual)
+        self._explained: set[int] = set()
+
+    def corrected(self, decision: Decision, directory: str) -> Decision | None:
+        """Return a package's decision as it is true of the files; None if nothing of it is."""
+        placed = self._corrected(self._merged.with_real_id(relative_to_root(decision, directory)))
+        return placed and placed._replace(file=decision.file, new_path=decision.new_path)
+
+    def _corrected(self, decision: Decision) -> Decision | None:
+        if decision.check or decision.result == decision.original == decision.local == MISSING:
+            return decision  # it describes something that is in neither version
+        location = Location.of(decision, decision.result)
+        by_merge = [*self._actual.within(location), *self._actual.around(location)]
+        by_merge = [difference for difference in by_merge if difference in self._by_merges]
+        is_intact = not (self._added.touches(location) or self._undone.touches(location))
+        if is_intact or decision.new_path:
+            self._explain(by_merge)
+            return decision
+        stays = MISSING not in (decision.local, decision.result) and not self._actual.at(location)
+        if decision.is_whole and stays:
+            # The report lists the fields of a replaced resource as the files have them.
+            self._explain(by_merge)
+            return decision if by_merge or decision.kind is not Kind.APPLIED else None
+        return self._with_real_result(decision, location)
+
+    def _with_real_result(self, decision: Decision, location: Location) -> Decision | None:
+        """A collision and upstream's changes stay in the report, with what became of them."""
+        here = self._actual.at(location)
+        if here and decision.kind in (Kind.APPLIED, Kind.COLLISION):
+            self._explain(here)
+            real = here[0]
+            original = real.before if decision.kind is Kind.APPLIED else decision.original
+            decision = decision._replace(original=original, local=real.before, result=real.after)
+        elif decision.kind is Kind.COLLISION or (decision.kind is Kind.WITHHELD and not here):
+            decision = self._with_values_of_files(decision)
+        else:
+            return None
+        note = "; ".join(filter(None, (decision.note, _CORRECTED[self._cause(location)])))
+        return decision._replace(note=note, parts=(), edits=())
+
+    def _explain(self, differences: Iterable[Difference]) -> None:
+        self._explained.update(map(id, differences))
+
+    def _cause(self, location: Location) -> Rule:
+        is_by_rules = self._by_rules.touches(location) or is_policy_file(location.file)
+        return Rule.CUSTOMIZED if is_by_rules else Rule.RENDERED
+
+    def _with_values_of_files(self, decision: Decision) -> Decision:
+        change = self._written.get(decision.file)
+        if change is None:
+            return decision._replace(result=decision.local)
+        renamed = {str(old): str(new) for new, old in renamed_identities([change])}
+        final_id = renamed.get(decision.resource, decision.resource)
+        return decision._replace(
+            local=_value_in(change.before, decision.resource, decision, decision.local),
+            result=_value_in(change.after, final_id, decision, decision.result),
+        )
+
+    def missing_decisions(self) -> Iterator[Decision]:
+        """Yield a decision for each change that no corrected decision explains."""
+        for difference in self._actual:
+            if id(difference) in self._explained:
+                continue
+            # Upstream's own removal of a waiver is the only deletion in a policy file.
+            is_waiver = is_policy_file(difference.place.file) and difference.after is MISSING
+            if is_waiver or difference in self._by_merges:
+                yield difference.place
+            else:
+                yield difference.place._replace(rule=self._cause(location_of(difference)))
+
+
+def _without_tracking(change: FileChange) -> FileChange:
+    """Like the lock, our own annotations in a Kptfile are no decision."""
+    if not (is_kptfile(change.path) and change.before and change.after):
+        return change
+    with suppress(PackageError):  # an invalid Kptfile has none
+        before, after = (
+            FileState.whole(state.kind, set_tracking(read_kptfile(state.content), {}))
+            for state in (change.before, change.after)
+        )
+        return FileChange(change.path, before, after)
+    return change
+
+
+def _value_in(
+    file: FileState | None, resource: str, decision: Decision, default: MaybeValue
+) -> MaybeValue:
+    """Read the value that a decision is about, or return the default if it has no address."""
+    has_address = not any(isinstance(segment, Foreign) for segment in decision.path)
+    if file and has_address and decision.subject is Subject.VALUE:
+        for part in Stream(decode_lenient(file.content)).parts:
+            if str(document_identity(part)) == resource:
+                with suppress(DocumentError):
+                    return _value_at(part.document.data, decision.path, default)
+    return default
+
+
+def _value_at(value: MaybeValue, path: Path, default: MaybeValue) -> MaybeValue:
+    for segment in path:
+        if isinstance(value, dict):
+            value = value.get(segment, MISSING) if isinstance(segment, str) else MISSING
+        elif isinstance(value, list):
+            selected = (v for i, v in enumerate(value) if segment_selects(segment, i, to_plain(v)))
+            value = next(selected, MISSING)
+        else:
+            return MISSING if value is MISSING else default  # the path leads into a string
+    return value
