@@ -55,6 +55,7 @@ nav:
       - Git hooks and merge driver: git.md
       - CI recipes: ci.md
       - Update a fleet: fleet.md
+      - Publish a package: authors.md
       - KRM function: krm-function.md
       - Switch from kpt: coming-from-kpt.md
   - Reference:
