@@ -133,5 +133,15 @@ def newer_format_error(what: str, file: str, version: object) -> ApplyError:
 
 def install_hint(*libraries: str) -> str:
     """Say how to add optional libraries. Naming an extra would fetch pkgupdate from an index."""
-    names = " ".join(libraries)
-    return f"pip install {names}; with pipx: pipx inject pkgupdate {names}"
+    import sys
+    from importlib.util import find_spec
+    from pathlib import Path
+    from shlex import quote
+
+    names, environment, python = " ".join(libraries), Path(sys.prefix), quote(sys.executable)
+    if (environment / "pipx_metadata.json").exists():
+        return f"pipx inject {quote(environment.name)} {names}"
+    # uv creates its environments without pip.
+    if (environment / "uv-receipt.toml").exists() or not find_spec("pip"):
+        return f"uv pip install --python {python} {names}"
+    return f"{python} -m pip install {names}"

@@ -81,10 +81,13 @@ class Command(_WithShared, TyperCommand):
         try:
             return super().parse_args(ctx, words + args[end:])
         except Exception as error:  # Typer does not export the class for an unknown option
+            from pkgupdate.cli.habits import explain_version_option
             from pkgupdate.cli.source_options import explain_helm_flag
 
+            unknown = getattr(error, "option_name", "")
             if any(parameter.name == "kube_version" for parameter in self.params):
-                explain_helm_flag(getattr(error, "option_name", ""))
+                explain_helm_flag(unknown)
+            explain_version_option(ctx.command_path.partition(" ")[2], unknown)
             raise
 
     def invoke(self, ctx: Any) -> Any:
@@ -134,6 +137,12 @@ class LazyGroup(_WithShared, TyperGroup):
         names = self.list_commands(ctx)
         if " ".join(args[:2]) in names:
             args = [" ".join(args[:2]), *args[2:]]
+        # Our `fn` takes no argument, unlike kpt's.
+        is_foreign = args[0] not in names or (args[0] == "fn" and len(args) > 1)
+        if is_foreign and not (self.prefix or ctx.resilient_parsing):
+            from pkgupdate.cli.habits import explain_foreign_command
+
+            explain_foreign_command(args)
         if args[0] not in names and not ctx.resilient_parsing:
             from pkgupdate.errors import UsageError
             from pkgupdate.settings.table import did_you_mean

@@ -33,8 +33,27 @@ def recover(package: Package = Path()) -> None:
     package = enclosing_package(package)
     outcome = recover(package)
     if outcome is None:
+        _refuse_folder_of_packages(package)
         check_package(package)
     console.print_result(f"{_display_name(package)}: {words[outcome]}\n")
+
+
+def _refuse_folder_of_packages(folder: Path) -> None:
+    """Say which of the packages in a folder need recovery."""
+    from pkgupdate.errors import PackageError
+    from pkgupdate.journal.state import has_unfinished_change, recovery_command
+    from pkgupdate.settings.policy_file import package_roots
+    from pkgupdate.util.package_site import is_package
+
+    if is_package(folder) or not (packages := list(package_roots(folder))):
+        return
+    commands = [recovery_command(root) for root in packages if has_unfinished_change(root)]
+    hint = "\n".join(f"an update was interrupted; run: {command}" for command in commands)
+    raise PackageError(
+        "kptfile-missing",
+        f"{folder} is not a package: it has no Kptfile",
+        hint=hint or "none of the packages in it needs recovery",
+    )
 
 
 def _display_name(package: Path) -> str:

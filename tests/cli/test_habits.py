@@ -1,0 +1,64 @@
+"""A mistake on the command line gets the hint that leads to what was meant."""
+
+import sys
+
+import pytest
+
+from pkgupdate.errors import install_hint
+from pkgupdate.journal.state import PENDING, make_state_directory
+from tests.support.command_fixtures import isolated_home, run
+from tests.support.forks import Fork, config_map
+
+__all__ = ["isolated_home", "run"]
+
+
+@pytest.fixture
+def fork(tmp_path, run, monkeypatch):
+    made = Fork(tmp_path, run)
+    monkeypatch.chdir(made.local)
+    made.release({"a.yaml": config_map(a="one")}, "v1")
+    made.ok("get", f"{made.address}@v1", "infra/metallb")
+    return made
+
+
+@pytest.mark.parametrize(
+    ("typed", "hint"),
+    [
+        ("list", "`pkgupdate status`"),
+        ("remove shop", "delete its Kptfile"),
+        ("pkg update shop@v2", "`pkgupdate update`"),
+        ("fn render shop", "`pkgupdate render`"),
+        ("update --ref v2", "pkgupdate update PKG@VERSION"),
+        ("updaet", "'update'"),
+    ],
+)
+def test_the_words_of_another_tool_lead_to_ours(run, typed, hint):
+    done = run(*typed.split())
+    assert (done.code, hint in done.err) == (2, True), done.err
+
+
+def test_a_mistyped_package_is_suggested(fork, run):
+    assert "did you mean infra/metallb?" in run("update", "metalb").err
+    assert "did you mean" not in run("update", "calico").err
+
+
+def test_recover_at_the_root_names_the_packages_that_need_it(fork, run):
+    assert "none of the packages in it needs recovery" in run("recover").err
+    (make_state_directory(fork.local / "infra/metallb") / PENDING).touch()
+    assert "pkgupdate recover infra/metallb" in run("recover").err
+
+
+@pytest.mark.parametrize(
+    ("mark", "start"),
+    [
+        ("pipx_metadata.json", "pipx inject tool a b"),
+        ("uv-receipt.toml", "uv pip install"),
+        ("", ""),
+    ],
+)
+def test_a_missing_extra_is_installed_as_pkgupdate_was(tmp_path, monkeypatch, mark, start):
+    (tmp_path / "tool").mkdir()
+    (tmp_path / "tool" / mark).touch()
+    monkeypatch.setattr(sys, "prefix", str(tmp_path / "tool"))
+    monkeypatch.setattr("importlib.util.find_spec", lambda name: object())
+    assert install_hint("a", "b").startswith(start or f"{sys.executable} -m pip install a b")
