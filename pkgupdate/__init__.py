@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING, Any
 if TYPE_CHECKING:
     from pkgupdate.api import MergeResult as MergeResult
     from pkgupdate.api import adopt as adopt
+    from pkgupdate.api import get as get
     from pkgupdate.api import merge_package as merge_package
     from pkgupdate.api import merge_yaml as merge_yaml
     from pkgupdate.api import plan as plan
@@ -45,6 +46,7 @@ _HOMES = {
     "SchemaEntry": "schema.entries",
     "Target": "merge.policy",
     "adopt": "api",
+    "get": "api",
     "merge_package": "api",
     "merge_yaml": "api",
     "parse_path": "field_paths",
@@ -68,6 +70,7 @@ __all__ = [
     "Target",
     "__version__",
     "adopt",
+    "get",
     "merge_package",
     "merge_yaml",
     "parse_path",
@@ -75,6 +78,11 @@ __all__ = [
     "update",
     "verdict_of",
 ]
+
+
+def __dir__() -> list[str]:
+    """List the public names, also those that are not imported yet."""
+    return sorted({*__all__, *(name for name in globals() if name.startswith("__"))})
 
 
 def __getattr__(name: str) -> Any:

@@ -86,6 +86,34 @@ def merge_package(
     )
 
 
+def get(
+    address: str | None = None,
+    dest: str | PathLike[str] | None = None,
+    *,
+    chart: str | None = None,
+    where: str = "",
+    strategy: str | None = None,
+    for_deployment: bool = False,
+    **options: Any,
+) -> Plan:
+    """Fetch a package into a new folder, and return the applied plan, whose `root` is that folder.
+
+    The arguments are those of `pkgupdate get`. With `chart` or `from_`, give no address.
+    Raises PkgUpdateError, such as `destination-exists`.
+    """
+    from pkgupdate.operations.get import GetRequest, fetch_new_package
+    from pkgupdate.operations.keyword_frontend import KeywordFrontend
+
+    ui = KeywordFrontend(options)
+    if not (address or chart or ui.source.paths):
+        raise TypeError("get() needs an address, 'chart' or 'from_'")
+    folder = None if dest is None else Path(dest)
+    request = GetRequest(address, folder, ui.source, chart, where, strategy, for_deployment)
+    return fetch_new_package(
+        request, ui.run, lambda root: ui.package_settings(ui.load_config(root)), ui.show_task
+    )
+
+
 def plan(
     package: str | PathLike[str],
     ref: str | None = None,

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import os
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from concurrent.futures import Future, ThreadPoolExecutor
 from dataclasses import replace
 from functools import cache, cached_property, partial
@@ -64,6 +64,7 @@ def check_builds(
     is_strict: bool = False,
     steps: Sequence[VersionStep] = (),
     pending: Sequence[str] = (),
+    progress: Callable[[str], None] | None = None,
 ) -> BuildReport:
     """Build the affected kustomizations among the package's `users`.
 
@@ -89,7 +90,7 @@ def check_builds(
     inputs = {path for target in affected for path in target.after.files}
     if any(is_below(f"{path}/", address) for address in pending for path in inputs):
         raise OnlyInParent
-    builds = check.build_and_compare(affected)
+    builds = check.build_and_compare(affected, progress)
     if is_enabled:
         findings.note_unused(list(filter(check.is_affected, unused)))
     report = replace(findings.report(builds), users=users, outputs=check.outputs)
@@ -129,7 +130,9 @@ class _BuildCheck:
         """Any build may have custom resources of a CRD that changed."""
         return target.has_changed_inputs or bool(self._changed_crds.after)
 
-    def build_and_compare(self, deployed: Sequence[Target]) -> list[Build]:
+    def build_and_compare(
+        self, deployed: Sequence[Target], progress: Callable[[str], None] | None
+    ) -> list[Build]:
         """Check the deployed kustomizations, and the bases that they cannot speak for."""
         builds: dict[Target, Build] = {}
         pending = self._with_customized_bases(deployed)
@@ -138,7 +141,10 @@ class _BuildCheck:
                 within_limit = pending[: max(0, MAX_BUILDS - len(builds))]
                 for target in within_limit:
                     self._start_with_layers(target)
+                total = len(builds) + len(within_limit)
                 for target in within_limit:
+                    if progress:
+                        progress(f"build {len(builds) + 1} of {total}")
                     builds[target] = self._evaluate(target)
                 for target in pending[len(within_limit) :]:
                     limit = f"the limit of {MAX_BUILDS} builds is reached"

@@ -218,8 +218,8 @@ def log_git_trace(text: str) -> None:
 
 def show_task(text: str) -> None:
     """Name the current task on the progress line."""
-    global _task
-    _task = text
+    global _task, _detail
+    _task, _detail = text, ""
     if can_show_progress():
         signal.signal(signal.SIGALRM, _draw_progress)
         _schedule_redraw()

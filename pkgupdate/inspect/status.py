@@ -41,6 +41,7 @@ from pkgupdate.planning.versions.copy_notes import Mismatch, describe_copy
 from pkgupdate.planning.versions.copy_state import examine_copy
 from pkgupdate.planning.versions.locks import abandoned_family_note, is_target_already_locked
 from pkgupdate.planning.versions.next_version import follows_path_of_other_release
+from pkgupdate.planning.versions.version_range import skipped_minor_versions
 from pkgupdate.report.display import count
 from pkgupdate.settings.config import VersionSettings, load_config
 from pkgupdate.upstream.address import check_ref, normalize_directory
@@ -80,6 +81,7 @@ class PackageStatus:
     locked_commit: the commit that the lock means; kpt may lock a tag object or a branch name.
     family_note: says that upstream's releases went on under another tag prefix.
     copy: how the files differ from the lock, other than by edits.
+    next_minor: the last patch of the next minor version, if `newest` is beyond that.
     """
 
     root: Path
@@ -97,6 +99,7 @@ class PackageStatus:
     locked_commit: str = ""
     family_note: str = ""
     copy: CopyState = AS_LOCKED
+    next_minor: str = ""
 
     @property
     def upstream_section(self) -> UpstreamSection | None:
@@ -294,6 +297,10 @@ class _StatusCollector:
             status.choice = choose_version(upstream, package, status.settings, request)
             status.newest = status.choice.target
             status.is_fixed &= not has_edited_ref(upstream, package)
+            # A follower takes the versions of its leaders, and a strict package has its own steps.
+            if not (status.choice.promotions or status.choice.after_step):
+                skipped = skipped_minor_versions(upstream, lock.ref, status.newest.ref)
+                status.next_minor = next(iter(skipped), "")
         else:
             prereleases = status.settings.prereleases
             status.newest = upstream.newest_ref(

@@ -27,7 +27,13 @@ from pkgupdate.planning.facts import (
     union_with_unwritten,
     written,
 )
-from pkgupdate.releases.project import BreakingItem, ProjectStep, ReleaseNote, UnreadNotes
+from pkgupdate.releases.project import (
+    BreakingItem,
+    MissingNotes,
+    ProjectStep,
+    ReleaseNote,
+    UnreadNotes,
+)
 from pkgupdate.settings.policy_file import POLICY_FILE
 from pkgupdate.upstream.web_pages import comparison_url
 from pkgupdate.util.package_site import PackageSite
@@ -75,6 +81,7 @@ class PackageRecord(NamedTuple):
     notable_items: the same for requirements, removals and defaults that are not marked as breaking.
     is_only_recorded: the files were upgraded by hand, and the update changes only the lock.
     steps, newest: it is the first of that many pull requests to that version.
+    missing_notes: for each project whose notes were searched for, the releases that have none.
     has_images: an updated file has a container image. Only examined for a step to a release.
     """
 
@@ -101,6 +108,7 @@ class PackageRecord(NamedTuple):
     is_only_recorded: Annotated[bool, Fact(first)] = False
     steps: Annotated[int, Fact(first)] = 1
     newest: Annotated[str, Fact(first)] = ""
+    missing_notes: Annotated[tuple[MissingNotes, ...], Fact(union)] = ()
 
     @property
     def release_url(self) -> str:

@@ -21,6 +21,7 @@ from pkgupdate.releases.notes_step import NotesStep, Numbers, Relation, starts_w
 from pkgupdate.releases.project import ReleaseNote
 from pkgupdate.releases.vocabulary import says
 from pkgupdate.secrets.printable import redact
+from pkgupdate.upstream.versions import Version
 
 MAX_TEXT: Final = 12_000
 _MAX_FILES: Final = 5
@@ -61,6 +62,19 @@ def quote_excerpts(excerpts: Sequence[Excerpt], room: int = MAX_TEXT) -> tuple[R
         notes.append(ReleaseNote(document.path, text, document.url))
         room -= len(text)
     return tuple(notes)
+
+
+def versions_without_notes(excerpts: Sequence[Excerpt], releases: Sequence[Version]) -> list[str]:
+    """Return the tags of the releases that no excerpt is about. The first one is the target."""
+    described: set[Numbers] = set()
+    for document, sections, *_ in excerpts:
+        for heading in (section.heading for section in sections):
+            if heading.relation is Relation.IN_STEP:
+                described.add((*heading.version, 0, 0)[:3])
+            elif heading.relation is Relation.SAME_MINOR or not is_guide(document.path):
+                # What a changelog gains without a version is about the release that has it.
+                described.add((*releases[0].numbers, 0, 0)[:3])
+    return [release.tag for release in releases if (*release.numbers, 0, 0)[:3] not in described]
 
 
 def _is_in_step(section: Section) -> bool:

@@ -5,6 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterable
 from typing import NamedTuple
 
+from pkgupdate.util.listing import abbreviate_names
+
 LocalFiles = Iterable[tuple[str, bytes]]
 """The paths and contents of a copy, in which the names in release notes are looked up."""
 
@@ -99,6 +101,22 @@ class BreakingItem(NamedTuple):
     def used_setting(self) -> str:
         """The used name with its value, if that may be shown."""
         return f"{self.used_name}={self.used_value}" if self.used_value else self.used_name
+
+
+class MissingNotes(NamedTuple):
+    """Releases of a step that no notes describe, the newest first. url: that one's page, if known.
+
+    program: the repository's name, if they are releases of a chart's program.
+    """
+
+    versions: tuple[str, ...]
+    url: str = ""
+    program: str = ""
+
+    @property
+    def text(self) -> str:
+        """The first versions, after the program's name."""
+        return f"{self.program} {abbreviate_names(self.versions, most=5)}".lstrip()
 
 
 class UnreadNotes(NamedTuple):

@@ -10,7 +10,7 @@ from typing import Final, NamedTuple
 from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.releases.documents import FoundNotes
 from pkgupdate.releases.items import REQUIREMENTS, Cause, Item, states_requirement
-from pkgupdate.releases.notes_step import without_links
+from pkgupdate.releases.notes_step import NUMBERS, Numbers, without_links
 from pkgupdate.releases.project import BreakingItem, LocalFiles
 from pkgupdate.releases.repetition import sentences, without_repetitions
 from pkgupdate.releases.used_names import concerned_use, find_uses, is_changed, names_in
@@ -32,6 +32,11 @@ class _Candidate(NamedTuple):
     item: Item
     url: str
     program: str
+
+    @property
+    def wording(self) -> tuple[str, str]:
+        """Its project, and its words without the version numbers."""
+        return self.program, NUMBERS.sub("", without_links(self.item.summary))
 
     def as_recorded(self) -> BreakingItem:
         number = ".".join(map(str, self.item.version))
@@ -135,10 +140,15 @@ def _distinct_candidates(found: Sequence[FoundNotes]) -> list[_Candidate]:
     quoted = "\n".join(
         c.item.summary[:_MAX_ITEM_TEXT] for c in candidates if c.item.cause <= Cause.MARK
     )
+    # Projects repeat a warning in each release, with that release's own numbers.
+    newest: dict[tuple[str, str], Numbers] = {}
+    for candidate in candidates:
+        newest[candidate.wording] = max(candidate.item.version, newest.get(candidate.wording, ()))
     by_summary: dict[str, _Candidate] = {}
     for candidate in sorted(candidates, key=lambda candidate: candidate.item.cause):
         cause, summary = candidate.item.cause, candidate.item.summary
         is_outdated = cause is Cause.KUBERNETES_VERSION and candidate is not latest
+        is_outdated |= candidate.item.version < newest[candidate.wording]
         if not is_outdated and (cause <= Cause.MARK or summary not in quoted):
             # A guide repeats the notes, with other relative links.
             by_summary.setdefault(without_links(summary), candidate)

@@ -26,8 +26,6 @@ _MAX_SHOWN_ITEMS: Final = 8
 _FURTHER_ITEM_WORDS: Final = 25
 _LINE_WORDS: Final = 15
 """An item takes a line, however short it is."""
-_TITLE_WORDS: Final = 5
-"""A title of this length says what changes, also without its text."""
 _CREDITS = regex(r"<!--.{0,200}?-->|\([#@][\w@#, -]{1,60}\)")
 """`(#9200, @name)`, and the comments in which CloudNativePG lists its backports."""
 
@@ -102,5 +100,4 @@ def _first_sentences(text: str, most: int) -> str:
     starts = accumulate(sentences(text), lambda start, more: f"{start} {more}")
     if fitting := [start for start in starts if len(start.split()) <= most]:
         return fitting[-1]
-    title = text.partition(": ")[0]
-    return title if _TITLE_WORDS <= len(title.split()) <= most else " ".join(text.split()[:most])
+    return " ".join(text.split()[:most])

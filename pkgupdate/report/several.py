@@ -36,7 +36,7 @@ from pkgupdate.report.sections.collisions import revise_collisions_hint
 from pkgupdate.report.sections.summary import render_verdict
 from pkgupdate.report.styled import Text
 from pkgupdate.report.text import BY_VERBOSE, render_text_details
-from pkgupdate.report.verdict import review_lines, shows_verdict, verdict_of_run
+from pkgupdate.report.verdict import closing_words, review_lines, shows_verdict, verdict_of_run
 from pkgupdate.secrets.printable import printable, sanitize_lines
 from pkgupdate.verdict.decide import UpdateVerdict
 
@@ -254,7 +254,10 @@ def report_list_json(
 def summary_line(packages: Sequence[PackageReport]) -> str:
     """Summarize in one line, which ends with the verdict of the updates."""
     verdict = _shown_verdict(packages)
-    return f"{counts_line(packages)} {verdict.sentence}" if verdict else counts_line(packages)
+    if verdict is None:
+        return counts_line(packages)
+    reports = (package.report for package in packages if package.report)
+    return f"{counts_line(packages)} {closing_words(reports, verdict)}"
 
 
 def _shown_verdict(packages: Sequence[PackageReport]) -> UpdateVerdict | None:

@@ -61,7 +61,13 @@ from pkgupdate.report.report import (
     step_text,
 )
 from pkgupdate.report.styled import Text, cell_len
-from pkgupdate.report.verdict import decide_verdict, review_lines, shows_verdict, summary_line
+from pkgupdate.report.verdict import (
+    closing_words,
+    decide_verdict,
+    review_lines,
+    shows_verdict,
+    summary_line,
+)
 from pkgupdate.report.warnings import files_by_text, group_warnings
 from pkgupdate.secrets.printable import printable
 from pkgupdate.util.lines import plain_lines
@@ -148,6 +154,13 @@ def render_text_details(
 ) -> Iterator[Iterable[Text]]:
     """Yield the blocks of `render_text` between the title and the summary."""
     yield from _leading_sections(report, page, verbose=verbose).values()
+    if report.command == "get" and not verbose:
+        # Everything is new, and a list under "Applied" would suggest that a cluster has changed.
+        from pkgupdate.report.fetched import fetched_lines
+
+        yield _wrap_lines(fetched_lines(report), "", page)
+        yield from _render_withheld_and_notes(report, page, elsewhere)
+        return
     yield from _render_changes(report, page, _BELOW if verbose else elsewhere, verbose=verbose)
     yield _render_all_decisions(report, page) if verbose else ()
     yield _render_files(report) if verbose or not report.items else ()
@@ -170,6 +183,10 @@ def _render_changes(
     report: Report, page: Page, elsewhere: str, *, verbose: bool
 ) -> Iterator[Iterable[Text]]:
     yield _render_applied(report, page, elsewhere, None if verbose else MAX_LINES)
+    yield from _render_withheld_and_notes(report, page, elsewhere)
+
+
+def _render_withheld_and_notes(report: Report, page: Page, elsewhere: str) -> Iterator[list[Text]]:
     for section in withheld_and_note_sections(report, Names(report.items)):
         yield [Text(section.heading, "bold"), *_render_table(section, page, elsewhere)]
 
@@ -229,7 +246,7 @@ def _summary_lines(report: Report, page: Page) -> list[str]:
     summary = summary_line(report)
     if len(summary) <= page.width or not shows_verdict(report):
         return [summary]
-    return [counts_line(report), decide_verdict(report).sentence]
+    return [counts_line(report), closing_words([report], decide_verdict(report))]
 
 
 def _wrap_lines(lines: Iterable[str], style: str, page: Page) -> Iterator[Text]:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from typing import TYPE_CHECKING, Final
 
 from pkgupdate.merge.decisions import Decision, Kind
@@ -73,8 +73,16 @@ def verdict_of_run(packages: Sequence[PackageReport]) -> UpdateVerdict | None:
 def summary_line(report: Report) -> str:
     """Summarize the report in one line, which ends with the verdict of an update."""
     if shows_verdict(report):
-        return f"{counts_line(report)} {decide_verdict(report).sentence}"
+        return f"{counts_line(report)} {closing_words([report], decide_verdict(report))}"
     return counts_line(report)
+
+
+def closing_words(reports: Iterable[Report], verdict: UpdateVerdict) -> str:
+    """Return the verdict after the number of upstream's warnings, which even `clean` may have."""
+    items = {
+        item.text for r in reports for package in r.packages for item in package.breaking_items
+    }
+    return f"Upstream warns ({len(items)}). {verdict.sentence}" if items else verdict.sentence
 
 
 def shows_verdict(report: Report) -> bool:

@@ -37,6 +37,7 @@ _KUSTOMIZE_URL = regex(
     r"(?:git::)?(?P<start>[a-z+]+://[^/]*/|[\w.-]+@[\w.-]+:|(?P<host>\w[\w-]*(?:\.[\w-]+)+/))"
     r"(?P<repo>[^?@]+?)(?://(?P<path>[^?@]*))?(?:\?(?P<query>\w+=.*))?"
 )
+_HOST = regex(r"(\w[\w-]*(?:\.[\w-]+)*\.[A-Za-z]{2,})/")
 _GITHUB_RAW = regex(r"^https://raw\.githubusercontent\.com/([^/]+/[^/]+)/")
 _DIGEST = regex(r"sha256:[0-9a-f]{64}")
 _BAD_REF = regex(r"^-|\.\.|@\{|[\\:?\[]|//|/$|^/|\.lock$")
@@ -72,10 +73,19 @@ def parse_address(text: str) -> Address:
     Raises UpstreamError `bad-address`.
     """
     check_address_part(text, text)
-    repo, rest = _split_repository(from_web_url(text) or _from_kustomize_url(text) or text)
+    converted = from_web_url(text) or _from_kustomize_url(text)
+    if not converted and _starts_with_host(text):
+        converted = from_web_url(f"https://{text}") or f"https://{text}"
+    repo, rest = _split_repository(converted or text)
     directory, _, ref = rest.partition("@")
     remote = parse_remote(repo).as_stored_by_kpt
     return Address(remote.url, normalize_directory(directory), check_ref(ref))
+
+
+def _starts_with_host(text: str) -> bool:
+    """Like Go, take `github.com/OWNER/REPO` for a host, unless a folder has that name."""
+    host = _HOST.match(text)
+    return host is not None and not host[1].endswith(".git") and not Path(host[1]).exists()
 
 
 def from_web_url(text: str) -> str:

@@ -24,6 +24,7 @@ class Note(Enum):
     FLOATING_TAG_MOVED = "floating-tag-moved", _INFORMATION
     TAG_MOVED_TO_SAME_CONTENT = "tag-moved-to-same-content", _INFORMATION
     HIGHEST_VERSION_IS_OLDER = "highest-version-is-older", _INFORMATION
+    SKIPS_MINOR_VERSIONS = "skips-minor-versions", _INFORMATION
     VERSION_WAITS = "version-waits", _INFORMATION
     RELEASE_AGE_UNKNOWN = "release-age-unknown", ReasonName.NOT_CHECKED
     TAG_FAMILY_ABANDONED = "tag-family-abandoned", _INFORMATION
@@ -114,6 +115,7 @@ class Note(Enum):
     # The command itself
     STRATEGY_NOT_SAVED = "strategy-not-saved", _INFORMATION
     CREDENTIALS_NOT_STORED = "credentials-not-stored", _INFORMATION
+    OUTSIDE_REFERENCES = "outside-references", _INFORMATION
     DESTINATION = "destination", _INFORMATION
     MISSING_SIDE = "missing-side", _INFORMATION
     RECOVERED = "recovered", _INFORMATION

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from functools import partial
 from pathlib import Path
 from typing import Annotated
 
@@ -17,13 +18,9 @@ from pkgupdate.cli.options import (
 )
 from pkgupdate.cli.source_options import ChartOption, source_input
 from pkgupdate.errors import UsageError
+from pkgupdate.operations.get import GetRequest, fetch_new_package
 from pkgupdate.operations.next_steps import next_steps_after_get
-from pkgupdate.operations.source_input import source_address
-from pkgupdate.operations.target import split_at_ref_separator
-from pkgupdate.planning.get import get_package, get_snapshot
-from pkgupdate.planning.update_options import PackageSettings
 from pkgupdate.report.report import report_plan
-from pkgupdate.upstream.address import parse_address
 
 
 def get(
@@ -61,36 +58,11 @@ def get(
             f"Missing argument '{'DEST' if given.paths else 'REPO.git/DIR@REF'}'",
             hint="see `pkgupdate get --help`",
         )
-    label = None
     if address and dest is None and (chart or given.paths):
-        folder, label = split_at_ref_separator(address) if given.paths else (address, None)
-        address, dest = None, Path(folder)
-    run = run_options(context)
-
-    def settings_at(root: Path) -> PackageSettings:
-        settings = package_settings(context, root)
-        return settings._replace(strategy=strategy.value) if strategy else settings
-
-    if source := source_address(address, chart, given):
-        if strategy or for_deployment:
-            raise UsageError(
-                "usage",
-                "--strategy and --for-deployment need a package in Git",
-                hint="omit them; a policy file can set `strategy`",
-            )
-        console.show_task(f"fetching {source.name}")
-        plan = get_snapshot(
-            source._replace(version=label or source.version),
-            dest,
-            run,
-            settings_at,
-            given,
-            where=where,
-        )
-    else:
-        in_git = parse_address(address or "")
-        console.show_task(f"fetching {in_git.redacted()}")
-        plan = get_package(
-            in_git, dest, run, settings_at, where=where, for_deployment=for_deployment
-        )
+        dest, address = Path(address), None
+    request = GetRequest(
+        address, dest, given, chart, where, strategy and strategy.value, for_deployment
+    )
+    settings_at = partial(package_settings, context)
+    plan = fetch_new_package(request, run_options(context), settings_at, console.show_task)
     output.print_report(report_plan("get", plan, next_steps=list(next_steps_after_get(plan))), form)

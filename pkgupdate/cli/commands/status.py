@@ -101,16 +101,23 @@ def outdated(
     console.print_result(text)
     behind = [s for s in found if s.is_behind and not (s.copy.missing or s.is_only_restored)]
     if form is StatusFormat.TEXT and behind:
+        if any(status.next_minor for status in behind):
+            by_steps = _suggest_update_command(behind, takes_one_step=True)
+            console.print_note(f"next: {by_steps}   # one minor version at a time")
         console.print_note(f"next: {_suggest_update_command(behind)}")
     return _exit_code(found, wanted=exit_code and any(s.is_behind for s in found))
 
 
-def _suggest_update_command(behind: Sequence[PackageStatus]) -> str:
+def _suggest_update_command(
+    behind: Sequence[PackageStatus], *, takes_one_step: bool = False
+) -> str:
     """Suggest the command that updates these packages to their newest versions."""
     from pkgupdate.operations.next_steps import FEW
 
+    if takes_one_step:
+        behind = [status for status in behind if status.next_minor][:FEW]
     roots = [status.root if len(behind) <= FEW else Path("PKG") for status in behind]
-    refs = list(map(_ref_to_suggest, behind))
+    refs = [f"@{s.next_minor}" if takes_one_step else _ref_to_suggest(s) for s in behind]
     words = [
         f"{'' if ref and root == Path() else root}{ref}"
         for root, ref in zip(roots, refs, strict=True)

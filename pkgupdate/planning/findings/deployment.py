@@ -39,6 +39,7 @@ class PlannedFiles(NamedTuple):
     """A package before an update, the changes to it, and the warnings about them so far.
 
     originals: upstream's previous version of each merged package, by directory, parents first.
+    progress: receives the count of the builds.
     """
 
     before: Tree
@@ -46,6 +47,7 @@ class PlannedFiles(NamedTuple):
     originals: Mapping[str, Tree]
     warnings: list[MergeWarning]
     steps: Sequence[VersionStep] = ()
+    progress: Callable[[str], None] | None = None
 
     def ownership(self, site: PackageSite) -> Ownership:
         """Return the package's files before and after the update."""
@@ -135,4 +137,5 @@ def check_in_repository(
         is_strict=settings.is_strict,
         steps=planned.steps,
         pending=files.pending,
+        progress=planned.progress,
     )

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
@@ -55,9 +55,12 @@ def check_users(
     package: Package | None,
     originals: Mapping[str, Tree],
     check_builds: CheckBuilds,
+    progress: Callable[[str], None],
 ) -> None:
     """Add the findings of the builds that use the package, its leaders, and pins beside it."""
-    builds = _add_builds(plan, tree, originals, check_builds) if plan.changes_content else None
+    builds = None
+    if plan.changes_content:
+        builds = _add_builds(plan, tree, originals, check_builds, progress)
     step = plan.packages[0].record
     if package and step.version_step and (builds or _may_have_pins(package, step)):
         from pkgupdate.planning.versions.neighbours import neighbour_notes
@@ -163,13 +166,17 @@ def _may_have_pins(package: Package, step: PackageRecord) -> bool:
 
 
 def _add_builds(
-    plan: Plan, tree: Tree, originals: Mapping[str, Tree], check_builds: CheckBuilds
+    plan: Plan,
+    tree: Tree,
+    originals: Mapping[str, Tree],
+    check_builds: CheckBuilds,
+    progress: Callable[[str], None],
 ) -> BuildReport | None:
     from pkgupdate.planning.findings.deployment import PlannedFiles
     from pkgupdate.planning.findings.object_changes import as_kustomized
 
     steps = (*plan.record.version_steps(), *plan.packages[0].program_steps)
-    planned = PlannedFiles(tree, plan.changes, originals, plan.warnings, steps)
+    planned = PlannedFiles(tree, plan.changes, originals, plan.warnings, steps, progress)
     if report := check_builds(planned):
         for package in plan.packages:
             below = ((w, w.below(package.directory)) for w in package.warnings)

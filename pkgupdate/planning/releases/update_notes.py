@@ -23,7 +23,14 @@ from pkgupdate.releases.documents import (
 )
 from pkgupdate.releases.finder import NotesFinder, find_excerpts, finder_of_tags
 from pkgupdate.releases.notes_step import NotesStep, notes_step
-from pkgupdate.releases.project import LocalFiles, ProjectStep, Release, ReleaseNote, UnreadNotes
+from pkgupdate.releases.project import (
+    LocalFiles,
+    MissingNotes,
+    ProjectStep,
+    Release,
+    ReleaseNote,
+    UnreadNotes,
+)
 from pkgupdate.releases.project_tags import find_tag, tags_of_step
 from pkgupdate.secrets.printable import printable
 from pkgupdate.upstream.web_pages import release_url
@@ -31,6 +38,7 @@ from pkgupdate.upstream.web_pages import release_url
 if TYPE_CHECKING:
     from pkgupdate.sources.source import Download
     from pkgupdate.upstream.repository import Upstream
+    from pkgupdate.upstream.versions import Version
 
 
 _MAX_PAGES: Final = 20
@@ -49,6 +57,7 @@ class UpdateNotes:
         self._projects: list[ProjectStep] = []
         self._found: list[FoundNotes] = []
         self._unread: list[UnreadNotes] = []
+        self._missing: list[MissingNotes] = []
         self._home_page = ""
         self._is_chart = False
 
@@ -65,7 +74,9 @@ class UpdateNotes:
             self._unread.append(unread_repository(project.repo, error))
             files = []
         pages = self._read_pages(project, project.old)
-        self._add_excerpts(finder.excerpts(files, pages))
+        excerpts = finder.excerpts(files, pages)
+        self._add_excerpts(excerpts)
+        self._add_missing(excerpts, project, _releases_of_step(project.old, project.new, upstream))
 
     def add_source_step(
         self,
@@ -95,7 +106,10 @@ class UpdateNotes:
         if not (step and self._lookup and self._add_tagged(old, own, step, included)):
             self._projects += [ProjectStep(repo, old_tag, own.tag) for repo in own.repos[:1]]
             if step and (documents is not None or self._lookup):
-                self._add_excerpts(find_excerpts(included, step))
+                excerpts = find_excerpts(included, step)
+                self._add_excerpts(excerpts)
+                project = ProjectStep(next(iter(own.repos), ""), old_tag, own.tag)
+                self._add_missing(excerpts, project, tags_of_step("", new_version, ()))
         for program in programs if step and self._lookup else ():
             if not self._is_covered(program):
                 self._add_program(program, old_releases)
@@ -105,6 +119,24 @@ class UpdateNotes:
         for document, _, _, problem in excerpts:
             if problem:
                 self._unread.append(UnreadNotes(printable(document.path), problem, document.url))
+
+    def _add_missing(
+        self,
+        excerpts: Sequence[Excerpt],
+        project: ProjectStep,
+        releases: Sequence[Version],
+        program: str = "",
+    ) -> None:
+        """Otherwise the notes of an earlier release would pass for those of the whole step."""
+        tags = [release.tag for release in releases]
+        if excerpts and releases:
+            from pkgupdate.releases.excerpts import versions_without_notes
+
+            tags = versions_without_notes(excerpts, releases)
+        if tags:
+            # A chart's version need not be a tag, so its project may only have a list of releases.
+            url = release_url(project.repo, project.new and tags[0])
+            self._missing.append(MissingNotes(tuple(tags), url, program))
 
     def _is_covered(self, program: Release) -> bool:
         """Return whether the chart's tag is also the program's, as for cert-manager."""
@@ -135,7 +167,12 @@ class UpdateNotes:
         pages = [page for page in pages if page.new.strip() != new.description]
         self._projects.append(project)
         program = tagged.repo.rpartition("/")[2] if new.is_program else ""
-        self._add_excerpts(find_excerpts([*files, *pages], step), program)
+        excerpts = find_excerpts([*files, *pages], step)
+        self._add_excerpts(excerpts, program)
+        releases = tags_of_step("", project.new, ())
+        with suppress(PkgUpdateError), self._lookup.repository(project.repo) as upstream:
+            releases = _releases_of_step(old.version, project.new, upstream)
+        self._add_missing(excerpts, project, releases, program)
         return True
 
     def _read_files(
@@ -235,8 +272,17 @@ class UpdateNotes:
             release_notes=notes if self._found else None,
             projects=tuple(self._projects),
             home_page=self._home_page,
+            missing_notes=tuple(self._missing),
             unread_notes=tuple(dict.fromkeys(self._unread)),
         )
+
+
+def _releases_of_step(old: str, new: str, upstream: Upstream) -> list[Version]:
+    """List the releases after `old`, starting with `new`. Release candidates do not count."""
+    tags = {new}
+    with suppress(PkgUpdateError):  # then only the target is known
+        tags.update(upstream.refs().tags)
+    return [v for v in tags_of_step(old, new, tags) if v.tag == new or not v.is_prerelease]
 
 
 def _chart_changes(chart: Release, old_releases: Callable[[], Sequence[Release]]) -> NotesDocument:

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Final
 
+from pkgupdate.errors import PkgUpdateError
+from pkgupdate.secrets.printable import printable
 from pkgupdate.upstream.refs import ResolvedRef, package_versions
 from pkgupdate.upstream.versions import (
     LATEST,
@@ -12,6 +14,9 @@ from pkgupdate.upstream.versions import (
     parse_constraint,
     parse_version,
 )
+from pkgupdate.util.listing import abbreviate_names
+from pkgupdate.verdict.notes import NamedNote, Note
+from pkgupdate.verdict.versions import VersionStep
 
 if TYPE_CHECKING:
     from pkgupdate.kptfile.kptfile import LockSection
@@ -38,6 +43,33 @@ def minor_version(ref: str) -> tuple[int, ...]:
     """Return the first two numbers; empty for a date or anything else that has no such steps."""
     version = parse_version(ref)
     return version.numbers[:2] if version and not version.is_date else ()
+
+
+def skipped_minor_versions(upstream: Upstream, old: str, new: str) -> list[str]:
+    """Return the last patch of each minor version between two releases, the oldest first."""
+    first, last = minor_version(old), minor_version(new)
+    # Most steps show by their numbers that nothing is between them, which spares a request.
+    if len(first) < 2 or len(last) < 2 or last <= (first[0], first[1] + 1):
+        return []
+    try:
+        versions = package_versions(upstream.refs(), "/", new)
+    except PkgUpdateError:
+        return []
+    patches = {minor_version(v.tag): v.tag for v in versions if not v.is_prerelease}
+    return [tag for minor, tag in patches.items() if first < minor < last]
+
+
+def skipped_minor_notes(upstream: Upstream, step: VersionStep | None) -> list[NamedNote]:
+    """Many projects support an upgrade only from the minor version before."""
+    skipped = skipped_minor_versions(upstream, step.old, step.new) if step else []
+    if not skipped:
+        return []
+    minors = [".".join(map(str, minor_version(tag))) for tag in skipped]
+    text = (
+        f"this update skips {abbreviate_names(minors, most=3)}; "
+        f"if upstream supports only one minor version at a time, take {skipped[0]} first"
+    )
+    return [NamedNote(Note.SKIPS_MINOR_VERSIONS, printable(text))]
 
 
 def versions_up_to(

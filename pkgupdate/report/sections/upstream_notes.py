@@ -7,7 +7,7 @@ from collections.abc import Iterator, Sequence
 
 from pkgupdate.planning.record import PackageRecord
 from pkgupdate.releases.notes_files import is_guide
-from pkgupdate.releases.project import BreakingItem, ReleaseNote, UnreadNotes
+from pkgupdate.releases.project import BreakingItem, MissingNotes, ReleaseNote, UnreadNotes
 from pkgupdate.releases.vocabulary import says
 from pkgupdate.report.breaking import relation_to_copy, shortened_items, shortened_notable_items
 from pkgupdate.report.markup import escape, fold, inline_code, join_blocks
@@ -89,12 +89,18 @@ def _notes_of(package: PackageRecord) -> Iterator[str]:
         blocks = (block for note in package.release_notes for block in _quoted_note(note))
         of_package = f" of {package.directory}" if package.directory else ""
         yield fold(f"Release notes{of_package}", blocks)
+        yield from map(_missing_sentence, package.missing_notes)
     elif package.release_notes is not None and not package.unread_notes:
         yield f"No release notes{_of_package(package)} were found.{_where_to_look(package)}"
     if package.unread_notes:
         unread = _list_unread(package.unread_notes)
         has_link = any(notes.url for notes in package.unread_notes)
         yield f"Could not read {unread}.{'' if has_link else _where_to_look(package)}"
+
+
+def _missing_sentence(missing: MissingNotes) -> str:
+    page = f" See {_link('its release page', missing.url)}." if missing.url else ""
+    return f"No notes were found for {escape(missing.text)}.{page}"
 
 
 def _list_unread(unread: Sequence[UnreadNotes]) -> str:
