@@ -46,7 +46,7 @@ from pkgupdate.provenance.marks import origins_at_path
 from pkgupdate.util.lines import lines_of
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable
+    from collections.abc import Iterable, Iterator
 
     from pkgupdate.merge.decisions import Choice, Choices, Decision, DecisionKey
     from pkgupdate.package.changes import PackageMerge
@@ -168,7 +168,9 @@ class LastUpdate:
         """The answers implied by the current files, where they differ from the default result."""
         found: dict[DecisionKey, Choice] = {}
         as_text, as_yaml = PackageVersion(self._now, Stats()), LocalVersion(self._now, Stats())
-        for decision in (q for d in self.plan({}).collisions for q in d.questions):
+        plan = self.plan({})
+        unanswered = LocalVersion(changed_tree(self.before, plan.changes), Stats())
+        for decision in (q for d in plan.collisions for q in d.questions):
             files = as_text if decision.subject is Subject.FILE else as_yaml
             if decision.is_whole:
                 value = _current_side_of_deletion(files, decision)
@@ -176,6 +178,8 @@ class LastUpdate:
                 value = self._current_hunk_text(files, decision)
             elif decision.config_format:
                 value = _current_key_value(files, decision)
+            elif positional_segments(decision.path):
+                value = _current_item_value(files, unanswered, decision)
             else:
                 value = _current_value(files, decision)
             if value is None or value == decision.result:
@@ -334,31 +338,70 @@ def _current_side_of_deletion(files: PackageVersion, decision: Decision) -> Mayb
 
 def _current_value(files: PackageVersion, decision: Decision) -> MaybeValue | None:
     """Return the value at a decision's location; None if it cannot be determined."""
+    data, path = _enclosing_data(files, decision)
+    if data is None:
+        return None
+    if found := origins_at_path(data, 0, path):
+        return _decided_part(found[1], decision)
+    is_deleted = MISSING in (decision.upstream, decision.local) and not positional_segments(path)
+    return MISSING if is_deleted else None
+
+
+def _current_item_value(
+    files: PackageVersion, unanswered: PackageVersion, decision: Decision
+) -> MaybeValue | None:
+    """Return the current value in an item that has only its position from before the update.
+
+    unanswered: the update's default result, which shows whether it moved the item.
+    """
+    has_position = _current_value(unanswered, decision) == decision.result
+    at_position = _current_value(files, decision) if has_position else None
+    sides = (decision.upstream, decision.local)
+    if at_position in (*sides, decision.result):
+        return at_position
+    data, path = _enclosing_data(files, decision)
+    if data is None:
+        return None
+    values = [_decided_part(value, decision) for value in _values_in_any_item(data, path)]
+    present = [side for side in sides if side in values]
+    if len(present) == 1:
+        return present[0]
+    return MISSING if not present and MISSING in sides else at_position
+
+
+def _values_in_any_item(data: MaybeValue, path: FieldPath) -> Iterator[MaybeValue]:
+    """Yield the values at a path, with each of its positions standing for every item."""
+    positions = positional_segments(path)
+    found = origins_at_path(data, 0, path[: positions[0]] if positions else path)
+    if found and not positions:
+        yield found[1]
+    elif found and isinstance(found[1], list):
+        for item in found[1]:
+            yield from _values_in_any_item(item, path[positions[0] + 1 :])
+
+
+def _enclosing_data(files: PackageVersion, decision: Decision) -> tuple[Value | None, FieldPath]:
+    """Return a decision's document, which may be embedded, and its path there."""
     with suppress(DocumentError):
         for document in file_documents(files, decision.new_path or decision.file):
             if str(document.identity or "") == decision.resource:
                 data: Value = document.part.document.data
-                path = decision.path
-                if decision.text is not None:
-                    around = origins_at_path(data, 0, decision.text)
-                    if around is None or not isinstance(around[1], str):
-                        return None
-                    data, path = Document(around[1]).data, path[len(decision.text) :]
-                return _value_in_data(data, path, decision)
-    return None
+                if decision.text is None:
+                    return data, decision.path
+                around = origins_at_path(data, 0, decision.text)
+                if around is None or not isinstance(around[1], str):
+                    break
+                return Document(around[1]).data, decision.path[len(decision.text) :]
+    return None, ()
 
 
-def _value_in_data(data: Value, path: FieldPath, decision: Decision) -> MaybeValue | None:
+def _decided_part(value: MaybeValue, decision: Decision) -> MaybeValue:
+    """Reduce a map to the group of its fields that a decision is about, if it is one."""
+    if decision.rule is not Rule.EXCLUSIVE or not isinstance(value, dict):
+        return value
     sides = (decision.original, decision.upstream, decision.local)
-    found = origins_at_path(data, 0, path)
-    if found is None:  # a position cannot show that its item is gone
-        is_deleted = MISSING in sides[1:] and not positional_segments(path)
-        return MISSING if is_deleted else None
-    value = found[1]
-    if decision.rule is Rule.EXCLUSIVE and isinstance(value, dict):  # only a group of its fields
-        keys = {key for side in sides if isinstance(side, dict) for key in side}
-        return {key: field for key, field in value.items() if key in keys} or MISSING
-    return value
+    keys = {key for side in sides if isinstance(side, dict) for key in side}
+    return {key: field for key, field in value.items() if key in keys} or MISSING
 
 
 def _choice_without_text(choice: Choice) -> Choice:

@@ -860,18 +860,22 @@ def test_decisions_keep_their_numbers_after_an_answer(
 
 
 def test_choose_does_not_match_answered_items_again(fork, monkeypatch: pytest.MonkeyPatch) -> None:
-    """With all its other fields answered, an item would no longer look like the same one."""
+    """The update moves the item, and with its fields answered it no longer looks the same."""
     start = "steps:\n- {name: first, run: a}\n"
     step = "- name: {0} name\n  id: same\n  if: {0} condition\n  run: {0} command\n"
     fork.release({"a.yaml": start}, "v1")
     fork.get("v1", {"a.yaml": start + step.format("our")})
-    fork.release({"a.yaml": start + step.format("their")}, "v2")
+    longer = "steps:\n- {name: new, run: b}\n- {name: first, run: a}\n"
+    fork.release({"a.yaml": longer + step.format("their")}, "v2")
     fork.ok("update", "p@v2")
-    talk = Talk(*"lll")
+    talk = Talk(*"lll", "")
     monkeypatch.setattr(ask, "terminal_dialog", lambda: talk.dialog)
     monkeypatch.setattr(console, "is_interactive", lambda: True)
     fork.ok("choose", "p")
-    assert fork.read("a.yaml") == start + step.format("our")
+    assert fork.read("a.yaml") == longer + step.format("our")
+    fork.ok("choose", "p")
+    winners = [line.split()[1] for line in talk.shown if line.startswith("  > ")]
+    assert winners == ["upstream"] * 3 + ["local"]
 
 
 def test_plan_output_path_cannot_be_a_format_name(run: Run, shop: Path) -> None:
