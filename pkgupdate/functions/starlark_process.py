@@ -17,12 +17,24 @@ from typing import Any, Final
 
 from pkgupdate.errors import DocumentError
 from pkgupdate.functions.failures import ScriptFailed, Unsupported
-from pkgupdate.functions.starlark_source import CALL, PRELUDE, UNSUPPORTED, runnable_source
+from pkgupdate.functions.starlark_source import (
+    ITEMS,
+    PRELUDE,
+    UNANSWERED,
+    UNSUPPORTED,
+    as_function,
+    runnable_source,
+)
 from pkgupdate.util.regex import regex
 
-_MAX_RERUN_SECONDS: Final = 15
-_ONLY_IN_KPT: Final = regex(rf"{UNSUPPORTED}(.*)|(set has no \.\w+)|(load not implemented)")
-"""Errors that the catalog's interpreter may not raise. Its newest release has more set methods."""
+_ONLY_IN_KPT: Final = regex(
+    rf"{UNSUPPORTED}(.*)|(set has no \.\w+)|(load not implemented)"
+    r"|(local variable \w+ referenced before assignment)"
+)
+"""Errors that the catalog's interpreter may not raise.
+
+Its newest release has more set methods, and `max = max(a, b)` works only outside a function.
+"""
 _INVALID_TEXT: Final = regex(r"(?<!\\)(?:\\\\)*\\x[89a-f]")
 """How `repr` shows a byte that is no UTF-8, as after a slice through a character."""
 
@@ -32,44 +44,63 @@ def run_script(script: str, resource_list: Any) -> Any:
     import starlark_go  # only now, since Go's runtime starts threads, which do not survive a fork
 
     starlark_go.configure_starlark(allow_set=True, allow_global_reassign=True, allow_recursion=True)
-    source, answers = runnable_source(script), dict[str, Any]()
+    source = runnable_source(script)
     _reject_nul(resource_list)
     interpreter = starlark_go.Starlark(
-        globals={"_pkgupdate_input": resource_list, "_pkgupdate_answers": answers}
+        globals={"_pkgupdate_input": resource_list, "_pkgupdate_answer": {}}
     )
     interpreter.exec(PRELUDE)
-    deadline = time.monotonic() + _MAX_RERUN_SECONDS
-    # The binding cannot call Python. A script has no side effects, so it stops to ask for a
-    # function's result, and then starts again.
-    while True:
-        try:
-            interpreter.exec(source, filename="source")
-            return interpreter.eval('_pkgupdate_as_data(_pkgupdate_output.get("items"))')
-        except starlark_go.EvalError as error:
-            message = error.error.partition(f":{error.line}:{error.column}: ")[2]
-            message = message.removeprefix("fail: ")
-            lines = re.findall(r"^  source:(\d+):", error.backtrace, re.MULTILINE)
-            line = int(lines[-1]) if lines else 0
-        except starlark_go.SyntaxError as error:
-            raise _failure(error.line, error.msg) from None
-        except starlark_go.ResolveError as error:
-            raise _failure(error.errors[0].line, error.errors[0].msg) from None
-        if not message.startswith(CALL):
-            raise _failure(line, message)
-        if time.monotonic() > deadline:
-            raise Unsupported("the script calls `json` or `yaml` too often")
-        request = message.removeprefix(CALL)
-        answers[request] = _call(request, line)
-        interpreter.set(_pkgupdate_answers=answers)
+    try:
+        return _execute(interpreter, source)
+    except starlark_go.EvalError as error:
+        message = error.error.partition(f":{error.line}:{error.column}: ")[2]
+        lines = re.findall(r"^  source:(\d+):", error.backtrace, re.MULTILINE)
+        raise _failure(int(lines[-1]) if lines else 0, message.removeprefix("fail: ")) from None
+    except starlark_go.SyntaxError as error:
+        raise _failure(error.line, error.msg) from None
+    except starlark_go.ResolveError as error:
+        raise _failure(error.errors[0].line, error.errors[0].msg) from None
+
+
+def _execute(interpreter: Any, source: str) -> Any:
+    """Run a source at the top level, or as a function if it calls `json` or `yaml`.
+
+    The binding calls Python only for `print`, which cannot return a result. The result therefore
+    goes into a global, which can be set during `eval`, but not during `exec`.
+    """
+    from starlark_go import EvalError
+
+    def answer(request: str) -> None:
+        interpreter.set(_pkgupdate_answer={})  # an exception must not leave the last result
+        interpreter.set(_pkgupdate_answer=_answer(request))
+
+    try:
+        interpreter.exec(source, filename="source", print=lambda _: None)
+        return interpreter.eval(ITEMS)
+    except EvalError as error:
+        if not error.error.endswith(UNANSWERED):
+            raise
+    # A script has no side effects, so it can start again.
+    interpreter.exec(as_function(source), filename="source")
+    return interpreter.eval("_pkgupdate_script()", print=answer)
 
 
 def _failure(line: int, message: str) -> Exception:
     if found := _ONLY_IN_KPT.match(message):
         return Unsupported(next(filter(None, found.groups())))
-    return ScriptFailed(f"line {line - 1} of the script: {message}" if line else message)
+    return ScriptFailed(f"line {line - 2} of the script: {message}" if line else message)
 
 
-def _call(request: str, line: int) -> Any:
+def _answer(request: str) -> dict[str, Any]:
+    try:
+        return {"result": _call(request)}
+    except Unsupported as error:
+        return {"error": f"{UNSUPPORTED}{error}"}
+    except ScriptFailed as error:
+        return {"error": str(error)}
+
+
+def _call(request: str) -> Any:
     from pkgupdate.functions.starlark_modules import FUNCTIONS
 
     if _INVALID_TEXT.search(request):
@@ -83,7 +114,7 @@ def _call(request: str, line: int) -> Any:
     except (DocumentError, TypeError) as error:  # Go reads several documents, and repeated keys
         raise Unsupported(f"{name} does not support its arguments: {error}") from None
     except ValueError as error:
-        raise _failure(line, f"{name}: {error}") from None
+        raise ScriptFailed(f"{name}: {error}") from None
     _reject_nul(result)
     return result
 

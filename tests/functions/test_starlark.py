@@ -189,6 +189,7 @@ def test_a_script_writes_only_resource_files_of_its_package(path):
         ("for r in items: items.remove(r)", "line 6 of the script: remove: cannot remove from"),
         ('\njson.decode("{")', "line 7 of the script: json.decode"),
         ("ctx.resource_list = {}", "line 6 of the script: can't assign"),
+        ("json.encode(1)\nreturn", "line 7 of the script: return statement not within"),
         ("if web:", "of the script: got end of file"),
     ],
 )
@@ -222,6 +223,9 @@ def test_a_script_is_stopped_at_its_limits(monkeypatch):
         ('json.encode("é"[:1])', "UTF-8"),
         ("json.encode(2.0)", "float"),
         ('yaml.loads("80: http")', "key"),
+        ("max = max(json.decode('[1]'))", "max referenced before assignment"),
+        ("json.decode('1')\njson.decode('[' * 100000)", "got no result"),
+        ("""json.decode('1')\njson.decode(r'"\\ud800"')""", "got no result"),
     ],
 )
 def test_what_is_not_built_in_goes_to_kpt(source, why):
@@ -236,6 +240,30 @@ def test_a_missing_interpreter_is_named(monkeypatch):
 def test_load_takes_an_alias_over_several_lines():
     source = 'load(\n  "encoding/json.star",  # (a)\n  j="json",\n)\nfail(j.encode(None))'
     assert failure(source) == "line 10 of the script: null"
+
+
+def test_a_script_can_call_yaml_and_json_a_thousand_times():
+    source = """
+text = "count: 0"
+for _ in range(250):
+    count = json.decode(json.encode(yaml.loads(text)))["count"]
+    text = yaml.dumps({"count": count + 1})
+web["spec"]["replicas"] = yaml.loads(text)["count"]"""
+    assert changed(package(source)) == {"web.yaml": WEB.replace(": 1", ": 250")}
+
+
+@pytest.mark.parametrize("line_end", ["\n", "\r\n", "\r"])
+def test_a_call_of_json_changes_neither_strings_nor_blocks(line_end):
+    source = """json.encode(1)  # it's
+if web:
+\ttext = '''a
+  # b
+''' + \\
+"c\\
+d"
+web["result"] = text  # end"""
+    text = changed(package(source.replace("\n", line_end)))["web.yaml"]
+    assert yaml.safe_load(text)["result"] == "a\n  # b\ncd"
 
 
 def test_generated_programs_give_the_value_of_gos_interpreter_or_an_error():

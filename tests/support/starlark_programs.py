@@ -136,11 +136,11 @@ def program(seed):
     return _expand("PROGRAM", rng, rng.choice([1, 1, 2])).replace("¶", "\n") + "\n"
 
 
-def _outcome(source):
+def _outcome(source, start):
     """Compare both results as Starlark prints them. A tuple counts as a list."""
     oracle = starlark_go.Starlark()
     try:
-        items = run_script(f'{source}ctx.resource_list["items"] = result', {})
+        items = run_script(f'{start}{source}ctx.resource_list["items"] = result', {})
     except ScriptFailed:
         try:
             oracle.exec(source)
@@ -164,9 +164,12 @@ def as_data(value):
         return {key: as_data(item) for key, item in value.items()}
     return [as_data(item) for item in value] if type(value) in ("list", "tuple") else value
 """
+_CALL_OF_JSON = 'load("encoding/json.star", "json")\njson.encode(1)\n'
+"""Makes the program run as the body of a function."""
 
 if __name__ == "__main__":
     outcomes = {"same": [], "both fail": [], "declined": [], "different": []}
-    for source in map(program, range(int(sys.argv[1]))):
-        outcomes[_outcome(source)].append(source)
+    for seed in range(int(sys.argv[1])):
+        source = program(seed)
+        outcomes[_outcome(source, _CALL_OF_JSON if seed % 2 else "")].append(source)
     print(json.dumps(outcomes))
