@@ -211,8 +211,10 @@ def restore_number_formatting(original: MaybeValue, value: Value) -> Value:
     """Return `value` with the original's `0644` where a function wrote the same number as `420`."""
     if isinstance(original, Typed) and isinstance(value, Typed):
         are_numbers = {original.tag, value.tag} <= {"int", "float"}
-        is_respelled = are_numbers and original.text and not value.text
-        return original if is_respelled and original.value == value.value else value
+        is_same_number = are_numbers and original.value == value.value
+        # 1.1 may be a different version than 1.10, and no function writes 1.0 for 1.
+        may_be_edit = value.tag == "float" and (original.text.endswith("0") or not original.text)
+        return original if is_same_number and not value.text and not may_be_edit else value
     if isinstance(original, dict) and isinstance(value, dict):
         pairs = ((key, original.get(key, MISSING), item) for key, item in value.items())
         return {key: restore_number_formatting(old, item) for key, old, item in pairs}

@@ -163,11 +163,18 @@ CASES = {
     "infinity respelled": ("a: .inf\n", "a: .Inf\n", "a: .inf # v\n", "a: .Inf # v\n", None),
     "number respelled": ("a: 3.1\n", "a: 3.10\n", "a: 3.1 # v\n", "a: 3.10 # v\n", None),
     "number that a function respelled": (
-        "a: 0644\nb: 0.50\nc: 0644\nd: 0644\n",
+        "a: 0644\nb: 1.0\nc: 0644\nd: 0644\n",
         "a: 0600\nb: 0.75\nc: 0644\nd: 0600\n",
-        "a: 420\nb: 0.5\nc: 420\nd: 644\n",
+        "a: 420\nb: 1\nc: 420\nd: 644\n",
         "a: 0600\nb: 0.75\nc: 420\nd: 0600\n",
         ["applied", "applied", "collision"],
+    ),
+    "version that is the same number": (
+        "a: 1.10\n",
+        "a: 1.11\n",
+        "a: 1.1\n",
+        "a: 1.11\n",
+        ["collision"],
     ),
     "number respelled by both": (
         "a: 12e5\nb: 010\n",
