@@ -70,6 +70,17 @@ class Rendering:
         return [step.name for step in self.skipped if step.section == "mutators"]
 
     @property
+    def unchecked(self) -> list[MergeWarning]:
+        """A warning for each validator that could not run."""
+        validators = (step for step in self.skipped if step.section == "validators")
+        hint = "Install kpt and a container runtime, or skip it with --best-effort."
+        message = "the validator {} cannot run on this machine"
+        return [
+            MergeWarning("validator-failed", s.kptfile, "", (), message.format(s.name), hint=hint)
+            for s in validators
+        ]
+
+    @property
     def notes(self) -> list[NamedNote]:
         """Notes for the report."""
         ran = ", ".join(dict.fromkeys(self.ran))

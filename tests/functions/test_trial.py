@@ -151,6 +151,14 @@ def test_a_failed_validator_is_always_printed_and_can_fail_a_render(site):
         assert "already rendered" not in done.out
 
 
+def test_a_validator_that_cannot_run_fails_a_gate(site):
+    prepare(site, with_steps(NAMESPACE, validators=[{"image": "kubeval:v0.3"}]))
+    refused = site.run("render", "base", "--fail-on-warning", "-q")
+    assert refused.code == 3 and "kubeval cannot run" in refused.err
+    assert site.run("render", "base", "--fail-on-warning", "--best-effort").code == 0
+    assert site.run("render", "base").code == 0
+
+
 @pytest.mark.parametrize("field", [{"when": "false"}, {"unless": "true"}])
 def test_setters_that_upstream_restricts_do_not_reach_additions(site, field):
     added = config_map("b", k="v") + PLACEHOLDER

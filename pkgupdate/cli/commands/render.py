@@ -54,6 +54,9 @@ def render(
     with lock_and_recover(root) as notes:
         done = render_own_files(own_view(root), settings)
         warnings = apply_warning_rules(done.warnings, config.policy())
+        if not best_effort:  # a gate must not pass because its validator did not run
+            unchecked = apply_warning_rules(done.unchecked, config.policy())
+            warnings += [warning for warning in unchecked if warning.is_fatal]
         refusal = fatal_warning_error(warnings)
         is_written = not dry_run and not refusal
         if is_written:
@@ -69,9 +72,8 @@ def render(
         standing="" if warnings else "already rendered.",
     )
     output.print_report(report, form, config.policy())
-    if form in ("diff", "mutations") or (
-        form == "text" and console.is_quiet()
-    ):  # these show no warnings
+    shows_warnings = not console.is_quiet() if form == "text" else form not in ("diff", "mutations")
+    if not shows_warnings:
         for warning in warnings:
             text = f"warning: {printable(warning.file)}: {warning.text}"
             console.print_message(text, is_needed=True)
