@@ -116,11 +116,14 @@ def test_a_wildcard_names_its_api_group():
     [
         ("Tapes are gone. (#12, @someone) <!-- 1.2 -->", "Tapes are gone."),
         (f"Use disks, e.g. SSDs. They {'really ' * 80}last.", "Use disks, e.g. SSDs. …"),
-        (f"The tape driver is removed: It {'often ' * 80}tore.", "The tape driver is removed …"),
+        (
+            f"The tape driver is removed: It {'often ' * 80}tore.",
+            f"The tape driver is removed: It {'often ' * 69}…",
+        ),
         (f"Tapes: {'gone ' * 80}", f"Tapes: {'gone ' * 74}…"),
     ],
 )
-def test_a_breaking_item_is_shortened_to_whole_sentences_or_its_title(text, shown):
+def test_a_breaking_item_is_shortened_to_whole_sentences_and_never_at_a_colon(text, shown):
     package = PACKAGE._replace(breaking_items=(BreakingItem("2.0", text, ""),))
     assert f"  > - {shown}\n" in unfolded(report_of({}, {}, package=package))
 
