@@ -19,6 +19,9 @@ from pkgupdate.errors import DocumentError
 from pkgupdate.util.regex import regex
 from pkgupdate.util.text_cache import once_per_text
 
+EXPRESSION = "expression"
+"""The word that stands for a tag in the identity of a template."""
+
 
 class Identity(NamedTuple):
     """Identifies a resource independently of its API version.
@@ -105,7 +108,7 @@ def identity_in_template(part: Part) -> Identity | None:
 @once_per_text
 def _identity_without_tags(template: str) -> Identity | None:
     # An expression may be the whole `apiVersion` or namespace, so a word must take its place.
-    text = TAG.sub(lambda tag: "" if is_statement(tag[0]) else "expression", template)
+    text = TAG.sub(lambda tag: "" if is_statement(tag[0]) else EXPRESSION, template)
     if text != template:
         # The lines below may be alternatives, which are not valid YAML once their tags are gone.
         text = "".join(_IDENTIFYING_BLOCKS.findall(text)) or text

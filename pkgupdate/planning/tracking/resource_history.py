@@ -13,6 +13,7 @@ from typing import Final, NamedTuple
 
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.kptfile import KPTFILE
+from pkgupdate.package.model.identity import EXPRESSION
 from pkgupdate.package.model.ownership import Ownership
 from pkgupdate.planning.tracking.definitions import (
     Definition,
@@ -26,6 +27,9 @@ from pkgupdate.util.package_site import site_of_kptfile
 
 SHALLOW: Final = "the clone is shallow"
 _SEVERAL_SOURCES: Final = "one commit took it out of several files"
+_MIN_BATCH: Final = 8
+"""Fewer files are quicker to read one by one than to list a whole commit."""
+_MAX_BATCH: Final = 2000
 
 
 class Trace(NamedTuple):
@@ -53,10 +57,10 @@ class ResourceHistory:
     ) -> None:
         self._follows_renames = follows_renames
         self._repository, self._present = repository, present
-        self._definitions = cache(self._read_definitions)
+        self._known: dict[tuple[str, str], Sequence[Definition]] = {}
         self._matches = cache(self._match_versions)
         self._kptfile = cache(self._read_kptfile)
-        self._removed_by = cache(self._find_removed)
+        self._changed_with_kind = cache(self._read_changed_files)
         self._trace = cache(self._trace_from)
 
     def trace(self, resource: Definition, owner: Ownership) -> Trace:
@@ -129,7 +133,7 @@ class ResourceHistory:
 
         One commit often rearranges the copies of all clusters in the same way.
         """
-        removed = self._removed_by(revision)
+        removed = self._removed_like(resource, revision)
         sources = [old for old in removed if old.keys & resource.keys]
         if self._follows_renames and not sources:
             sources = [old for old in removed if old.identity.kind == resource.identity.kind]
@@ -146,12 +150,49 @@ class ResourceHistory:
         same_name = [source for source in sources if source.file.split("/")[-1] == path[-1]]
         return nearest + same_name if set(nearest).isdisjoint(same_name) else nearest
 
-    def _find_removed(self, revision: Revision) -> list[Definition]:
+    def _removed_like(self, resource: Definition, revision: Revision) -> list[Definition]:
+        """Return what a revision removed from the files that mention a resource's kind and name.
+
+        A reorganisation changes thousands of files, so the others are not parsed.
+        """
         parent, removed = revision.parents[0], list[Definition]()
-        for path in filter(may_define_resources, self._repository.changed_paths(revision)):
+        names = [name for _, _, name in resource.keys]
+        files = {
+            path: content
+            for path, content in self._changed_with_kind(revision, resource.identity.kind).items()
+            if self._follows_renames or any(_mentions(content, name) for name in names)
+        }
+        self._remember(parent, files.items())
+        if revision.id != NOW:
+            unread = [path for path in files if (revision.id, path) not in self._known]
+            self._remember(revision.id, self._read_files(revision.id, unread))
+        for path in files:
             kept = self._matches(path, parent, revision.id)
             removed += (old for old in self._definitions(parent, path) if old not in kept)
         return removed
+
+    def _read_changed_files(self, revision: Revision, kind: str) -> dict[str, bytes]:
+        paths = list(filter(may_define_resources, self._repository.changed_paths(revision)))
+        files = self._read_files(revision.parents[0], paths)
+        return {path: content for path, content in files if _mentions(content, kind)}
+
+    def _read_files(self, commit: str, paths: Sequence[str]) -> Iterator[tuple[str, bytes]]:
+        """Yield the content of each file; empty if the commit lacks it."""
+        if len(paths) < _MIN_BATCH:
+            yield from ((path, self._repository.read(path, commit) or b"") for path in paths)
+            return
+        blobs = {path: blob for path, (_, blob) in self._repository.list_files(commit).items()}
+        for start in range(0, len(paths), _MAX_BATCH):
+            batch = paths[start : start + _MAX_BATCH]
+            wanted = {blobs[path]: path for path in batch if path in blobs}
+            contents = dict(zip(wanted, self._repository.read_blobs(commit, wanted), strict=True))
+            yield from ((path, contents.get(blobs.get(path, ""), b"")) for path in batch)
+
+    def _remember(self, commit: str, files: Iterable[tuple[str, bytes]]) -> None:
+        for path, content in files:
+            if (commit, path) not in self._known:
+                definitions = definitions_in(path, content)
+                self._known[commit, path] = [resource.without_text() for resource in definitions]
 
     def _joins_the_copy(self, resource: Definition, revision: Revision, owner: Ownership) -> bool:
         """A renamed file also gets new resources by hand; a shared one only from an update."""
@@ -183,15 +224,22 @@ class ResourceHistory:
         content = self._present.read(path) if is_present else self._repository.read(path, revision)
         return content and content.replace(b"\r\n", b"\n")
 
-    def _read_definitions(self, revision: str, path: str) -> Sequence[Definition]:
-        if revision == NOW:
-            return self._present.definitions(path)
-        content = self._repository.read(path, revision) or b""
-        return [resource.without_text() for resource in definitions_in(path, content)]
+    def _definitions(self, revision: str, path: str) -> Sequence[Definition]:
+        if (revision, path) not in self._known:
+            if revision == NOW:
+                self._known[NOW, path] = self._present.definitions(path)
+            else:
+                self._remember(revision, self._read_files(revision, [path]))
+        return self._known[revision, path]
 
     def _match_versions(self, path: str, one: str, other: str) -> dict[Definition, Definition]:
         olds, news = self._definitions(one, path), self._definitions(other, path)
         return match_definitions(olds, news, by_kind=self._follows_renames)
+
+
+def _mentions(content: bytes, word: str) -> bool:
+    text = content.replace(b"\0", b"")  # the file may be UTF-16
+    return all(part.encode() in text for part in word.split(EXPRESSION))
 
 
 def _common_length(one: Sequence[str], other: Sequence[str]) -> int:
