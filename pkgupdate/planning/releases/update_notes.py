@@ -33,6 +33,7 @@ from pkgupdate.releases.project import (
 )
 from pkgupdate.releases.project_tags import find_tag, tags_of_step
 from pkgupdate.secrets.printable import printable
+from pkgupdate.upstream.versions import parse_version
 from pkgupdate.upstream.web_pages import release_url
 
 if TYPE_CHECKING:
@@ -76,7 +77,9 @@ class UpdateNotes:
         pages = self._read_pages(project, project.old)
         excerpts = finder.excerpts(files, pages)
         self._add_excerpts(excerpts)
-        self._add_missing(excerpts, project, _releases_of_step(project.old, project.new, upstream))
+        # Listing the tags costs a request. Without any notes, it is enough to name the target.
+        first = project.old if excerpts else ""
+        self._add_missing(excerpts, project, _releases_of_step(first, project.new, upstream))
 
     def add_source_step(
         self,
@@ -280,8 +283,10 @@ class UpdateNotes:
 def _releases_of_step(old: str, new: str, upstream: Upstream) -> list[Version]:
     """List the releases after `old`, starting with `new`. Release candidates do not count."""
     tags = {new}
-    with suppress(PkgUpdateError):  # then only the target is known
-        tags.update(upstream.refs().tags)
+    first, last = parse_version(old), parse_version(new)
+    if first and last and last.numbers != (*first.numbers[:-1], first.numbers[-1] + 1):
+        with suppress(PkgUpdateError):  # then only the target is known
+            tags.update(upstream.refs().tags)
     return [v for v in tags_of_step(old, new, tags) if v.tag == new or not v.is_prerelease]
 
 
