@@ -193,8 +193,10 @@ def test_merge_invariants_hold_for_each_rule(rule: str) -> None:
         rules.update(decision.rule.value for decision in merged.decisions)
         assert merge(upstream, upstream, merged.text).text == merged.text
         assert merge(local, local, local).decisions == []
-        one = merge(original, upstream, local, on_conflict=OnConflict.UPSTREAM)
-        other = merge(original, local, upstream, on_conflict=OnConflict.LOCAL)
+        # In an update, upstream's tag keeps the local mirror. Only two branches are equals.
+        equals = {"merges_branches": rule == "image-parts"}
+        one = merge(original, upstream, local, on_conflict=OnConflict.UPSTREAM, **equals)
+        other = merge(original, local, upstream, on_conflict=OnConflict.LOCAL, **equals)
         assert comparable_data(one) == comparable_data(other)
         decisions = (*one.decisions, *other.decisions)
         if not any(d.kind is Kind.KEPT and d.original != d.upstream for d in decisions):
