@@ -8,10 +8,10 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from enum import IntEnum
 from functools import cached_property, lru_cache
 from itertools import zip_longest
-from typing import NamedTuple
+from typing import TYPE_CHECKING, NamedTuple
 
 from pkgupdate.builds.gitops_search import Users
-from pkgupdate.builds.inputs import BuildInputs
+from pkgupdate.builds.inputs import BuildInputs, find_build_inputs
 from pkgupdate.builds.kustomize import Builder, BuildSkipped
 from pkgupdate.builds.resources import (
     GENERATED,
@@ -32,11 +32,15 @@ from pkgupdate.package.model.kustomization import kustomization_paths
 from pkgupdate.package.model.manifests import split_manifests
 from pkgupdate.package.model.ownership import Ownership
 from pkgupdate.package.model.resource_changes import is_deployed
+from pkgupdate.package.model.sources import ancestors
 from pkgupdate.package.tree import EMPTY_TREE
 from pkgupdate.references.fields import field_values
 from pkgupdate.references.index import Manifest
 from pkgupdate.util.file_names import MANIFEST_SUFFIXES
 from pkgupdate.util.package_site import split_own_file
+
+if TYPE_CHECKING:
+    from pkgupdate.builds.gitops_deployer import Deployer
 
 SourceName = tuple[str, str]
 """A resource's kind, and its name in the package, which no stage's prefix alters."""
@@ -52,10 +56,14 @@ class ResourceChange(NamedTuple):
 
 
 class Deployed(NamedTuple):
-    """resources: the sorted texts of each, one for every build. problem: why they are unknown."""
+    """resources: the sorted texts of each, one for every build. problem: why they are unknown.
+
+    pause: why a deployer does not apply them.
+    """
 
     resources: Mapping[SourceName, Sequence[str]] = {}
     problem: str = ""
+    pause: str = ""
 
     def changes_to(self, later: Deployed, names: Iterable[SourceName]) -> Iterator[ResourceChange]:
         """Yield each difference by value in some resources."""
@@ -72,7 +80,7 @@ class Deployed(NamedTuple):
     def is_same_as(self, other: Deployed) -> bool:
         """Comments and formatting deploy nothing."""
         changes = self.changes_to(other, {*self.resources, *other.resources})
-        return self.problem == other.problem and not any(changes)
+        return (self.problem, self.pause) == (other.problem, other.pause) and not any(changes)
 
 
 @lru_cache(maxsize=1024)  # each follower compares the same versions of its leaders
@@ -97,7 +105,9 @@ class Use(IntEnum):
 
     NONE = 0
     OVERLAY = 1
-    DEPLOYER = 2
+    UNLISTED_DEPLOYER = 2
+    """The nearest kustomization leaves its file out, so it may never reach a cluster."""
+    DEPLOYER = 3
 
 
 class Deployment:
@@ -115,10 +125,14 @@ class Deployment:
         return _outermost(self._targets.select().deployed)
 
     @cached_property
+    def _deployers(self) -> list[Deployer]:
+        deployers = self._users.deployers()
+        return [d for d, inputs in deployers if any(map(self._owner.owns_path, inputs.files))]
+
+    @cached_property
     def deployer_files(self) -> list[str]:
         """The files of the Flux and Argo CD resources outside the package that deploy it."""
-        deployers = self._users.deployers()
-        files = {d.file for d, inputs in deployers if any(map(self._owner.owns_path, inputs.files))}
+        files = {deployer.file for deployer in self._deployers}
         return sorted(file for file in files if not self._owner.owns_path(file))
 
     @property
@@ -130,12 +144,25 @@ class Deployment:
     @property
     def use(self) -> Use:
         """Whether something is seen to deploy it."""
-        return Use.DEPLOYER if self.deployer_files else Use.OVERLAY if self.overlays else Use.NONE
+        if self.deployer_files:
+            is_listed = any(map(self._is_listed, self.deployer_files))
+            return Use.DEPLOYER if is_listed else Use.UNLISTED_DEPLOYER
+        return Use.OVERLAY if self.overlays else Use.NONE
+
+    def _is_listed(self, file: str) -> bool:
+        """Without a kustomization, Flux and Argo CD apply all files of a folder."""
+        for folder in (*ancestors(file), ""):
+            inputs = find_build_inputs(folder, self._users.after)
+            if inputs.folders:
+                return file in inputs.files
+        return True
 
     @cached_property
     def inputs(self) -> set[str]:
         """The files outside the package that decide what it deploys, also the missing ones."""
-        paths = set(self.deployer_files)
+        paths = {*self.deployer_files, *(f for d in self._deployers for f in d.source_files)}
+        folders = {folder for file in self.deployer_files for folder in (*ancestors(file), "")}
+        paths.update(path for folder in folders for path in kustomization_paths(folder))
         for inputs in (target.after for target in self._targets.all):
             paths |= {file.generated_from or path for path, file in inputs.files.items()}
             paths |= inputs.named
@@ -144,6 +171,10 @@ class Deployment:
 
     def deployed(self, builder: Builder | None) -> Deployed:
         """Build the package. builder: None if the setting `build` is off."""
+        pause = next((deployer.pause for deployer in self._deployers if deployer.pause), "")
+        return self._built(builder)._replace(pause=pause)
+
+    def _built(self, builder: Builder | None) -> Deployed:
         if not self._builds:
             return self.files()
         if not (builder and builder.command):

@@ -24,23 +24,26 @@ class GitFolder(NamedTuple):
     """A folder of the repository at `url`, which is empty if unknown.
 
     ignore: the GitRepository's patterns of files to leave out.
+    pause: why it does not fetch the branch's new commits. files: those that may define it.
     """
 
     url: str
     path: str
     ignore: str = ""
+    pause: str = ""
+    files: tuple[str, ...] = ()
 
 
 class FluxSources:
     """The GitRepositories and ArtifactGenerators among some resources."""
 
     def __init__(self, resources: Sequence[Manifest]) -> None:
-        self._git_specs: dict[str, Any] = {}
+        self._git_sources: dict[str, list[Manifest]] = {}
         self._generators: list[Manifest] = []
         for resource in resources:
             resource_type = resource.group, resource.kind
             if resource_type == ("source.toolkit.fluxcd.io", "GitRepository"):
-                self._git_specs[resource.name] = value_at_path(resource.data, "spec")
+                self._git_sources.setdefault(resource.name, []).append(resource)
             elif resource_type == ("source.extensions.fluxcd.io", "ArtifactGenerator"):
                 self._generators.append(resource)
 
@@ -48,7 +51,7 @@ class FluxSources:
         """Return None if the files are not those of one folder in Git, as in an OCI artifact."""
         source = value_at_path(kustomization.data, "spec.sourceRef")
         if value_at_path(source, "kind") != "ExternalArtifact":
-            return self._in_git(source, path)
+            return self._in_git(kustomization, source, path)
         artifacts = list(self._artifacts(value_at_path(source, "name")))
         if len(artifacts) > 1:  # each cluster's folder defines its own artifact of that name
             cluster = posixpath.dirname(kustomization.file)
@@ -69,12 +72,18 @@ class FluxSources:
                     folder = origin["folder"].rstrip("/")
                     yield from filter(None, [self._by_alias(generator, origin["alias"], folder)])
 
-    def _in_git(self, source: Any, path: str) -> GitFolder | None:
+    def _in_git(self, user: Manifest, source: Any, path: str) -> GitFolder | None:
         if value_at_path(source, "kind") != "GitRepository":
             return None
-        spec = self._git_specs.get(str(value_at_path(source, "name")))
+        nearest = _nearest(self._git_sources.get(str(value_at_path(source, "name")), []), user)
+        if not nearest:
+            return GitFolder("", path)
+        spec = value_at_path(nearest[-1].data, "spec")
         url, ignore = (str(value_at_path(spec, key) or "") for key in ("url", "ignore"))
-        return GitFolder(url, path, ignore)
+        # If the user may belong to any of several clusters, only production may be pinned.
+        pauses = [_pause(repository) for repository in nearest]
+        files = tuple(repository.file for repository in nearest)
+        return GitFolder(url, path, ignore, pauses[0] if all(pauses) else "", files)
 
     def _artifacts(self, name: object) -> Iterator[tuple[Manifest, Any]]:
         for generator in self._generators:
@@ -101,5 +110,26 @@ class FluxSources:
     def _by_alias(self, generator: Manifest, alias: str, folder: str) -> GitFolder | None:
         for source in field_values(generator.data, "spec.sources.*"):
             if value_at_path(source, "alias") == alias:
-                return self._in_git(source, folder)
+                return self._in_git(generator, source, folder)
         return None
+
+
+def _nearest(sources: Sequence[Manifest], user: Manifest) -> list[Manifest]:
+    """Every cluster's folder has its own GitRepository with the name `flux-system`."""
+
+    def shared_length(source: Manifest) -> int:
+        return len(posixpath.commonpath([source.file, user.file]))
+
+    longest = max(map(shared_length, sources), default=0)
+    return [source for source in sources if shared_length(source) == longest]
+
+
+def _pause(repository: Manifest) -> str:
+    subject = f"GitRepository `{repository.name}`"
+    if value_at_path(repository.data, "spec.suspend") is True:
+        return f"{subject} is suspended"
+    # Each of these takes precedence over `branch`.
+    for field in ("commit", "name", "semver", "tag"):
+        if ref := value_at_path(repository.data, f"spec.ref.{field}"):
+            return "" if str(ref).startswith("refs/heads/") else f"{subject} is pinned to `{ref}`"
+    return ""

@@ -36,6 +36,8 @@ _FIELDS: Final = (
 _IMAGE: Final = regex(
     r"(?:(?P<old>[^=]+)=)?(?P<name>[^@]+?)(?::(?P<tag>[^:/@]+))?(?:@(?P<digest>.+))?"
 )
+_FIXED_REVISION: Final = regex(r"[0-9a-f]{7,64}|refs/tags/.+|v?\d+\.\d+\.\d+.*")
+"""`targetRevision` may also be a branch, and only its form shows that it is not."""
 _ALTERNATIVES: Final = regex(r"\{([^{}]*)\}")
 _SKIP_MARKER: Final = "+argocd:skip-file-rendering"
 _RESOURCE_WORDS: Final = ("apiVersion:", "kind:", "metadata:")
@@ -70,6 +72,8 @@ def source_deployers(
             yield unbuilt_deployer(resource, url, path, "its path has a variable")
         return
     deployer = Deployer(resource.file, name, url, path, {})
+    if _FIXED_REVISION.fullmatch(revision := str(source.get("targetRevision"))):
+        deployer = deployer._replace(pause=f"Application `{name}` is pinned to `{revision}`")
     # `InstanceName` in types.go: outside Argo CD's own namespace, the name includes the namespace.
     for suffix in ("", f"-{name}", f"-{resource.namespace}_{name}"):
         file = path_in(path, f"{SOURCE_FILE}{suffix}.yaml")

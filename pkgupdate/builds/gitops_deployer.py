@@ -66,6 +66,7 @@ class Deployer(NamedTuple):
     scan: lists what is deployed if the tool does not build the kustomization at `path`.
     is_recursive: the scan includes subfolders. obstacle: why it cannot be built here.
     is_forced: Flux recreates what it cannot change in place.
+    pause: why it does not apply the branch's new commits. source_files: those of its Flux source.
     """
 
     file: str
@@ -78,6 +79,8 @@ class Deployer(NamedTuple):
     obstacle: str = ""
     tool: str = ARGO_CD
     is_forced: bool = False
+    pause: str = ""
+    source_files: tuple[str, ...] = ()
 
     @property
     def folder(self) -> str:

@@ -62,6 +62,9 @@ def flux_deployers(
     scan = None
     if not repository.has_kustomization(path):
         scan = partial(_scan, path, location.ignore, repository)
+    pause = location.pause
+    if spec.get("suspend") is True:
+        pause = f"Kustomization `{resource.name}` is suspended"
     yield Deployer(
         resource.file,
         resource.name,
@@ -72,6 +75,8 @@ def flux_deployers(
         is_recursive=bool(scan),
         tool=FLUX,
         is_forced=spec.get("force") is True,
+        pause=pause,
+        source_files=location.files,
     )
 
 

@@ -4,12 +4,18 @@ from __future__ import annotations
 
 import json
 from collections import defaultdict
-from collections.abc import Iterable, Sequence, Set
+from collections.abc import Iterable, Iterator, Sequence, Set
 from enum import Enum, auto
 from functools import lru_cache
 from typing import Final
 
-from pkgupdate.builds.deployed import Deployed, Deployment, ResourceChange, parsed_resource
+from pkgupdate.builds.deployed import (
+    Deployed,
+    Deployment,
+    ResourceChange,
+    SourceName,
+    parsed_resource,
+)
 from pkgupdate.builds.findings import BuildReport
 from pkgupdate.builds.gitops_search import Users
 from pkgupdate.builds.kustomize import Builder
@@ -28,6 +34,7 @@ from pkgupdate.planning.package_plan import Plan
 from pkgupdate.planning.tracking.package import Package
 from pkgupdate.planning.trees import changed_tree
 from pkgupdate.planning.versions.answers import NOT_COMPARED, LeaderRun
+from pkgupdate.references.fields import value_at_path
 from pkgupdate.references.image_ref import ImageRef, base_name
 from pkgupdate.secrets.documents import hide_secrets, secret_locations
 from pkgupdate.secrets.printable import printable
@@ -90,13 +97,13 @@ class _FollowerUpdate:
     def undone_in(self, run: LeaderRun) -> str:
         """Name a part of the update that the leader did not deploy, or has undone since."""
         for deployed in filter(None, (run.deployed, *run.later)):
-            running = _images(deployed)
+            running = self._running_in(deployed)
             for image in self._new_images:
                 if earlier := self._earlier_version(image, running):
                     return f"the image was set to `{''.join(earlier)}`, not `{''.join(image)}`"
         if run.deployed is None:
             return ""
-        running = _images(run.deployed)
+        running = self._running_in(run.deployed)
         if absent := [f"`{''.join(i)}`" for i in self._new_images if not self._runs(i, running)]:
             return f"nothing that is deployed has the image {abbreviate_names(absent)}"
         # Without an image, only the fields show a rollback from a later version.
@@ -130,6 +137,20 @@ class _FollowerUpdate:
             f"a change came with or after the update ({', '.join(dict.fromkeys(commits))}), and "
             f"this package lacks it: {_listed(lacking)}. Copy it, unless only that stage needs it"
         )
+
+    def _running_in(self, leader: Deployed) -> set[ImageRef]:
+        """Return a leader's images, under the names that they have in the follower."""
+        running: set[ImageRef] = set()
+        for name, texts in _without_crds(leader):
+            own_texts = self._after.resources.get(name, ())
+            own_names = {image.name for text in own_texts for image in _images_in(text)}
+            # An autoscaler may start a workload from zero, but then in both stages.
+            may_be_idle = bool(own_names) and any(map(_has_no_replicas, own_texts))
+            for text in texts:
+                images = _images_in(text)
+                if images and (may_be_idle or not _has_no_replicas(text)):
+                    running.update(_renamed(images, own_names))
+        return running
 
     def _earlier_version(self, image: ImageRef, running: Set[ImageRef]) -> ImageRef | None:
         for other in sorted(running):
@@ -166,8 +187,31 @@ def _is_among(image: ImageRef, others: Iterable[ImageRef]) -> bool:
 
 
 def _images(deployed: Deployed) -> set[ImageRef]:
-    texts = (t for (kind, _), own in deployed.resources.items() if kind != CRD_KIND for t in own)
+    texts = (text for _, own in _without_crds(deployed) for text in own)
     return {image for text in texts for image in _images_in(text)}
+
+
+def _without_crds(deployed: Deployed) -> list[tuple[SourceName, Sequence[str]]]:
+    return [(name, texts) for name, texts in deployed.resources.items() if name[0] != CRD_KIND]
+
+
+def _has_no_replicas(text: str) -> bool:
+    return bool(value_at_path(parsed_resource(text).data, "spec.replicas") == 0)
+
+
+def _renamed(images: Sequence[ImageRef], names: Set[str]) -> Iterator[ImageRef]:
+    """Give a resource's images the names that they have in another copy of that resource.
+
+    A mirror without folders turns `metallb/speaker` into `metallb-speaker`.
+    """
+    present = {image.name for image in images}
+    missing, unmatched = names - present, present - names
+    for image in images:
+        matches = [name for name in missing if name in image.name or image.name in name]
+        if len(missing) == len(unmatched) == 1:
+            matches = [*missing]
+        is_renamed = image.name in unmatched and len(matches) == 1
+        yield image._replace(name=matches[0]) if is_renamed else image
 
 
 @lru_cache(maxsize=4096)

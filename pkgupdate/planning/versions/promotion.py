@@ -246,6 +246,7 @@ def _why_unknown(run: LeaderRun) -> str:
     """A build that was broken only in between has ended the unbroken time, and is not needed."""
     compared = (side for change in run.changes for side in (change.after, change.before))
     problem = next(filter(None, (d.problem for d in (*run.later[-1:], *compared))), "")
+    problem = problem or (run.deployed.pause if run.deployed else "")
     return problem and f"cannot determine what {run.address} deployed: {problem}"
 
 

@@ -101,6 +101,81 @@ def test_staging_may_pull_the_image_from_a_mirror(team, name):
     assert not team.doubt()
 
 
+def git_repository(**spec):
+    head = {"apiVersion": "source.toolkit.fluxcd.io/v1", "kind": "GitRepository"}
+    return json.dumps({**head, "metadata": {"name": "flux-system"}, "spec": spec})
+
+
+def application(revision):
+    head = {"apiVersion": "argoproj.io/v1alpha1", "kind": "Application"}
+    source = {"path": "staging", "targetRevision": revision}
+    return json.dumps({**head, "metadata": {"name": "gate"}, "spec": {"source": source}})
+
+
+APPS, SYNC = "clusters/staging/apps.yaml", "clusters/staging/flux-system/sync.yaml"
+CLUSTER = "clusters/staging/kustomization.yaml"
+NO_IMAGE = "nothing that is deployed has the image `gate:v1.0.1`"
+NO_REPLICAS = [{"name": "gate", "count": 0}]
+STOPS = {
+    "suspended": (APPS, flux("staging", suspend=True), "Kustomization `gate` is suspended"),
+    "suspended source": (SYNC, git_repository(suspend=True), "`flux-system` is suspended"),
+    "pinned source": (SYNC, git_repository(ref={"branch": "main", "tag": "a"}), "pinned to `a`"),
+    "pinned application": (APPS, application("0123abcd"), "is pinned to `0123abcd`"),
+    "unlisted": (CLUSTER, overlay("flux-system/sync.yaml"), NO_IMAGE),
+    "no replicas": (OVERLAY, overlay("gate/gate.yaml", replicas=NO_REPLICAS), NO_IMAGE),
+}
+
+
+@pytest.mark.parametrize("means", STOPS)
+def test_the_wait_starts_when_staging_applies_the_version(team, means):
+    path, text, doubt = STOPS[means]
+    team.git("reset", "--hard", team.start)
+    team.copies.commit(
+        {
+            APPS: application("main") if "application" in means else flux("staging"),
+            SYNC: git_repository(ref={"name": "refs/heads/main"}),
+            CLUSTER: overlay("apps.yaml", "flux-system/sync.yaml"),
+            "clusters/us-prod/sync.yaml": git_repository(ref={"semver": "1.x"}),
+            OVERLAY: overlay("gate/gate.yaml"),
+        }
+    )
+    team.take(STAGING, "1.0.1")
+    team.copies.commit({path: text})
+    team.wait()
+    assert doubt in team.doubt()
+    team.git("revert", "--no-edit", "HEAD")
+    team.wait(2)
+    assert TOO_SHORT in team.doubt()
+    team.wait(1)
+    assert not team.doubt()
+
+
+def test_an_update_during_a_suspension_counts_once_that_ends(team):
+    team.git("reset", "--hard", team.start)
+    team.copies.commit({APPS: flux("staging", suspend=True)})
+    team.take(STAGING, "1.0.1")
+    team.wait()
+    assert "is suspended" in team.doubt()
+    team.copies.commit({APPS: flux("staging")})
+    team.wait()
+    assert not team.doubt()
+
+
+def test_a_pin_of_one_mirrored_image_is_not_hidden_by_another_with_the_new_tag(team):
+    def manifest(version):
+        return deployment(version), deployment(version).replace("gate", "agent")
+
+    team.copies.release("1.0.2", *manifest("1.0.2"))
+    mirrors = [
+        {"name": IMAGE, "newName": "mirror.example.com/acme-gate", "newTag": "v1.0.0"},
+        {"name": IMAGE.replace("gate", "agent"), "newName": "mirror.example.com/acme-agent"},
+    ]
+    team.copies.commit({OVERLAY: overlay("gate/gate.yaml", namePrefix="s-", images=mirrors)})
+    team.take(STAGING, "1.0.2")
+    team.wait()
+    assert "the image was set to `gate:v1.0.0`, not `gate:v1.0.2`" in team.doubt()
+
+
 @pytest.mark.parametrize("place", ["file", "overlay", "same commit"])
 def test_a_fix_is_shown_until_production_has_it(team, place):
     if place == "overlay":
