@@ -11,6 +11,7 @@ from textwrap import indent
 
 from pkgupdate.document.config_files import config_format_by_name
 from pkgupdate.document.config_files.parse import parse_config
+from pkgupdate.document.document import Document
 from pkgupdate.document.values import MaybeValue, Missing, Value
 from pkgupdate.document.write.render import reads_as_json
 from pkgupdate.errors import DocumentError
@@ -19,6 +20,7 @@ from pkgupdate.merge.decisions import Decision, EnclosingText, Subject
 from pkgupdate.merge.match import cli_flags
 from pkgupdate.merge.match.item_names import matches_profile_pattern
 from pkgupdate.merge.sides import Sides
+from pkgupdate.references.items import nested_maps
 from pkgupdate.util.file_names import MANIFEST_SUFFIXES
 from pkgupdate.util.lines import lines_of, plain_lines
 
@@ -71,9 +73,22 @@ def _both_lists(
 
 def _repeated_items(items: list[Value], flags: set[Value]) -> Counter[Hashable]:
     """Count the items that repeat a name, a key or a flag."""
+    return duplicates_in_value(items) + _repeated_flags(items, flags)
+
+
+def _repeated_flags(items: list[Value], flags: set[Value]) -> Counter[Hashable]:
     joined = [*cli_flags.join_flags_with_values(flags, items).values()]
     options = Counter(filter(None, cli_flags.assigned_keys(joined)))
-    return duplicates_in_value(items) + options - Counter(set(options))
+    return options - Counter(set(options))
+
+
+def _repeats_in_documents(documents: list[Document]) -> Counter[Hashable]:
+    """Count the repeated resources, keys and flags."""
+    repeats = count_duplicates(documents)
+    maps = (fields for document in documents for fields in nested_maps(document.data))
+    for items in (value for fields in maps for value in fields.values() if isinstance(value, list)):
+        repeats += _repeated_flags(items, cli_flags.flags_with_values(Sides(items, [], [])))
+    return repeats
 
 
 def _is_valid_text(enclosing: EnclosingText, upstream: str, local: str) -> bool:
@@ -98,7 +113,8 @@ def _is_valid_text(enclosing: EnclosingText, upstream: str, local: str) -> bool:
         result = parse_documents(both)
     except DocumentError:
         return False
-    if not count_duplicates(result) <= count_duplicates(sides[0]) | count_duplicates(sides[1]):
+    in_theirs, in_ours, in_both = map(_repeats_in_documents, (*sides, result))
+    if not in_both <= in_theirs | in_ours:
         return False
     # Git leaves the last lines out of a block if the sides share them. One item would lose them.
     merged = [document.data for document in result]
