@@ -256,6 +256,13 @@ class Decision(NamedTuple):
     """What the answers `upstream` and `local` write, if not simply those values. Not reported."""
     enclosing_text: EnclosingText | None = None
     """For colliding lines, to check an answer. Not reported."""
+    merged_id: str = ""
+    """The resource's id in the merge, if the report gives it a different one. Not reported."""
+
+    @property
+    def as_merged(self) -> Decision:
+        """The decision with the resource id that answers and protections have to use."""
+        return self._replace(resource=self.merged_id, merged_id="") if self.merged_id else self
 
     @property
     def places(self) -> tuple[Decision, ...]:
@@ -264,6 +271,7 @@ class Decision(NamedTuple):
             part._replace(
                 file=self.file,
                 resource=self.resource,
+                merged_id=self.merged_id,
                 origin=None if part.kind is Kind.APPLIED else self.origin,  # no local edit
             )
             for part in self.parts
@@ -305,7 +313,8 @@ class Decision(NamedTuple):
     @property
     def key(self) -> DecisionKey:
         """The identifier used in `Policy.choices` and in stored plans."""
-        return (self.file, self.resource, format_path(self.path), self.subject.value)
+        resource = self.merged_id or self.resource
+        return (self.file, resource, format_path(self.path), self.subject.value)
 
     def keeps_from_writing(self, *, collisions_fail: bool) -> bool:
         """Return whether this decision blocks the update until the user settles it."""

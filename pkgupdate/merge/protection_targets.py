@@ -20,4 +20,4 @@ def protection_target(decision: Decision) -> Target:
     path = list(decision_to_protect(decision).path)
     for position, key in zip(positional_segments(tuple(path)), decision.keys, strict=False):
         path[position] = key or path[position]
-    return Target(decision.resource or decision.file, tuple(path))
+    return Target(decision.as_merged.resource or decision.file, tuple(path))

@@ -96,6 +96,8 @@ def review_update(  # noqa: C901
             return made[2]
 
         start = _stored_choices(stored) if stored else {}
+        if start:
+            start = _with_merged_ids(start, plan_with_choices(start))
         few = FirstFiles()
         if stored or settings(start).render:
             first = plan_with_choices(start)
@@ -277,6 +279,15 @@ def _stored_choices(stored: StoredPlan) -> dict[DecisionKey, Choice]:
         else:
             found[decision.key] = by_hand if winner == "merged" else "upstream"
     return found
+
+
+def _with_merged_ids(choices: Choices, plan: Plan) -> dict[DecisionKey, Choice]:
+    """A stored report names a resource as it was before rules or functions renamed it."""
+    ids = {(d.file, d.resource): d.merged_id for d in plan.decisions if d.merged_id}
+    return {
+        (file, ids.get((file, resource), resource), path, subject): choice
+        for (file, resource, path, subject), choice in choices.items()
+    }
 
 
 def _stored_protections(plan: Plan, stored: StoredPlan) -> list[Target]:

@@ -119,7 +119,10 @@ class _Comparison:
     def corrected(self, decision: Decision, directory: str) -> Decision | None:
         """Return a package's decision as it is true of the files; None if nothing of it is."""
         placed = self._corrected(self._merged.with_real_id(relative_to_root(decision, directory)))
-        return placed and placed._replace(file=decision.file, new_path=decision.new_path)
+        if placed is None:
+            return None
+        merged_id = "" if placed.resource == decision.resource else decision.resource
+        return placed._replace(file=decision.file, new_path=decision.new_path, merged_id=merged_id)
 
     def _corrected(self, decision: Decision) -> Decision | None:
         if decision.check or decision.result == decision.original == decision.local == MISSING:
@@ -140,7 +143,7 @@ class _Comparison:
 
     def _with_real_result(self, decision: Decision, location: Location) -> Decision | None:
         """A collision and upstream's changes stay in the report, with what became of them."""
-        here = self._actual.at(location)
+        merged, here = decision, self._actual.at(location)
         if here and decision.kind in (Kind.APPLIED, Kind.COLLISION):
             self._explain(here)
             real = here[0]
@@ -150,6 +153,8 @@ class _Comparison:
             decision = self._with_values_of_files(decision)
         else:
             return None
+        if decision.kind is Kind.COLLISION:
+            decision = decision._replace(side_results=_side_results(merged, decision.result))
         note = "; ".join(filter(None, (decision.note, _CORRECTED[self._cause(location)])))
         return decision._replace(note=note, parts=(), edits=())
 
@@ -182,6 +187,13 @@ class _Comparison:
                 yield difference.place
             else:
                 yield difference.place._replace(rule=self._cause(location_of(difference)))
+
+
+def _side_results(merged: Decision, written: MaybeValue) -> tuple[MaybeValue, MaybeValue]:
+    """Return what the answers write. Rendering has only been tried on the merge's result."""
+    results = merged.side_results or (merged.upstream, merged.local)
+    upstream, local = (written if value == merged.result else value for value in results)
+    return upstream, local
 
 
 def _without_tracking(change: FileChange) -> FileChange:

@@ -109,7 +109,7 @@ class LastUpdate:
             or is_present != _DELETED_LOCALLY
         ):
             return False
-        place = decision._replace(file=path_in(directory, decision.file), new_path="")
+        place = decision.as_merged._replace(file=path_in(directory, decision.file), new_path="")
         return any(
             _current_side_of_deletion(files, place) == decision.upstream
             for files in self._written_versions
@@ -170,7 +170,7 @@ class LastUpdate:
         as_text, as_yaml = PackageVersion(self._now, Stats()), LocalVersion(self._now, Stats())
         plan = self.plan({})
         unanswered = LocalVersion(changed_tree(self.before, plan.changes), Stats())
-        for decision in (q for d in plan.collisions for q in d.questions):
+        for decision in (q.as_merged for d in plan.collisions for q in d.questions):
             files = as_text if decision.subject is Subject.FILE else as_yaml
             if decision.is_whole:
                 value = _current_side_of_deletion(files, decision)
@@ -283,7 +283,7 @@ class LastUpdate:
         sides = Sides(without, with_them, self._now)
         merge = merge_trees(sides, policy=Policy(on_conflict=OnConflict.UPSTREAM))
         now, results = PackageVersion(self._now, Stats()), {c.path: c.after for c in merge.changes}
-        write_manual_values(results, now, plan.decisions, answers)
+        write_manual_values(results, now, [d.as_merged for d in plan.decisions], answers)
         changes = (FileChange(path, now.file_state(path), after) for path, after in results.items())
         return [change for change in changes if change.before != change.after]
 

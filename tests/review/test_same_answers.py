@@ -198,3 +198,74 @@ def test_every_front_end_writes_what_it_offered(seed, fork, browser, monkeypatch
         for question in questions:
             assert_written(question, revised[question.decision.key], contents(package))
         assert revised is not answers or contents(package) == asked
+
+
+def deployment(replicas, tag):
+    return {
+        "web.yaml": "apiVersion: apps/v1\nkind: Deployment\nmetadata:\n  name: web\n"
+        f"  namespace: shop\nspec:\n  replicas: {replicas}\n  template:\n    spec:\n"
+        f"      containers:\n      - name: web\n        image: quay.io/shop/web:{tag}\n"
+    }
+
+
+NEW_RULES = """\
+apiVersion: pkgupdate.dev/v1alpha1
+kind: UpdatePolicy
+customize:
+  namespaces: {shop: platform}
+  registries: {quay.io: mirror.corp}
+"""
+NEW_PIPELINE = """\
+pipeline:
+  mutators:
+  - image: gcr.io/kpt-fn/set-namespace:v0.4.1
+    configMap: {namespace: platform}
+"""
+
+
+def collide_and_move_namespace(fork, file, addition):
+    fork.release(deployment(1, "v1.0.0"), "v1")
+    fork.get("v1", deployment(5, "v1.0.5"))
+    fork.release(deployment(2, "v1.1.0"), "v2")
+    with (fork.local / "p" / file).open("a") as settings:
+        settings.write(addition)
+    return fork.local / "p"
+
+
+def assert_deploys(package, replicas, image):
+    web = yaml.safe_load((package / "web.yaml").read_text())
+    assert (web["metadata"]["namespace"], web["spec"]["replicas"]) == ("platform", replicas)
+    assert web["spec"]["template"]["spec"]["containers"][0]["image"] == image
+
+
+def test_answers_reach_a_resource_that_the_pipeline_renames(fork, monkeypatch):
+    package = collide_and_move_namespace(fork, "Kptfile", NEW_PIPELINE)
+    answers = {"replicas": "local", "image": "upstream"}
+    options = ("--on-conflict=ask", "--render", "--allow-dirty")
+    answer_in_terminal(fork, monkeypatch, answers, "update", "p@v2", *options)
+    assert_deploys(package, 5, "quay.io/shop/web:v1.1.0")
+
+
+def test_answers_reach_a_resource_that_new_rules_rename(fork, monkeypatch):
+    package = collide_and_move_namespace(fork, "pkgupdate.yaml", NEW_RULES)
+    answers = {"replicas": "upstream", "image": "local"}
+    screens = answer_in_terminal(fork, monkeypatch, answers, "update", "p@v2", "--on-conflict=ask")
+    assert "    l writes  mirror.corp/shop/web:v1.0.5" in screens[1]
+    assert_deploys(package, 2, "mirror.corp/shop/web:v1.0.5")
+    answers = {"replicas": "local", "image": "upstream"}
+    screens = answer_in_terminal(fork, monkeypatch, answers, "choose", "p")
+    assert "  > l writes  mirror.corp/shop/web:v1.0.5" in screens[1]
+    assert_deploys(package, 5, "mirror.corp/shop/web:v1.1.0")
+
+
+def test_a_stored_plan_keeps_its_answers_about_a_renamed_resource(fork, browser, monkeypatch):
+    package = collide_and_move_namespace(fork, "pkgupdate.yaml", NEW_RULES)
+    answers = {"replicas": "local", "image": "upstream"}
+    answer_in_terminal(fork, monkeypatch, answers, "plan", "p@v2", "--on-conflict=ask")
+    page = browser.new_page()
+    with reviewing("plan.json", cwd=fork.local) as (_, address):
+        page.goto(address)
+        page.get_by_role("button", name="Apply").click()
+        page.get_by_text("The update is written").wait_for()
+    page.close()
+    assert_deploys(package, 5, "mirror.corp/shop/web:v1.1.0")
