@@ -212,6 +212,42 @@ def test_an_own_step_warns_only_if_it_stops_doing_its_job(fork, script, upstream
     assert ("render-differs" in {warning["check"] for warning in warnings}) == is_lost
 
 
+def lost_paths(report):
+    return [w["path"] for w in report["warnings"] if w["check"] == "render-differs"]
+
+
+@pytest.mark.integration
+def test_an_unrelated_collision_does_not_explain_a_loss(fork):
+    rendered_fork(fork, "limit")
+    change(fork, "web.yaml", lambda web: web["spec"].update(replicas=0))  # the tag has a 0 too
+    upstream = deployment("web", "server")
+    upstream["spec"]["replicas"] = 3
+    fork.release(texts({"web.yaml": [upstream]}), "v1.0.1")
+    assert lost_paths(audited_update(fork, "v1.0.1", "--render"))
+
+
+@pytest.mark.integration
+def test_a_step_that_still_works_does_not_hide_one_that_stops(fork):
+    rendered_fork(fork, "limit")
+    add_script(fork, "mirror")
+    render(fork)
+    renamed = deployment("web", "server", "hub.example/server:2.0.0")
+    container_of(renamed)["args"] = ["--listen=:80"]
+    fork.release(texts({"web.yaml": [renamed]}), "v1.0.1")
+    assert lost_paths(audited_update(fork, "v1.0.1", "--render"))
+
+
+@pytest.mark.integration
+@pytest.mark.parametrize(("registry", "is_lost"), [("quay", True), ("hub", False)])
+def test_a_loss_is_found_in_a_moved_file_with_a_namespace_of_ours(fork, registry, is_lost):
+    rendered_fork(fork, "mirror")
+    change(fork, "Kptfile", lambda data: data["pipeline"]["mutators"].append(UPSTREAM_STEPS[2]))
+    render(fork)
+    moved = deployment("web", image=f"{registry}.example/web:1.0.1")
+    fork.release(texts({"web.yaml": None, "apps/web.yaml": [moved]}), "v1.0.1")
+    assert bool(lost_paths(audited_update(fork, "v1.0.1", "--render"))) == is_lost
+
+
 @pytest.mark.integration
 def test_a_change_by_the_pipeline_is_not_attributed_to_either_side(fork):
     rendered_fork(fork, "replicas")

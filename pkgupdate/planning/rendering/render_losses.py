@@ -13,6 +13,7 @@ from typing import Final
 
 from pkgupdate.document.values import MISSING, Typed, to_plain
 from pkgupdate.errors import PackageError
+from pkgupdate.field_paths import format_path
 from pkgupdate.functions.kpt_render import RenderSettings
 from pkgupdate.functions.steps import steps_in_order
 from pkgupdate.kptfile import is_kptfile
@@ -25,9 +26,11 @@ from pkgupdate.package.changes import FileChange
 from pkgupdate.package.comparison import Difference, diff_trees
 from pkgupdate.package.difference_index import DifferenceIndex, Location, location_of
 from pkgupdate.package.model.sources import FilteredTree
-from pkgupdate.package.tree import Tree
+from pkgupdate.package.tree import Tree, read_file_state
 from pkgupdate.planning.accounting import MergedChanges
 from pkgupdate.planning.rendering.rendered_merge import CHECK, rendered_if_possible
+from pkgupdate.planning.trees import Workspace
+from pkgupdate.references.fields import field_values
 
 _OVERWRITTEN: Final = (
     "To keep your edit, make it in the function's config, or exclude the resource from it."
@@ -104,7 +107,14 @@ class Losses:
 
     @cached_property
     def _as_upstream_renders_it(self) -> DifferenceIndex:
-        return self._compared_with(self._with_own_pipeline(self._sides.upstream))
+        rendered = Workspace(self._with_own_pipeline(self._sides.upstream))
+        # A resource in another namespace than ours is only matched if it is in the same file.
+        moves = {(str(d.before), str(d.after)) for d in self._by_merges if d.change_type == "moved"}
+        for old, new in sorted(moves):
+            if new in rendered and old not in rendered and new not in self._sides.local.entries:
+                rendered.set_file(old, read_file_state(rendered.tree(""), new))
+                rendered.set_file(new, None)
+        return self._compared_with(rendered.tree(""))
 
     @cached_property
     def _with_own_settings(self) -> DifferenceIndex:
@@ -134,7 +144,19 @@ class Losses:
         # Upstream may remove what a step has worked on, but a successor should get the same work.
         added = (other for other in self._changes if other.before is MISSING)
         successors = (other for other in added if _are_siblings(change.place, other.place))
-        return any(successor in self._as_upstream_renders_it for successor in successors)
+        return any(
+            successor in self._as_upstream_renders_it or self._lacks_own_field(successor, location)
+            for successor in successors
+        )
+
+    def _lacks_own_field(self, successor: Difference, removed: Location) -> bool:
+        """One of the team's steps can miss the successor of an item while another reaches it."""
+        if not removed.path:
+            return False  # a resource's value is a hash
+        inside = self._as_upstream_rendered_it.within(removed)
+        own_fields = (d.place.path[len(removed.path) :] for d in inside if d.after is MISSING)
+        item = to_plain(successor.after)
+        return any(not field_values(item, format_path(field)) for field in own_fields)
 
     def _deleted_by_hand(self, added: list[Difference]) -> Iterator[Difference]:
         """Output that no earlier version had was not deleted: the copy was never rendered."""
@@ -179,12 +201,18 @@ def _is_explained(change: Difference, decided: Iterable[Decision]) -> bool:
         there = Location.of(decision, decision.result)
         if there.contains(location) or location.contains(there):
             return True
-        setting = decision.local
-        is_replaced = isinstance(setting, str | Typed) and decision.result != setting
-        text = str(to_plain(setting)) if is_replaced else ""
-        if text and text in str(to_plain(change.before)):
+        if _follows_setting(change, decision):
             return True
     return False
+
+
+def _follows_setting(change: Difference, setting: Decision) -> bool:
+    """Return whether a value loses the text that a decision replaces, and gains the new one."""
+    old, new, before, after = (
+        str(to_plain(value)) if isinstance(value, str | Typed) else ""
+        for value in (setting.local, setting.result, change.before, change.after)
+    )
+    return bool(old) and old != new and old in before and new in after
 
 
 def _are_siblings(one: Decision, other: Decision) -> bool:
