@@ -55,15 +55,27 @@ class ResourceChange(NamedTuple):
     difference: Difference
 
 
+class Use(IntEnum):
+    """The strongest evidence in the repository that a package is deployed."""
+
+    NONE = 0
+    OVERLAY = 1
+    UNLISTED_DEPLOYER = 2
+    """The nearest kustomization leaves its file out, so it may never reach a cluster."""
+    DEPLOYER = 3
+
+
 class Deployed(NamedTuple):
     """resources: the sorted texts of each, one for every build. problem: why they are unknown.
 
     pause: why a deployer does not apply them.
+    missing_use: the use that it would have if the nearest kustomization did not leave it out.
     """
 
     resources: Mapping[SourceName, Sequence[str]] = {}
     problem: str = ""
     pause: str = ""
+    missing_use: Use = Use.NONE
 
     def changes_to(self, later: Deployed, names: Iterable[SourceName]) -> Iterator[ResourceChange]:
         """Yield each difference by value in some resources."""
@@ -80,7 +92,7 @@ class Deployed(NamedTuple):
     def is_same_as(self, other: Deployed) -> bool:
         """Comments and formatting deploy nothing."""
         changes = self.changes_to(other, {*self.resources, *other.resources})
-        return (self.problem, self.pause) == (other.problem, other.pause) and not any(changes)
+        return self._replace(resources={}) == other._replace(resources={}) and not any(changes)
 
 
 @lru_cache(maxsize=1024)  # each follower compares the same versions of its leaders
@@ -98,16 +110,6 @@ def parsed_resource(text: str) -> Manifest:
     """Return one of the texts of a `Deployed`."""
     part = Part(text, "", 1)
     return Manifest(part, document_identity(part))
-
-
-class Use(IntEnum):
-    """The strongest evidence in the repository that a package is deployed."""
-
-    NONE = 0
-    OVERLAY = 1
-    UNLISTED_DEPLOYER = 2
-    """The nearest kustomization leaves its file out, so it may never reach a cluster."""
-    DEPLOYER = 3
 
 
 class Deployment:
@@ -149,6 +151,13 @@ class Deployment:
             return Use.DEPLOYER if is_listed else Use.UNLISTED_DEPLOYER
         return Use.OVERLAY if self.overlays else Use.NONE
 
+    @property
+    def _missing_use(self) -> Use:
+        if (use := self.use) is Use.UNLISTED_DEPLOYER:
+            return Use.DEPLOYER
+        is_left_out = use is Use.NONE and not self._is_listed(self._owner.site.address)
+        return Use.OVERLAY if is_left_out else Use.NONE
+
     def _is_listed(self, file: str) -> bool:
         """Without a kustomization, Flux and Argo CD apply all files of a folder."""
         for folder in (*ancestors(file), ""):
@@ -172,7 +181,7 @@ class Deployment:
     def deployed(self, builder: Builder | None) -> Deployed:
         """Build the package. builder: None if the setting `build` is off."""
         pause = next((deployer.pause for deployer in self._deployers if deployer.pause), "")
-        return self._built(builder)._replace(pause=pause)
+        return self._built(builder)._replace(pause=pause, missing_use=self._missing_use)
 
     def _built(self, builder: Builder | None) -> Deployed:
         if not self._builds:

@@ -14,6 +14,7 @@ from pkgupdate.builds.deployed import (
     Deployment,
     ResourceChange,
     SourceName,
+    Use,
     parsed_resource,
 )
 from pkgupdate.builds.findings import BuildReport
@@ -73,7 +74,8 @@ def compare_with_leaders(plan: Plan, tree: Tree, root: Package, builds: BuildRep
         old, new = (side.deployed(Builder() if plan.builds else None) for side in sides)
         if old.problem or new.problem:  # that is a reason of its own, which a policy can waive
             old, new = (side.files() for side in sides)
-        doubts = _doubts(promotion.runs, _FollowerUpdate(old, new, package.has_new_rules))
+        update = _FollowerUpdate(old, new, sides[1].use, package.has_new_rules)
+        doubts = _doubts(promotion.runs, update)
         name = printable(directory)
         plan.notes = [note for note in plan.notes if note != NOT_COMPARED.in_package(name)]
         plan.notes += (note.in_package(name) for note in doubts or [promotion.note])
@@ -89,7 +91,8 @@ def _doubts(runs: Iterable[LeaderRun], update: _FollowerUpdate) -> list[NamedNot
 
 
 class _FollowerUpdate:
-    def __init__(self, before: Deployed, after: Deployed, has_new_rules: bool) -> None:
+    def __init__(self, before: Deployed, after: Deployed, use: Use, has_new_rules: bool) -> None:
+        self._use = use
         self._before, self._after, self._has_new_rules = before, after, has_new_rules
         self._old_images, self._images = _images(before), _images(after)
         self._new_images = sorted(self._images - self._old_images)
@@ -103,6 +106,9 @@ class _FollowerUpdate:
                     return f"the image was set to `{''.join(earlier)}`, not `{''.join(image)}`"
         if run.deployed is None:
             return ""
+        # If both stages leave it out, something outside the repository deploys them.
+        if Use.NONE < run.deployed.missing_use <= self._use:
+            return "the stage's kustomization lists neither the package nor its deployer"
         running = self._running_in(run.deployed)
         if absent := [f"`{''.join(i)}`" for i in self._new_images if not self._runs(i, running)]:
             return f"nothing that is deployed has the image {abbreviate_names(absent)}"

@@ -150,6 +150,31 @@ def test_the_wait_starts_when_staging_applies_the_version(team, means):
     assert not team.doubt()
 
 
+@pytest.mark.parametrize("path", [OVERLAY, CLUSTER])
+def test_a_package_that_staging_left_out_before_its_update(team, path):
+    team.git("reset", "--hard", team.start)
+    if path == CLUSTER:
+        deployers = {APPS: flux("staging"), "clusters/prod/apps.yaml": flux("prod")}
+        team.copies.commit({**deployers, CLUSTER: overlay("apps.yaml")})
+    listing = overlay("apps.yaml" if path == CLUSTER else "gate/gate.yaml")
+    team.copies.commit({path: overlay()})
+    team.take(STAGING, "1.0.1")
+    team.wait()
+    assert "lists neither the package nor its deployer" in team.doubt()
+    team.copies.commit({path: listing})
+    assert TOO_SHORT in team.doubt()
+    team.wait()
+    assert not team.doubt()
+
+
+def test_stages_that_both_leave_a_package_out_are_judged_by_their_files(team):
+    team.git("reset", "--hard", team.start)
+    team.copies.commit({OVERLAY: overlay(), "prod/kustomization.yaml": overlay()})
+    team.take(STAGING, "1.0.1")
+    team.wait()
+    assert not team.doubt()
+
+
 def test_an_update_during_a_suspension_counts_once_that_ends(team):
     team.git("reset", "--hard", team.start)
     team.copies.commit({APPS: flux("staging", suspend=True)})
