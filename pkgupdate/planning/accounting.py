@@ -19,6 +19,7 @@ from pkgupdate.kptfile import is_kptfile
 from pkgupdate.kptfile.kptfile import read_kptfile
 from pkgupdate.kptfile.rewrite import set_tracking
 from pkgupdate.merge.decisions import Decision, Kind, Rule, Subject
+from pkgupdate.merge.resource_id import parse_resource_id
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.comparison import Difference, diff_changes
 from pkgupdate.package.difference_index import DifferenceIndex, Location, location_of
@@ -149,6 +150,8 @@ class _Comparison:
             real = here[0]
             original = real.before if decision.kind is Kind.APPLIED else decision.original
             decision = decision._replace(original=original, local=real.before, result=real.after)
+            if decision.kind is Kind.APPLIED and decision.is_whole and real.after is MISSING:
+                decision = decision._replace(upstream=MISSING)  # or it would count as replaced
         elif decision.kind is Kind.COLLISION or (decision.kind is Kind.WITHHELD and not here):
             decision = self._with_values_of_files(decision)
         else:
@@ -164,6 +167,18 @@ class _Comparison:
     def _cause(self, location: Location) -> Rule:
         is_by_rules = self._by_rules.touches(location) or is_policy_file(location.file)
         return Rule.CUSTOMIZED if is_by_rules else Rule.RENDERED
+
+    def _is_upstream_rename(self, difference: Difference) -> bool:
+        """With a new namespace too, a renamed resource is compared as one deleted and one added."""
+        if difference.before is not MISSING or not difference.place.is_whole:
+            return False
+        added = parse_resource_id(difference.place.resource)
+        renames = (d for d in self._by_merges if d.place.path == ("metadata", "name"))
+        return any(
+            (parse_resource_id(rename.place.resource).kind, rename.after)
+            == (added.kind, added.name)
+            for rename in renames
+        )
 
     def _with_values_of_files(self, decision: Decision) -> Decision:
         change = self._written.get(decision.file)
@@ -183,7 +198,7 @@ class _Comparison:
                 continue
             # Upstream's own removal of a waiver is the only deletion in a policy file.
             is_waiver = is_policy_file(difference.place.file) and difference.after is MISSING
-            if is_waiver or difference in self._by_merges:
+            if is_waiver or difference in self._by_merges or self._is_upstream_rename(difference):
                 yield difference.place
             else:
                 yield difference.place._replace(rule=self._cause(location_of(difference)))

@@ -249,6 +249,27 @@ def test_a_loss_is_found_in_a_moved_file_with_a_namespace_of_ours(fork, registry
 
 
 @pytest.mark.integration
+@pytest.mark.parametrize("options", [(), ("--render",)])
+def test_a_rename_during_a_new_namespace_rule_is_upstreams_change(fork, options):
+    def release(name, ref):
+        service = deployment(name) | {"apiVersion": "v1", "kind": "Service"}
+        service["spec"] = {"ports": [{"port": 443}], "selector": {"app": "web"}}
+        ingress = deployment("door") | {"apiVersion": "networking.k8s.io/v1", "kind": "Ingress"}
+        ingress["spec"] = {"defaultBackend": {"service": {"name": name}}}
+        fork.release(texts({"Kptfile": [kptfile()], "web.yaml": [service, ingress]}), ref)
+
+    release("menu", "v1.0.0")
+    fork.get("v1.0.0")
+    fork.edit({"pkgupdate.yaml": POLICY + "customize: {namespaces: {shop: old}, labels: {a: b}}"})
+    audited_update(fork, "v1.0.0")
+    fork.edit({"pkgupdate.yaml": POLICY + "customize: {namespaces: {shop: new}}"})
+    release("shop-menu", "v1.0.1")
+    decisions = audited_update(fork, "v1.0.1", *options)["decisions"]
+    assert "rendered" not in {decision["rule"] for decision in decisions}
+    assert "layout" not in {decision["note"] for decision in decisions}
+
+
+@pytest.mark.integration
 def test_a_change_by_the_pipeline_is_not_attributed_to_either_side(fork):
     rendered_fork(fork, "replicas")
     change(fork, "web.yaml", lambda web: web["spec"].update(replicas=9))

@@ -13,7 +13,7 @@ from typing import Final
 
 from pkgupdate.document.values import MISSING, Typed, to_plain
 from pkgupdate.errors import PackageError
-from pkgupdate.field_paths import format_path
+from pkgupdate.field_paths import format_path, positional_segments
 from pkgupdate.functions.kpt_render import RenderSettings
 from pkgupdate.functions.steps import steps_in_order
 from pkgupdate.kptfile import is_kptfile
@@ -155,6 +155,8 @@ class Losses:
             return False  # a resource's value is a hash
         inside = self._as_upstream_rendered_it.within(removed)
         own_fields = (d.place.path[len(removed.path) :] for d in inside if d.after is MISSING)
+        # A position says nothing about where the successor has the same item.
+        own_fields = (field for field in own_fields if not positional_segments(field))
         item = to_plain(successor.after)
         return any(not field_values(item, format_path(field)) for field in own_fields)
 
