@@ -60,17 +60,9 @@ def entry_comments(geometry: Geometry, collection: Collection, index: int) -> Co
             _span_lines(geometry, above), _span_text(geometry, beside), (), opening, closing
         )
     try:
-        head: list[str] = []
-        start = geometry.entry_start(collection, index)
-        if geometry.is_on_own_line(collection, index):
-            lines = geometry.lines(
-                geometry.head_comment_start(collection, index), geometry.line_start(start)
-            )
-            head = [line.strip() for line in lines]
+        head = [line.strip() for line in block_comment_lines(geometry, collection, index, "head")]
         span = geometry.line_comment(collection, index)
-        foot = geometry.lines(
-            geometry.entry_content_end(collection, index), geometry.entry_end(collection, index)
-        )
+        foot = block_comment_lines(geometry, collection, index, "foot")
     except SpliceError:
         return NO_COMMENTS
     return Comments(
@@ -80,6 +72,19 @@ def entry_comments(geometry: Geometry, collection: Collection, index: int) -> Co
         opening,
         closing,
     )
+
+
+def block_comment_lines(
+    geometry: Geometry, collection: Collection, index: int, place: CommentPlace
+) -> list[str]:
+    """Return the `head` or `foot` lines of a block entry as written. Raises SpliceError."""
+    if place == "foot":
+        start = geometry.entry_content_end(collection, index)
+        return geometry.lines(start, geometry.entry_end(collection, index))
+    if not geometry.is_on_own_line(collection, index):
+        return []
+    end = geometry.line_start(geometry.entry_start(collection, index))
+    return geometry.lines(geometry.head_comment_start(collection, index), end)
 
 
 def _span_text(geometry: Geometry, span: tuple[int, int] | None) -> str:

@@ -11,8 +11,8 @@ from pkgupdate.document.entry_comments import (
     opening_comment_span,
 )
 from pkgupdate.document.geometry import Geometry, SpliceError, is_block_scalar
-from pkgupdate.document.nodes import Collection, Mapping, Node, Sequence, is_block
-from pkgupdate.document.write.render import indented
+from pkgupdate.document.nodes import Collection, Mapping, Sequence, is_block
+from pkgupdate.document.write.render import UnalignedLine, indented
 from pkgupdate.document.write.splices import Splices
 
 _DEEPER: Final = 2
@@ -116,9 +116,10 @@ class CommentEditor:
         line = geometry.line_start(start)
         if geometry.is_on_own_line(self.collection, index):
             head = geometry.head_comment_start(self.collection, index)
-            self._add_splice(
-                head, line, self._join_lines(lines, geometry.column(start)), leads=True
-            )
+            column = geometry.column(start)
+            if index:
+                lines = self._below_value(index - 1, lines)
+            self._add_splice(head, line, self._join_lines(lines, column), leads=True)
         else:  # beside a dash: the comment goes above the line
             before = geometry.text[line:start]
             column = len(before) - len(before.lstrip(" "))
@@ -150,14 +151,30 @@ class CommentEditor:
         end = geometry.entry_end(collection, index)
         value = collection.entries[index].value
         column = geometry.column(geometry.entry_start(collection, index))
-        foot = column + 2
-        if is_block_scalar(value):
-            foot = column + 1
-        elif is_block(value):
-            foot = max(column + 1, geometry.column(geometry.entry_start(value, 0)))
-            last: Node = value
-            while isinstance(last, Mapping | Sequence) and last.entries:
-                last = last.entries[-1].value
-            if is_block_scalar(last):
-                foot = column + 1  # anything deeper could become its content
-        self._add_splice(start, end, self._join_lines(lines, foot))
+        usual = 2
+        if is_block(value):
+            usual = max(1, geometry.column(geometry.entry_start(value, 0)) - column)
+        if self._block_scalar_depth(index) is not None:
+            usual = 1
+        lines = tuple(
+            line if isinstance(line, UnalignedLine) or not line else UnalignedLine(usual, line)
+            for line in lines
+        )
+        self._add_splice(start, end, self._join_lines(self._below_value(index, lines), column))
+
+    def _below_value(self, index: int, lines: tuple[str, ...]) -> tuple[str, ...]:
+        """Move the first line left if it would otherwise continue the entry's block scalar."""
+        depth = self._block_scalar_depth(index)
+        if depth is None or not lines or not isinstance(lines[0], UnalignedLine):
+            return lines
+        return UnalignedLine(min(lines[0].width, depth + 1), lines[0].text), *lines[1:]
+
+    def _block_scalar_depth(self, index: int) -> int | None:
+        """If an entry ends with a block scalar, return how much deeper that one's entry begins."""
+        outer = self.geometry.column(self.geometry.entry_start(self.collection, index))
+        collection = self.collection
+        while is_block(value := collection.entries[index].value):
+            collection, index = value, len(value.entries) - 1
+        if not is_block_scalar(value):
+            return None
+        return self.geometry.column(self.geometry.entry_start(collection, index)) - outer

@@ -30,8 +30,13 @@ def document_comment(document: Document, place: DocumentCommentPlace) -> tuple[s
     if place in ("opening", "closing"):
         span = _bracket_comment_span(document, place)
         return tuple(line.strip() for line in document.geometry.lines(*span)) if span else ()
+    return tuple(line.strip() for line in outer_comment_lines(document, place))
+
+
+def outer_comment_lines(document: Document, place: DocumentCommentPlace) -> list[str]:
+    """Return the lines of the `header` or `end` comment as written."""
     first, last = _comment_lines_range(document.geometry, *_comment_area(document, place))
-    return tuple(line.strip() for line in document.geometry.lines(first, last))
+    return document.geometry.lines(first, last)
 
 
 def can_hold_comment(document: Document, place: DocumentCommentPlace) -> bool:

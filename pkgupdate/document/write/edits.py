@@ -117,6 +117,7 @@ class SetComment:
     """Set or (empty `lines`) remove a comment of entry `index`; `lines` begin with ``#``.
 
     A line comment may include leading whitespace; otherwise the existing spacing is kept.
+    An `UnalignedLine` above or below a block entry is indented relative to that entry.
     """
 
     collection: Collection
@@ -128,8 +129,8 @@ class SetComment:
 class SetDocumentComment(NamedTuple):
     """Set or (empty `lines`) remove a comment that belongs to the document as a whole.
 
-    lines: each begins with ``#`` or is empty. is_parted: whether a blank line separates a header,
-    or a new end comment, from the entries.
+    lines: each is a comment, as it is to be indented, or empty. is_parted: whether a blank line
+    separates a header, or a new end comment, from the entries.
     """
 
     place: DocumentCommentPlace

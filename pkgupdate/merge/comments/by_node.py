@@ -45,6 +45,7 @@ from pkgupdate.document.write.edits import (
 )
 from pkgupdate.field_paths import Path, Segment
 from pkgupdate.merge.comments.attachment import EntryId
+from pkgupdate.merge.comments.columns import place_document_comment, place_entry_comment
 from pkgupdate.merge.decisions import Decision, FreeValue, Kind, Rule, Subject
 from pkgupdate.merge.judge import Verdict, note_decision
 from pkgupdate.merge.policy import OnConflict
@@ -113,8 +114,7 @@ def _merge_entry_comments(
             continue
         is_opening = place == "line" and comments.local.line != beside
         edit = partial(SetComment, collection, position, "opening" if is_opening else place)
-        gap = _line_comment_spacing(sides) if place == "line" else ""
-        merge_comment(record, lines, path, subject, partial(_edit_with_spacing, edit, gap))
+        merge_comment(record, lines, path, subject, partial(_edit_with_spacing, edit, sides, place))
 
 
 def _line_comment_spacing(sides: SlotSides) -> str:
@@ -135,8 +135,14 @@ def _line_comment_spacing(sides: SlotSides) -> str:
 
 
 def _edit_with_spacing(
-    edit: Callable[[tuple[str, ...]], Edit], gap: str, lines: tuple[str, ...]
+    edit: Callable[[tuple[str, ...]], Edit],
+    sides: SlotSides,
+    place: CommentPlace,
+    lines: tuple[str, ...],
 ) -> Edit:
+    if place in ("head", "foot"):
+        return edit(place_entry_comment(sides, place, lines))
+    gap = _line_comment_spacing(sides) if place == "line" else ""
     return edit(tuple(gap + line for line in lines))
 
 
@@ -224,9 +230,19 @@ def merge_document_comments(record: Record, documents: Sides[Document | None]) -
         if _only_upstream_changed(lines) and not can_hold_comment(local, place):
             _note_unplaced_comment(record, lines, (), subject)
             continue
-        parted = place in ("header", "end") and _needs_blank_line(place, lines, documents)
-        edit: Callable[[Lines[str]], Edit] = partial(SetDocumentComment, place, is_parted=parted)
-        merge_comment(record, lines, (), subject, edit)
+        merge_comment(record, lines, (), subject, partial(_document_edit, documents, place, lines))
+
+
+def _document_edit(
+    documents: Sides[Document | None],
+    place: DocumentCommentPlace,
+    versions: Sides[tuple[str, ...]],
+    lines: tuple[str, ...],
+) -> Edit:
+    if place not in ("header", "end"):
+        return SetDocumentComment(place, lines, is_parted=False)
+    placed = place_document_comment(documents, place, lines)
+    return SetDocumentComment(place, placed, _needs_blank_line(place, versions, documents))
 
 
 def _needs_blank_line(

@@ -61,16 +61,19 @@ def fill_comment_gaps(
             current.append(_Gap(start - above[0] - 1, end - above[0] - 1, sides))
         if not current and (floating := [line for line in by_field if line.strip() in unplaced]):
             current = [_Gap(len(by_line), len(by_line), Sides(*[floating] * 3))]
-        found += (
-            _merge_lines_between_entries(by_line, by_field, current, unplaced | extra)
-            + theirs[j : j + 1]
-        )
+        entry = theirs[j : j + 1]
+        found += _merge_lines_between_entries(by_line, by_field, current, unplaced | extra, entry)
+        found += entry
         above = i, j
     return "".join(found)
 
 
 def _merge_lines_between_entries(
-    by_line: list[str], by_field: list[str], gaps: Sequence[_Gap], known: frozenset[str]
+    by_line: list[str],
+    by_field: list[str],
+    gaps: Sequence[_Gap],
+    known: frozenset[str],
+    next_entry: list[str],
 ) -> list[str]:
     """Merge the lines between two aligned content lines. `known` lists extra comments to keep."""
     start = min((gap.start for gap in gaps), default=len(by_line))
@@ -83,7 +86,7 @@ def _merge_lines_between_entries(
     if len(gaps) == 1:
         (*_, sides) = gaps[0]
         by_field = _dedupe_leading_comment(by_field, sides)
-        both = _concatenate_additions(*sides)
+        both = _concatenate_additions(sides, below + next_entry)
         in_order = list if sides.original else sorted  # additions may be in any order
         if both and in_order(content_lines(both)) == in_order(content_lines(by_field)):
             return above + both + below
@@ -146,11 +149,12 @@ def _surviving_lines(sides: Sides[list[str]], merged: list[str]) -> set[str]:
     return {*(upstream + local - original), *(with_entries & local.keys())}
 
 
-def _concatenate_additions(original: list[str], upstream: list[str], local: list[str]) -> list[str]:
+def _concatenate_additions(sides: Sides[list[str]], below: list[str]) -> list[str]:
     """Join both sides' additions at one position; empty if their order is ambiguous.
 
     Items that continue the section above come before those that start a new section.
     """
+    original, upstream, local = sides
     if original:
         if (upstream + local).count(original[0]) != 1:
             return []
@@ -160,7 +164,7 @@ def _concatenate_additions(original: list[str], upstream: list[str], local: list
             return changed + local[len(ours or []) :] + upstream[len(theirs or []) :]
         stays = changed in (upstream, local) or not any(map(is_content_line, original))
         return [*surround_with_additions(*map(tuple, (original, upstream, local)))] if stays else []
-    if any(is_comment(_first_nonblank(side[::-1])) for side in (upstream, local)):
+    if any(_may_end_with_heading(side, below) for side in (upstream, local)):
         return []
     if any(is_comment(line) and line in local for line in upstream):
         return []  # a shared heading covers both additions
@@ -171,6 +175,20 @@ def _concatenate_additions(original: list[str], upstream: list[str], local: list
         return []  # both sides start a new section
     cut = next(i for i, line in enumerate(first) if not is_content_line(line))
     return first[:cut] + second + first[cut:]
+
+
+def _may_end_with_heading(added: list[str], below: list[str]) -> bool:
+    """Return whether the last comment of an addition may describe the lines below it.
+
+    An example does not: it touches the entry above, and a blank line or the file's end follows.
+    """
+    tail = [*takewhile(lambda line: not is_content_line(line), reversed(added))][::-1]
+    if not any(map(is_comment, tail)):
+        return False
+    after = [*dropwhile(is_comment, tail)]
+    if len(tail) == len(added) or any(map(is_comment, after)):
+        return True
+    return not all(map(str.isspace, (after + below)[:1]))
 
 
 def _replacement_lines(original: list[str], side: list[str]) -> list[str] | None:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Mapping
 from itertools import chain, product
 from typing import Final
@@ -9,14 +10,14 @@ from typing import Final
 from pkgupdate.document.values import Value, key_text
 from pkgupdate.document.write.edits import SetKey
 from pkgupdate.field_paths import Path
-from pkgupdate.matching.engine import Matcher, Pairs, Pass
+from pkgupdate.matching.engine import Evidence, Matcher, Pairs, Pass
 from pkgupdate.matching.thresholds import MAX_RENAME_PAIRS
 from pkgupdate.merge.decisions import Kind, Rule
 from pkgupdate.merge.judge import Allowed, Restriction
 from pkgupdate.merge.match.guesses import HeuristicMatches
 from pkgupdate.merge.match.item_references import has_new_reference
 from pkgupdate.merge.match.maps import map_fields
-from pkgupdate.merge.match.same_item import has_same_content, scalar_leaves
+from pkgupdate.merge.match.same_item import has_same_content, is_edit_of_same_value, scalar_leaves
 from pkgupdate.merge.record import Record
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.slots import Slot, SlotSides, slot_collection
@@ -51,13 +52,53 @@ KEY_PASSES: Final[tuple[Pass[KeyMatcher, str]]] = (
 )
 
 
+def _keys_renamed_alike(fields: Sides[Mapping[Value, Value]]) -> list[Sides[Value]]:
+    """Return the keys of each collection that both sides moved to the same new key.
+
+    Both agree on the key, so only its original is at stake: without it, each side's edits would
+    count as additions.
+    """
+    original, upstream, local = fields
+    gone = [key for key in original if key not in upstream and key not in local]
+    added = [key for key in local if key in upstream and key not in original]
+    differing = [key for key in added if upstream[key] != local[key]]
+    if len(gone) * len(differing) > MAX_RENAME_PAIRS:
+        return []
+    pairs = [
+        (old, new)
+        for old, new in product(gone, differing)
+        if all(_is_edited_collection(original[old], side[new]) for side in (upstream, local))
+    ]
+    uses = Counter(chain.from_iterable(pairs))
+    return [Sides(old, new, new) for old, new in pairs if uses[old] == uses[new] == 1]
+
+
+def _is_edited_collection(old: Value, new: Value) -> bool:
+    is_collection = isinstance(old, dict | list) and type(old) is type(new)
+    return is_collection and is_edit_of_same_value(old, new)
+
+
 def renamed_keys(
     sides: SlotSides, schema: Schema, path: Path, guesses: HeuristicMatches
 ) -> list[Sides[Value]]:
     """Return the three keys of each renamed entry, unless a new reference needs the old key."""
-    original, upstream, local = sides.map(map_fields)
-    if original.keys() <= upstream.keys() & local:
+    fields = sides.map(map_fields)
+    if fields.original.keys() <= fields.upstream.keys() & fields.local:
         return []
+    found = _keys_matched_by_content(sides, schema, path, guesses)
+    taken = {*chain.from_iterable(found)}
+    by = Evidence(KEY_PASSES[0].name, KEY_PASSES[0].basis)
+    for keys in filter(taken.isdisjoint, _keys_renamed_alike(Sides(*fields))):
+        values = Sides(*(side[key] for side, key in zip(fields, keys, strict=True)))
+        if guesses.follows_renamed_key(keys, values, path, by):
+            found.append(keys)
+    return found
+
+
+def _keys_matched_by_content(
+    sides: SlotSides, schema: Schema, path: Path, guesses: HeuristicMatches
+) -> list[Sides[Value]]:
+    original, upstream, local = sides.map(map_fields)
     theirs, ours = (KeyMatcher(original, side).run_passes(KEY_PASSES) for side in (upstream, local))
     if not (evidence := theirs.evidence | ours.evidence) or (
         schema.is_known and schema.shape != "map"

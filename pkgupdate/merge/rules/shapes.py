@@ -13,6 +13,7 @@ from pkgupdate.merge.policy import OnConflict
 from pkgupdate.merge.rules import maps
 from pkgupdate.merge.rules.additions import both_added_atomic_list
 from pkgupdate.merge.rules.context import Node
+from pkgupdate.merge.rules.removals import removals_empty_access_list
 from pkgupdate.merge.rules.secrets import is_resealed, is_sealed_for_other_target
 from pkgupdate.merge.rules.setters import is_setter_list
 from pkgupdate.merge.slots import is_alias, is_list, is_map, same_value
@@ -109,6 +110,8 @@ def _choose_merge_by_entry(node: Node) -> Shape | None:
         return None
     if matching.is_replaced or matching.one_side_replaced_backends(node.path):
         return Shape("atomic", collision=Rule.LIST_REPLACED)
+    if removals_empty_access_list(node, matching):
+        return _ATOMIC
     return Shape("items", matching)
 
 
