@@ -178,7 +178,7 @@ def release_notes_lines(report: Report, folder: str = "") -> Iterator[str]:
             # Many packages never have notes. That matters only if a reader could look for them.
             if package.release_notes or missing.url:
                 page = missing.url and f"; see {missing.url}"
-                yield printable(f"{label}: none were found for {missing.text}{page}")
+                yield printable(f"no {label} were found for {missing.text}{page}")
         for what, why, url in package.unread_notes:
             yield printable(f"{label}: could not read {what} ({why}){url and f'; see {url}'}")
 
