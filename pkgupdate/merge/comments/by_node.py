@@ -45,7 +45,6 @@ from pkgupdate.document.write.edits import (
 )
 from pkgupdate.field_paths import Path, Segment
 from pkgupdate.merge.comments.attachment import EntryId
-from pkgupdate.merge.comments.columns import place_document_comment, place_entry_comment
 from pkgupdate.merge.decisions import Decision, FreeValue, Kind, Rule, Subject
 from pkgupdate.merge.judge import Verdict, note_decision
 from pkgupdate.merge.policy import OnConflict
@@ -141,6 +140,8 @@ def _edit_with_spacing(
     lines: tuple[str, ...],
 ) -> Edit:
     if place in ("head", "foot"):
+        from pkgupdate.merge.comments.columns import place_entry_comment
+
         return edit(place_entry_comment(sides, place, lines))
     gap = _line_comment_spacing(sides) if place == "line" else ""
     return edit(tuple(gap + line for line in lines))
@@ -241,6 +242,8 @@ def _document_edit(
 ) -> Edit:
     if place not in ("header", "end"):
         return SetDocumentComment(place, lines, is_parted=False)
+    from pkgupdate.merge.comments.columns import place_document_comment
+
     placed = place_document_comment(documents, place, lines)
     return SetDocumentComment(place, placed, _needs_blank_line(place, versions, documents))
 

@@ -8,12 +8,11 @@ from typing import Final, Literal, NamedTuple
 from pkgupdate.merge.decisions import Kind, Rule
 from pkgupdate.merge.judge import Allowed
 from pkgupdate.merge.match.maps import has_duplicate_key, repeated_key_error
-from pkgupdate.merge.match.rows import ListMatching
+from pkgupdate.merge.match.rows import ListMatching, list_items
 from pkgupdate.merge.policy import OnConflict
 from pkgupdate.merge.rules import maps
 from pkgupdate.merge.rules.additions import both_added_atomic_list
 from pkgupdate.merge.rules.context import Node
-from pkgupdate.merge.rules.removals import removals_empty_access_list
 from pkgupdate.merge.rules.secrets import is_resealed, is_sealed_for_other_target
 from pkgupdate.merge.rules.setters import is_setter_list
 from pkgupdate.merge.slots import is_alias, is_list, is_map, same_value
@@ -110,9 +109,19 @@ def _choose_merge_by_entry(node: Node) -> Shape | None:
         return None
     if matching.is_replaced or matching.one_side_replaced_backends(node.path):
         return Shape("atomic", collision=Rule.LIST_REPLACED)
-    if removals_empty_access_list(node, matching):
+    if _removals_empty_access_list(node, matching):
         return _ATOMIC
     return Shape("items", matching)
+
+
+def _removals_empty_access_list(node: Node, matching: ListMatching) -> bool:
+    """Return whether only the removals of both sides together empty a list that limits access."""
+    is_emptied = all(row.original is not None and None in row for row in matching.rows)
+    if not (is_emptied and all(map(list_items, node.sides))):
+        return False
+    from pkgupdate.merge.rules.access_lists import limits_access
+
+    return limits_access(node)
 
 
 SHAPE_RULES: Final[tuple[tuple[Callable[[Node], Shape | None], str | None], ...]] = (

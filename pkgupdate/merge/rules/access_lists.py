@@ -1,25 +1,18 @@
-"""The rule for lists from which both sides removed items."""
+"""Recognize the lists that limit access."""
 
 from __future__ import annotations
 
 from pkgupdate import profiles
 from pkgupdate.merge.match.item_names import matches_profile_pattern
-from pkgupdate.merge.match.rows import ListMatching, list_items
 from pkgupdate.merge.rules.context import Node
 
 
-def removals_empty_access_list(node: Node, matching: ListMatching) -> bool:
-    """Return whether only the removals of both sides together empty a list that limits access.
+def limits_access(node: Node) -> bool:
+    """Return whether a list says who may do what.
 
     Empty, such a list is invalid, like the `resources` of a role, or allows everything, like its
     `resourceNames`.
     """
-    if any(row.original is None or None not in row for row in matching.rows):
-        return False
-    return all(map(list_items, node.sides)) and _limits_access(node)
-
-
-def _limits_access(node: Node) -> bool:
     if matches_profile_pattern("allow_list_pattern", ".".join(map(str, node.path[-2:]))):
         return True
     local = node.record.documents.local
