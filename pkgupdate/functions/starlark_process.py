@@ -12,6 +12,8 @@ import resource
 import sys
 import time
 from ast import literal_eval
+from contextlib import suppress
+from pathlib import Path
 from threading import Thread
 from typing import Any, Final
 
@@ -126,13 +128,17 @@ def _reject_nul(data: Any) -> None:
 
 
 def _peak_memory() -> int:
+    # On Linux, `getrusage` starts its count at the parent's peak.
+    with suppress(OSError):
+        if peak := re.search(rb"VmHWM:\s*(\d+) kB", Path("/proc/self/status").read_bytes()):
+            return int(peak[1]) * 1024
     unit = 1 if sys.platform == "darwin" else 1024
     return resource.getrusage(resource.RUSAGE_SELF).ru_maxrss * unit
 
 
 def _watch(parent: int, max_bytes: int) -> None:
     """End the process when its command is gone, or when it uses too much memory."""
-    limit = max(max_bytes, _peak_memory())  # Linux starts the count at the parent's peak
+    limit = max(max_bytes, _peak_memory())
     while os.getppid() == parent and _peak_memory() <= limit:
         time.sleep(0.02)
     os._exit(1)

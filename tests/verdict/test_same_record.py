@@ -20,6 +20,7 @@ from pkgupdate.report import as_json
 from pkgupdate.report.decision_json import decision_json
 from pkgupdate.report.report import Report
 from pkgupdate.report.verdict import decide_verdict
+from pkgupdate.verdict.notes import Note
 from pkgupdate.verdict.versions import VersionStep
 from tests.support.example import git
 from tests.support.forks import POLICY, config_map
@@ -179,6 +180,11 @@ def test_every_way_records_the_same_facts(way, report_of, monkeypatch):
     report = report_of(*WAYS[way])
     assert len(report.steps) == (2 if "walk" in way else 0)
     actual = comparable(report)
+    if "walk" in way:  # it takes v1.1.0 too, and looks for that release's notes
+        [skip] = (note for note in expected["notes"] if note[0] is Note.SKIPS_MINOR_VERSIONS)
+        expected["notes"].remove(skip)
+        [target] = expected[":missing_notes"]
+        expected[":missing_notes"] = (target._replace(versions=("v1.1.0",)), target)
     assert actual.keys() == expected.keys()
     for name, value in expected.items():
         assert actual[name] == value, name

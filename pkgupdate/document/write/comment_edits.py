@@ -24,6 +24,22 @@ def pad_line_comment(comment: str, gap: str = " ") -> str:
     return comment if comment[:1].isspace() else gap + comment
 
 
+def foot_lines(lines: tuple[str, ...], usual: int, limit: int | None) -> tuple[str, ...]:
+    """Indent a comment relative to the entry above: `usual`, unless a line has its own indent."""
+    placed = tuple(
+        line if isinstance(line, UnalignedLine) or not line else UnalignedLine(usual, line)
+        for line in lines
+    )
+    return _limit_first_line(placed, limit)
+
+
+def _limit_first_line(lines: tuple[str, ...], limit: int | None) -> tuple[str, ...]:
+    """Move the first line left to `limit`, so that it does not continue a block scalar."""
+    if limit is None or not lines or not isinstance(lines[0], UnalignedLine):
+        return lines
+    return UnalignedLine(min(lines[0].width, limit), lines[0].text), *lines[1:]
+
+
 class CommentEditor:
     """Edits comments of the entries of one collection."""
 
@@ -118,7 +134,7 @@ class CommentEditor:
             head = geometry.head_comment_start(self.collection, index)
             column = geometry.column(start)
             if index:
-                lines = self._below_value(index - 1, lines)
+                lines = _limit_first_line(lines, self._comment_limit(index - 1))
             self._add_splice(head, line, self._join_lines(lines, column), leads=True)
         else:  # beside a dash: the comment goes above the line
             before = geometry.text[line:start]
@@ -154,27 +170,16 @@ class CommentEditor:
         usual = 2
         if is_block(value):
             usual = max(1, geometry.column(geometry.entry_start(value, 0)) - column)
-        if self._block_scalar_depth(index) is not None:
-            usual = 1
-        lines = tuple(
-            line if isinstance(line, UnalignedLine) or not line else UnalignedLine(usual, line)
-            for line in lines
-        )
-        self._add_splice(start, end, self._join_lines(self._below_value(index, lines), column))
+        limit = self._comment_limit(index)
+        lines = foot_lines(lines, usual if limit is None else 1, limit)
+        self._add_splice(start, end, self._join_lines(lines, column))
 
-    def _below_value(self, index: int, lines: tuple[str, ...]) -> tuple[str, ...]:
-        """Move the first line left if it would otherwise continue the entry's block scalar."""
-        depth = self._block_scalar_depth(index)
-        if depth is None or not lines or not isinstance(lines[0], UnalignedLine):
-            return lines
-        return UnalignedLine(min(lines[0].width, depth + 1), lines[0].text), *lines[1:]
-
-    def _block_scalar_depth(self, index: int) -> int | None:
-        """If an entry ends with a block scalar, return how much deeper that one's entry begins."""
+    def _comment_limit(self, index: int) -> int | None:
+        """If an entry ends with a block scalar, return the deepest indent that is outside it."""
         outer = self.geometry.column(self.geometry.entry_start(self.collection, index))
         collection = self.collection
         while is_block(value := collection.entries[index].value):
             collection, index = value, len(value.entries) - 1
         if not is_block_scalar(value):
             return None
-        return self.geometry.column(self.geometry.entry_start(collection, index)) - outer
+        return self.geometry.column(self.geometry.entry_start(collection, index)) - outer + 1

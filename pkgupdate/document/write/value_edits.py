@@ -5,9 +5,9 @@ from __future__ import annotations
 from pkgupdate.document.entry_comments import CommentPlace
 from pkgupdate.document.geometry import Geometry, is_block_scalar
 from pkgupdate.document.nodes import Collection, Mapping, Sequence, is_block
-from pkgupdate.document.write.comment_edits import pad_line_comment
+from pkgupdate.document.write.comment_edits import foot_lines, pad_line_comment
 from pkgupdate.document.write.fragment import Fragment, FragmentBuilder
-from pkgupdate.document.write.render import indented
+from pkgupdate.document.write.render import UnalignedLine, indented
 from pkgupdate.document.write.splices import Splices
 from pkgupdate.util.lines import indent_width
 from pkgupdate.util.regex import regex
@@ -138,7 +138,8 @@ class ValueEditor:
                 if new.is_block_scalar
                 else 2
             )
-            foot = self._foot_comments(collection, index, indent)
+            is_multiline = bool(new.lines) or new.is_block_scalar
+            foot = self._foot_comments(collection, index, indent, is_multiline=is_multiline)
             end = below = geometry.entry_end(collection, index)
         if new.lines:
             if not is_block(value) and not foot:
@@ -226,16 +227,24 @@ class ValueEditor:
             return gap + old
         return pad_line_comment(pending[0], gap or " ") if pending else ""
 
-    def _foot_comments(self, collection: Collection, index: int, indent: int) -> list[str]:
+    def _foot_comments(
+        self, collection: Collection, index: int, indent: int, *, is_multiline: bool = True
+    ) -> list[str]:
         """Return the new comments below a value, or else the existing ones."""
         geometry = self.geometry
         begin, end = (
             geometry.entry_content_end(collection, index),
             geometry.entry_end(collection, index),
         )
-        here = tuple(line.strip() for line in geometry.lines(begin, end) if line.strip())
-        column = geometry.column(geometry.entry_start(collection, index)) + max(indent, 1)
-        return indented(list(self.comments.pop((index, "foot"), here)), column)
+        column = geometry.column(geometry.entry_start(collection, index))
+        here = tuple(
+            UnalignedLine(indent_width(line) - column, line.strip())
+            for line in geometry.lines(begin, end)
+            if line.strip()
+        )
+        lines = self.comments.pop((index, "foot"), here)
+        usual = max(indent, 1)
+        return indented(list(foot_lines(lines, usual, usual if is_multiline else None)), column)
 
 
 def _without_anchor(lines: list[str], anchor: str) -> list[str]:

@@ -66,3 +66,12 @@ def test_each_added_key_keeps_its_example(rest):
     merged = merge_yaml(start + rest, start + theirs + rest, start + ours + rest)
 
     assert merged.text == start + ours + theirs + rest
+
+
+def test_an_example_keeps_its_depth_when_its_value_is_replaced():
+    example = "  # a:\n    # b: 1\nc: {}\n"
+    original, local = ("x: none\n" + example.format(c) for c in (1, 2))
+
+    merged = merge(original, "x:\n  y: 1\n" + example.format(1), local)
+
+    assert merged.text == "x:\n  y: 1\n" + example.format(2)
