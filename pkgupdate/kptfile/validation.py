@@ -55,7 +55,7 @@ _KPTFILE: Final = {
 class Problem(NamedTuple):
     """A validation error. `section` and `position` locate its function, if it has one.
 
-    may_be_new: it is only a field that a newer kpt may know, and no mistake as far as we can tell.
+    may_be_new: the field is unknown but looks like no typo, so a newer kpt may have added it.
     """
 
     message: str

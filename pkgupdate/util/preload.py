@@ -39,6 +39,7 @@ MODULES: Final[dict[Step, tuple[str, ...]]] = {
         "pkgupdate.report.text",
     ),
     # What many updates need after the merge. Only a wait for a server is long enough for these.
+    # They cost CPU time, but shorten the update: see the start-up figures in docs/measurements.md.
     "check": (
         "pkgupdate.profiles.common",
         "pkgupdate.upstream.moves",

@@ -159,7 +159,7 @@ def test_every_written_file_is_synced_once(up: Repo, use: Repo, changed: int) ->
     assert calls.count("fsync") == files + 4
 
 
-def modules(*arguments: str, own: int = 196) -> set[str]:
+def modules(*arguments: str, own: int = 195) -> set[str]:
     """Return the heavy modules that a run loads. `own` limits pkgupdate's, without its folders."""
     code = (
         "import sys; from pkgupdate.cli import main\n"

@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Final, TypeAlias
 
 from pkgupdate import profiles
 from pkgupdate.document.values import NULL, Value, key_text
-from pkgupdate.field_paths import Keyed, Segment
+from pkgupdate.field_paths import Keyed, Path, Segment
 
 if TYPE_CHECKING:
     from pkgupdate.schema import ListRule, Schema
@@ -27,6 +27,11 @@ profile: Final = partial(profiles.names, "matching")
 def matches_profile_pattern(table: str, field: str) -> bool:
     """Return whether a field name matches a regular expression of the profile table."""
     return any(re.fullmatch(pattern, field) for pattern in profile(table))
+
+
+def has_allow_list_name(path: Path) -> bool:
+    """Return whether a list's name, with its parent's, says that it limits access."""
+    return matches_profile_pattern("allow_list_pattern", ".".join(map(str, path[-2:])))
 
 
 def key_by_merge_keys(rule: ListRule) -> KeyOf:

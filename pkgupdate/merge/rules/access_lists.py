@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from pkgupdate import profiles
-from pkgupdate.merge.match.item_names import matches_profile_pattern
+from pkgupdate.merge.match.item_names import has_allow_list_name
 from pkgupdate.merge.rules.context import Node
 
 
@@ -13,7 +13,7 @@ def limits_access(node: Node) -> bool:
     Empty, such a list is invalid, like the `resources` of a role, or allows everything, like its
     `resourceNames`.
     """
-    if matches_profile_pattern("allow_list_pattern", ".".join(map(str, node.path[-2:]))):
+    if has_allow_list_name(node.path):
         return True
     local = node.record.documents.local
     kind = local.data.get("kind") if local and isinstance(local.data, dict) else None

@@ -13,7 +13,11 @@ from pkgupdate.matching.thresholds import MAX_ITEM_PAIRS
 from pkgupdate.merge.decisions import Kind
 from pkgupdate.merge.match.cli_flags import is_flag, single_flags
 from pkgupdate.merge.match.guesses import lists_subjects_or_tenants
-from pkgupdate.merge.match.item_names import key_by_merge_keys, matches_profile_pattern
+from pkgupdate.merge.match.item_names import (
+    has_allow_list_name,
+    key_by_merge_keys,
+    matches_profile_pattern,
+)
 from pkgupdate.merge.match.near_duplicates import is_near_duplicate
 from pkgupdate.merge.match.rows import Items, ListMatching, Row, list_items
 from pkgupdate.merge.rules.context import Node
@@ -32,10 +36,7 @@ def both_added_atomic_list(node: Node) -> bool:
     if is_list(node.sides.original) or not all(map(is_list, node.sides[1:])):
         return False
     words = [item for side in node.sides for item in list_items(side) if not isinstance(item, dict)]
-    path = ".".join(map(str, node.path[-2:]))
-    is_named = lists_subjects_or_tenants(node.path) or matches_profile_pattern(
-        "allow_list_pattern", path
-    )
+    is_named = lists_subjects_or_tenants(node.path) or has_allow_list_name(node.path)
     is_named |= bool(node.path) and matches_profile_pattern("command_pattern", str(node.path[-1]))
     return bool(words) and not node.schema.list_rule and (is_named or any(map(is_flag, words)))
 

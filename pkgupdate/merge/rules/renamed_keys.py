@@ -52,7 +52,7 @@ KEY_PASSES: Final[tuple[Pass[KeyMatcher, str]]] = (
 )
 
 
-def _keys_renamed_alike(fields: Sides[Mapping[Value, Value]]) -> list[Sides[Value]]:
+def _keys_with_same_rename(fields: Sides[Mapping[Value, Value]]) -> list[Sides[Value]]:
     """Return the keys of each collection that both sides moved to the same new key.
 
     Both agree on the key, so only its original is at stake: without it, each side's edits would
@@ -82,13 +82,13 @@ def renamed_keys(
     sides: SlotSides, schema: Schema, path: Path, guesses: HeuristicMatches
 ) -> list[Sides[Value]]:
     """Return the three keys of each renamed entry, unless a new reference needs the old key."""
-    fields = sides.map(map_fields)
+    fields: Sides[Mapping[Value, Value]] = sides.map(map_fields)
     if fields.original.keys() <= fields.upstream.keys() & fields.local:
         return []
-    found = _keys_matched_by_content(sides, schema, path, guesses)
+    found = _keys_matched_by_content(sides, fields, schema, path, guesses)
     taken = {*chain.from_iterable(found)}
     by = Evidence(KEY_PASSES[0].name, KEY_PASSES[0].basis)
-    for keys in filter(taken.isdisjoint, _keys_renamed_alike(Sides(*fields))):
+    for keys in filter(taken.isdisjoint, _keys_with_same_rename(fields)):
         values = Sides(*(side[key] for side, key in zip(fields, keys, strict=True)))
         if guesses.follows_renamed_key(keys, values, path, by):
             found.append(keys)
@@ -96,9 +96,13 @@ def renamed_keys(
 
 
 def _keys_matched_by_content(
-    sides: SlotSides, schema: Schema, path: Path, guesses: HeuristicMatches
+    sides: SlotSides,
+    fields: Sides[Mapping[Value, Value]],
+    schema: Schema,
+    path: Path,
+    guesses: HeuristicMatches,
 ) -> list[Sides[Value]]:
-    original, upstream, local = sides.map(map_fields)
+    original, upstream, local = fields
     theirs, ours = (KeyMatcher(original, side).run_passes(KEY_PASSES) for side in (upstream, local))
     if not (evidence := theirs.evidence | ours.evidence) or (
         schema.is_known and schema.shape != "map"

@@ -30,6 +30,7 @@ class Probe(NamedTuple):
     """A detector, and a cheap precondition that avoids parsing when it can find nothing.
 
     detect: a function, or `module.function` of this folder, which loads only if `when` holds.
+        Importing them all would slow the merge driver and small updates. A test loads each.
     is_slow: when to run the detector in a worker. Its findings then cannot explain a decision, and
         other detectors cannot see them.
     """
