@@ -14,6 +14,7 @@ _OUR_COMMAND: Final = {
     **dict.fromkeys(("add", "install"), "get"),
     "upgrade": "update",
     "rollback": "undo",
+    "version": "--version",
 }
 _REMOVING: Final = ("remove", "rm", "delete", "uninstall", "untrack")
 _STOP_TRACKING: Final = (

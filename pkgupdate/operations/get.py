@@ -6,7 +6,7 @@ from collections.abc import Callable
 from pathlib import Path
 from typing import NamedTuple
 
-from pkgupdate.errors import UsageError
+from pkgupdate.errors import UpstreamError, UsageError
 from pkgupdate.operations.source_input import source_address
 from pkgupdate.operations.target import split_at_ref_separator
 from pkgupdate.planning.get import SettingsAt, get_package, get_snapshot
@@ -41,9 +41,15 @@ def fetch_new_package(
     if source is None:
         in_git = parse_address(address or "")
         show_task(f"fetching {in_git.redacted()}")
-        return get_package(
-            in_git, dest, run, with_strategy, where=where, for_deployment=for_deployment
-        )
+        try:
+            return get_package(
+                in_git, dest, run, with_strategy, where=where, for_deployment=for_deployment
+            )
+        except UpstreamError as error:
+            if error.code in ("ref-unknown", "directory-missing") and _lacks_host(address or ""):
+                error.why = "an address without a host is a folder of this repository"
+                error.hint = "for another repository, start with its host: github.com/OWNER/REPO"
+            raise
     if strategy or for_deployment:
         raise UsageError(
             "usage",
@@ -55,3 +61,9 @@ def fetch_new_package(
         dest, source = Path(folder), source._replace(version=label or source.version)
     show_task(f"fetching {source.name}")
     return get_snapshot(source, dest, run, settings_at, given, where=where)
+
+
+def _lacks_host(address: str) -> bool:
+    """Return whether an address is like `OWNER/REPO`, and no folder has the name `OWNER`."""
+    owner, slash, _ = address.partition("@")[0].partition("/")
+    return bool(slash) and owner.replace("-", "").isalnum() and not Path(owner).exists()

@@ -60,8 +60,10 @@ class Refs(NamedTuple):
 
         names = [*self.tags, *self.branches]
         last = ref.rpartition("/")[2].lstrip("v")
-        near = dict.fromkeys(n for n in names if n.rpartition("/")[2].lstrip("v") == last)
-        near |= dict.fromkeys(difflib.get_close_matches(ref, names, _MAX_SUGGESTIONS, 0.5))
+        # `1.13` may mean `v1.13.0`, and `1.13.0` may mean `web-chart-1.13.0`.
+        same_version = re.compile(rf"(?:^|[/_@-])v*{re.escape(last)}(?:\.\d+)*$")
+        exact = sorted(filter(same_version.search, names), key=lambda name: not name.endswith(last))
+        near = dict.fromkeys(exact + difflib.get_close_matches(ref, names, _MAX_SUGGESTIONS, 0.5))
         listed = ", ".join(printable(name) for name in list(near)[:_MAX_SUGGESTIONS])
         kind = "version" if is_constraint(ref) else "branch, tag or commit"
         if listed:

@@ -6,6 +6,7 @@ import pytest
 
 from pkgupdate.errors import install_hint
 from pkgupdate.journal.state import PENDING, make_state_directory
+from pkgupdate.upstream.refs import Refs
 from tests.support.command_fixtures import isolated_home, run
 from tests.support.forks import Fork, config_map
 
@@ -29,6 +30,7 @@ def fork(tmp_path, run, monkeypatch):
         ("pkg update shop@v2", "`pkgupdate update`"),
         ("fn render shop", "`pkgupdate render`"),
         ("update --ref v2", "pkgupdate update PKG@VERSION"),
+        ("version", "`pkgupdate --version`"),
         ("updaet", "'update'"),
     ],
 )
@@ -62,3 +64,18 @@ def test_a_missing_extra_is_installed_as_pkgupdate_was(tmp_path, monkeypatch, ma
     monkeypatch.setattr(sys, "prefix", str(tmp_path / "tool"))
     monkeypatch.setattr("importlib.util.find_spec", lambda name: object())
     assert install_hint("a", "b").startswith(start or f"{sys.executable} -m pip install a b")
+
+
+@pytest.mark.parametrize(
+    ("typed", "meant"),
+    [("1.13.0", "web-chart-1.13.0"), ("0.13", "v0.13.0, v0.13.1"), ("mian", "main")],
+)
+def test_an_unknown_ref_leads_to_the_tags_of_that_version(typed, meant):
+    tags = dict.fromkeys(("v0.1.13", "v0.13.0", "v0.13.1", "v11.13.0", "web-chart-1.13.0"), "")
+    error = Refs({"main": ""}, tags, {}).unknown_ref_error(typed, "upstream")
+    assert error.hint.startswith(f"did you mean: {meant}")
+
+
+def test_an_address_without_a_host_is_explained(fork, run):
+    assert "start with its host" in run("get", "acme/shop/deploy@v1").err
+    assert "start with its host" not in run("get", "infra/metallb@v9", "copy").err
