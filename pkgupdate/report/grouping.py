@@ -90,7 +90,7 @@ def group_title(names: Sequence[Name]) -> str:
 def member_names(names: Sequence[Name]) -> list[str]:
     """Return the names without the part that `group_title` shows, workloads first."""
     shared = _shared_part(names)
-    if shared.name:
+    if shared.name or not any(name.name for name in names):  # a kustomization has no name
         return [name.file for name in names]
     ordered = sorted(names, key=lambda name: not is_workload(name.kind))
     return [(name._replace(kind="") if shared.kind else name).text for name in ordered]

@@ -457,6 +457,9 @@ def _render_table(section: Section, page: Page, elsewhere: str) -> Iterator[Text
             yield from page.wrap(
                 Text.assemble("  ", (sign, _STYLES[sign]), " ", (title, "bold")), 4
             )
+            if sign == DELETED and len(row.names) > 1:  # a count does not say what is lost
+                members = _format_group_members(row.names, page.width - 4)
+                yield from page.wrap(Text("    ") + members, 4)
             continue
         head = Text.assemble((f"  {title}", "bold"))
         lines = list(_row_lines(row, Page(page.width - column)))

@@ -97,13 +97,15 @@ def review_lines(report: Report, folder: str = "") -> Iterator[str]:
     """
     in_headings = {(p.from_ref, p.to_ref) for p in report.packages}
     reasons = decide_verdict(report).reasons if has_verdict(report) else ()
+    lines = []
     for reason in reasons:
         step = reason.step
         is_in_heading = step and (step.old, step.new) in in_headings and not reason.is_uncertain
         is_unseen_step = reason.name in _ABOUT_VERSIONS and not is_in_heading
         if reason.name in _ONLY_IN_VERDICT or is_unseen_step:
             placed = reason._replace(package="/".join(filter(None, (folder, reason.package))))
-            yield f"{reason.name.replace('-', ' ')}: {placed.text}"
+            lines.append(f"{reason.name.replace('-', ' ')}: {placed.text}")
+    yield from dict.fromkeys(lines)  # each variant of a bundle has the same resources
     if reasons:  # a clean update needs no reading
         from pkgupdate.report.needed_secrets import newly_needed_secrets
 

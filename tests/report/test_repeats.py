@@ -48,3 +48,11 @@ def test_equal_changes_beside_a_collision_appear_once(render):
     text = render(report_of(*versions)).partition("Applied")[2]
     assert text.count("p14") == 1
     assert "20 × plugin" in text
+
+
+def test_a_group_of_removed_kustomizations_names_their_files(render):
+    head = "apiVersion: kustomize.config.k8s.io/v1beta1\nkind: Kustomization\n"
+    original = {f"{name}/kustomization.yaml": f"{head}namePrefix: {name}\n" for name in "xyz"}
+    upstream = {"new/kustomization.yaml": f"{head}resources: [a]\n"}
+    text = render(report_of(original, upstream, original | {"a.yaml": resource("a")}))
+    assert "x/kustomization.yaml, y/kustomization.yaml" in text.partition("3 × Kustomization")[2]

@@ -178,6 +178,12 @@ def write_policy(fork, warnings):
     fork.edit({"pkgupdate.yaml": f"{POLICY}warnings: [{warnings}]\n"})
 
 
+def test_a_reason_that_several_variants_share_is_printed_once(fork):
+    variants = ("plain/a.yaml", "ha/a.yaml")
+    prepare(fork, dict.fromkeys(variants, pod()), dict.fromkeys(variants, pod("hostPID: true")))
+    assert fork.ok("update", "p@latest").count("new privileges: ") == 1
+
+
 def test_reasons_are_not_warnings(risky):
     output = risky.ok("update", "p@latest", "--fail-on-warning")
     assert "new privileges: x.io/App/web: host access (hostPID)" in output
