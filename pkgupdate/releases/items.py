@@ -231,7 +231,8 @@ def _with_content(section: Section) -> list[Entry]:
         is_none = says("nothing", text) and not says("exception", text)
         is_pointer = _points_to_earlier_notes(text, section.heading.version)
         is_layout = says("template", text) or says("table_of_contents", _prose(entry))
-        return bool(entry.paragraphs) and (is_none or is_pointer or is_layout)
+        is_bare_bullet = not entry.markdown.strip("-*+ \n")
+        return is_bare_bullet or (bool(entry.paragraphs) and (is_none or is_pointer or is_layout))
 
     return [entry for entry in section.entries if not is_empty(entry)]
 

@@ -85,7 +85,9 @@ def concerned_use(text: str, before: Uses, after: Uses) -> Use | None:
         mentions = list(re.finditer(rf"(?<![\w-]){re.escape(name)}(?![\w-])", plain))
         if mentions and all(map(_is_replacement, mentions)):
             continue
-        uses = after[name]
+        # Point at a file that the reader already has, not at one that the update adds.
+        old_files = {use.file for use in before[name]}
+        uses = sorted(after[name], key=lambda use: use.file not in old_files)
         if mentions and _is_about_default(mentions[0]):
             # A new default does not reach a copy that sets the value and keeps it.
             kept = {use.value for use in before[name]}

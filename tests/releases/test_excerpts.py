@@ -141,6 +141,7 @@ def test_a_section_of_breaking_changes_is_recognized(heading):
     [
         "### Breaking changes\n",
         "### Breaking changes\nNone.",
+        "### Breaking changes\n\n- \n",
         "### Breaking changes\n- N/A",
         "### Breaking changes\n_No breaking changes in v1.3.1._",
         "### Breaking changes\n<!-- list them here -->",

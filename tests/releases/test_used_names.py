@@ -93,3 +93,9 @@ def test_a_new_default_does_not_concern_a_copy_that_keeps_its_value(text):
 )
 def test_only_a_short_value_that_is_no_secret_may_be_shown(name, copy, may_show):
     assert use_of(f"`{name}` changes.", copy).may_show == may_show
+
+
+def test_a_use_is_shown_in_a_file_that_the_copy_had_before():
+    own, added = ("values.yaml", b"oldMode: a\n"), ("tests/a.yaml", b"oldMode: b\n")
+    uses = (find_uses(["oldMode"], files) for files in ([own], [added, own]))
+    assert concerned_use("`oldMode` is deprecated", *uses).file == "values.yaml"
