@@ -86,6 +86,8 @@ def _select(
 def _granted_permissions(data: Any, locations: profiles.Row) -> Iterator[_Permission]:
     if value_at_path(data, "spec.action") not in (None, "ALLOW"):
         return
+    if value_at_path(data, "roleRef") and not value_at_path(data, "subjects"):
+        return  # unlike other omitted fields, missing subjects allow nobody
     for path, fields in locations.items():
         rules = value_at_path(data, path)
         direction = path.rpartition(".")[2] if len(locations) > 1 else ""

@@ -93,6 +93,7 @@ WIDE, NARROW = (f"{{ipBlock: {{cidr: {cidr}}}}}" for cidr in ("0.0.0.0/0", "10.0
             ["grants permissions that neither side did: ClusterRole edit to Group guests"],
         ),
         ((bound("view", "ops"), bound("edit", "ops"), bound("view", "ops")), []),
+        ((bound("view", "ops", "dev"), bound("view", "ops"), bound("view", "dev")), []),
         (
             (network(WEB, 80), network(WEB, 80, 90), network(f"{WEB}, {JOBS}", 80)),
             ["grants permissions that neither side did: port=90 podSelector app=jobs ingress"],
