@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import posixpath
 from collections.abc import Callable, Iterator, Mapping, Sequence, Set
+from fnmatch import fnmatchcase
 from typing import Final
 
 from pkgupdate.adoption.mentions import Source, source_of_url
@@ -51,10 +52,17 @@ def _only_wraps_dependency(
 ) -> bool:
     """A wrapper configures a dependency that runs the program, and links to that program too."""
     fields = ("dependencies.*.name", "dependencies.*.alias")
-    dependencies = {str(name) for file in metadata for name in field_values(file.data, *fields)}
+    own_files = [path for path in paths if posixpath.dirname(path) == chart]
+
+    def documents_in(pattern: str) -> list[Manifest]:
+        matching = (path for path in own_files if fnmatchcase(posixpath.basename(path), pattern))
+        return [document for path in matching for document in split_manifests("", read(path))]
+
+    listing = [*metadata, *documents_in("requirements.yaml")]  # as in Helm 2
+    dependencies = {str(name) for file in listing for name in field_values(file.data, *fields)}
     if not dependencies:
         return False
-    values = split_manifests("", read(f"{chart}/values.yaml"))
+    values = documents_in("values*.y*ml")
     configured = {str(key) for file in values if isinstance(file.data, dict) for key in file.data}
     configured.update(str(name) for file in metadata for name in field_values(file.data, "name"))
     templates = (path for path in paths if path.startswith(f"{chart}/templates/"))

@@ -23,3 +23,16 @@ def test_a_wrapper_is_the_teams_own(dependency, values, kind, is_offered):
         "shop/templates/a.yaml": f"{{{{- if .Values.on }}}}\nkind: {kind}\n{{{{- end }}}}\n",
     }
     assert bool([*vendored_charts(files.keys(), files.get, ())]) == is_offered
+
+
+@pytest.mark.parametrize("listing", ["Chart.yaml", "requirements.yaml"])
+def test_a_wrapper_may_have_values_per_stage_and_a_file_of_requirements(listing):
+    chart, _, _ = CHART.partition("dependencies")
+    files = {
+        "shop/Chart.yaml": chart,
+        "shop/values-production.yaml": "store: {replicas: 2}",
+        "shop/templates/a.yaml": "kind: Ingress\n",
+    }
+    assert [*vendored_charts(files.keys(), files.get, ())]
+    files[f"shop/{listing}"] = f"{chart}dependencies: [{{name: store}}]\n"
+    assert not [*vendored_charts(files.keys(), files.get, ())]
