@@ -32,8 +32,8 @@ inputs:
     default: ""
   verdict:
     description: >-
-      strict also asks about minor versions and structural changes; standard does not. By default,
-      as each package's policy says.
+      strict also asks for a review of minor versions, changes that are not routine, and warnings in
+      release notes. By default, as each package's policy says.
     default: ""
   minimum-release-age:
     description: How old a release must be before it is proposed, such as 12h or 3d.
