@@ -15,13 +15,13 @@ def limits_access(node: Node) -> bool:
     """
     if has_allow_list_name(node.path):
         return True
-    local = node.record.documents.local
-    kind = local.data.get("kind") if local and isinstance(local.data, dict) else None
-    fields = [segment for segment in node.path if isinstance(segment, str)]
+    # Helm values and operator bundles embed such rules, as in `rbac.extraRules`, so the kind and
+    # the start of the path are ignored.
+    fields = "".join(f"{segment}.".lower() for segment in node.path if isinstance(segment, str))
     return any(
-        f"{'.'.join(fields)}.".startswith(f"{path}.{name}.")
+        f"{path}.{name}.".lower() in fields
         for row in profiles.rows("permissions", "grant")
-        if kind in row["kinds"]
         for path, names in row["rules"].items()
+        if path  # a binding without subjects is valid, and grants nothing
         for name in names
     )

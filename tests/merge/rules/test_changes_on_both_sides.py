@@ -71,6 +71,8 @@ spec:
         (ROLE + "  resources: [@]\n", "pods", "services", True),
         (ROLE + "  resources: [secrets]\n  resourceNames: [@]\n", "one", "two", True),
         (ROLE + "  resources: [events, @]\n", "pods", "services", False),
+        ("rbac:\n  extraRules:\n  - verbs: [get]\n    resources: [@]\n", "pods", "services", True),
+        ("backup:\n  resources: [@]\n", "pods", "services", False),
         (POLICY + "    ports: [@]\n", "{port: 80}", "{port: 443}", True),
         ("service:\n  loadBalancerSourceRanges: [@]\n", "10.0.0.0/8", "192.0.2.0/24", True),
         ("finalizers: [@]\n", "one", "two", False),
