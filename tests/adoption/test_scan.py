@@ -291,7 +291,7 @@ def test_the_printed_command_adopts_the_copy_and_ends_the_proposal(fork):
 def test_scan_of_a_folder_contacts_nobody_and_writes_nothing(fork, monkeypatch):
     script = f"curl {RAW}/v1/a.yaml > one/a.yaml\ncurl {RAW}/v1/b.yaml > two/b.yaml\n"
     write(fork, {"get.sh": script.replace("v1/b", "v2/b"), "one/a.yaml": WEB, "two/b.yaml": WEB})
-    monkeypatch.setattr(socket, "socket", None)
+    monkeypatch.setattr(socket.socket, "connect", None)
     monkeypatch.setenv("GIT_ALLOW_PROTOCOL", "none")
     monkeypatch.chdir("two")
     report = json.loads(fork.ok("adopt", "--scan", "--format=json"))

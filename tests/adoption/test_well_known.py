@@ -165,7 +165,7 @@ CASES = {
 def test_scan_recognizes_copies_without_contacting_a_host(fork, monkeypatch, case):
     contents, expected = CASES[case]
     write(fork, contents)
-    monkeypatch.setattr(socket, "socket", None)
+    monkeypatch.setattr(socket.socket, "connect", None)
     monkeypatch.setenv("GIT_ALLOW_PROTOCOL", "none")
     assert proposed(fork) == expected
 
