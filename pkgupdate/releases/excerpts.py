@@ -71,8 +71,9 @@ def versions_without_notes(excerpts: Sequence[Excerpt], releases: Sequence[Versi
         for heading in (section.heading for section in sections):
             if heading.relation is Relation.IN_STEP:
                 described.add((*heading.version, 0, 0)[:3])
-            elif heading.relation is Relation.SAME_MINOR or not is_guide(document.path):
-                # What a changelog gains without a version is about the release that has it.
+            elif not is_guide(document.path):
+                # What a changelog gains without a version is about the release that has it. A new
+                # section of an upgrade guide is not: it says nothing of what else a patch changed.
                 described.add((*releases[0].numbers, 0, 0)[:3])
     return [release.tag for release in releases if (*release.numbers, 0, 0)[:3] not in described]
 

@@ -39,6 +39,15 @@ def test_the_releases_without_notes_are_named_with_the_target_first(fork):
         assert "found for v1.5.1, v1.5.0" in report.replace("\\", "")
 
 
+def test_a_new_section_in_the_upgrade_guide_does_not_pass_for_the_notes_of_a_patch(fork):
+    guide = "# Upgrading to 1.4\n\n## Breaking changes\n\n- The port is now 81.\n"
+    fork.release({"a.yaml": config_map(a="two"), "docs/upgrading/1.3-1.4.md": guide}, "v1.4.1")
+
+    record = pkgupdate.plan("p", "v1.4.1").packages[0].record
+    assert [note.path for note in record.release_notes] == ["docs/upgrading/1.3-1.4.md"]
+    assert [missing.versions for missing in record.missing_notes] == [("v1.4.1",)]
+
+
 def test_a_warning_that_differs_only_in_versions_is_shown_from_the_newest_release(fork):
     older = warning("v1.4.1", "Back up the store before you upgrade to v1.4.1.")
     release(fork, "v1.4.1", older)
