@@ -15,7 +15,7 @@ class Sandbox:
         """date: when all commits are made. variables: further ones for the environment."""
         self.folder = folder
         author = {"NAME": "you", "EMAIL": "you@example.org", "DATE": date}
-        self._environment = os.environ | {
+        self.environment = os.environ | {
             "HOME": str(folder),
             "PKGUPDATE_LOOK_UP_RELEASES": "false",
             "KPT_CACHE_DIR": str(folder / "kpt-cache"),
@@ -34,7 +34,7 @@ class Sandbox:
         done = subprocess.run(
             command,
             cwd=self.folder / where,
-            env=self._environment,
+            env=self.environment,
             stdin=subprocess.DEVNULL,
             stdout=subprocess.PIPE,
             stderr=subprocess.STDOUT if with_stderr else subprocess.PIPE,
@@ -44,12 +44,24 @@ class Sandbox:
             sys.exit(f"{' '.join(command)}: {done.stdout}{done.stderr or ''}")
         return done.stdout
 
+    def attempt(self, where: str, *command: str) -> subprocess.CompletedProcess[str]:
+        """Run a command that may fail."""
+        return subprocess.run(
+            command,
+            cwd=self.folder / where,
+            env=self.environment,
+            stdin=subprocess.DEVNULL,
+            capture_output=True,
+            text=True,
+            errors="replace",
+        )
+
     def start(self, where: str, *command: str) -> subprocess.Popen[str]:
         """Start a long-running command with its stderr piped."""
         return subprocess.Popen(
             command,
             cwd=self.folder / where,
-            env=self._environment,
+            env=self.environment,
             stdin=subprocess.DEVNULL,
             stdout=subprocess.DEVNULL,
             stderr=subprocess.PIPE,

@@ -1,6 +1,7 @@
 """Tries updates between real versions of real packages, with random edits in the local copy.
 
 Usage: python tools/try_histories.py REPOSITORY... [--directory DIR] [--count 100] [--seed 1]
+                                     [--commands git|archive|download|chart]
 
 REPOSITORY is a Git repository on this machine, bare or not. Its packages are the folders that have,
 or had, a Kptfile; `--directory` names others. Each update takes two commits of a package, edits a
@@ -11,6 +12,10 @@ copy of the older one, and merges. What comes out is judged with PyYAML alone:
 - the comment at the head of a file stays, once;
 - without edits nothing collides, and the result is what upstream has, also if the copy has the
   marks that kpt writes into what it fetches.
+
+With `--commands`, the two versions are then published as that kind of source, and every command
+runs on a copy with colliding edits; see command_recipes.py. None may have an internal error or
+refuse, and all ways to update must give the same files. This needs kpt, and helm for a chart.
 """
 
 from __future__ import annotations
@@ -20,6 +25,7 @@ import json
 import os
 import random
 import re
+import shutil
 import subprocess
 import sys
 import tempfile
@@ -27,15 +33,17 @@ import time
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
-from functools import lru_cache
+from functools import lru_cache, partial
 from pathlib import Path
 
 import yaml
+from command_recipes import commands_without_recipe, try_commands
+from published_sources import PUBLISHERS, Files, UnusableError
 
 from pkgupdate.api import merge_package
+from pkgupdate.cli.registry import COMMANDS
 from pkgupdate.package.changes import PackageMerge
 
-Files = Mapping[str, bytes]
 Name = tuple[str, str, str]
 """Kind, namespace and name of a resource."""
 
@@ -90,7 +98,7 @@ class History:
 
 def package_directories(repository: str) -> list[str]:
     """The outermost folders that have, or had, a Kptfile."""
-    command = ["git", "-C", repository, "log", "--all", "--format=", "--name-only"]
+    command = ["git", "-C", repository, "log", "--all", "--root", "--format=", "--name-only"]
     done = subprocess.run(
         [*command, "--", "*Kptfile"], check=True, capture_output=True, text=True, errors="replace"
     )
@@ -148,10 +156,13 @@ def _name(data: object) -> Name | None:
     return kind, str(metadata.get("namespace", "")), name
 
 
-def edited(files: Files, count: int, chance: random.Random) -> tuple[dict[str, bytes], list[Edit]]:
+def edited(
+    files: Files, count: int, chance: random.Random, upstream: Files | None = None
+) -> tuple[dict[str, bytes], list[Edit]]:
     """A copy with some values of resources changed, labels and comments added.
 
     What functions are configured by is left alone, as it gives other resources other values.
+    With `upstream`, only lines that it changes are edited.
     """
     copy = dict(files)
     edits: list[Edit] = []
@@ -162,10 +173,13 @@ def edited(files: Files, count: int, chance: random.Random) -> tuple[dict[str, b
         for path in sorted(files)
         if not path.endswith(configs) and any(map(_name, _documents(path, files[path])))
     ]
+    if upstream is not None:
+        paths = [path for path in paths if upstream.get(path) != files[path]]
     for number in range(count if paths else 0):
         path = chance.choice(paths)
         text = copy[path].decode()
-        places = list(_places(text))
+        kept = set((upstream or {}).get(path, b"").decode(errors="replace").splitlines())
+        places = [place for place in _places(text) if _line_at(text, place[0]) not in kept]
         if not places:
             continue
         start, end, name = chance.choice(places)
@@ -179,6 +193,22 @@ def edited(files: Files, count: int, chance: random.Random) -> tuple[dict[str, b
         copy[path] = text.encode()
         edits.append(Edit(mark, path, name))
     return copy, [edit for edit in edits if edit.mark.encode() in copy[edit.path]]
+
+
+def _line_at(text: str, index: int) -> str:
+    end = text.find("\n", index)
+    return text[text.rfind("\n", 0, index) + 1 : end if end >= 0 else None]
+
+
+def with_collisions(files: Files, upstream: Files, chance: random.Random) -> Files:
+    """A copy with edits where upstream has changes and elsewhere, and maybe without a file."""
+    copy, _ = edited(files, 6, chance, upstream)
+    copy, _ = edited(copy, 3, chance)
+    changed = [path for path in sorted(files) if upstream.get(path) != files[path]]
+    manifests = [path for path in changed if any(map(_name, _documents(path, files[path])))]
+    if len(manifests) > 2 and chance.random() < 0.5:
+        del copy[chance.choice(manifests)]
+    return copy
 
 
 def _places(text: str) -> Iterator[tuple[int, int, Name]]:
@@ -397,7 +427,14 @@ def main() -> int:
     parser.add_argument("--bytes", type=int, default=10**8, help="leave larger files out")
     parser.add_argument("--kpt", action="store_true", help="unedited copies, fetched by kpt")
     parser.add_argument("--only", type=int, help="run this one update alone")
+    parser.add_argument("--commands", choices=PUBLISHERS, help="run every command, on this source")
+    parser.add_argument(
+        "--command", action="append", default=[], choices=COMMANDS, metavar="NAME", help="only this"
+    )
+    parser.add_argument("--keep", type=Path, metavar="DIR", help="where the commands' files stay")
     options = parser.parse_args()
+    if options.commands and (forgotten := commands_without_recipe()):
+        sys.exit(f"no recipe in command_recipes.py: {', '.join(forgotten)}")
     faults: Counter[str] = Counter()
     for repository in options.repositories:
         faults += _try(repository, options)
@@ -424,13 +461,12 @@ def _try(repository: str, options: argparse.Namespace) -> Counter[str]:
         first, second = sorted(chance.sample(range(len(history.commits)), 2))
         if options.only and number != options.only:
             continue
-        original, upstream = (
-            {path: c for path, c in files.items() if len(c) <= options.bytes}
-            for files in (history.files(history.commits[i]) for i in (first, second))
+        original, between, upstream = (
+            {path: c for path, c in history.files(commit).items() if len(c) <= options.bytes}
+            for commit in (history.commits[i] for i in (first, (first + second) // 2, second))
         )
         if not original or not upstream or original == upstream or len(original) > options.files:
             continue
-        done += 1
         if options.kpt:
             local = fetched_by_kpt(original)
         else:
@@ -441,6 +477,13 @@ def _try(repository: str, options: argparse.Namespace) -> Counter[str]:
         merge = merge_package(original, upstream, local, merge_comments=chance.random() < 0.5)
         spent += time.process_time() - start
         wrong = list(judge(original, upstream, local, edits, merge))
+        if options.commands:
+            try:
+                wrong += _try_commands([original, between or original, upstream], options, chance)
+            except UnusableError as error:
+                print(f"{number}: no {options.commands}: {' '.join(str(error).split())[:200]}")
+                continue
+        done += 1
         if wrong:
             commits = (history.commits[i][:10] for i in (first, second))
             print(f"{number}: {Path(repository).parent.name} {directory} {'..'.join(commits)}")
@@ -450,6 +493,20 @@ def _try(repository: str, options: argparse.Namespace) -> Counter[str]:
         sys.stdout.flush()
     print(f"{repository}: {done} updates, {spent:.1f} s")
     return faults
+
+
+def _try_commands(
+    versions: Sequence[Files], options: argparse.Namespace, chance: random.Random
+) -> list[str]:
+    folder = Path(tempfile.mkdtemp(prefix="commands-", dir=options.keep)).resolve()
+    edit = partial(with_collisions, chance=chance)
+    try:
+        trial = try_commands(folder, options.commands, versions, edit, chance, options.command)
+    finally:
+        if not options.keep:
+            shutil.rmtree(folder)
+    print(f"tried the commands on {trial.collisions} collisions", folder if options.keep else "")
+    return trial.problems
 
 
 if __name__ == "__main__":

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import http.client
 import json
 import re
 import subprocess
@@ -10,7 +9,6 @@ from collections.abc import Callable, Iterator
 from dataclasses import replace
 from pathlib import Path
 from threading import Thread
-from urllib.parse import urlsplit
 
 import pytest
 
@@ -25,6 +23,8 @@ from pkgupdate.upstream.address import parse_address
 from tests.security.hostile_repo import Node, RawRepo
 from tests.security.hostile_run import Run
 from tests.support import control_characters
+from tests.support.help_formats import format_options
+from tests.support.review_client import ReviewClient
 from tests.support.secret_package import leaks
 from tests.support.secret_package import package as secrets
 from tests.support.upstream_repo import fetch_package
@@ -143,7 +143,8 @@ def test_no_command_prints_secrets_or_control_characters(
     places = {name: (packages.parent / name).as_uri() for name in ("up", "fork.git")}
     number = 0
     for command in commands:
-        for place, form in enumerate(forms(run, command)):
+        forms = format_options(run(*command.split(), "--help").out)
+        for place, form in enumerate(forms):
             for words in RUNS[command][: 2 if place else None]:
                 number += 1
                 filled = [word.format(places, n=number) for word in words]
@@ -206,25 +207,9 @@ def packages(processes, tmp_path_factory: pytest.TempPathFactory) -> Path:
     return work
 
 
-def forms(run: Run, command: str) -> list[tuple[str, ...]]:
-    """Return the formats in a command's help, except GitHub's, which emits CI commands."""
-    found = re.search(r"--format +([a-z3|]+)", run(*command.split(), "--help").out)
-    names = found[1].split("|") if found else []
-    return [("--format", name) for name in names if name != "github"] or [()]
-
-
 def visited(address: str) -> Iterator[str]:
     """Return some pages of a review, as a browser would get them."""
-    url = urlsplit(address)
-    connection = http.client.HTTPConnection(url.netloc)
-
-    def ask(path: str, method: str = "GET", **headers: str) -> http.client.HTTPResponse:
-        connection.request(method, path, headers=headers)
-        return connection.getresponse()
-
-    entered = ask(f"{url.path}?{url.query}")
-    entered.read()
-    cookie = entered.headers["Set-Cookie"].partition(";")[0]
+    client = ReviewClient(address)
     for number in range(0, 60, 5):
-        yield ask(f"/?r={number}", Cookie=cookie).read().decode()
-    ask("/leave", "POST", Cookie=cookie, Origin=f"http://{url.netloc}").read()
+        yield client.get(f"/?r={number}")
+    client.post("/leave")

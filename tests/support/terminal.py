@@ -6,10 +6,17 @@ import pty
 import struct
 import sys
 import termios
+from collections.abc import Mapping
 
 
 def at_a_terminal(
-    arguments: list[str], answers: str = "", *, columns: int = 80, is_attended: bool = True
+    arguments: list[str],
+    answers: str = "",
+    *,
+    columns: int = 80,
+    is_attended: bool = True,
+    folder: os.PathLike[str] | str = ".",
+    environment: Mapping[str, str] = os.environ,
 ) -> tuple[int, str]:
     """Run a command in a terminal, and return its exit code and output.
 
@@ -20,7 +27,8 @@ def at_a_terminal(
         fcntl.ioctl(0, termios.TIOCSWINSZ, struct.pack("HHHH", 24, columns, 0, 0))
         if not is_attended:
             os.dup2(os.open(os.devnull, os.O_RDONLY), 0)
-        os.execv(sys.executable, [sys.executable, "-m", "pkgupdate", *arguments])
+        os.chdir(folder)
+        os.execve(sys.executable, [sys.executable, "-m", "pkgupdate", *arguments], environment)
     os.write(terminal, answers.encode())
     shown = b""
     while True:
