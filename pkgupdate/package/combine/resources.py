@@ -18,6 +18,7 @@ from __future__ import annotations
 
 from collections import Counter, defaultdict
 from collections.abc import Hashable, Mapping, Sequence, Set
+from contextlib import suppress
 from copy import copy
 from dataclasses import dataclass, field, replace
 from functools import cached_property, partial
@@ -357,11 +358,25 @@ class UnitMerger:
             text, decisions = self._merge_as_lines(unit, upstream, local)
         elif not original or not self._can_take_upstream_text(original, upstream, local):
             text, decisions = self._merge_as_data(unit, local)
-        elif original.bare_text == local.bare_text:
+        else:
+            text, decisions = self._merge_unedited(unit, upstream, local)
+        return Merged(unit, _update_identity_comments(text, unit), path, moves + decisions)
+
+    def _merge_unedited(
+        self, unit: Unit, upstream: Resource, local: Resource
+    ) -> tuple[str, list[Decision]]:
+        """Take upstream's text. A review lists each field, but writes what `update` writes."""
+        assert unit.original
+        if self._policy.in_detail and not self._loaded.options.writes:
+            return self._merge_as_data(unit, local)
+        if unit.original.bare_text == local.bare_text:
             text, decisions = self._take_upstream_text(unit, upstream, local)
         else:
             text, decisions = self._take_upstream_keeping_metadata(unit, upstream, local)
-        return Merged(unit, _update_identity_comments(text, unit), path, moves + decisions)
+        if self._policy.in_detail:
+            with suppress(NotMergeable):  # such as invalid YAML, which has no fields to list
+                _, decisions = self._merge_as_data(unit, local)
+        return text, decisions
 
     def _can_take_upstream_text(
         self, original: Resource, upstream: Resource, local: Resource
@@ -375,7 +390,8 @@ class UnitMerger:
             return False
         if self._why_cannot_move_to_json(original, upstream, local):
             return False
-        return can_replace_whole(self._policy, Place(local.path, resource_name(local)))
+        policy = replace(self._policy, in_detail=False) if self._policy.in_detail else self._policy
+        return can_replace_whole(policy, Place(local.path, resource_name(local)))
 
     def _take_upstream_text(
         self, unit: Unit, upstream: Resource, local: Resource

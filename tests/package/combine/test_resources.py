@@ -575,3 +575,21 @@ def test_decisions_are_the_same_without_rendering_text() -> None:
     both = [merge(before, after, before, Policy(in_detail=True), writes=w) for w in (True, False)]
     assert both[0].decisions == both[1].decisions != []
     assert both[0].changes and not both[1].changes
+
+
+def test_decisions_for_each_field_do_not_change_what_is_written() -> None:
+    before = resource("a", "data:\n  A: '1'\n  c.json: |\n    {\"a\":1}\nlist:\n- x\n")
+    after = resource("a", "data:\n  A: '2'\n  c.json: |\n    { \"a\": 1 }\nlist:\n  - x\n")
+    sides = [{"a.yaml": text} for text in (before, after, before)]
+    detailed = merge(*sides, Policy(in_detail=True))
+    assert ("data", "A") in [decision.path for decision in detailed.decisions]
+    assert detailed.changes == merge(*sides).changes
+
+
+def test_decisions_for_each_field_keep_the_merge_comment_of_invalid_yaml() -> None:
+    before, after = (resource("a", f"list:\n  - x: {n}\n  y: 1\n") for n in (1, 2))
+    fetched = before.replace("metadata:", "metadata: # kpt-merge: /a")
+    sides = [{"a.yaml": text} for text in (before, after, fetched)]
+    detailed = merge(*sides, Policy(in_detail=True))
+    assert b"# kpt-merge: /a" in detailed.changes[0].after.content
+    assert detailed.changes == merge(*sides).changes
