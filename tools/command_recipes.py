@@ -222,7 +222,7 @@ def _merge_folders(trial: Trial) -> None:
 
 
 def _merge_branch(trial: Trial) -> None:
-    """Merge the updated branch, by packages as well, and stop before the commit."""
+    """Merge the updated branch with the driver, and stop before the commit."""
     trial.run("git", "enable")
     trial.commit("Enable the driver")
     trial.git("merge", "--no-commit", "--no-ff", "updated", allowed=[_FINDINGS])
@@ -235,10 +235,13 @@ def _resolve(trial: Trial) -> None:
     _show(trial, "check", "pkg", allowed=[_FINDINGS])
     trial.run("hook", "run", "pre-commit", allowed=[_FINDINGS])
     trial.answer("resolve", keys=_KEEP_LOCAL)
-    trial.expect_data("the driver and resolve", trial.update_with(*_LOCAL))
+    # Git pairs files by their similarity, and `update` pairs the resources in them.
+    renames = trial.git("diff", "--name-status", "--diff-filter=R", "--relative=pkg", "...updated")
+    renamed = renames.replace("\n", "\t").split("\t")
+    trial.expect_data("the driver and resolve", trial.update_with(*_LOCAL), renamed)
     trial.run("hook", "run", "pre-commit", "--fix", allowed=[_FINDINGS])
     trial.answer("resolve", keys=_KEEP_LOCAL)
-    trial.expect_data("hook run --fix and resolve", trial.update_with(*_LOCAL))
+    trial.expect_data("hook run --fix and resolve", trial.update_with(*_LOCAL), renamed)
     trial.run("git", "disable")
     trial.start_again()
     _merge_branch(trial)
@@ -296,7 +299,8 @@ def _inspect_result(trial: Trial) -> None:
     _show(trial, "blame", "pkg", "*", *["--deep"] * trial.source.is_git)
     _show(trial, "check", "pkg", allowed=[_FINDINGS])
     _show(trial, "config show", "pkg")
-    broken = ("function-failed", "render-failed", "yaml-syntax")  # by an edit, or a template
+    # An edit may break the pipeline, and a file may be a template.
+    broken = ("function-config", "function-failed", "render-failed", "yaml-syntax")
     _show(trial, "render", "pkg", "--dry-run", "--best-effort", allowed=broken)
     trial.expect("commands that only read", updated)
     _show(trial, "eval", "pkg", "--image", "set-labels:v0.2", "team=web", allowed=broken)

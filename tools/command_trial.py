@@ -55,7 +55,8 @@ def offline_sandbox(folder: Path) -> Sandbox:
         GIT_ALLOW_PROTOCOL="file",
         KPT_FN_RUNTIME="docker",
         PKGUPDATE_PAGER="cat",
-        VISUAL="perl -pi -e 's/$/0/ if $. == 1'",
+        # An invalid value comes back below a comment, and leaving that as it is gives up.
+        VISUAL="perl -pi -e 's/$/0/ if $. == 1 && !/^#/'",
     )
     for name in [*filter(_OUTSIDE.fullmatch, sandbox.environment)]:
         del sandbox.environment[name]

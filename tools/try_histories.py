@@ -162,7 +162,7 @@ def edited(
     """A copy with some values of resources changed, labels and comments added.
 
     What functions are configured by is left alone, as it gives other resources other values.
-    With `upstream`, only lines that it changes are edited.
+    With `upstream`, only fields that it changes are edited.
     """
     copy = dict(files)
     edits: list[Edit] = []
@@ -178,8 +178,8 @@ def edited(
     for number in range(count if paths else 0):
         path = chance.choice(paths)
         text = copy[path].decode()
-        kept = set((upstream or {}).get(path, b"").decode(errors="replace").splitlines())
-        places = [place for place in _places(text) if _line_at(text, place[0]) not in kept]
+        later = (upstream or {}).get(path, b"").decode(errors="replace")
+        places = [place for place in _places(text) if _field_at(text, place[1]) not in later]
         if not places:
             continue
         start, end, name = chance.choice(places)
@@ -195,9 +195,9 @@ def edited(
     return copy, [edit for edit in edits if edit.mark.encode() in copy[edit.path]]
 
 
-def _line_at(text: str, index: int) -> str:
-    end = text.find("\n", index)
-    return text[text.rfind("\n", 0, index) + 1 : end if end >= 0 else None]
+def _field_at(text: str, end: int) -> str:
+    """The key and the value that ends at this index."""
+    return text[text.rfind("\n", 0, end) + 1 : end].lstrip(" -")
 
 
 def with_collisions(files: Files, upstream: Files, chance: random.Random) -> Files:

@@ -3,6 +3,7 @@
 import fcntl
 import os
 import pty
+import signal
 import struct
 import sys
 import termios
@@ -28,6 +29,7 @@ def at_a_terminal(
         if not is_attended:
             os.dup2(os.open(os.devnull, os.O_RDONLY), 0)
         os.chdir(folder)
+        signal.alarm(300)  # a dialog that never ends kills the command
         os.execve(sys.executable, [sys.executable, "-m", "pkgupdate", *arguments], environment)
     os.write(terminal, answers.encode())
     shown = b""
