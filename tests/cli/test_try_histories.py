@@ -25,10 +25,10 @@ spec:
 """
 PLANT = """from pkgupdate.cli.registry import COMMANDS, CommandEntry
 
-def crash(package: str):
+def crash(package: str, format: str = ""):
     raise KeyError
 
-def do_nothing(plan: str):
+def do_nothing(plan: str, format: str = ""):
     pass
 
 for command, function in {}.items():
