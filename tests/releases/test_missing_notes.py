@@ -44,7 +44,7 @@ def test_a_new_section_in_the_upgrade_guide_does_not_pass_for_the_notes_of_a_pat
     fork.release({"a.yaml": config_map(a="two"), "docs/upgrading/1.3-1.4.md": guide}, "v1.4.1")
 
     record = pkgupdate.plan("p", "v1.4.1").packages[0].record
-    assert [note.path for note in record.release_notes] == ["docs/upgrading/1.3-1.4.md"]
+    assert [note.path for note in record.release_notes] == ["p/docs/upgrading/1.3-1.4.md"]
     assert [missing.versions for missing in record.missing_notes] == [("v1.4.1",)]
 
 
