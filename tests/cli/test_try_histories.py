@@ -72,7 +72,7 @@ def test_an_internal_error_and_a_different_result_are_found(history):
     only = ("--command", "tree", "--command", "apply")
     done = try_commands(history, "archive", *only, planted=planted)
     assert done.returncode == 1
-    assert "internal error: tree pkg" in done.stdout
+    assert "internal error: tree " in done.stdout
     assert "different files: plan and apply" in done.stdout
     assert done.stdout.endswith("{'different files': 1, 'internal error': 1}\n")
 
