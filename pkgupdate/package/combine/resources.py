@@ -375,7 +375,8 @@ class UnitMerger:
             text, decisions = self._take_upstream_keeping_metadata(unit, upstream, local)
         if self._policy.in_detail:
             with suppress(NotMergeable):  # such as invalid YAML, which has no fields to list
-                _, decisions = self._merge_as_data(unit, local)
+                _, by_field = self._merge_as_data(unit, local)
+                decisions = by_field or decisions  # a new layout alone is a change, too
         return text, decisions
 
     def _can_take_upstream_text(

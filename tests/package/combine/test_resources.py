@@ -593,3 +593,11 @@ def test_decisions_for_each_field_keep_the_merge_comment_of_invalid_yaml() -> No
     detailed = merge(*sides, Policy(in_detail=True))
     assert b"# kpt-merge: /a" in detailed.changes[0].after.content
     assert detailed.changes == merge(*sides).changes
+
+
+def test_a_new_key_order_alone_has_a_decision_in_detail_too() -> None:
+    before, after = (resource("a", f"data:\n  {x}: v\n  {y}: v\n") for x, y in ("AB", "BA"))
+    sides = [{"a.yaml": text} for text in (before, after, before + "---\n" + REST)]
+    detailed, brief = merge(*sides, Policy(in_detail=True)), merge(*sides)
+    assert detailed.decisions == brief.decisions != []
+    assert detailed.changes == brief.changes
