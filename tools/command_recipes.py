@@ -333,7 +333,9 @@ def _patch(trial: Trial) -> None:
     for name in trial.chance.sample(changed, min(len(changed), 1)):
         (trial.folder / "a.yaml").write_text(yaml.safe_dump(old[name]))
         (trial.folder / "b.yaml").write_text(yaml.safe_dump(new[name]))
-        _show(trial, "patch create", "--original", "a.yaml", "--modified", "b.yaml")
+        sides = ("--original", "a.yaml", "--modified", "b.yaml")
+        kind = trial.chance.choice(["strategic", "merge", "json"])
+        _show(trial, "patch create", *sides, "--type", kind, allowed=["patch-kind"])
 
 
 def _objects(files: Files) -> dict[tuple[str, str], object]:
