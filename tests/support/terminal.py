@@ -3,10 +3,12 @@
 import fcntl
 import os
 import pty
+import select
 import signal
 import struct
 import sys
 import termios
+import time
 from collections.abc import Mapping
 
 
@@ -29,11 +31,16 @@ def at_a_terminal(
         if not is_attended:
             os.dup2(os.open(os.devnull, os.O_RDONLY), 0)
         os.chdir(folder)
-        signal.alarm(300)  # a dialog that never ends kills the command
         os.execve(sys.executable, [sys.executable, "-m", "pkgupdate", *arguments], environment)
     os.write(terminal, answers.encode())
     shown = b""
+    # End a dialog that never finishes. An alarm would take the timer that the progress line uses.
+    deadline = time.monotonic() + 300
     while True:
+        left = deadline - time.monotonic()
+        if left <= 0 or not select.select([terminal], [], [], left)[0]:
+            os.kill(pid, signal.SIGKILL)
+            break
         try:
             data = os.read(terminal, 65536)
         except OSError:  # the other end is closed
