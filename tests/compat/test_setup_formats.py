@@ -78,6 +78,7 @@ def test_a_charts_stored_output_limits_what_an_update_adds(
     [
         ("v0.6.0", "v0.6.0", False),
         ("v0.6.0", "v0.7.0", True),
+        ("v0.6.0", "v0.10.0", True),
         ("3f2a91c", "3f2a91c", False),
         ("3f2a91c", "77b01de", True),
     ],
