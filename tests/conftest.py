@@ -49,7 +49,7 @@ os.environ.pop("PKGUPDATE_VERDICT", None)
 if signal.getsignal(signal.SIGINT) is signal.SIG_IGN:
     signal.signal(signal.SIGINT, signal.default_int_handler)
 
-pytest_plugins = ["tests.support.fail_on_skip", "tests.support.integration"]
+pytest_plugins = ["tests.support.fail_on_skip", "tests.support.integration", "tests.support.seeds"]
 
 CHECKOUT = Path(__file__).parents[1]
 FORK_SERVER = Path(__file__).with_name("fork_server")

@@ -98,3 +98,44 @@ def test_processes_run_the_checkout(tmp_path):
     code = "import pkgupdate; print(pkgupdate.__file__)"
     loaded = subprocess.check_output([sys.executable, "-S", "-c", code], cwd=tmp_path, text=True)
     assert Path(loaded.strip()).is_relative_to(ROOT)
+
+
+SWEEP = """\
+import pytest
+from tests.support.seeds import full_only, rounds, seeds
+
+@pytest.mark.parametrize("seed", seeds(3, default=1))
+def test_seed(seed): ...
+
+@pytest.mark.parametrize(("kind", "size"), [("a", rounds(9, default=2)), *full_only(("b", 1))])
+def test_case(kind, size): ...
+"""
+
+
+def collect_sweep(folder, source, *options):
+    folder.mkdir()
+    (folder / "test_sweep.py").write_text(source)
+    plugins = ["--disable-plugin-autoload", "-p", "tests.support.seeds"]
+    command = [sys.executable, "-m", "pytest", *plugins, "--co", "-q", *options]
+    return subprocess.run(command, cwd=folder, capture_output=True, text=True)
+
+
+@pytest.mark.usefixtures("processes")
+@pytest.mark.parametrize(
+    ("options", "cases"), [((), ["0", "a-2"]), (("--full",), ["0", "1", "2", "a-9", "b-1"])]
+)
+def test_only_a_full_run_has_every_case_of_a_sweep(tmp_path, options, cases):
+    listed = collect_sweep(tmp_path / "merge", SWEEP, *options).stdout
+    assert re.findall(r"::\w+\[(.*)\]", listed) == cases
+
+
+@pytest.mark.usefixtures("processes")
+@pytest.mark.parametrize(
+    ("folder", "source"),
+    [("merge", f"{SWEEP}\npytestmark = pytest.mark.full\n"), ("compat", SWEEP)],
+    ids=["whole module", "compatibility test"],
+)
+def test_every_module_and_compatibility_test_runs_by_default(tmp_path, folder, source):
+    done = collect_sweep(tmp_path / folder, source)
+    assert done.returncode == pytest.ExitCode.USAGE_ERROR
+    assert "is marked `full`" in done.stderr
