@@ -20,6 +20,7 @@ LAYERS = (
     # Every layer redacts plain text. Finding a Secret's values needs the YAML parser.
     ("secrets.credentials",),
     ("secrets.printable",),
+    ("advice",),
     ("upstream", "schema"),
     ("document",),
     ("secrets",),

@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import sys
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Mapping
+from contextlib import suppress
 from functools import cache
 from importlib import import_module
 from typing import Annotated, Any
@@ -16,6 +17,7 @@ from pkgupdate.cli import console
 from pkgupdate.cli.exit_codes import Interrupted
 from pkgupdate.cli.registry import COMMANDS, CORE_COMMANDS, GROUPS, SECTIONS
 from pkgupdate.cli.typer_shortcut import skip_validation
+from pkgupdate.errors import PkgUpdateError, UsageError
 
 _ABOUT = """Update forked Kubernetes configuration packages and keep your own changes.
 
@@ -96,6 +98,10 @@ class Command(_WithShared, TyperCommand):
             return super().invoke(ctx)
         except KeyboardInterrupt as error:
             raise Interrupted(*error.args) from error
+        except PkgUpdateError as error:
+            if "pkgupdate " in error.hint:
+                _name_package_in_hint(error, ctx.params)
+            raise
 
     def collect_usage_pieces(self, ctx: Any) -> list[str]:
         """Return the usage line after the command name."""
@@ -109,6 +115,22 @@ class Command(_WithShared, TyperCommand):
 
         write_examples(ctx.command_path.partition(" ")[2], formatter)
         write_options(self, ctx, formatter)
+
+
+def _name_package_in_hint(error: PkgUpdateError, arguments: Mapping[str, Any]) -> None:
+    """Complete the commands in the hint, if the command line names exactly one package."""
+    from pkgupdate.advice import fill_in
+    from pkgupdate.operations.target import split_target
+
+    if arguments.get("package") is not None:
+        named = [arguments["package"]]
+    elif "packages" in arguments:
+        named = arguments["packages"] or [""]
+    else:
+        return
+    if len(named) == 1:
+        with suppress(PkgUpdateError):  # the error may be about that very argument
+            fill_in(error, *split_target(str(named[0])))
 
 
 class LazyGroup(_WithShared, TyperGroup):
@@ -144,7 +166,6 @@ class LazyGroup(_WithShared, TyperGroup):
 
             explain_foreign_command(args)
         if args[0] not in names and not ctx.resilient_parsing:
-            from pkgupdate.errors import UsageError
             from pkgupdate.settings.table import did_you_mean
 
             hint = did_you_mean(args[0], tuple(names)) or f"see `{ctx.command_path} --help`"

@@ -287,7 +287,7 @@ class Walk:
             standing="" if self.steps[-1].outcome in _STOPS else last.standing,
             way_on=last.way_on,
             steps=tuple(self.steps),
-        )
+        ).readdressed(self.root)
 
 
 def new_walk_state(root: Path, target: str | None, flags: dict[str, object]) -> StoppedWalk:

@@ -6,6 +6,7 @@ from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, field, replace
 from typing import TYPE_CHECKING, Final
 
+from pkgupdate.advice import PKG
 from pkgupdate.document.encoding import decode, decode_lenient
 from pkgupdate.document.stream import Stream
 from pkgupdate.errors import DocumentError, Location, PackageError, PkgUpdateError
@@ -207,7 +208,7 @@ class _FunctionRun:
             for path in self._item_trees.deployed
         )
         plan.found = replace(plan.found, review_reasons=(*plan.review_reasons, *stale))
-        report = report_plan("fn", plan, dry_run=dry_run)
+        report = report_plan("fn", plan, dry_run=dry_run).readdressed(PKG)  # items have no folder
         return _Merged(report, plan.changes, self._item_trees.left_out)
 
     def _record_skipped_files(self, changes: list[FileChange]) -> list[FileChange]:

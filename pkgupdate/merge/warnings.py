@@ -6,12 +6,14 @@ from collections.abc import Iterable
 from posixpath import normpath
 from typing import Final, NamedTuple
 
+from pkgupdate.advice import PKG, command
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.field_paths import Path, format_path
 from pkgupdate.merge.policy import Policy, WarningRule
 from pkgupdate.secrets.printable import printable, redact
 from pkgupdate.util.package_site import PackageSite
 
+_REMEMBER: Final = f"`{command('update', PKG, '--remember')}` then makes it a rule."
 HINTS: Final = {
     "build-failed": "Adapt the kustomization or its patches to the new version.",
     "immutable-field": "Delete and recreate the resource, or protect the field.",
@@ -24,11 +26,13 @@ HINTS: Final = {
         "It may need `--force-conflicts` too."
     ),
     "dangling-reference": "Change the reference, or keep its target.",
-    "stale-namespace": "Change the namespace; `pkgupdate update --remember` then makes it a rule.",
+    "stale-namespace": f"Change the namespace and commit; {_REMEMBER}",
     "stale-override": "Adapt the override to the new version.",
     "delete-hook": "Delete the hook, or move it out of the package.",
     "generated-value": "Check the value before you deploy; restore it from Git, or use --rotate.",
-    "stale-certificate": "Renew it; `update --rotate` replaces all generated values.",
+    "stale-certificate": (
+        f"Renew it; `{command('update', PKG, '--rotate')}` replaces all generated values."
+    ),
     "upgrade-only": "Render it with `helm template --is-upgrade`, and apply it if you need it.",
     "deleted-returns": "Delete it again if you do not want it.",
     "broken-file": "Fix the file before you deploy it.",
@@ -38,16 +42,20 @@ HINTS: Final = {
     "possible-rename": "If they are the same, move the edits over and keep only one.",
     "possible-duplicate": "Keep both only if they do different jobs, and check their order.",
     "stale-copy": "Repeat the changes in the copy if it needs them.",
-    "unmirrored-image": "Use your mirror; `pkgupdate update --remember` then makes it a rule.",
+    "unmirrored-image": f"Use your mirror and commit; {_REMEMBER}",
     "unlisted-file": "List it in a kustomization, or delete it.",
     "version-downgrade": "Keep the local value, or use --prefer-newer.",
-    "render-pending": "Run `pkgupdate render` and review the result.",
+    "render-pending": (
+        f"Run `{command('render', PKG)}`, which overwrites the fields that the pipeline sets."
+    ),
     "render-differs": "Compare the file with a fresh copy of the package, rendered once.",
     "validator-failed": "Fix what the validator reports before you deploy.",
     "new-rule": "Restore any exception that you want; later updates keep it.",
     "rule-mismatch": "Edit the kustomization, patch or transformer so that it follows the rules.",
     "guessed-image": "If it is not an image, restore upstream's value; later updates keep it.",
-    "unchecked-merge": "Run `pkgupdate check` online, or look for leftovers in `pkgupdate diff`.",
+    "unchecked-merge": (
+        f"Run `{command('check', PKG)}` online, or look for leftovers in `{command('diff', PKG)}`."
+    ),
 }
 """The name of every check, with its default remedy. Reports list warnings in this order."""
 

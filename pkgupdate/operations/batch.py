@@ -6,6 +6,7 @@ from collections.abc import Callable, Hashable, Iterable, Mapping, Sequence
 from pathlib import Path
 from typing import TYPE_CHECKING, TypeVar
 
+from pkgupdate.advice import about, fill_in
 from pkgupdate.errors import PkgUpdateError, UsageError
 from pkgupdate.operations.target import PackageTarget, Targets
 from pkgupdate.package.changes import FileChange
@@ -34,9 +35,19 @@ def for_each_package(
     `work` receives a precomputed plan if `inputs` returned any for the package, and the
     unwritten changes to earlier packages, for `UpdateRequest.planned`.
     """
+
+    def work_on(
+        target: PackageTarget, opened: Repositories, ready: Plan | None, planned: Planned
+    ) -> PackageReport:
+        with about(*target):
+            package = work(target, opened, ready, planned)
+        if package.error:
+            fill_in(package.error, *target)
+        return package
+
     if not targets.are_many:
         with Repositories(ui.run) as repositories:
-            return [work(targets.packages[0], repositories, None, {})]
+            return [work_on(targets.packages[0], repositories, None, {})]
     done: list[PackageReport] = []
     source = ui.request.source
     if source and (source.paths or source.helm):
@@ -55,7 +66,7 @@ def for_each_package(
                 if not ready:
                     ui.show_task(_progress_message(target, targets.packages))
                 try:
-                    done.append(work(target, repositories, ready, planned))
+                    done.append(work_on(target, repositories, ready, planned))
                 except PkgUpdateError as error:
                     done.append(PackageReport(str(target.root), error=error))
         except BaseException:  # report the packages that were already written

@@ -15,6 +15,7 @@ from pathlib import Path
 from shlex import quote
 from typing import TYPE_CHECKING, Any, Final
 
+from pkgupdate.advice import PKG
 from pkgupdate.document.encoding import decode_lenient, decode_utf8
 from pkgupdate.errors import DocumentError, Location, PackageError, UsageError, newer_format_error
 from pkgupdate.journal.state import make_state_directory
@@ -104,7 +105,8 @@ def _violates_parent_policy(folder: Path, changes: Sequence[FileChange]) -> bool
 
 def serialize_plan(root: Path, report: Report, plan: Path) -> dict[str, Any]:
     """Serialize an update for storage at `plan`."""
-    data = report_json(report, is_stored=True)
+    # The plan may be applied from another folder, or after the package has moved.
+    data = report_json(report.readdressed(PKG), is_stored=True)
     del data["command"], data["dryRun"]
     return data | {
         "kind": KIND,
@@ -201,7 +203,7 @@ def _parse_stored_plan(path: Path, data: dict[str, Any], root: Path | None) -> S
     report = read_report(data, changes, command="plan", directory=directory)
     report = replace(report, shares_folder=bool(site_on_disk(folder).file))
     report = with_recovered_facts(report, data)
-    return StoredPlan(folder, changes, report)
+    return StoredPlan(folder, changes, report.readdressed(folder))
 
 
 def _describe_outdated_plan(

@@ -77,6 +77,7 @@ class Sections(NamedTuple):
 
 def render_markdown(report: Report, *, has_heading: bool = True) -> str:
     """Return the report as GitHub-flavoured Markdown. A pull request has a title instead."""
+    report = report.for_pull_request()
     heading = [render_heading(report)] if has_heading else []
     # Without a verdict, as after `get`, nothing else would give the outcome.
     unfolded = [] if shows_verdict(report) else _counts_and_notes(report)

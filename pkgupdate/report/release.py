@@ -43,7 +43,7 @@ class _Part(NamedTuple):
 
 def render_release(reports: Sequence[Report], most: int) -> str:
     """Render two or more reports. Details are left out beyond `most` characters."""
-    return _ReleasePage(reports).render(most)
+    return _ReleasePage([report.for_pull_request() for report in reports]).render(most)
 
 
 class _ReleasePage:

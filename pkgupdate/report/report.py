@@ -5,9 +5,12 @@ from __future__ import annotations
 from collections import Counter, defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import KW_ONLY, dataclass, field, replace
+from functools import partial
 from operator import is_
+from pathlib import Path
 from typing import TYPE_CHECKING, Final, NamedTuple, TypeAlias
 
+from pkgupdate.advice import PKG, command, readdress
 from pkgupdate.document.values import MISSING, MaybeValue, Missing
 from pkgupdate.merge.decisions import Decision, DecisionKey, Kind, Rule, Subject
 from pkgupdate.merge.resource_id import parse_resource_id
@@ -20,6 +23,7 @@ from pkgupdate.report.message import DOCUMENT, decision_message, winner_name
 from pkgupdate.secrets.documents import HIDDEN
 from pkgupdate.secrets.printable import printable, redact
 from pkgupdate.upstream.refs import is_commit_id
+from pkgupdate.util.repository import find_repository
 from pkgupdate.verdict.notes import NamedNote, Note
 from pkgupdate.verdict.reasons import ReasonName, review_finding
 from pkgupdate.verdict.rules import VerdictRules
@@ -126,6 +130,7 @@ class Report(UpdateRecord):
     totals: replaces `items` in a report that is made only for its counts.
     stored_verdict: that of a saved plan, which was decided by the rules of its time.
     subject_prefix: the start of its commit's subject and of its pull request's title.
+    address: what the commands in its notes and hints call the package; see `readdressed`.
     """
 
     command: str
@@ -142,6 +147,7 @@ class Report(UpdateRecord):
     verdict_rules: VerdictRules = field(default_factory=VerdictRules)
     stored_verdict: UpdateVerdict | None = None
     subject_prefix: str = ""
+    address: Path | str = PKG
 
     @property
     def counts(self) -> Counter[Kind]:
@@ -151,6 +157,36 @@ class Report(UpdateRecord):
     def items_of_kind(self, kind: Kind) -> list[Item]:
         """Return the items of one kind, in the order of the merge."""
         return [item for item in self.items if item.decision.kind is kind]
+
+    def readdressed(self, package: Path | str) -> Report:
+        """Return the report with commands for a reader who reaches the package by this path."""
+        if package == self.address:
+            return self
+        rewrite = partial(readdress, package=package, old=self.address)
+
+        def rewrite_warnings(warnings: Iterable[MergeWarning]) -> tuple[MergeWarning, ...]:
+            return tuple(warning._replace(hint=rewrite(warning.hint)) for warning in warnings)
+
+        verdict = self.stored_verdict
+        if verdict is not None:
+            reasons = (r._replace(message=rewrite(r.message)) for r in verdict.reasons)
+            verdict = verdict._replace(reasons=tuple(reasons))
+        return replace(
+            self,
+            address=package,
+            notes=tuple(note.with_text(rewrite(note)) for note in self.notes),
+            warnings=rewrite_warnings(self.warnings),
+            review_reasons=rewrite_warnings(self.review_reasons),
+            way_on=rewrite(self.way_on),
+            stored_verdict=verdict,
+        )
+
+    def for_pull_request(self) -> Report:
+        """Return the report with commands that run at the root of the repository."""
+        if self.directory:
+            return self.readdressed(Path(self.directory))
+        is_whole_repository = self.packages and find_repository(Path(self.address))
+        return self.readdressed(Path()) if is_whole_repository else self
 
 
 def _count_kinds(decisions: Iterable[Decision]) -> Counter[Kind]:
@@ -453,8 +489,9 @@ def make_report(
     directory: str = "",
     warnings: Iterable[MergeWarning] = (),
     only_counts: bool = False,
+    root: Path | None = None,
 ) -> Report:
-    """Return the report of a command that has no plan."""
+    """Return the report of a command that has no plan. root: its package, if it has one."""
     report = Report(
         command,
         directory=directory,
@@ -466,7 +503,8 @@ def make_report(
         dry_run=dry_run,
         standing=standing,
     )
-    return _redacted(_with_decisions(report, tuple(decisions), only_counts=only_counts))
+    report = _with_decisions(report, tuple(decisions), only_counts=only_counts)
+    return _redacted(report).readdressed(root or PKG)
 
 
 def report_plan(
@@ -499,7 +537,7 @@ def report_plan(
     )
     if not items:
         report = _with_decisions(report, plan.decisions, only_counts=only_counts)
-    return _redacted(report)
+    return _redacted(report).readdressed(plan.root)
 
 
 def _with_decisions(report: Report, decisions: Sequence[Decision], *, only_counts: bool) -> Report:
@@ -550,8 +588,8 @@ def _describe_up_to_date(plan: Plan) -> tuple[str, str]:
     if package.newer is None:
         return f"the package is at {package.to_ref}; {FORM_UNKNOWN}", ""
     if package.newer:
-        command = f"pkgupdate update {plan.root}@latest"
-        return f"up to date with {package.to_ref}; {package.newer} is out", command
+        way_on = command("update", PKG, ref="latest")
+        return f"up to date with {package.to_ref}; {package.newer} is out", way_on
     return UP_TO_DATE, ""
 
 

@@ -195,6 +195,7 @@ def _without_fork_details(item: Item) -> Item:
 
 def render_markdown(packages: Sequence[PackageReport]) -> str:
     """Render a pull request body: the table first, and packages with collisions expanded."""
+    packages = [p._replace(report=p.report and p.report.for_pull_request()) for p in packages]
     rows = [[inline_code(row[0]), *map(escape, row[1:])] for row in map(_table_row, packages)]
     verdict = _shown_verdict(packages)
     findings = (f for package in packages if package.report for f in package.report.review_reasons)

@@ -27,7 +27,7 @@ from tests.support.forks import POLICY, config_map
 
 PRESENTATION = {
     *("command", "next_steps", "dry_run", "changelog", "standing", "steps", "versions"),
-    *("way_on", "subject_prefix"),
+    *("way_on", "subject_prefix", "address"),
     *("items", "totals"),  # compared as decisions
     *("verdict_rules", "stored_verdict"),  # compared as the verdict
 }

@@ -70,6 +70,7 @@ def render(
         next_steps=next_steps({root: done.changes}) if done.changes and is_written else (),
         dry_run=not is_written,
         standing="" if warnings else "already rendered.",
+        root=root,
     )
     output.print_report(report, form, config.policy())
     shows_warnings = not console.is_quiet() if form == "text" else form not in ("diff", "mutations")
