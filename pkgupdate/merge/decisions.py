@@ -258,6 +258,8 @@ class Decision(NamedTuple):
     """For colliding lines, to check an answer. Not reported."""
     merged_id: str = ""
     """The resource's id in the merge, if the report gives it a different one. Not reported."""
+    masked_lines: tuple[MaybeValue, MaybeValue, MaybeValue] | None = None
+    """For colliding lines with secrets, what reports show as original, upstream and local."""
 
     @property
     def as_merged(self) -> Decision:

@@ -284,6 +284,8 @@ def redact_decision(decision: Decision) -> Decision:
 
     if decision.side_results or decision.enclosing_text:
         decision = decision._replace(side_results=None, enclosing_text=None)
+    if decision.masked_lines:
+        decision = _with_masked_sides(decision, decision.masked_lines)
     resource = parse_resource_id(decision.resource)
     # A kind in lower case reads as a group.
     path, places = decision.path, secret_locations_of_kind(resource.group, resource.kind)
@@ -319,6 +321,17 @@ def redact_decision(decision: Decision) -> Decision:
     original, upstream, local, result = shown
     return decision._replace(
         original=original, upstream=upstream, local=local, result=result, note=note
+    )
+
+
+def _with_masked_sides(decision: Decision, masked: Sequence[MaybeValue]) -> Decision:
+    from pkgupdate.secrets.documents import HIDDEN
+
+    original, upstream, local = masked
+    by_side = {decision.upstream: upstream, decision.local: local}
+    result = by_side.get(decision.result, HIDDEN)  # what the user typed was not masked
+    return decision._replace(
+        original=original, upstream=upstream, local=local, result=result, masked_lines=None
     )
 
 

@@ -15,8 +15,10 @@ from pkgupdate.profiles import Row, rows
 from pkgupdate.util.regex import regex
 from pkgupdate.util.text_cache import once_per_text
 
-REFERENCE: Final = r"\$\(\w+\)|\$\{[^}]*\}|\{\{|\(hidden"
-"""The start of a variable reference, a template expression or an already hidden value."""
+BOOLEAN: Final = r"""(?i:true|false)(?=['"]?(?:[ \t\r]*+(?m:$)|[ \t]++\#|[ \t]++-)|['"][,\]}])"""
+"""A value that ends its line, argument or string, as in `automountServiceAccountToken: true`."""
+REFERENCE: Final = rf"\$\(\w+\)|\$\{{[^}}]*\}}|\{{\{{|\(hidden|{BOOLEAN}"
+"""The start of no secret: a variable, a template expression, a hidden value or a boolean."""
 # Without spaces, quotes and escapes, a value has the same source in every scalar style.
 WORD: Final = r"""[^\s'"\\]{8,}"""
 

@@ -210,26 +210,6 @@ def holds_secret(text: str) -> bool:
     return (may_hold_secret(text) or looks_secret(text)) and _has_secret_by_structure(text)
 
 
-def secrets_by_line(text: str) -> dict[str, set[str]]:
-    """Map each stripped line that has secrets to them, for `excerpt_reveals_secret`."""
-    spans = secret_spans(text)
-    if spans is None:
-        return {line.strip(): {line.strip()} for line in text.split("\n") if line.strip()}
-    secrets: dict[str, set[str]] = {}
-    for start, end in spans:
-        line_start, line_end = text.rfind("\n", 0, start) + 1, text.find("\n", end)
-        line = text[line_start : len(text) if line_end < 0 else line_end]
-        secrets.setdefault(line.strip(), set()).add(text[start:end])
-    return secrets
-
-
-def excerpt_reveals_secret(excerpt: str, secrets: Mapping[str, set[str]]) -> bool:
-    """Return whether some lines of a text would show a secret if they were redacted alone."""
-    values = [value for line in excerpt.split("\n") for value in secrets.get(line.strip(), ())]
-    shown = Mask().mask_text(excerpt) if values else ""
-    return any(value in shown for value in values)
-
-
 def secret_spans(text: str, *, is_example: bool = False, is_crd: bool = False) -> list[Span] | None:
     """Return the ranges of secrets, line by line; None if the entire text is secret.
 
@@ -282,9 +262,10 @@ class Mask:
 
     def mask_text(self, text: str) -> str:
         """Return the text with a label for everything secret in it."""
-        return _Redactor(self._placeholder).redact_text(text)
+        return _Redactor(self.label).redact_text(text)
 
-    def _placeholder(self, value: Value) -> str:
+    def label(self, value: Value) -> str:
+        """Return the label of a secret."""
         return self._labels.setdefault(repr(value), f"(hidden {len(self._labels) + 1})")
 
 

@@ -10,6 +10,7 @@ from __future__ import annotations
 import hashlib
 import re
 from collections.abc import Iterable, Iterator
+from contextlib import suppress
 from functools import lru_cache
 from typing import Any, Final
 
@@ -21,7 +22,7 @@ from pkgupdate.document.values import NULL
 from pkgupdate.errors import DocumentError
 from pkgupdate.kptfile import BASE_FILE
 from pkgupdate.package.tree import FileState, Tree, read_file_state
-from pkgupdate.secrets.credentials import find_passwords
+from pkgupdate.secrets.credentials import BOOLEAN, find_passwords, password_name_pattern
 from pkgupdate.secrets.documents import (
     HIDDEN,
     credential_spans,
@@ -50,6 +51,7 @@ from pkgupdate.util.file_names import INSTALL_SUFFIX, MANIFEST_SUFFIXES
 PLACEHOLDER: Final = re.compile(r"pkgupdate-secret-[0-9a-f]{32}")
 _PRIVATE_KEY: Final = "PRIVATE KEY-----"
 _SENSITIVE = re.compile(rf"""kind["']?:\s*["']?Secret|secretGenerator|{_PRIVATE_KEY}""")
+_BOOLEANS: Final = ("true", "false", "True", "False", "TRUE", "FALSE")
 _CRD: Final = "\nkind: CustomResourceDefinition"
 
 
@@ -63,6 +65,7 @@ class Masker:
         self._restored: set[str] = set()
         self._found: set[str] = set()
         self._other_extents: set[str] = set()
+        self._documents: list[Part] = []
 
     def mask_secrets(self, files: Files, inputs: Iterable[str] = ()) -> Files:
         """Replace secret values by placeholders, and remember the values for `restore_secrets`.
@@ -115,6 +118,8 @@ class Masker:
             if needed <= self._known.keys():
                 break
             self._raw_text_placeholder(value)
+        if needed - self._known.keys():
+            self._remember_booleans()
         for word in (
             self._candidate_values(texts.values(), trees) if needed - self._known.keys() else ()
         ):
@@ -131,6 +136,17 @@ class Masker:
             for path, text in texts.items()
             if wanted[path]
         }
+
+    def _remember_booleans(self) -> None:
+        """Before 0.10.0, a base had digests of `token: true` in text, and of `--token=true`."""
+        for word in _BOOLEANS:
+            self._raw_text_placeholder(word)
+        for part in self._documents:
+            with suppress(DocumentError):
+                for _, scalar in walk_scalars(part.document.root):
+                    is_string = isinstance(scalar.data, str)
+                    if is_string and _former_secret_pattern().search(scalar.text):
+                        self._make_placeholder(scalar.text, scalar_source(part.document, scalar))
 
     def _collect_local_secrets(self, path: str, state: FileState, wanted: set[str]) -> None:
         """Remember the secrets of a local file, whose line endings Git may have converted."""
@@ -156,6 +172,8 @@ class Masker:
 
     def _mask_document(self, part: Part) -> str:
         text = part.text
+        if _CRD not in text and any(word in text for word in _BOOLEANS):
+            self._documents.append(part)
         if _CRD in text:
             return self._replace_with_placeholders(text, secret_spans(text, is_crd=True) or ())
         if not may_be_redacted(text):
@@ -240,6 +258,10 @@ class Masker:
         placeholder = f"pkgupdate-secret-{_hash_secret(value, self.salt)}"
         self._known.setdefault(placeholder, source)
         return placeholder
+
+
+def _former_secret_pattern() -> re.Pattern[str]:
+    return re.compile(rf"(?i)(?:\A|{password_name_pattern()}['\"]?\s*[=:]\s*['\"]?){BOOLEAN}")
 
 
 def find_placeholders(files: Files) -> set[str]:

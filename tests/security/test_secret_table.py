@@ -180,9 +180,10 @@ def test_a_changed_probe_or_argument_of_a_workload_is_hidden(fork, form):
 
 
 @pytest.mark.integration
-def test_base_that_a_release_masked_is_restored():
+@pytest.mark.parametrize("release", ["d293feae", "8e7dcb5b"])
+def test_base_that_a_release_masked_is_restored(release):
     """The file has each text, and what that release masked and restored, with the salt `salt`."""
-    recorded = Path(__file__).parents[2] / "testdata/releases/masked-d293feae.json"
+    recorded = Path(__file__).parents[2] / f"testdata/releases/masked-{release}.json"
     for path, (text, masked, expected) in json.loads(recorded.read_text()).items():
         stored = {path: FileState.whole(FileKind.FILE, masked.encode())}
         restored = Masker("salt").restore_secrets(stored, MemoryTree({path: text.encode()}))

@@ -248,8 +248,7 @@ class FileMerger:
         """
         from pkgupdate.merge.text.additions import TextAdditions
         from pkgupdate.merge.text.diff3 import merge_lines
-        from pkgupdate.secrets.documents import holds_secret
-        from pkgupdate.secrets.lines import looks_secret
+        from pkgupdate.secrets.excerpts import has_secret_document
 
         policy = self._policy
         has_markers = policy.conflict_markers and policy.on_conflict is OnConflict.RULES
@@ -266,9 +265,7 @@ class FileMerger:
         if whole.rule is not Rule.TEXT:
             decisions.append(whole.decision())
             return upstream if whole.winner == "upstream" else local
-        hides_values = bool(merge.collisions) and any(
-            looks_secret(text) and holds_secret(text) for text in texts
-        )
+        hides_values = bool(merge.collisions) and any(map(has_secret_document, texts))
         verdicts = [_judge_hunk(file, hunk, policy, hides_values) for hunk in merge.collisions]
         text = merge.text
         if not has_markers:
@@ -282,12 +279,13 @@ class FileMerger:
             unmarked = merge_texts(additions=TextAdditions(file.path)) if has_markers else merge
             applied = clean_change_decisions(Place(file.paths.local), texts.local, unmarked.text)
             hunks = _hunk_decisions(verdicts, note, has_markers)
-            if not (hides_values or has_markers):
+            if not has_markers:
                 hunks = [
                     d._replace(enclosing_text=EnclosingText(file.path, merge.text, hunk.line - 1))
                     for d, hunk in zip(hunks, merge.collisions, strict=True)
                 ]
-            decisions += _mark_secret_hunks(hunks, texts)
+            masked = _with_masked_lines(hunks, texts)
+            decisions += map(_without_secret_lines, masked) if hides_values else masked
             decisions += (d._replace(is_secret=hides_values, text=()) for d in applied)
         else:
             decisions.append(whole.decision(result=fingerprint(merge.text), note=note))
@@ -301,18 +299,37 @@ def _hunk_decisions(verdicts: list[Verdict], first_note: str, has_markers: bool)
     return [first._replace(note="; ".join(filter(None, (first_note, note)))), *rest]
 
 
-def _mark_secret_hunks(decisions: list[Decision], texts: Sides[str]) -> Iterator[Decision]:
-    """Mark the hunks whose secrets a report would miss, because it sees them without context."""
-    from pkgupdate.secrets.documents import excerpt_reveals_secret, secrets_by_line
+def _with_masked_lines(decisions: list[Decision], texts: Sides[str]) -> Iterator[Decision]:
+    """Mask the hunks here: a report sees them without their context, and would miss secrets."""
+    from pkgupdate.secrets.documents import Mask
+    from pkgupdate.secrets.excerpts import Excerpts
 
-    secrets = texts.map(secrets_by_line)
+    versions = [excerpts for text in texts if (excerpts := Excerpts.of(text))]
+    if len(versions) < len(texts):
+        yield from (decision._replace(is_secret=True) for decision in decisions)
+        return
     for decision in decisions:
-        hunks = (decision.original, decision.upstream, decision.local)
-        is_secret = any(
-            isinstance(hunk, str) and excerpt_reveals_secret(hunk, known)
-            for hunk, known in zip(hunks, secrets, strict=True)
+        hunks, mask = Sides(decision.original, decision.upstream, decision.local), Mask()
+        masked = Sides(
+            *(
+                excerpts.mask(hunk, mask.label) if isinstance(hunk, str) else hunk
+                for excerpts, hunk in zip(versions, hunks, strict=True)
+            )
         )
-        yield decision._replace(is_secret=True) if is_secret else decision
+        yield decision._replace(masked_lines=masked) if masked != hunks else decision
+
+
+def _without_secret_lines(decision: Decision) -> Decision:
+    """Replace lines of a Secret by hashes, as for an entire file."""
+    if not (decision.is_secret or decision.masked_lines):
+        return decision
+    values = decision.original, decision.upstream, decision.local, decision.result
+    original, upstream, local, result = (
+        fingerprint(value) if isinstance(value, str) else value for value in values
+    )
+    return decision._replace(
+        original=original, upstream=upstream, local=local, result=result, enclosing_text=None
+    )
 
 
 def _broken_syntax_note(file: _File, texts: Sides[str], merged: str) -> str:
@@ -356,16 +373,10 @@ _NO_LINES: Final = {
 
 def _judge_hunk(file: _File, hunk: Hunk, policy: Policy, hides_values: bool) -> Verdict:
     """Decide lines that both sides changed. Local wins by default."""
-
-    def reported_value(text: str) -> MaybeValue:
-        if not text:
-            return MISSING
-        return fingerprint(text) if hides_values else text
-
-    values = Sides(
-        reported_value(hunk.original), reported_value(hunk.upstream), reported_value(hunk.local)
-    )
+    values = Sides(hunk.original, hunk.upstream, hunk.local).map(lambda lines: lines or MISSING)
     outcome = decide_three_way(*values)
     assert outcome is not None
-    case = Case(Place(file.paths.local), (hunk.line,), Subject.FILE, values)
+    case = Case(
+        Place(file.paths.local), (hunk.line,), Subject.FILE, values, is_comparable=not hides_values
+    )
     return pick_winner(outcome._replace(rule=Rule.TEXT, winner="local"), policy, case)

@@ -1,0 +1,102 @@
+"""Mask the secrets in some lines of a text, which may look harmless without the other lines.
+
+kind: Secret                                    an excerpt of the last three lines
+stringData:
+  user: {{ .Values.user }}                      user: {{ .Values.user }}
+  key: {{ .Values.key | default "s3cret" }}     key: (hidden 1)
+  seed: abc                                     seed: (hidden 2)
+"""
+
+from __future__ import annotations
+
+from bisect import bisect_right
+from collections import defaultdict
+from collections.abc import Callable, Iterable, Iterator
+from itertools import accumulate
+from typing import Final
+
+from pkgupdate.document.template_tags import TAG
+from pkgupdate.secrets.documents import holds_secret, secret_spans
+from pkgupdate.secrets.lines import Span, looks_secret
+from pkgupdate.secrets.printable import replace_spans
+from pkgupdate.util.regex import regex
+
+_STRING: Final = regex(
+    r"""(\b(?:include|template|define)\s+)?(?:"((?:[^"\\]|\\.)*+)"|`([^`]*+)`)"""
+)
+"""A string in a template action. With the first group, it is the name of a template."""
+_KEY: Final = regex(r"""[ \t]*+(?:- +)*+['"]?[\w./-]++['"]?:(?!\S)""")
+_WORDS: Final = regex(r"\w(?:.*\S)?")
+_COMMENT: Final = regex(r"\{\{-?\s*/\*|\{#")
+
+
+class Excerpts:
+    """The secrets of a text, by the content of their line."""
+
+    def __init__(self, text: str, spans: Iterable[Span]) -> None:
+        self._spans: dict[str, list[Span]] = defaultdict(list)
+        lines = text.split("\n")
+        starts = [0, *accumulate(len(line) + 1 for line in lines)]
+        for start, end in spans:
+            for number in range(bisect_right(starts, start) - 1, bisect_right(starts, end - 1)):
+                content = lines[number].strip()
+                offset = starts[number] + lines[number].find(content)
+                self._spans[content].append(
+                    (max(start - offset, 0), min(end - offset, len(content)))
+                )
+
+    @classmethod
+    def of(cls, text: str) -> Excerpts | None:
+        """Find the secrets of a text; None if any part of it may be one."""
+        if not has_secret_document(text):
+            spans = secret_spans(text)
+        elif TAG.search(text):
+            spans = _spans_in_secret_template(text)
+        else:
+            return None
+        return None if spans is None else cls(text, spans)
+
+    def mask(self, excerpt: str, label: Callable[[str], str]) -> str:
+        """Return whole lines of the text, with a label for each secret."""
+        lines = []
+        for line in excerpt.split("\n"):
+            content = line.strip()
+            masked = replace_spans(content, self._spans.get(content, ()), label)
+            lines.append(line.replace(content, masked, 1))
+        return "\n".join(lines)
+
+
+def has_secret_document(text: str) -> bool:
+    """Return whether a text has a Secret, a private key, or a password that spans lines."""
+    return looks_secret(text) and holds_secret(text)
+
+
+def _spans_in_secret_template(text: str) -> list[Span] | None:
+    """A template can also build its data from variables, so only plain fields are shown whole."""
+    in_fields = secret_spans(text, is_example=True)
+    if in_fields is None:
+        return None
+    return [*in_fields, *_strings_in_actions(text), *_text_outside_fields(text)]
+
+
+def _strings_in_actions(text: str) -> Iterator[Span]:
+    """`{{ $key := "s3cret" }}` has a secret, and `{{ include "app.name" . }}` has none."""
+    for tag in TAG.finditer(text):
+        if _COMMENT.match(tag[0]):
+            yield tag.span()
+            continue
+        for string in _STRING.finditer(text, *tag.span()):
+            is_template_name = string[1] is not None
+            if not is_template_name:
+                yield string.span(string.lastindex or 0)
+
+
+def _text_outside_fields(text: str) -> Iterator[Span]:
+    """Comments may have earlier passwords, and the body of a `define` the present one."""
+    without_tags = TAG.sub(lambda tag: " " * len(tag[0]), text)
+    start = 0
+    for line in without_tags.split("\n"):
+        rest = line.find(" #") if _KEY.match(line) else 0
+        if rest >= 0 and (words := _WORDS.search(line, rest)):
+            yield start + words.start(), start + words.end()
+        start += len(line) + 1

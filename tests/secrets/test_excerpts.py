@@ -1,0 +1,77 @@
+"""Colliding lines show both sides, and mask only secret values."""
+
+import pytest
+
+from pkgupdate.merge.decisions import Kind
+from pkgupdate.merge.policy import Policy
+from pkgupdate.merge.sides import Sides
+from pkgupdate.package.package_merge import merge_trees
+from pkgupdate.package.tree import MemoryTree
+from pkgupdate.report.report import report_items
+from pkgupdate.secrets.documents import HIDDEN, Mask
+
+HELPER = '{{- define "app.pod" }}\nname: {{ .Release.Name }}\nLINES{{- end }}\n'
+SECRET = (
+    "{{- if .Values.on }}\nkind: Secret\nmetadata:\n  name: {{ .Release.Name }}\n"
+    "stringData:\n  user: {{ .Values.user }}\nLINES{{- end }}\n"
+)
+LOCAL = "  own: {{ .Values.own }}\n"
+
+
+def shown_collision(template, upstream, local=LOCAL):
+    texts = Sides("", upstream, local).map(lambda lines: template.replace("LINES", lines))
+    trees = texts.map(lambda text: MemoryTree({"templates/a.yaml": text.encode()}))
+    items = report_items(merge_trees(trees, policy=Policy()).decisions)
+    (decision,) = (item.decision for item in items if item.decision.kind is Kind.COLLISION)
+    return decision
+
+
+@pytest.mark.parametrize("template", [HELPER, SECRET])
+@pytest.mark.parametrize(
+    "line",
+    [
+        "automountServiceAccountToken: true\n",
+        "  password: {{ .Values.password | b64enc }}\n",
+        'type: {{ include "app.type" . }}\n',
+    ],
+)
+def test_lines_without_a_secret_are_shown(template, line):
+    shown = shown_collision(template, line)
+    assert (shown.upstream, shown.local, shown.result) == (line, LOCAL, LOCAL)
+
+
+@pytest.mark.parametrize(
+    ("template", "lines", "masked"),
+    [
+        (HELPER, "size: 1\npassword: pearl\n", "size: 1\npassword: (hidden 1)\n"),
+        (SECRET, "  seed: pearl\ntype: Opaque\n", "  seed: (hidden 1)\ntype: Opaque\n"),
+        (SECRET, '  seed: {{ .Values.seed | default "pearl" }}\n', "  seed: (hidden 1)\n"),
+        (SECRET, '{{- $seed := "pearl" }}\n', "(hidden 1)\n"),
+        (SECRET, 'type: x\n{{- $seed := "pearl" }}\n', 'type: x\n{{- $seed := "(hidden 1)" }}\n'),
+        (SECRET, "type: x # was pearl\n", "type: x # (hidden 1)\n"),
+        (SECRET, "type: x\n{{/* pearl */}}\n", "type: x\n(hidden 1)\n"),
+        (SECRET, "  a: |\n    pearl\n    opal\n", "  a: |\n    (hidden 1)\n    (hidden 2)\n"),
+    ],
+)
+def test_only_the_secret_values_are_masked(template, lines, masked):
+    shown = shown_collision(template, lines)
+    assert (shown.upstream, shown.local) == (masked, LOCAL)
+
+
+def test_a_secret_that_is_neither_yaml_nor_a_template_is_hidden_whole():
+    shown = shown_collision("kind: Secret\nx: [\ndata:\nLINES", "  a: pearl\n", "  a: opal\n")
+    assert (shown.upstream, shown.local) == (HIDDEN, HIDDEN)
+
+
+@pytest.mark.parametrize(
+    "text",
+    ["--use-token=true", "env: [{name: USE_TOKEN, value: 'False'}]\n", "ask_password = false\n"],
+)
+def test_a_boolean_is_no_secret(text):
+    assert Mask().mask_text(text) == text
+
+
+@pytest.mark.parametrize("value", ["true1", "true-pearl", "false pearl", "true,pearl"])
+def test_a_password_may_start_like_a_boolean(value):
+    assert "hidden" in Mask().mask_text(f"password = {value}\n")
+    assert "hidden" in Mask().mask_text(f"password: {value}\n")
