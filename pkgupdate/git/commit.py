@@ -7,7 +7,7 @@ import shutil
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence, Set
 from contextlib import suppress
 from pathlib import Path
-from tempfile import NamedTemporaryFile
+from tempfile import TemporaryDirectory
 from typing import TYPE_CHECKING
 
 from pkgupdate.errors import ApplyError, PackageError, PkgUpdateError
@@ -132,9 +132,9 @@ def commit_updates(
     git = Git(work_tree_root(next(iter(written))))
     index = _git_path(git, "index")
     before = index.read_bytes() if index.exists() else None
-    paths = [
-        package_path(root.resolve(), change.path) for root in written for change in written[root]
-    ]
+    results = {package_path(r.resolve(), c.path): c.after for r in written for c in written[r]}
+    removed = {path for path, after in results.items() if after is None}
+    paths = list(results)
     paths += [
         policy_schema_path(root).resolve() for root in written if creates_policy_file(written[root])
     ]
@@ -143,17 +143,25 @@ def commit_updates(
     staged = ("diff", "--cached", "--quiet", "--no-ext-diff", "--ignore-submodules=none")
     is_whole = git.run(*staged).status == 0
     try:
-        git.stage(paths)
-        # Not --literal-pathspecs, which hooks would inherit.
-        listed = b"\0".join(b":(literal)" + os.fsencode(path) for path in paths)
-        with NamedTemporaryFile() as file:  # the message may exceed the argument limit
-            file.write(message.encode("utf-8", "surrogateescape"))
-            file.flush()
-            options = ["-q", "--cleanup=whitespace", "-F", file.name]
+        git.stage(paths, removed=removed)
+        with TemporaryDirectory(prefix="pkgupdate-") as folder:
+            message_file = Path(folder, "message")  # it may exceed the argument limit
+            message_file.write_bytes(message.encode("utf-8", "surrogateescape"))
+            options = ["-q", "--cleanup=whitespace", "-F", str(message_file)]
             options += [f"--date={date}"] if date else []
-            options += [] if is_whole else ["--only", *PATHS_FROM_STDIN]
             commit = ("-c", "i18n.commitEncoding=UTF-8", "commit", *options)
-            git.run_checked(*commit, stdin=listed, seconds=None)
+            if is_whole:
+                git.run_checked(*commit, seconds=None)
+            elif any(map(os.path.lexists, removed)):
+                # `--only` reads the disk, and would add the old name of a rename by case again.
+                aside = Git(git.directory, env={"GIT_INDEX_FILE": str(Path(folder, "index"))})
+                aside.run_checked("read-tree", "HEAD")
+                aside.stage(paths, removed=removed)
+                aside.run_checked(*commit, seconds=None)
+            else:
+                # Not --literal-pathspecs, which hooks would inherit.
+                listed = b"\0".join(b":(literal)" + os.fsencode(path) for path in paths)
+                git.run_checked(*commit, "--only", *PATHS_FROM_STDIN, stdin=listed, seconds=None)
     except BaseException as error:
         _restore_index(index, before)
         for root in written:
@@ -219,7 +227,7 @@ def undo_update(root: Path, *, whole_walk: bool = False) -> list[str]:
     if staged:
         check_index(git)
     paths = undo(root, whole_walk=whole_walk)
-    git.stage(sorted(staged))
+    git.stage(sorted(staged), removed={path for path, after in restored.items() if not after})
     return paths
 
 

@@ -9,7 +9,7 @@ from __future__ import annotations
 
 import os
 import subprocess
-from collections.abc import Iterable, Mapping
+from collections.abc import Container, Iterable, Mapping
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Final
@@ -112,23 +112,31 @@ class Git:
             )
         return result
 
-    def stage(self, paths: Iterable[Path | str]) -> None:
+    def stage(self, paths: Iterable[Path | str], *, removed: Container[Path | str] = ()) -> None:
         """Stage these files or their deletion, even if ignored or outside a sparse checkout.
 
+        removed: those known to be deleted. If the disk ignores case, `a.yaml` still seems to exist
+            after a rename to `A.yaml`.
         Raises PackageError `git-failed`.
         """
         present: list[bytes] = []
         deleted: list[bytes] = []
         for path in paths:
-            exists = os.path.lexists(Path(self.directory or "", path))
+            exists = path not in removed and os.path.lexists(Path(self.directory or "", path))
             (present if exists else deleted).append(os.fsencode(path))
         if deleted:  # `git add` fails if they are also missing from the index
             removing = ("update-index", "--force-remove", "-z", "--stdin")
             self.run_checked(*removing, stdin=b"".join(path + b"\0" for path in deleted))
         if present:
-            is_sparse = self.run("config", "--type=bool", "core.sparseCheckout").text == "true"
-            options = ("--all", "--force", *(("--sparse",) if is_sparse else ()), *PATHS_FROM_STDIN)
-            self.run_checked("--literal-pathspecs", "add", *options, stdin=b"\0".join(present))
+            self._add(b"\0".join(present))
+
+    def _add(self, paths: bytes) -> None:
+        adding = ["--literal-pathspecs", "add", "--all", "--force", *PATHS_FROM_STDIN]
+        is_sparse = self.run("config", "--type=bool", "core.sparseCheckout").text == "true"
+        # Git before 2.34 rejects `--sparse`, and adds such files without it.
+        if is_sparse and "sparse" in self.run("add", "-h").text:
+            adding.append("--sparse")
+        self.run_checked(*adding, stdin=paths)
 
     def read_blobs(self, names: Iterable[str]) -> dict[str, bytes]:
         """Read objects (`REV:path`, `:path` or ids) with one process, omitting missing ones."""

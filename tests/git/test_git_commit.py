@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 import re
 import shlex
 from collections.abc import Callable
@@ -9,10 +10,13 @@ from pathlib import Path
 
 import pytest
 
-from pkgupdate.git.commit import stepwise_commit_message
+from pkgupdate.git.commit import commit_updates, stepwise_commit_message
+from pkgupdate.package.changes import FileChange
+from pkgupdate.package.tree import FileKind, FileState
 from pkgupdate.report.report import Report
 from pkgupdate.upstream.commits import parse_commit
 from tests.git.git_repository import Repository
+from tests.support.conda_programs import program
 
 CM = "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: settings\ndata:\n  color: blue\n"
 
@@ -309,3 +313,27 @@ def test_commit_in_a_missing_folder_is_an_error(consumer: Repository) -> None:
 def test_walk_step_uses_the_upstream_commit_subject(message: str, subject: str) -> None:
     commit = parse_commit(["1a2b3c4", "Ann", "ann@example.org", "2025-01-01T00:00:00Z", message])
     assert stepwise_commit_message(Report("update"), commit, "v2").startswith(f"{subject}\n\n")
+
+
+def test_the_oldest_supported_git_commits_in_a_sparse_checkout(consumer, tmp_path, monkeypatch):
+    consumer.git("sparse-checkout", "set", "--no-cone", "/shop/")
+    (tmp_path / "bin").mkdir()
+    (tmp_path / "bin/git").symlink_to(program("git2.31"))
+    monkeypatch.setenv("PATH", str(tmp_path / "bin"), prepend=os.pathsep)
+    assert consumer.git("--version").startswith("git version 2.31")
+    done = consumer.pkgupdate("update", "shop@v2", "--commit")
+    assert done.returncode == 0, done.stderr
+    assert "new.yaml" in consumer.git("ls-tree", "HEAD:shop")
+    assert consumer.git("status", "--porcelain") == ""
+
+
+@pytest.mark.parametrize("staged", [[], ["own"]], ids=["alone", "beside a staged file"])
+def test_a_deletion_is_committed_although_the_disk_seems_to_have_the_file(consumer, staged):
+    """A disk that ignores case finds `cm.yaml` after its rename to `CM.yaml`."""
+    consumer.write({"shop/CM.yaml": CM, "own": "2"})
+    consumer.git("add", *staged)
+    state = FileState.whole(FileKind.FILE, CM.encode())
+    rename = [FileChange("cm.yaml", state, None), FileChange("CM.yaml", None, state)]
+    commit_updates({consumer.path / "shop": rename}, "Rename\n")
+    assert consumer.git("ls-tree", "--name-only", "HEAD:shop").split() == ["CM.yaml", "Kptfile"]
+    assert consumer.git("diff", "--cached", "--name-only").split() == staged

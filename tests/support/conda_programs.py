@@ -23,6 +23,7 @@ PACKAGES = {
     "helm": "kubernetes-helm=4",
     "oras": "oras=1",
     "git": "git=2.56",
+    "git2.31": "git=2.31",
     "kustomize": "kustomize=5.8",
     "kube-apiserver": "kubernetes-server=1.34",
     "kubectl": "kubernetes-client=1.34",
@@ -30,6 +31,7 @@ PACKAGES = {
     "python3.13": "python=3.13",
 }
 """The conda-forge package of each program."""
+_FILE_NAMES = {"git2.31": "git"}
 CACHE = user_cache_path("pkgupdate-tests") / "conda"
 
 
@@ -41,7 +43,7 @@ def program(name: str) -> str:
     """Return the path of an installed program, or skip the test."""
     if not (_prefix(name) / ".complete").exists():
         pytest.skip(f"{name} is not installed: run `python tests/support/conda_programs.py`")
-    return str(_prefix(name) / "bin" / name)
+    return str(_prefix(name) / "bin" / _FILE_NAMES.get(name, name))
 
 
 def install() -> None:
