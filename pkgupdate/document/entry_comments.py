@@ -74,6 +74,16 @@ def entry_comments(geometry: Geometry, collection: Collection, index: int) -> Co
     )
 
 
+def line_comment(geometry: Geometry, collection: Collection, index: int) -> str:
+    """Return the comment beside an entry, without searching for its other comments."""
+    if collection.flow:
+        return entry_comments(geometry, collection, index).line
+    try:
+        return _span_text(geometry, geometry.line_comment(collection, index))
+    except SpliceError:
+        return ""
+
+
 def block_comment_lines(
     geometry: Geometry, collection: Collection, index: int, place: CommentPlace
 ) -> list[str]:

@@ -251,12 +251,12 @@ def _group_by_push_options(
     found: dict[tuple[str, ...], list[int]] = {}
     for number in tips:
         order = prepared[number].order
-        values = _placeholder_values(batch, prepared[number])
-        options = tuple(
-            _substitute_push_option(text, values) for text in order.hand_in.push_options
-        )
+        options: tuple[str, ...] = ()
+        if templates := order.hand_in.push_options:  # the body takes a tenth of an update's time
+            values = _placeholder_values(batch, prepared[number])
+            options = tuple(_substitute_push_option(text, values) for text in templates)
         if order.hand_in.for_review:
-            options += (f"topic={values['branch']}",)
+            options += (f"topic={prepared[number].outcome.branch}",)
             options += ("force-push=true",) if _replaces_pull_request(order) else ()
         found.setdefault(options, []).append(number)
     for options, numbers in found.items():

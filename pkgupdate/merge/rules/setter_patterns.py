@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING, Final
 
 from pkgupdate import profiles
 from pkgupdate.document import nodes
+from pkgupdate.document.entry_comments import line_comment
 from pkgupdate.document.values import (
     MISSING,
     MaybeValue,
@@ -37,7 +38,7 @@ def setter_pattern(slot: Slot | Missing) -> str:
     """Return the pattern in a value's line comment; empty if there is none."""
     if isinstance(slot, Missing) or slot.collection is None:
         return ""
-    comment = slot.document.entry_comments(slot.collection, slot.position).line
+    comment = line_comment(slot.document.geometry, slot.collection, slot.position)
     return comment.removeprefix(MARK).strip() if comment.startswith(MARK) else ""
 
 
