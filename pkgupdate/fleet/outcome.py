@@ -58,6 +58,10 @@ class PackageOutcome:
     error: PkgUpdateError | None = None
     verdict: UpdateVerdict | None = None
     note: str = ""
+    findings: Mapping[tuple[str, ...], str] = field(default_factory=dict)
+    """With `details`, the text of each collision and warning; see `text_findings`."""
+    is_undecided: bool = False
+    """The policy refuses a collision or warning, which a pull request leaves to a person."""
 
 
 def new_outcome(member: Member, fork: Fork, target: ResolvedRef | None) -> PackageOutcome:

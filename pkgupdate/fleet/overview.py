@@ -4,19 +4,23 @@ from __future__ import annotations
 
 import io
 from collections import defaultdict
-from collections.abc import Iterable, Mapping, Sequence
-from typing import TYPE_CHECKING, Final, TypeAlias
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from typing import TYPE_CHECKING, Final
 
 from pkgupdate.bot.states import UpdateState
+from pkgupdate.field_paths import Path as FieldPath
+from pkgupdate.field_paths import format_path
 from pkgupdate.fleet.outcome import PackageOutcome, count_states
 from pkgupdate.merge.decisions import Kind
+from pkgupdate.merge.resource_id import parse_resource_id
+from pkgupdate.report.brief import Names
 from pkgupdate.report.display import align_columns, count, fit_table
 from pkgupdate.report.fitting import Page
 from pkgupdate.report.report import NAMES, short_ref
-from pkgupdate.report.text import render_text_details
+from pkgupdate.report.styled import Text
+from pkgupdate.report.text import collision_block, render_text_details, warning_lines
 from pkgupdate.secrets.printable import printable
 from pkgupdate.util.listing import abbreviate_names
-from pkgupdate.util.regex import regex
 
 if TYPE_CHECKING:
     from pkgupdate.report.report import Report
@@ -27,11 +31,8 @@ _HEAD: Final = (
     *(NAMES[kind].upper() for kind in _COUNTED),
     "WHO",
 )
-_APPLIED_HEADING: Final = regex(r"(?:Would apply|Applied) \(")
-_ROW: Final = regex(r"\n  (?! )")
-"""Starts the changes of a resource in a report."""
-_Known: TypeAlias = "dict[tuple[str, ...], tuple[str, set[str]]]"
-"""Maps a set of changed resources to the first package with that set, and its report rows."""
+_MORE: Final = "-v shows each package's changes and notes."
+_LEGEND: Final = f"In a collision, > marks the value used. {_MORE}"
 _ORDER: Final = {state: number for number, state in enumerate(UpdateState)}
 
 
@@ -64,6 +65,32 @@ def text_details(report: Report, width: int) -> str:
     page = Page(width)
     rendered = page.render(render_text_details(report, page, verbose=False)).strip()
     return "\n\n".join(filter(None, (rendered, *(f"note: {printable(n)}" for n in report.notes))))
+
+
+def text_findings(report: Report, width: int) -> dict[tuple[str, ...], str]:
+    """Render each collision, warning and note that needs a review, by a key that forks share.
+
+    The key has no resource name and no value: setters put each fork's own into both.
+    """
+    page, names = Page(width), Names(report.items)
+    findings: dict[tuple[str, ...], list[Text]] = {}
+    for item in report.items_of_kind(Kind.COLLISION):
+        decision = item.decision
+        place = _place_in_blueprint(decision.file, decision.resource, decision.path)
+        key: tuple[str, ...] = ("collision", *place, decision.rule.value, item.winner)
+        findings.setdefault(key, []).extend(collision_block([item], page, names))
+    for warning in report.warnings:
+        key = (warning.check, *_place_in_blueprint(warning.file, warning.resource, warning.path))
+        findings.setdefault(key, []).extend(warning_lines([warning], page))
+    for note in report.notes:
+        if note.name.reason:
+            lines = page.wrap(Text(f"  note: {printable(note)}"), 4)
+            findings.setdefault((note.name.label, note.package), []).extend(lines)
+    return {key: page.render([lines]).strip("\n") for key, lines in findings.items()}
+
+
+def _place_in_blueprint(file: str, resource: str, path: FieldPath) -> tuple[str, str, str]:
+    return file, parse_resource_id(resource).kind, format_path(path)
 
 
 def render_name_table(width: int | None, rows: Sequence[Sequence[str]]) -> str:
@@ -125,17 +152,9 @@ def render_outcomes(
     verbose: bool,
 ) -> str:
     """Render the details, the table and the summary. `width` is None without a terminal."""
-    groups: dict[str, list[str]] = defaultdict(list)
-    for outcome in outcomes:
-        if outcome.details:
-            groups[outcome.details].append(package_label(outcome, short))
     text = io.StringIO()
-    known: _Known = {}
-    for rendered, names in groups.items():
-        rendered = rendered if verbose else _omit_repeated_changes(rendered, min(names), known)
-        text.write(
-            f"==> {abbreviate_names(sorted(names), everybody=verbose)} <==\n\n{rendered}\n\n"
-        )
+    blocks = _report_blocks(outcomes, short) if verbose else _finding_blocks(outcomes, short)
+    text.writelines(f"{block}\n\n" for block in blocks)
     if outcomes:
         text.write(
             f"{render_name_table(width, outcome_table_rows(outcomes, short, verbose=verbose))}\n\n"
@@ -149,6 +168,35 @@ def render_outcomes(
     return text.getvalue()
 
 
+def _report_blocks(outcomes: Sequence[PackageOutcome], short: Mapping[str, str]) -> Iterator[str]:
+    """Yield each distinct report, below the names of its packages."""
+    packages: dict[str, list[str]] = defaultdict(list)
+    for outcome in outcomes:
+        if outcome.details:
+            packages[outcome.details].append(package_label(outcome, short))
+    for report, names in packages.items():
+        yield f"==> {abbreviate_names(sorted(names), everybody=True)} <==\n\n{report}"
+
+
+def _finding_blocks(outcomes: Sequence[PackageOutcome], short: Mapping[str, str]) -> Iterator[str]:
+    """Yield each distinct finding once, as the first package has it."""
+    texts: dict[tuple[str, ...], dict[str, str]] = defaultdict(dict)
+    for outcome in outcomes:
+        for key, text in outcome.findings.items():
+            texts[outcome.upstream, outcome.to_ref, *key][package_label(outcome, short)] = text
+    by_packages: dict[tuple[str, ...], list[str]] = defaultdict(list)
+    for by_package in texts.values():
+        first, *others = names = tuple(sorted(by_package))
+        block = by_package[first]
+        if any(by_package[name] != block for name in others):
+            block += f"\n    as in {first}; names or values differ in others"
+        by_packages[names].append(block)
+    for names, blocks in by_packages.items():
+        yield "\n".join([f"==> {abbreviate_names(names)} <==", *blocks])
+    if any(outcome.details for outcome in outcomes):
+        yield _LEGEND if texts else _MORE
+
+
 def _packages_by_remark(
     outcomes: Sequence[PackageOutcome], short: Mapping[str, str]
 ) -> dict[str, list[str]]:
@@ -160,26 +208,6 @@ def _packages_by_remark(
         if outcome.note:
             packages[outcome.note].append(package_label(outcome, short))
     return packages
-
-
-def _omit_repeated_changes(rendered: str, name: str, known: _Known) -> str:
-    """Omit applied changes shown for an earlier package, if at least half of them are the same.
-
-    Records this package in `known`.
-    """
-    blocks = rendered.split("\n\n")
-    for place, block in enumerate(blocks):
-        if not _APPLIED_HEADING.match(block):
-            continue
-        head, *rows = _ROW.split(block)
-        names = tuple(row.partition("\n")[0].partition("  ")[0].partition(" (")[0] for row in rows)
-        texts = [" ".join(row.split()) for row in rows]
-        first, shown = known.setdefault(names, (name, {*texts}))
-        others = [row for row, text in zip(rows, texts, strict=True) if text not in shown]
-        if first != name and 2 * len(others) <= len(rows):
-            rest = " except for these" if others else ""
-            blocks[place] = "\n  ".join([f"{head}; as in {first}{rest}", *others])
-    return "\n\n".join(blocks)
 
 
 def summary_line(outcomes: Sequence[PackageOutcome]) -> str:

@@ -150,9 +150,8 @@ class Rollout:
             empty = {group: self._empty_wave_error(group, wave) for group in groups}
             blocked = {group: self._why_wave_must_wait(group, wave) for group in groups}
             for group, why in blocked.items():
-                if why and group:
-                    name = printable(group.name)
-                    self.notes.setdefault(name, f"the rest of group '{name}' waits: {why}")
+                if group and (why or not empty[group]):
+                    self._note_start_of_wave(group, wave, why)
             ready = []
             for number in numbers:
                 package = self.packages[number]
@@ -174,7 +173,7 @@ class Rollout:
                     if state is UpdateState.PLANNED and blocked[self.packages[number].group]:
                         state = UpdateState.WAITING
                     outcome = replace(outcome, state=state)
-                self.outcomes[number] = replace(outcome, details="")
+                self.outcomes[number] = replace(outcome, details="", findings={})
                 first = self._first_with_details.get(outcome.details, number)
                 self._first_with_details[outcome.details] = min(first, number)
                 yield replace(outcome, details=sys.intern(outcome.details))  # most are equal
@@ -363,7 +362,7 @@ class Rollout:
         unread = [p.fork.text for p in self.packages if p.fork.text]
         for number, earlier in enumerate(group.waves[:wave], 1):
             numbers = [n for n in members if self.packages[n].wave == number - 1]
-            left = [n for n in numbers if self.outcomes[n].state not in _FAILURES]
+            left = [n for n in numbers if not _has_failed(self.outcomes[n])]
             failed = len(numbers) - len(left)
             if failed > earlier.max_failures:
                 return f"{count(failed, 'package')} of wave {number} could not be updated"
@@ -382,6 +381,25 @@ class Rollout:
             if time.time() - landed < earlier.pause:
                 return f"wave {number} was merged too recently"
         return ""
+
+    def _note_start_of_wave(self, group: PackageGroup, wave: int, why_it_waits: str) -> None:
+        """Say why a wave waits, or that it does not wait for an earlier one to be merged."""
+        name = printable(group.name)
+        if why_it_waits:
+            self.notes.setdefault(name, f"the rest of group '{name}' waits: {why_it_waits}")
+            return
+        unmerged = [
+            package.wave + 1
+            for number, package in enumerate(self.packages)
+            if package.group == group and package.wave < wave
+            if self.outcomes[number].state not in (*_AT_TARGET, *_FAILURES, UpdateState.MERGED)
+        ]
+        if unmerged:
+            self.notes.setdefault(
+                f"pause of {name}",
+                f"group '{name}' does not wait until wave {min(unmerged)} is merged; "
+                "to wait, give that wave a `pause`, such as `pause: 1h`",
+            )
 
     def _empty_wave_error(self, group: PackageGroup | None, wave: int) -> PkgUpdateError | None:
         """Return an error if an earlier wave selects nothing, leaving the update untested."""
@@ -406,6 +424,10 @@ class Rollout:
                 return self._merge_times.of(repository, survey, commit, date)
         except PkgUpdateError:  # the time is unknown, so the next wave waits
             return sys.maxsize
+
+
+def _has_failed(outcome: PackageOutcome) -> bool:
+    return outcome.state in _FAILURES or outcome.is_undecided
 
 
 def _state_of_existing_request(order: Order) -> UpdateState:

@@ -8,6 +8,7 @@ from typing import Final
 
 from pkgupdate.document.values import MISSING
 from pkgupdate.merge.decisions import Decision, Kind, Rule
+from pkgupdate.merge.warnings import MergeWarning
 from pkgupdate.planning.record import PackageRecord
 from pkgupdate.releases.project import BreakingItem
 from pkgupdate.report.applied import MAX_LINES, applied_sections, applied_title
@@ -233,9 +234,14 @@ def _item_line(item: BreakingItem) -> str:
 def _render_warnings(report: Report, page: Page) -> Iterator[Text]:
     if report.warnings:
         yield Text(f"Warnings ({len(report.warnings)})", "bold")
-    for (check, hint), warnings in group_warnings(report.warnings).items():
+    yield from warning_lines(report.warnings, page)
+
+
+def warning_lines(warnings: Sequence[MergeWarning], page: Page) -> Iterator[Text]:
+    """Render warnings, with one heading and one hint for each check."""
+    for (check, hint), of_check in group_warnings(warnings).items():
         yield Text(f"  {printable(check)}", "bold yellow")
-        for text, files in files_by_text(warnings).items():
+        for text, files in files_by_text(of_check).items():
             where = printable(", ".join(files))
             yield from page.wrap(Text.assemble("    ", (where, "bold"), "  ", text), 6)
         yield from page.wrap(Text(f"    hint: {printable(hint)}", "dim"), 6)

@@ -428,13 +428,23 @@ def test_unwritable_log_fails_before_any_work(fleet: Fleet, run: Run) -> None:
 
 
 def test_plan_reports_changes_and_pushes_nothing(fleet: Fleet, run: Run) -> None:
-    outcome = run("plan")
+    outcome = run("plan", "-v")
     assert outcome.code == 0
-    assert outcome.out.count("+ readinessProbe") == 2  # alike packages are told together
-    assert "; as in team-0:apps/shop except for these\n  Deployment web " in outcome.out
-    assert outcome.out.count("+ mutators set-labels") == 1
+    assert outcome.out.count("+ readinessProbe") == 3  # six packages, of which two each are equal
     assert "==> team-2:apps/shop, team-2:apps/shop-1 <==\n\nCollisions (1)" in outcome.out
     assert fleet.branches("team-0") == {}
+
+
+def test_plan_shows_a_collision_once_although_each_fork_has_its_own_value(fleet, run):
+    for team, memory in (("team-0", "3Gi"), ("team-1", "5Gi")):
+        web = fleet.git(team, "show", "main:apps/shop/web.yaml")
+        fleet.commit(team, "main", "apps/shop/web.yaml", web.replace("256Mi", memory))
+    fleet.add_to_inventory("groups: [{select: {directory: /shop}}]\n")
+    shown = run("plan").out
+    assert shown.count("==> ") == 1 and "3Gi" in shown and "5Gi" not in shown
+    assert "as in team-0:apps/shop; names or values differ in others" in shown
+    assert "readinessProbe" not in shown and "-v shows" in shown
+    assert "5Gi" in run("plan", "-v").out
 
 
 @pytest.mark.slow

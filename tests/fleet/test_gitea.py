@@ -96,3 +96,39 @@ def test_clean_updates_merge_and_a_declined_one_stays_closed(
     gitea.ask(f"team-2/branches/{pull['head']['ref']}", "DELETE")
     assert "3 packages: 1 up to date, 1 merging, 1 declined.\n" in run("update").out
     assert gitea.ask("team-2/pulls?state=open") == []
+
+
+def test_a_fleet_rolls_back_as_the_manual_says(fleet, gitea, run, monkeypatch):
+    monkeypatch.setenv("GITEA_TOKEN", gitea.new_token())
+    inventory = fleet.file.read_text().replace(f"{BASE}/team", gitea.address("team")[:-4])
+    group = "groups:\n- select: {directory: /shop}\n  handIn: {host: gitea, autoMerge: squash}\n"
+
+    def manifest(team):
+        return gitea.ask(f"{team}/contents/apps/shop/web.yaml")["content"]
+
+    def open_requests(team):
+        return gitea.ask(f"{team}/pulls?state=open")
+
+    before = manifest("team-1")
+    for team in ("team-0", "team-1"):
+        gitea.require_check(team)
+    fleet.file.write_text(inventory + group)
+    assert "1 handed in, 2 merging" in run("update").out
+    gitea.pass_check("team-1", 1)
+    assert gitea.is_merged_within(60, "team-1", 1)
+    assert manifest("team-1") != before
+
+    fleet.file.write_text(f"{inventory}{group}  target: shop/v1.0.0\n")
+    rollback = run("update")
+    assert "1 handed in, 2 up to date" in rollback.out and "review (downgrade" in rollback.out
+    assert not open_requests("team-0") and not open_requests("team-2")
+    (request,) = open_requests("team-1")
+    gitea.pass_check("team-1", request["number"])
+    assert not gitea.is_merged_within(1, "team-1", request["number"])
+    gitea.merge("team-1", request["number"])
+    assert manifest("team-1") == before
+    assert "3 up to date" in run("update").out
+
+    fleet.file.write_text(inventory + group)
+    assert "declined" not in run("update").out
+    assert all(map(open_requests, ("team-0", "team-1", "team-2")))

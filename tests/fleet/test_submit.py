@@ -312,6 +312,14 @@ def test_the_next_wave_waits_for_the_first(
     assert "2 handed in, 1 up to date" in run("update").out
 
 
+def test_a_wave_without_a_pause_says_that_it_holds_nothing(fleet: Fleet, run: Run) -> None:
+    fleet.add_to_inventory(f"{ONE}  waves:\n  - size: 1\n")
+    assert "does not wait until wave 1 is merged; to wait, give" in run("plan").err
+    outcome = run("update")
+    assert "3 handed in" in outcome.out and "does not wait until wave 1 is merged" in outcome.err
+    assert not run("update").err
+
+
 def test_no_wave_begins_after_too_many_failures(fleet: Fleet, run: Run) -> None:
     policy = "apiVersion: pkgupdate.dev/v1alpha1\nkind: UpdatePolicy\nonConflict: fail\n"
     Path("careful.yaml").write_text(policy)

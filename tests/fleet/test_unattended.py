@@ -2,12 +2,14 @@
 
 from collections import defaultdict
 from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
 
 import pytest
 
 from pkgupdate.bot.hosts.host import Description
 from pkgupdate.fleet import engine, hosted
 from tests.fleet.small_fleet import BASE, validated_json
+from tests.support.forks import POLICY
 from tests.support.memory_host import MemoryHost
 
 GROUP = "groups:\n- select: {directory: /shop}\n"
@@ -120,3 +122,21 @@ def test_a_strangers_pull_request_is_named_and_not_touched(
     assert f"{branch} has manual commits; left alone" in run("update").out
     assert host.requests[0] == strangers
     assert any(request.may_auto_merge for request in host.requests) is is_merging
+
+
+def test_a_refused_collision_holds_the_next_wave_although_it_has_a_pull_request(
+    fleet, run, monkeypatch
+):
+    hosts = defaultdict(MemoryHost)
+    monkeypatch.setattr(hosted, "_open_host", lambda batch, _: hosts[batch.member.name])
+    monkeypatch.setattr(engine, "_start_local_pool", lambda *_: (ThreadPoolExecutor(1), lambda: 1))
+    web = fleet.git("team-0", "show", "main:apps/shop/web.yaml")
+    fleet.commit("team-0", "main", "apps/shop/web.yaml", web.replace("256Mi", "3Gi"))
+    Path("careful.yaml").write_text(f"{POLICY}onConflict: fail\n")
+    settings = "policy: careful.yaml\n  handIn: {host: gitlab}\n  waves: [{size: 1}]"
+    fleet.add_to_inventory(f"{GROUP}  {settings}\n")
+    assert [p["state"] for p in packages(run)] == ["handed in", "waiting", "waiting"]
+    assert [p["state"] for p in packages(run)] == ["in review", "waiting", "waiting"]
+    (commit,) = fleet.branches("team-0").values()
+    fleet.git("team-0", "update-ref", "refs/heads/main", commit)
+    assert [p["state"] for p in packages(run)] == ["up to date", "handed in", "handed in"]

@@ -91,6 +91,12 @@ class Gitea(NamedTuple):
         commit = self.ask(f"{repository}/pulls/{number}")["head"]["sha"]
         self.ask(f"{repository}/statuses/{commit}", state="success", context="ci")
 
+    def merge(self, repository: str, number: int) -> None:
+        """Squash a pull request, once Gitea has checked it for conflicts in the background."""
+        while not self.ask(f"{repository}/pulls/{number}")["mergeable"]:
+            time.sleep(0.05)
+        self.ask(f"{repository}/pulls/{number}/merge", Do="squash")
+
     def decline(self, repository: str, number: int) -> None:
         """Delete a pull request's branch, and wait until Gitea has closed it.
 
