@@ -56,9 +56,13 @@ def render_template(
     build_option: str = BUILD_OPTION,
     actions_server: str = "",
     placement: Placement = _NO_PIPELINE,
+    helm_version: str | None = None,
 ) -> str:
     """Return a job's text. A line that ends up empty is dropped."""
-    tools = [PROGRAMS[program] for program in programs]
+    known = dict(PROGRAMS)
+    if helm_version:
+        known["helm"] = _pinned_helm(helm_version)
+    tools = [known[program] for program in programs]
     builders = [PROGRAMS[program] for program in programs if program == "kustomize"]
 
     def steps(needed: Sequence[Program]) -> str:
@@ -83,6 +87,16 @@ def render_template(
     template = (files(__package__) / "templates" / name).read_text(encoding="utf-8")
     lines = ((line, _Template(line).substitute(values)) for line in plain_lines(template))
     return "".join(f"{filled}\n" for line, filled in lines if filled or not line)
+
+
+def _pinned_helm(version: str) -> Program:
+    """Releases of Helm render differently. conda-forge does not build every patch."""
+    helm = PROGRAMS["helm"]
+    minor_version = version.removeprefix("v").rpartition(".")[0]
+    return helm._replace(
+        action=f"{helm.action}\n        with: {{version: {version}}}",
+        conda_package=f"{helm.conda_package}={minor_version}",
+    )
 
 
 def _scalar(stage: str) -> str:

@@ -72,7 +72,13 @@ def _existing_jobs(files: CiFiles, host: str) -> dict[str, str]:
 
 
 def plan_jobs(
-    top: Path, host: str, requirement: str, programs: Sequence[str], *, default_branch: str = "main"
+    top: Path,
+    host: str,
+    requirement: str,
+    programs: Sequence[str],
+    *,
+    default_branch: str = "main",
+    helm_version: str | None = None,
 ) -> JobPlan:
     """Plan the files. Jobs that a person wrote or edited stay as they are."""
     files, plan = CiFiles(top), JobPlan()
@@ -84,6 +90,7 @@ def plan_jobs(
         programs=programs,
         default_branch=default_branch,
         build_option=option,
+        helm_version=helm_version,
         actions_server=HOSTS[host].ci.actions_server,
     )
     if host == GITLAB.name:

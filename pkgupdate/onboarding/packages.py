@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
-from collections import defaultdict
+from collections import Counter, defaultdict
 from collections.abc import Iterable, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
 from functools import partial
 from pathlib import Path
-from typing import Any, NamedTuple
+from typing import Any, Final, NamedTuple
 
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.kptfile import KPTFILE
@@ -26,11 +26,15 @@ from pkgupdate.planning.versions.copy_state import examine_copy
 from pkgupdate.settings.config import VersionSettings, load_config
 from pkgupdate.settings.policy_file import package_roots
 from pkgupdate.sources.addresses import release_repository
+from pkgupdate.sources.helm import installed_helm_version, parse_options
 from pkgupdate.upstream.address import normalize_directory
 from pkgupdate.upstream.refs import ResolvedRef, package_versions
 from pkgupdate.upstream.repository import Upstream
 from pkgupdate.upstream.versions import LATEST, parse_version
 from pkgupdate.util.package_site import package_path
+from pkgupdate.util.regex import regex
+
+_HELM_RELEASE: Final = regex(r"\Av\d+\.\d+\.\d+\Z")
 
 
 class ArchivedUpstream(NamedTuple):
@@ -92,6 +96,22 @@ def needed_programs(packages: Iterable[TrackedPackage]) -> set[str]:
         if package.kptfile.tracking.get("source", "").startswith("oci://"):
             programs.add("oras")
     return programs
+
+
+def helm_version_for_jobs(packages: Iterable[TrackedPackage]) -> str | None:
+    """Return the Helm that rendered most of the charts, or else the one that is installed."""
+    charts = [package.kptfile for package in packages if package.kptfile.source_type == "helm"]
+    if not charts:
+        return None
+    versions: Counter[str] = Counter()
+    for kptfile in charts:
+        with suppress(PkgUpdateError):  # `check` reports a broken Kptfile
+            recorded = parse_options(kptfile.tracking.get("helm", "")).get("helmVersion", "")
+            versions.update(_HELM_RELEASE.findall(recorded))
+    if not versions:
+        with suppress(PkgUpdateError):
+            versions.update(_HELM_RELEASE.findall(installed_helm_version()))
+    return max(versions, key=versions.__getitem__, default=None)
 
 
 def choose_first_updates(

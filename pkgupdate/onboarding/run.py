@@ -28,6 +28,7 @@ from pkgupdate.onboarding.jobs import existing_jobs, plan_jobs
 from pkgupdate.onboarding.packages import (
     TrackedPackage,
     choose_first_updates,
+    helm_version_for_jobs,
     needed_programs,
     tracked_packages,
 )
@@ -140,7 +141,10 @@ def set_up(options: SetupOptions) -> SetupResult:
         for folder, change in stages.changes.items():
             writer.apply(folder, [change])
         branch = find_default_branch(_TOP)
-        jobs = plan_jobs(_TOP, host, requirement, _programs(packages), default_branch=branch)
+        programs, helm = _programs(packages), helm_version_for_jobs(packages)
+        jobs = plan_jobs(
+            _TOP, host, requirement, programs, default_branch=branch, helm_version=helm
+        )
         texts = ({} if has_policy else _new_policy(prefix)) | jobs.texts
         _require_committed(texts.keys() & uncommitted)
         writer.apply(_TOP, [_change_of(path, text) for path, text in texts.items()])

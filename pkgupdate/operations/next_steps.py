@@ -23,6 +23,7 @@ from pkgupdate.settings.policy_file import policy_schema_path
 from pkgupdate.upstream.remote import is_non_git_source
 from pkgupdate.util.package_site import package_folder, package_path
 from pkgupdate.util.repository import find_repository
+from pkgupdate.verdict.notes import Note
 
 FEW = 4
 """Maximum number of packages that a suggested command lists individually."""
@@ -146,6 +147,8 @@ def next_steps_after_get(plan: Plan) -> Iterator[str]:
         message = shlex.quote(f"Fetch {root.name} {short_ref(plan.packages[0].to_ref)}")
         hidden = Checkout(root).ignored_new_files(plan.changes)
         add, why = ("add --force", "   # Git ignores some of its files") if hidden else ("add", "")
+        if Note.GENERATED_SECRETS_WRITTEN in (note.name for note in plan.notes):
+            why = "   # first encrypt or remove the generated secrets"
         yield f"git {add} -- {folder} && git commit --message {message}{why}"
     if is_non_git_source(plan.packages[0].repo):
         from pkgupdate.operations.apply_command import steps_after_get

@@ -6,19 +6,14 @@ of what the stored base was rendered from, so a scheduled run can decide without
 
 from __future__ import annotations
 
-import hashlib
-import json
-from collections.abc import Iterable, Mapping
-
 from pkgupdate.kptfile.kptfile import INPUTS, Kptfile
 from pkgupdate.package.tree import MemoryTree, Tree
 from pkgupdate.planning.repositories import Repositories
 from pkgupdate.planning.snapshots import Snapshot
 from pkgupdate.planning.source_adapters import chart_source
 from pkgupdate.planning.update_options import UpdateRequest
-from pkgupdate.sources.base_file import Base, read_base
+from pkgupdate.sources.base_file import inputs_hash, read_base
 from pkgupdate.sources.masking import Masker
-from pkgupdate.sources.source import oci_digest
 from pkgupdate.verdict.versions import is_exact_version
 
 
@@ -39,7 +34,7 @@ def snapshot_of_current_source(
         return None
     if kptfile.source_type == "helm":
         chart = chart_source(kptfile.tracking, request, repositories)
-        inputs = _inputs_hash(base, kptfile.tracking, chart.values.values())
+        inputs = inputs_hash(base, kptfile.tracking, chart.values.values())
         is_replaced = chart.listed_digest(version) not in ("", kptfile.tracking.get("digest"))
         if is_replaced or inputs != kptfile.tracking.get(INPUTS):
             return None
@@ -53,12 +48,5 @@ def with_recorded_inputs(snapshot: Snapshot, before: Kptfile) -> Snapshot:
     if not (download and download.helm) or snapshot.tracking == before.tracking:
         return snapshot
     values = (content for _, content in download.values)
-    inputs = _inputs_hash(snapshot.new, snapshot.tracking, values)
+    inputs = inputs_hash(snapshot.new, snapshot.tracking, values)
     return snapshot._replace(tracking=snapshot.tracking | {INPUTS: inputs})
-
-
-def _inputs_hash(base: Base, tracking: Mapping[str, str], values: Iterable[bytes]) -> str:
-    """The base's hash includes its salt, as the digests of secret values do."""
-    options = [tracking.get(key, "") for key in ("helm", "file", "files", "where")]
-    data = json.dumps([base.content_hash, options, [oci_digest(content) for content in values]])
-    return hashlib.sha256(data.encode()).hexdigest()[:40]

@@ -4,9 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
+from functools import partial
 from typing import Final, NamedTuple
 
-from pkgupdate.document.encoding import decode
+from pkgupdate.document.encoding import decode, decode_lenient
 from pkgupdate.errors import Location, PackageError, UpstreamError
 from pkgupdate.kptfile import ATTRIBUTES_FILE, BASE_FILE, GENERATED_BASE, KPTFILE
 from pkgupdate.kptfile.kptfile import Kptfile, read_kptfile
@@ -112,18 +113,18 @@ def fetch_non_git_versions(
         original, _ = _upstream_files(earlier, dict(tracking), old, masker, local, rotate=False)
         original = as_exported(original, other_base)
     notes = [*findings.notes, *_version_warnings(old, new, given)] if new != old else []
-    is_rewritten = old.version == version and tracking.get("digest") not in (
-        None,
-        "",
-        download.digest,
-    )
-    if is_rewritten and download.digest and new != old and is_exact_version(version):
-        text = f"version {printable(version)} has other content than when it was fetched"
-        notes.append(NamedNote(Note.EXACT_TAG_MOVED, text))
+    notes += _replaced_release_notes(old, new, tracking.get("digest"), download.digest)
     warnings = findings.warnings
     if kptfile.source_type == "helm":
+        from pkgupdate.planning.other_helm import other_helm_notes, recorded_options
         from pkgupdate.sources.helm_findings import edited_hook_warnings, upgrade_only_warnings
 
+        notes = _without_repeated_hooks(notes, original, files)
+        if new == old:
+            download = download._replace(helm=recorded_options(kptfile, download.helm))
+        else:
+            renders = partial(_locked_renders, old, download_version, tracking, masker, local)
+            notes += other_helm_notes(kptfile, old, download, renders)
         warnings += edited_hook_warnings(_file_states(local), original)
         if old.files and old.version != version:
             warnings += upgrade_only_warnings(download.upgrade_only, _file_states(local))
@@ -145,6 +146,39 @@ def fetch_non_git_versions(
         warnings,
         download,
     )
+
+
+def _replaced_release_notes(
+    old: Base, new: Base, locked_digest: str | None, digest: str
+) -> Iterator[NamedNote]:
+    has_other_digest = locked_digest and digest and locked_digest != digest
+    is_same_release = old.version == new.version and is_exact_version(new.version)
+    if has_other_digest and is_same_release and new != old:
+        text = f"version {printable(new.version)} has other content than when it was fetched"
+        yield NamedNote(Note.EXACT_TAG_MOVED, text)
+
+
+def _without_repeated_hooks(notes: list[NamedNote], base: Files, new: Files) -> list[NamedNote]:
+    """Drop the notes about a chart's hooks, if `get` or an earlier update gave the same ones."""
+    from pkgupdate.sources.helm_hooks import list_hooks
+
+    if base and list_hooks(base) == list_hooks(new):
+        return [note for note in notes if note.name is not Note.CHART_HOOKS]
+    return notes
+
+
+def _locked_renders(
+    base: Base,
+    fetch: Callable[[str], Download],
+    tracking: Mapping[str, str],
+    masker: Masker,
+    local: Tree,
+) -> tuple[Files, Files]:
+    """Return the stored base, and its version rendered again with the same generated values."""
+    locked = fetch(base.version)
+    again, _ = _upstream_files(locked, dict(tracking), base, masker, local, rotate=False)
+    masker.mask_secrets(again, locked.secrets)  # finds the values behind the base's digests
+    return masker.restore_secrets(base.files, local), again
 
 
 def _other_base_version(
@@ -199,7 +233,7 @@ def _upstream_files(
     second = _file_states(upstream_view(MemoryTree(download.second), _layout_annotations(tracking)))
     own = _file_states(local)
     previous = masker.restore_secrets(old.files, local) if old.files else own
-    files, kept, new, warnings = keep_generated_values(
+    files, kept, new, warnings, new_lines = keep_generated_values(
         files, second, previous, own, download.passwords
     )
     if kept:
@@ -211,6 +245,15 @@ def _upstream_files(
         notes.append(NamedNote(Note.GENERATED_VALUES_MIXED, f"{text}; {caveat}"))
     elif new:
         notes.append(NamedNote(Note.GENERATED_VALUES_ADDED, text))
+    # The team has already decided how to store the secrets of the other files.
+    in_new_files = [(path, line) for path, line in new_lines if path not in old.files]
+    if secret_files := _files_with_secret_lines(files, in_new_files, masker):
+        text = (
+            f"generated keys or passwords are in plain text in {_abbreviate_names(secret_files)}. "
+            "Before you commit, encrypt these files, as with SOPS, or remove the secrets and "
+            "create them in the cluster; later updates keep that"
+        )
+        notes.append(NamedNote(Note.GENERATED_SECRETS_WRITTEN, printable(text)))
     is_first_fetch = not old.files and own.keys() <= {KPTFILE}
     if new and is_first_fetch and download.helm:
         text = (
@@ -219,6 +262,16 @@ def _upstream_files(
         )
         notes.append(NamedNote(Note.LIVE_RELEASE_HAS_OTHER_VALUES, text))
     return files, _Findings(notes, warnings)
+
+
+def _files_with_secret_lines(
+    files: Files, lines: Sequence[tuple[str, str]], masker: Masker
+) -> list[str]:
+    """Return the files in which masking hides one of these lines. A timestamp would stay."""
+    masked = masker.mask_secrets(files) if lines else {}
+    return [
+        path for path, line in lines if line.strip() not in decode_lenient(masked[path].content)
+    ]
 
 
 def _check_unused_helm_values(

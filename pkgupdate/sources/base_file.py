@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import hashlib
 import json
+from collections.abc import Iterable, Mapping
 from typing import Final, NamedTuple
 
 from pkgupdate.document.document import BOM
@@ -104,3 +105,10 @@ def _damaged_base_error(why: str) -> PackageError:
         why=why,
         hint=f"restore {BASE_FILE} and the Kptfile from the same commit",
     )
+
+
+def inputs_hash(base: Base, tracking: Mapping[str, str], values: Iterable[bytes]) -> str:
+    """Hash what a chart's base was rendered from. The base's own hash includes its salt."""
+    options = [tracking.get(key, "") for key in ("helm", "file", "files", "where")]
+    data = json.dumps([base.content_hash, options, [oci_digest(content) for content in values]])
+    return hashlib.sha256(data.encode()).hexdigest()[:40]

@@ -120,6 +120,12 @@ def parse_options(text: str) -> dict[str, Any]:
     )
 
 
+def installed_helm_version(timeout: float | None = None) -> str:
+    """Return a version such as `v4.2.1`. Releases before 0.10.0 recorded only `v4`."""
+    output = run_program("helm", "version", "--template={{.Version}}", timeout=timeout)
+    return output.decode(errors="replace").strip().partition("+")[0]
+
+
 @dataclass
 class HelmSource:
     """A chart with its render options.
@@ -190,9 +196,7 @@ class HelmSource:
     def fetch(self, version: str) -> Download:
         """Download the chart once and render it twice, which reveals its random values."""
         options = {"releaseName": "release", "namespace": "default", **self.options}
-        options["helmVersion"] = (
-            self._run_helm("version", "--template={{.Version}}").decode().split(".")[0]
-        )
+        options["helmVersion"] = installed_helm_version(self.timeout)
         with scratch_folder() as folder:
             archive = self._pull_chart(folder, version)
             options["kubeVersion"] = options.get("kubeVersion") or self._default_kube_version(
@@ -233,9 +237,6 @@ class HelmSource:
         if trials.count >= MAX_TRIALS:
             text = f"not every value was checked for its effect in {MAX_TRIALS} trial renders"
             notes.append(NamedNote(Note.VALUES_NOT_CHECKED, text))
-        if self.options.get("helmVersion") not in (None, options["helmVersion"]):
-            text = "the base was rendered by another major version of helm; blank lines may differ"
-            notes.append(NamedNote(Note.OTHER_HELM_VERSION, text))
         # A digest pins the chart, and a registry's tag need not equal the version in the chart.
         is_exact = self._is_in_registry and _EXACT.match(version)
         return Download(

@@ -10,6 +10,8 @@ from pkgupdate.package.model.excerpts import abridge_manifest
 from pkgupdate.package.model.identity import document_identity
 from pkgupdate.references.fields import field_values
 from pkgupdate.references.index import Manifest
+from pkgupdate.sources.previous_values import list_resources
+from pkgupdate.sources.source import Files
 
 HOOK: Final = "helm.sh/hook"
 INSTALL_EVENTS: Final = frozenset({"pre-install", "post-install"})
@@ -34,6 +36,16 @@ def _annotation_words(document: str, key: str) -> frozenset[str]:
         if isinstance(values, dict) and isinstance(values.get(key), str):
             return frozenset(word.strip().lower() for word in values[key].split(","))
     return frozenset()
+
+
+def list_hooks(files: Files) -> set[tuple[str, str, frozenset[str]]]:
+    """Return the file, the identity and the events of each hook."""
+    with_hooks = {path: state for path, state in files.items() if HOOK.encode() in state.content}
+    return {
+        (file, str(identity), events)
+        for file, identity, part in list_resources(with_hooks)
+        if (events := hook_events(part.text))
+    }
 
 
 def runs_to_completion(kind: str) -> bool:

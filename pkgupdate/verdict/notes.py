@@ -70,6 +70,7 @@ class Note(Enum):
     GENERATED_VALUES_KEPT = "generated-values-kept", _INFORMATION
     GENERATED_VALUES_ADDED = "generated-values-added", _INFORMATION
     GENERATED_VALUES_MIXED = "generated-values-mixed", ReasonName.NOT_CHECKED
+    GENERATED_SECRETS_WRITTEN = "generated-secrets-written", _INFORMATION
     SECRET_VALUES_CHANGED = "secret-values-changed", ReasonName.NOT_CHECKED
     LIVE_RELEASE_HAS_OTHER_VALUES = "live-release-has-other-values", _INFORMATION
     VALUES_WITHOUT_EFFECT = "values-without-effect", _INFORMATION
@@ -78,7 +79,7 @@ class Note(Enum):
     CHART_HOOKS = "chart-hooks", _INFORMATION
     CHART_RENDERED_FOR_INSTALL = "chart-rendered-for-install", _INFORMATION
     CHART_DEPENDS_ON_APIS = "chart-depends-on-apis", _INFORMATION
-    OTHER_HELM_VERSION = "other-helm-version", _INFORMATION
+    OTHER_HELM_VERSION = "other-helm-version", ReasonName.NOT_CHECKED
 
     # `customize` rules
     RULES_CHANGED = "rules-changed", _INFORMATION

@@ -141,3 +141,13 @@ def test_the_extra_locked_pins_every_dependency():
             inner = map(Requirement, metadata.requires(name) or ())
             pending += (r for r in inner if not r.marker or r.marker.evaluate({"extra": ""}))
     assert needed <= pinned
+
+
+def test_the_job_installs_the_helm_that_rendered_the_charts(tmp_path):
+    texts = plan_jobs(tmp_path, "github", REQUIREMENT, ["helm"], helm_version="v3.19.2").texts
+    workflow = last_document(texts[".github/workflows/package-updates.yml"])
+    validate(workflow, "github-workflows")
+    steps = workflow["jobs"]["update-packages"]["steps"]
+    assert [s["with"] for s in steps if "helm" in s.get("uses", "")] == [{"version": "v3.19.2"}]
+    texts = plan_jobs(tmp_path, "gitlab", REQUIREMENT, ["helm"], helm_version="v3.19.2").texts
+    assert " kubernetes-helm=3.19\n" in texts[".gitlab-ci.yml"]

@@ -373,7 +373,8 @@ _NO_LINES: Final = {
 
 def _judge_hunk(file: _File, hunk: Hunk, policy: Policy, hides_values: bool) -> Verdict:
     """Decide lines that both sides changed. Local wins by default."""
-    values = Sides(hunk.original, hunk.upstream, hunk.local).map(lambda lines: lines or MISSING)
+    texts = Sides(hunk.original, hunk.upstream, hunk.local)
+    values: Sides[MaybeValue] = texts.map(lambda lines: lines or MISSING)
     outcome = decide_three_way(*values)
     assert outcome is not None
     case = Case(
