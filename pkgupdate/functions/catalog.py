@@ -121,7 +121,7 @@ def run_built_in(
         return
     resources = [item.read() for item in items]
     if version["runs"] in _REPLACEMENTS:
-        sources = read_sources() if read_sources else None
+        sources = read_sources() if read_sources else ()
         match_all = version["runs"] == "replace-all"
         apply_replacements(resources, config, match_all=match_all, sources=sources)
     else:

@@ -50,7 +50,7 @@ def run_externally(
             is_own = item.path == step.kptfile and configs is resources
             new = read_items(output, item.path)[0].read()
             item.write(_restore_pipeline(item.read(), new, step if is_own else None))
-    return result
+    return result.with_origins_of(resources.items)
 
 
 def _restore_pipeline(old: Map, new: Map, step: PipelineStep | None) -> Map:

@@ -3,11 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Collection
+from typing import TYPE_CHECKING
 
 from pkgupdate.errors import Location, PackageError
-from pkgupdate.package.tree import Tree
-from pkgupdate.patch.json_values import Map
-from pkgupdate.secrets.printable import sanitize_program_output
+
+if TYPE_CHECKING:  # each script starts a process that imports this module
+    from pkgupdate.package.tree import Tree
+    from pkgupdate.patch.json_values import Map
 
 
 class Unsupported(Exception):
@@ -24,6 +26,7 @@ class ScriptFailed(Exception):
 
 def without_secrets(output: str, tree: Tree) -> str:
     """Sanitize a function's output, which may quote the resources that it received."""
+    from pkgupdate.secrets.printable import sanitize_program_output
     from pkgupdate.secrets.words import secret_words
 
     files = (tree.read(path) for path, entry in tree.entries.items() if entry.kind.is_file)

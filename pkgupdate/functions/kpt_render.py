@@ -13,7 +13,7 @@ from pkgupdate.errors import PackageError
 from pkgupdate.functions.external import Renderer
 from pkgupdate.functions.failures import function_failed_error, without_secrets
 from pkgupdate.functions.rendering import Rendering, render
-from pkgupdate.functions.steps import steps_in_order
+from pkgupdate.functions.steps import PipelineStep, steps_in_order
 from pkgupdate.package.tree import DiskTree, Tree, write_tree
 from pkgupdate.settings.config import Config
 from pkgupdate.util.regex import regex
@@ -47,6 +47,19 @@ def run_pipelines(
     tree: Tree, settings: RenderSettings, pipelines: Tree | None = None, *, validates: bool = False
 ) -> Rendering:
     """Render a package. Raises the errors of `render`."""
+    steps = steps_in_order(pipelines or tree, with_validators=validates)
+    return _run_steps(tree, settings, steps, pipelines)
+
+
+def run_validators(tree: Tree, settings: RenderSettings) -> Rendering:
+    """Validate a package that is rendered already."""
+    steps = steps_in_order(tree, with_validators=True)
+    return _run_steps(tree, settings, [step for step in steps if step.section == "validators"])
+
+
+def _run_steps(
+    tree: Tree, settings: RenderSettings, steps: list[PipelineStep], pipelines: Tree | None = None
+) -> Rendering:
     external = None if settings.built_in_only else _kpt_renderer(allow_exec=settings.allow_exec)
     return render(
         tree,
@@ -54,7 +67,7 @@ def run_pipelines(
         external=external,
         best_effort=settings.best_effort,
         mirrors=settings.mirrors,
-        steps=steps_in_order(pipelines or tree, with_validators=validates),
+        steps=steps,
         runs_scripts=True,
         substitutes_versions=settings.substitutes_versions and not settings.built_in_only,
     )

@@ -51,6 +51,7 @@ class Rendering:
 
     substituted: the built-in version that ran, by the function and version that were asked for.
     warnings: the validators that failed.
+    inputs, outputs: the resources before and after. An output's `origin` is its input's position.
     """
 
     changes: list[FileChange] = field(default_factory=list)
@@ -58,6 +59,8 @@ class Rendering:
     skipped: list[PipelineStep] = field(default_factory=list)
     substituted: dict[str, str] = field(default_factory=dict)
     warnings: list[MergeWarning] = field(default_factory=list)
+    inputs: list[FileResource] = field(default_factory=list, repr=False)
+    outputs: list[FileResource] = field(default_factory=list, repr=False)
 
     @property
     def changed_paths(self) -> set[str]:
@@ -122,10 +125,15 @@ def render(
     of `external`.
     """
     result = Rendering()
+    if steps is None:
+        steps = steps_in_order(pipelines or tree)
+    if not steps:
+        return result
     resources = Resources(tree)
+    result.inputs = [replace(item) for item in resources.items]
     configs = Resources(pipelines) if pipelines else None
     runner = _StepRunner(configs, external, mirrors, substitutes_versions, runs_scripts)
-    for step in steps_in_order(pipelines or tree) if steps is None else steps:
+    for step in steps:
         is_validator = step.section == "validators"
         try:
             if is_validator:  # it gets a copy, because its changes do not count
@@ -144,6 +152,7 @@ def render(
             else:
                 raise
     result.changes = list(_file_changes(tree, resources.edited_tree()))
+    result.outputs = resources.items
     result.substituted = runner.substituted
     return result
 
@@ -243,7 +252,7 @@ class _StepRunner:
 
         # Scripts look for their settings among the items, so those belong to the pipeline too.
         settings = filter(_is_setting, _selected_items(step, self.configs)) if self.configs else ()
-        if copies := [replace(item) for item in settings]:
+        if copies := [replace(item, origin=None) for item in settings]:
             items = [*copies, *(item for item in items if not _is_setting(item))]
             items.sort(key=lambda item: (item.path, item.index))
         try:

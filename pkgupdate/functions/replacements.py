@@ -58,7 +58,7 @@ class _Options(NamedTuple):
 
 
 def apply_replacements(
-    resources: Sequence[Map], config: Map, *, match_all: bool, sources: Sequence[Map] | None = None
+    resources: Sequence[Map], config: Map, *, match_all: bool, sources: Sequence[Map] = ()
 ) -> None:
     """Apply the replacements in order. Raises InvalidConfig and Unsupported.
 
@@ -71,7 +71,9 @@ def apply_replacements(
         source = require_known_fields(
             replacement["source"], (*_ID, "fieldPath", "options"), "a source"
         )
-        value = _source_value(resources if sources is None else sources, source)
+        # `sources` may be rendered already, and a later step may have renamed this one.
+        has_source = any(_matches_resource_id(resource, source) for resource in sources)
+        value = _source_value(sources if has_source else resources, source)
         for entry in optional_list(replacement["targets"], "targets"):
             target = require_known_fields(
                 entry, ("select", "reject", "fieldPaths", "options"), "a target"

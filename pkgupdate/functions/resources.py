@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections import defaultdict
+from collections.abc import Callable, Hashable, Mapping, Sequence
 from dataclasses import dataclass
-from typing import Final
+from itertools import chain
+from typing import Final, NamedTuple
 
 from pkgupdate.document.document import Document
 from pkgupdate.document.encoding import decode, decode_lenient, encode_like_previous
@@ -13,25 +15,49 @@ from pkgupdate.document.stream import Stream
 from pkgupdate.functions.failures import ScriptFailed
 from pkgupdate.package.assemble.layout import replace_documents
 from pkgupdate.package.model.file_types import Route, file_type
-from pkgupdate.package.model.identity import parse_identity
+from pkgupdate.package.model.identity import Identity, parse_identity
 from pkgupdate.package.model.krmignore import Ignore
 from pkgupdate.package.model.sources import ancestors
 from pkgupdate.package.tree import FileKind, FileState, MemoryTree, Overlay, Tree
 from pkgupdate.patch.json_values import Map, json_equal
 from pkgupdate.patch.writeback import update_document_text
 from pkgupdate.schema import SchemaSet
+from pkgupdate.util.text_cache import TextCache
 
 _SCHEMAS: Final = SchemaSet()
+_STREAMS: Final[TextCache[Stream]] = TextCache(capacity=4_000_000)
+"""An update renders several versions, which share most of their files."""
+
+
+class Position(NamedTuple):
+    """A file, and the number of a document in it."""
+
+    path: str
+    number: int
 
 
 @dataclass(slots=True)
 class FileResource:
-    """A resource and its position in a file."""
+    """A resource and its position in a file.
+
+    origin: its position before any function renamed or moved it; None if one generated it.
+    """
 
     path: str
     index: int
     document: Document
     is_changed: bool = False
+    origin: Position | None = None
+
+    @property
+    def position(self) -> Position:
+        """Where it is now."""
+        return Position(self.path, self.index)
+
+    @property
+    def identity(self) -> Identity | None:
+        """Its current group, kind, namespace and name."""
+        return parse_identity(self.document.data)
 
     def read(self) -> Map:
         """Return a copy of the resource as plain data."""
@@ -65,10 +91,10 @@ class Resources:
                 continue
             text = decode(tree.read(path))
             if text is not None and (route is not Route.JSON or '"apiVersion"' in text):
-                stream = self._streams[path] = Stream(text, name=path)
-                self.items += (
-                    i for i in file_resources(stream, path) if parse_identity(i.document.data)
-                )
+                stream = self._streams[path] = _read_stream(text, path)
+                self.items += (item for item in file_resources(stream, path) if item.identity)
+        for item in self.items:
+            item.origin = item.position
 
     def in_directory(self, directory: str) -> list[FileResource]:
         """Return the resources in a directory, recursively."""
@@ -96,19 +122,61 @@ class Resources:
         files: dict[str, bytes | None] = {}
         for path in sorted({item.path for item in (*added, *removed)}):
             texts = [item.document.text for item in added if item.path == path]
-            if texts and not self._can_add_to(path):
+            if texts and not self.can_add_to(path):
                 raise ScriptFailed(f"{path} is not a file for the package's resources")
             stream = Stream(decode_lenient(tree.read(path)) if path in tree.entries else "")
             deletions = {item.index: None for item in removed if item.path == path}
             additions = [(len(stream.parts) - 1, text) for text in texts]
             files[path] = stream.render(deletions, additions).encode() or None
-        return Resources(replace_files(tree, files))
+        gone = set(map(id, removed))
+        kept = [item for item in self.items if id(item) not in gone]
+        return Resources(replace_files(tree, files)).with_origins_of([*kept, *added])
 
-    def _can_add_to(self, path: str) -> bool:
+    def with_origins_of(self, earlier: Sequence[FileResource]) -> Resources:
+        """Carry the origins over to files that were read again, and return these resources.
+
+        A program does not say what it renamed. A resource with a new name is taken for the one of
+        its kind that left the same file, in their order.
+        """
+        for item in self.items:
+            item.origin = None
+        unmatched = list(self.items), list(earlier)
+        for key in (_file_and_identity, _file_and_kind):
+            new, old = (_grouped(items, key) for items in unmatched)
+            for shared in new.keys() & old.keys():
+                if len(new[shared]) == len(old[shared]):
+                    for item, before in zip(new.pop(shared), old.pop(shared), strict=True):
+                        item.origin = before.origin
+            unmatched = list(chain(*new.values())), list(chain(*old.values()))
+        return self
+
+    def can_add_to(self, path: str) -> bool:
+        """Return whether a function may write a resource to this file."""
         is_outside_or_hidden = any(part[:1] in ("", ".") for part in path.split("/"))
         is_taken = any(place in self._tree.entries for place in (path, *ancestors(path)))
         is_free = path.isprintable() and not is_outside_or_hidden and not is_taken
         return file_type(path) is Route.RESOURCES and (is_free or path in self._streams)
+
+
+def _read_stream(text: str, path: str) -> Stream:
+    return _STREAMS.get((path, text), len(text), lambda: Stream(text, name=path))
+
+
+def _file_and_identity(item: FileResource) -> Hashable:
+    return item.path, item.identity
+
+
+def _file_and_kind(item: FileResource) -> Hashable:
+    return item.path, item.identity and item.identity.kind
+
+
+def _grouped(
+    items: Sequence[FileResource], key: Callable[[FileResource], Hashable]
+) -> dict[Hashable, list[FileResource]]:
+    groups = defaultdict(list)
+    for item in items:
+        groups[key(item)].append(item)
+    return groups
 
 
 def file_resources(stream: Stream, path: str) -> list[FileResource]:
@@ -138,9 +206,7 @@ def keep_original_formatting(tree: Tree, path: str, new: bytes) -> bytes:
         return new
     stream = Stream(before, name=path)
     items, results = file_resources(stream, path), file_resources(Stream(after, name=path), path)
-    old_ids, new_ids = (
-        [parse_identity(i.document.data) for i in side] for side in (items, results)
-    )
+    old_ids, new_ids = ([item.identity for item in side] for side in (items, results))
     if old_ids != new_ids:
         return new
     for item, result in zip(items, results, strict=True):

@@ -20,6 +20,7 @@ from pkgupdate.errors import install_hint
 from pkgupdate.functions.failures import InvalidConfig, ScriptFailed, Unsupported
 from pkgupdate.functions.resources import FileResource, Resources
 from pkgupdate.functions.selection import identifying_fields, map_at_path
+from pkgupdate.functions.starlark_process import OUT_OF_TIME
 from pkgupdate.kptfile import is_kptfile
 from pkgupdate.patch.json_values import Data, Map, json_type
 from pkgupdate.patch.kubernetes_data import resource_identity
@@ -51,14 +52,16 @@ def run_script(
         raise Unsupported(f"it needs the `starlark` extra ({install_hint('starlark-go')})")
     items = [item for item in items if not is_policy_file(item.path)]
     inputs = {str(number): item for number, item in enumerate(items)}
+    sent = {number: _with_location(item, number, directory) for number, item in inputs.items()}
     resource_list = {
         "apiVersion": "config.kubernetes.io/v1",
         "kind": "ResourceList",
-        "items": [_with_location(item, number, directory) for number, item in inputs.items()],
+        "items": list(sent.values()),
         "functionConfig": config,
     }
-    request = {"source": source, "resource_list": resource_list, "max_bytes": MAX_BYTES}
-    answer = json.loads(_interpret(json.dumps(request | {"parent": os.getpid()})))
+    limits = {"parent": os.getpid(), "max_bytes": MAX_BYTES, "max_seconds": MAX_SECONDS}
+    request = {"source": source, "resource_list": resource_list, **limits}
+    answer = json.loads(_interpret(json.dumps(request)))
     if "unsupported" in answer:
         raise Unsupported(answer["unsupported"])
     if "failure" in answer:
@@ -66,7 +69,7 @@ def run_script(
     outputs = answer["items"]
     if not isinstance(outputs, list) or not all(resource_identity(map_at_path(o)) for o in outputs):
         raise ScriptFailed("the script must leave `items` a list of resources")
-    return _write_outputs(outputs, inputs, resources, directory)
+    return _write_outputs(outputs, inputs, sent, resources, directory)
 
 
 @lru_cache(maxsize=32)  # one update renders the same files several times
@@ -81,12 +84,12 @@ def _interpret(request: str) -> bytes:
             stdout=subprocess.PIPE,
             stderr=subprocess.DEVNULL,  # a crash report may quote Secrets
             env=environment,
-            timeout=MAX_SECONDS,
             check=True,
         ).stdout
-    except subprocess.TimeoutExpired:
-        raise ScriptFailed(f"the script ran for more than {MAX_SECONDS} seconds") from None
-    except subprocess.CalledProcessError:
+    except subprocess.CalledProcessError as error:
+        if error.returncode == OUT_OF_TIME:
+            spent = f"{MAX_SECONDS} seconds of CPU time"
+            raise ScriptFailed(f"the script needs more than {spent}") from None
         limit = f"{MAX_BYTES >> 20} MiB of memory"
         raise ScriptFailed(
             f"the interpreter crashed, or needs more than {limit} for data or recursion"
@@ -163,14 +166,21 @@ def _reject_change_to_updates(path: str, old: Map, new: Map) -> None:
 
 
 def _write_outputs(
-    outputs: list[Map], inputs: dict[str, FileResource], resources: Resources, directory: str
+    outputs: list[Map],
+    inputs: dict[str, FileResource],
+    sent: dict[str, Map],
+    resources: Resources,
+    directory: str,
 ) -> Resources:
-    identities = {number: resource_identity(item.read()) for number, item in inputs.items()}
+    identities = {number: resource_identity(data) for number, data in sent.items()}
     remaining = set(map(resource_identity, outputs))
     dropped, added = dict(inputs), []
     for output in outputs:
         identity = resource_identity(output)
         number = str(map_at_path(output, "metadata", "annotations").get(_ID))
+        if number in dropped and json.dumps(output) == json.dumps(sent[number]):
+            del dropped[number]  # a script leaves most resources alone
+            continue
         is_renamed = number in dropped and identities[number] not in remaining
         if not is_renamed and identities.get(number) != identity:
             # A generated resource replaces that of the last run, so rendering twice is safe.
@@ -186,7 +196,8 @@ def _write_outputs(
             dropped.pop(number, None)
         else:
             text = item.document.text if item else "\n".join([*block_lines(from_plain(output)), ""])
-            item = FileResource(path, 0, Document(text, name=path))
+            origin = item.origin if item else None
+            item = FileResource(path, 0, Document(text, name=path), origin=origin)
             added.append(item)
         item.write(output)
     removed = [item for item in dropped.values() if not is_kptfile(item.path)]

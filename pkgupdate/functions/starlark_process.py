@@ -11,34 +11,29 @@ import re
 import resource
 import sys
 import time
-from ast import literal_eval
+from collections.abc import Callable
 from contextlib import suppress
+from functools import cache
 from pathlib import Path
 from threading import Thread
 from typing import Any, Final
 
 from pkgupdate.errors import DocumentError
 from pkgupdate.functions.failures import ScriptFailed, Unsupported
-from pkgupdate.functions.starlark_source import (
-    ITEMS,
-    PRELUDE,
-    UNANSWERED,
-    UNSUPPORTED,
-    as_function,
-    runnable_source,
-)
+from pkgupdate.functions.starlark_source import ITEMS, PRELUDE, UNSUPPORTED, runnable_source
 from pkgupdate.util.regex import regex
 
+OUT_OF_TIME: Final = 3
+"""The exit code after too much CPU time."""
 _ONLY_IN_KPT: Final = regex(
     rf"{UNSUPPORTED}(.*)|(set has no \.\w+)|(load not implemented)"
-    r"|(local variable \w+ referenced before assignment)"
+    r"|(key \d+ not in dict)|While converting .*(Python exception while converting from Starlark)"
 )
 """Errors that the catalog's interpreter may not raise.
 
-Its newest release has more set methods, and `max = max(a, b)` works only outside a function.
+Its newest release has more set methods, and it reads the YAML key `404` as a number. A slice
+through a character is a string there, but cannot pass to Python.
 """
-_INVALID_TEXT: Final = regex(r"(?<!\\)(?:\\\\)*\\x[89a-f]")
-"""How `repr` shows a byte that is no UTF-8, as after a slice through a character."""
 
 
 def run_script(script: str, resource_list: Any) -> Any:
@@ -48,12 +43,14 @@ def run_script(script: str, resource_list: Any) -> Any:
     starlark_go.configure_starlark(allow_set=True, allow_global_reassign=True, allow_recursion=True)
     source = runnable_source(script)
     _reject_nul(resource_list)
+    call = _module_caller()  # the binding keeps no reference, and would call freed memory
     interpreter = starlark_go.Starlark(
-        globals={"_pkgupdate_input": resource_list, "_pkgupdate_answer": {}}
+        globals={"_pkgupdate_input": resource_list, "_pkgupdate_call": call}
     )
     interpreter.exec(PRELUDE)
     try:
-        return _execute(interpreter, source)
+        interpreter.exec(source, filename="source")
+        return interpreter.eval(ITEMS)
     except starlark_go.EvalError as error:
         message = error.error.partition(f":{error.line}:{error.column}: ")[2]
         lines = re.findall(r"^  source:(\d+):", error.backtrace, re.MULTILINE)
@@ -64,66 +61,41 @@ def run_script(script: str, resource_list: Any) -> Any:
         raise _failure(error.errors[0].line, error.errors[0].msg) from None
 
 
-def _execute(interpreter: Any, source: str) -> Any:
-    """Run a source at the top level, or as a function if it calls `json` or `yaml`.
-
-    The binding calls Python only for `print`, which cannot return a result. The result therefore
-    goes into a global, which can be set during `eval`, but not during `exec`.
-    """
-    from starlark_go import EvalError
-
-    def answer(request: str) -> None:
-        interpreter.set(_pkgupdate_answer={})  # an exception must not leave the last result
-        interpreter.set(_pkgupdate_answer=_answer(request))
-
-    try:
-        interpreter.exec(source, filename="source", print=lambda _: None)
-        return interpreter.eval(ITEMS)
-    except EvalError as error:
-        if not error.error.endswith(UNANSWERED):
-            raise
-    # A script has no side effects, so it can start again.
-    interpreter.exec(as_function(source), filename="source")
-    return interpreter.eval("_pkgupdate_script()", print=answer)
-
-
 def _failure(line: int, message: str) -> Exception:
     if found := _ONLY_IN_KPT.match(message):
         return Unsupported(next(filter(None, found.groups())))
     return ScriptFailed(f"line {line - 2} of the script: {message}" if line else message)
 
 
-def _answer(request: str) -> dict[str, Any]:
-    try:
-        return {"result": _call(request)}
-    except Unsupported as error:
-        return {"error": f"{UNSUPPORTED}{error}"}
-    except ScriptFailed as error:
-        return {"error": str(error)}
+def _module_caller() -> Callable[[str, list[Any], dict[str, Any]], Any]:
+    """Return the function through which one script calls `json` and `yaml`."""
 
+    @cache
+    def functions() -> dict[str, Callable[..., Any]]:
+        from pkgupdate.functions.starlark_modules import module_functions  # most scripts need none
 
-def _call(request: str) -> Any:
-    from pkgupdate.functions.starlark_modules import FUNCTIONS
+        return module_functions()
 
-    if _INVALID_TEXT.search(request):
-        raise Unsupported("a string is not valid UTF-8")
-    try:
-        name, arguments, keywords = literal_eval(request)
-    except ValueError:
-        raise Unsupported("the script encodes a float that is not finite") from None
-    try:
-        result = FUNCTIONS[name](*arguments, **keywords)
-    except (DocumentError, TypeError) as error:  # Go reads several documents, and repeated keys
-        raise Unsupported(f"{name} does not support its arguments: {error}") from None
-    except ValueError as error:
-        raise ScriptFailed(f"{name}: {error}") from None
-    _reject_nul(result)
-    return result
+    # Only an exception's text reaches the interpreter, which makes it the script's error.
+    def call(name: str, arguments: list[Any], keywords: dict[str, Any]) -> Any:
+        try:
+            result = functions()[name](*arguments, **keywords)
+            _reject_nul(result)
+        except Unsupported as error:
+            raise ScriptFailed(f"{UNSUPPORTED}{error}") from None
+        except (DocumentError, TypeError, RecursionError, UnicodeError) as error:
+            # Go also reads several documents, repeated keys and half a surrogate pair.
+            raise ScriptFailed(f"{UNSUPPORTED}{name} does not support this: {error}") from None
+        except ValueError as error:
+            raise ScriptFailed(f"{name}: {error}") from None
+        return result
+
+    return call
 
 
 def _reject_nul(data: Any) -> None:
-    """The binding would cut a string there."""
-    if re.search(r"(?<!\\)(?:\\\\)*\\u0000", json.dumps(data)):
+    """The binding would cut a string there. Raises UnicodeError for half a surrogate pair."""
+    if re.search(rb"(?<!\\)(?:\\\\)*\\u0000", json.dumps(data, ensure_ascii=False).encode()):
         raise Unsupported("a string has a NUL character")
 
 
@@ -136,10 +108,12 @@ def _peak_memory() -> int:
     return resource.getrusage(resource.RUSAGE_SELF).ru_maxrss * unit
 
 
-def _watch(parent: int, max_bytes: int) -> None:
-    """End the process when its command is gone, or when it uses too much memory."""
+def _watch(parent: int, max_bytes: int, max_seconds: float) -> None:
+    """End the process when its command is gone, or when it passes a limit."""
     limit = max(max_bytes, _peak_memory())
     while os.getppid() == parent and _peak_memory() <= limit:
+        if time.process_time() > max_seconds:  # a busy machine must not fail a script
+            os._exit(OUT_OF_TIME)
         time.sleep(0.02)
     os._exit(1)
 
@@ -149,7 +123,8 @@ def main() -> None:
     from starlark_go import StarlarkError
 
     request = json.load(sys.stdin)
-    Thread(target=_watch, args=(request["parent"], request["max_bytes"]), daemon=True).start()
+    limits = request["parent"], request["max_bytes"], request["max_seconds"]
+    Thread(target=_watch, args=limits, daemon=True).start()
     try:
         answer = {"items": run_script(request["source"], request["resource_list"])}
     except ScriptFailed as error:

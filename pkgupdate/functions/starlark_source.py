@@ -13,15 +13,13 @@ from typing import Final
 from pkgupdate.functions.failures import Unsupported
 from pkgupdate.util.regex import regex
 
-UNANSWERED: Final = "a call of `json` or `yaml` got no result"
 UNSUPPORTED: Final = "pkgupdate-unsupported "
 """Starts the error by which a script is left to kpt."""
 
 PRELUDE: Final = f"""
-_pkgupdate_ask = print
-
 def print(*args, **kwargs):
     pass
+
 def _pkgupdate_thaw(value):
     if type(value) == "dict":
         copy, fields = dict(value), value.items()
@@ -59,12 +57,7 @@ def _pkgupdate_module(**members):
     return member
 
 def _pkgupdate_function(name):
-    def call(*args, **kwargs):
-        _pkgupdate_ask(repr(_pkgupdate_as_data([name, args, kwargs])))
-        if "result" not in _pkgupdate_answer:
-            fail(_pkgupdate_answer.get("error", "{UNSUPPORTED}{UNANSWERED}"))
-        return _pkgupdate_thaw(_pkgupdate_answer["result"])
-    return call
+    return lambda *args, **kwargs: _pkgupdate_call(*_pkgupdate_as_data([name, args, kwargs]))
 
 def _pkgupdate_has_type(item, api_version, kind):
     return api_version in ("", item.get("apiVersion")) and kind in ("", item.get("kind"))
@@ -87,7 +80,6 @@ _pkgupdate_yaml = _pkgupdate_module(
 """Runs before the script. The binding freezes its input, so the script gets copies."""
 ITEMS: Final = '_pkgupdate_as_data(_pkgupdate_output.get("items"))'
 
-_INDENTED_LINE: Final = "\n" + " " * 8  # a whole tab stop, so that tabs keep their width
 _FIRST_LINES: Final = (
     "\n_pkgupdate_output = _pkgupdate_thaw(_pkgupdate_input); "
     "ctx = _pkgupdate_module(resource_list=_pkgupdate_output, environment={})\n"
@@ -112,7 +104,6 @@ _TOKEN: Final = regex(
     """,
     re.DOTALL | re.MULTILINE | re.VERBOSE,
 )
-_STRING_OR_LINE_END: Final = regex(rf"{_STRING_OR_COMMENT}|\n", re.DOTALL)
 
 
 def runnable_source(script: str) -> str:
@@ -121,12 +112,6 @@ def runnable_source(script: str) -> str:
         raise Unsupported("the script has a NUL character")
     script = re.sub("\r\n?", "\n", script)  # as Go's scanner does, even in strings
     return _FIRST_LINES + _TOKEN.sub(_translate, script)
-
-
-def as_function(source: str) -> str:
-    """Make a runnable source the body of `_pkgupdate_script`, with the same line numbers."""
-    body = _STRING_OR_LINE_END.sub(lambda t: _INDENTED_LINE if t[0] == "\n" else t[0], source)
-    return f"def _pkgupdate_script():{body}{_INDENTED_LINE}return {ITEMS}"
 
 
 def _translate(token: re.Match[str]) -> str:

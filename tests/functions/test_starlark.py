@@ -4,19 +4,18 @@ import json
 import random
 import subprocess
 import sys
-from contextlib import suppress
 from importlib.util import find_spec
 from pathlib import Path
 
 import pytest
 import yaml
 
+from pkgupdate.document.values import parse_plain_scalar
 from pkgupdate.errors import PackageError
 from pkgupdate.functions import starlark
-from pkgupdate.functions.failures import Unsupported
 from pkgupdate.functions.invocation import Invocation
 from pkgupdate.functions.kpt_render import RenderSettings, run_pipelines
-from pkgupdate.functions.starlark_modules import FUNCTIONS
+from pkgupdate.functions.starlark_modules import module_functions
 from pkgupdate.package.tree import MemoryTree
 from pkgupdate.planning.trees import changed_tree
 from tests.support import conda_programs
@@ -131,6 +130,9 @@ def test_eval_takes_the_source_as_an_argument():
         ('"yaml.loads" # ctx.open_api', "yaml.loads"),
         ('json.encode(["<", "é<", 0.5])', '["<","é\\u003c",0.5]'),
         ("""json.indent('{"a":[1.0,{ }]}', indent=" ")""", '{\n "a": [\n  1.0,\n  {}\n ]\n}'),
+        ("json.encode([2.0, 1e21, 1e-7, '\\b'])", '[2.0,1.0e+21,1.0e-07,"\\b"]'),
+        ('yaml.loads("404: gone")["404"]', "gone"),
+        ('yaml.loads("a: !Ref b")["a"]', "b"),
         ('[hash("abc"), hash("Hello World")]', [96354, -862545276]),
         ('[yaml.dumps(v) for v in ({}, [], "a", 1)]', ["{}\n", "[]\n", "a\n", "1\n"]),
     ],
@@ -139,6 +141,27 @@ def test_what_a_script_can_use(expression, value):
     recursive = 'def depth(v): return 1 + max([depth(v[k]) for k in v]) if type(v) == "dict" else 0'
     text = changed(package(f'{recursive}\nweb["result"] = {expression}'))["web.yaml"]
     assert yaml.safe_load(text)["result"] == value
+
+
+def test_embedded_yaml_means_the_same_after_a_script_has_written_it():
+    text = """\
+404: missing
+"500": broken
+limits:
+- 1.0
+- 1.0e+21
+- -.inf
+since: "2024-05-01"
+time: "1:20"
+until: 2024-06-01
+"""
+    written = changed(package(f'web["result"] = yaml.dumps(yaml.loads({text!r}))'))["web.yaml"]
+    assert yaml.safe_load(written)["result"] == text
+
+
+def test_a_script_that_calls_json_still_runs_at_the_top_level():
+    tree = package("max = max(json.decode('[4]'))\nweb['spec']['replicas'] = max")
+    assert changed(tree) == {"web.yaml": WEB.replace(": 1", ": 4")}
 
 
 @pytest.mark.parametrize("folder", ["", "sub/"])
@@ -208,7 +231,9 @@ def test_a_script_is_stopped_at_its_limits(monkeypatch):
     assert "100 MiB" in failure("big = [str(i) * 1000000 for i in range(1000)]")
     assert "recursion" in failure("def again(): again()\nagain()")
     monkeypatch.setattr(starlark, "MAX_SECONDS", 0.5)
-    assert "0.5 seconds" in failure("for i in range(100000):\n  for j in range(100000): pass")
+    assert "0.5 seconds of CPU time" in failure(
+        "for i in range(100000):\n  for j in range(100000): pass"
+    )
 
 
 @pytest.mark.parametrize(
@@ -220,12 +245,12 @@ def test_a_script_is_stopped_at_its_limits(monkeypatch):
         ("set().add(1)", "set has no .add"),
         ('web["a"] = "a\\0b"', "NUL"),
         ('web["a"] = "é"[:1]', "cannot pass"),
-        ('json.encode("é"[:1])', "UTF-8"),
-        ("json.encode(2.0)", "float"),
-        ('yaml.loads("80: http")', "key"),
-        ("max = max(json.decode('[1]'))", "max referenced before assignment"),
-        ("json.decode('1')\njson.decode('[' * 100000)", "got no result"),
-        ("""json.decode('1')\njson.decode(r'"\\ud800"')""", "got no result"),
+        ('json.encode("é"[:1])', "converting"),
+        ('yaml.loads("80: http")[80]', "key 80"),
+        ('yaml.dumps({80: "a", "80": "b"})', "both as a number and as a string"),
+        ('yaml.dumps(yaml.loads("a: !Ref b"))', "a tag"),
+        ("json.decode('[' * 100000)", "json.decode does not support"),
+        ("""json.decode(r'"\\ud800"')""", "json.decode does not support"),
     ],
 )
 def test_what_is_not_built_in_goes_to_kpt(source, why):
@@ -284,17 +309,18 @@ def test_yaml_is_written_as_by_gos_library():
     def text():
         return "".join(rng.choices(words, k=rng.randrange(4)))
 
-    def is_supported(value):
-        with suppress(Unsupported):
-            return FUNCTIONS["yaml.dumps"](value)
+    def is_spelled_alike(value):
+        """Go leaves out the quotes of a string that only YAML 1.1 reads as a number."""
+        strings = [*value, *(v[0] if isinstance(v, list) else v for v in value.values() if v)]
+        return all(getattr(parse_plain_scalar(s), "tag", "") != "number11" for s in strings)
 
     maps = [
         {text(): rng.choice([text(), [text(), 1, 0.5, None], {}]) for _ in "abc"}
         for _ in range(400)
     ]
     data = {"apiVersion": "a/v1", "kind": "A", "metadata": {"name": "a"}}
-    data["spec"] = list(filter(is_supported, maps))
+    data["spec"] = list(filter(is_spelled_alike, maps))
     command = [conda_programs.program("kubectl"), "patch", "--local", "--type=merge", "-p={}"]
     written = subprocess.check_output([*command, "-f-", "-oyaml"], input=json.dumps(data).encode())
-    assert FUNCTIONS["yaml.dumps"](data).splitlines() == written.decode().splitlines()
+    assert module_functions()["yaml.dumps"](data).splitlines() == written.decode().splitlines()
     assert len(data["spec"]) > 300

@@ -165,7 +165,7 @@ def as_data(value):
     return [as_data(item) for item in value] if type(value) in ("list", "tuple") else value
 """
 _CALL_OF_JSON = 'load("encoding/json.star", "json")\njson.encode(1)\n'
-"""Makes the program run as the body of a function."""
+"""A call of Python must leave the interpreter as it was."""
 
 if __name__ == "__main__":
     outcomes = {"same": [], "both fail": [], "declined": [], "different": []}
