@@ -129,8 +129,9 @@ def policy_options(
         OnConflictChoice | None,
         _declare_flag(
             "--on-conflict",
-            "Who wins a collision. With `rules` (the default), upstream wins if both sides edited; "
-            "local wins in Secrets, config files and setters, or if one side deleted. "
+            "Who wins a collision. With `rules` (the default), upstream wins if both sides edited, "
+            "also in the Kptfile's pipeline; local wins in Secrets, config files and setters "
+            "files, or if one side deleted. "
             "`fail` writes nothing; `ask` prompts.",
         ),
     ] = None,

@@ -81,6 +81,7 @@ from pkgupdate.package.load.normalize import (
     without_fetch_metadata,
 )
 from pkgupdate.package.load.resource import Resource
+from pkgupdate.package.load.setters import policy_for_setters
 from pkgupdate.package.load.stage import Loaded
 from pkgupdate.package.match.files import unfollowed_move_note
 from pkgupdate.package.match.resources import Unit
@@ -518,6 +519,8 @@ class UnitMerger:
         original = documents.original
         marks = find_fetch_metadata(original.data if original else MISSING, documents.local.data)
         place, policy = resource_location(local, self._policy), self._policy
+        if self._loaded.setters.is_setters_config(local):
+            policy = policy_for_setters(policy)
         if policy.choices:  # a merge looks for them more than once
             policy = replace(policy, choices=self._choices.get(place[:2], {}))
         from pkgupdate.package.combine.apply import apply_decisions

@@ -9,6 +9,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from contextlib import suppress
+from dataclasses import replace
 from itertools import accumulate
 from posixpath import normpath
 from typing import Final, NamedTuple
@@ -21,7 +22,7 @@ from pkgupdate.document.write.edits import Edit, FromData
 from pkgupdate.document.write.intent import expected_data_after_edits
 from pkgupdate.errors import DocumentError
 from pkgupdate.field_paths import Path
-from pkgupdate.kptfile import KPTFILE
+from pkgupdate.kptfile import KPTFILE, is_kptfile
 from pkgupdate.kptfile.functions import (
     CONFIG_LOCATION,
     is_restricted,
@@ -33,7 +34,7 @@ from pkgupdate.matching.thresholds import MAJORITY
 from pkgupdate.merge.decisions import Decision, Kind, Place
 from pkgupdate.merge.judge import Case, Verdict, pick_winner
 from pkgupdate.merge.match.item_names import key_by_name
-from pkgupdate.merge.policy import Policy
+from pkgupdate.merge.policy import OnConflict, Policy
 from pkgupdate.merge.rules.setter_patterns import MARK, substitutable_slots
 from pkgupdate.merge.rules.setters import Setters
 from pkgupdate.merge.sides import Sides
@@ -55,6 +56,12 @@ from pkgupdate.references.image_ref import image_name
 from pkgupdate.schema import SchemaSet
 
 FUNCTION: Final = "apply-setters"
+
+
+def policy_for_setters(policy: Policy) -> Policy:
+    """Let local win collisions in a setters file, where upstream's values are only placeholders."""
+    is_default = policy.on_conflict is OnConflict.RULES and policy.refinements.fills_setters
+    return replace(policy, on_conflict=OnConflict.LOCAL) if is_default else policy
 
 
 class MovedSetters(NamedTuple):
@@ -80,6 +87,8 @@ class MovedSetters(NamedTuple):
     def decide_changed_values(self, policy: Policy) -> Iterator[tuple[str, Verdict]]:
         """Decide each value that the other side changed."""
         settled = Kind.KEPT if self.by_local else Kind.APPLIED
+        if not is_kptfile(self.place.file):
+            policy = policy_for_setters(policy)
         for name in dict.fromkeys(name for values in self.values for name in values):
             values = Sides[MaybeValue](*(side.get(name, MISSING) for side in self.values))
             outcome = decide_three_way(*values)
@@ -304,6 +313,22 @@ class PackageSetters:
         runs = self.enclosing_setters(path)
         return bool(runs) and not runs[0].equals_upstream
 
+    def is_setters_config(self, resource: Resource) -> bool:
+        """Return whether a local resource is the config of an `apply-setters` step."""
+        if not resource.identity or resource.identity.kind != "ConfigMap":
+            return False
+        local = self._sources.local
+        directory = owning_package_directory(resource.path, local.paths)
+        kptfile = path_in(directory, KPTFILE)
+        if FUNCTION not in (local.text(kptfile) or ""):
+            return False
+        with suppress(DocumentError):
+            for function in _mutators_named(_first_document_data(local, kptfile), FUNCTION):
+                for config in _referenced_configs(local, directory, function):
+                    if (config.path, config.identity) == (resource.path, resource.identity):
+                        return True
+        return False
+
     def setters_leave_file(self, path: str) -> bool:
         """Return whether the merge moves the setters out of a file."""
         self.enclosing_setters(path)
@@ -486,7 +511,7 @@ class PackageSetters:
             return _build_setters(data._replace(upstream=data.local), data.local)
         place = Place(found.local[0].path, str(found.local[0].identity or ""))
         schema = SchemaSet().for_resource("v1", "ConfigMap")
-        decisions = merge_documents(documents, place, schema, self._policy)
+        decisions = merge_documents(documents, place, schema, policy_for_setters(self._policy))
         return _build_setters(
             data, _config_map_data(_data_after_decisions(documents.local, decisions))
         )
@@ -530,14 +555,18 @@ def _first_document_data(source: PackageVersion, path: str) -> MaybeValue:
 
 def _find_mutator(kptfile: MaybeValue | None, name: str = FUNCTION) -> dict[Value, Value] | None:
     """Return the mutator with this name, if there is exactly one."""
-    found = [
+    found = _mutators_named(kptfile, name)
+    return found[0] if len(found) == 1 else None
+
+
+def _mutators_named(kptfile: MaybeValue | None, name: str) -> list[dict[Value, Value]]:
+    return [
         function
         for function in pipeline_functions(kptfile, "mutators")
         if isinstance(function, dict)
         and isinstance(image := function.get("image", function.get("exec")), str)
         and image_name(image).rpartition("/")[2] == name
     ]
-    return found[0] if len(found) == 1 else None
 
 
 def _config_map_data(config_map: MaybeValue) -> MaybeValue | None:

@@ -635,3 +635,28 @@ def test_new_function_that_changes_local_namespaces_is_reported(
     notes = [d.note for d in result.decisions if d.note.startswith("set-namespace")]
     note = f"set-namespace moves resources from {moved} to default when the functions run"
     assert notes == ([note] if moved else [])
+
+
+@pytest.mark.parametrize(
+    ("inline", "policy", "name"),
+    [
+        (False, Policy(), "shop"),
+        (False, Policy(on_conflict=OnConflict.UPSTREAM), "sample"),
+        (True, Policy(), "sample"),
+    ],
+)
+def test_local_wins_a_collision_in_a_setters_file(inline: bool, policy: Policy, name: str) -> None:
+    local = package("shop", "v1", inline=inline)
+    sides = package("web", "v1", inline=inline), package("sample", "v2", inline=inline), local
+    result = merge(*sides, policy)
+    merged = {path: state.content.decode() for path, state in after(local, result).items()}
+    assert merged == package(name, "v2", inline=inline)
+    assert len(collisions(result)) == 1
+
+
+def test_upstream_wins_in_a_setters_file_as_in_kpt_or_if_no_step_reads_it() -> None:
+    sides = [package(name, "v1") for name in ("web", "sample", "shop")]
+    unread = [side | {"Kptfile": kptfile("configMap: {a: b}")} for side in sides]
+    for versions, policy in ((sides, Policy(kpt_compat=True)), (unread, Policy())):
+        result = merge(*versions, policy)
+        assert "name: sample" in after(versions[2], result)["values.yaml"].content.decode()
