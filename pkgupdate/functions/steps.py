@@ -6,6 +6,7 @@ from collections.abc import Iterator
 from posixpath import basename, dirname, normpath
 from typing import Final, NamedTuple
 
+from pkgupdate.advice import PKG, command
 from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.document.stream import Stream
 from pkgupdate.document.values import to_plain
@@ -126,8 +127,8 @@ def steps_in_order(tree: Tree, *, with_validators: bool = False) -> list[Pipelin
 
 def _is_update(step: PipelineStep) -> bool:
     """Our own KRM function renders nothing. It would start a second update inside this one."""
-    command = scalar_text(step.entry.get("exec")).split()
-    is_ours = step.name == "pkgupdate" or [*map(basename, command[-2:])] == ["pkgupdate", "fn"]
+    words = scalar_text(step.entry.get("exec")).split()
+    is_ours = step.name == "pkgupdate" or [*map(basename, words[-2:])] == ["pkgupdate", "fn"]
     return is_ours and step.section == "mutators"
 
 
@@ -147,7 +148,7 @@ def _steps(kptfile: FileResource, section: str, tree: Tree) -> Iterator[Pipeline
                 "the pipeline is invalid",
                 where=Location(kptfile.path),
                 why=problem.message,
-                hint="correct the Kptfile; `pkgupdate check` lists all problems",
+                hint=f"correct the Kptfile; `{command('check', PKG)}` lists all problems",
             )
         unknown[problem.position] = problem.message
     for position, function in enumerate(pipeline_functions(data, section)):

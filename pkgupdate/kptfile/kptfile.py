@@ -22,6 +22,7 @@ from functools import cached_property
 from pathlib import Path as Folder
 from typing import Final, NamedTuple
 
+from pkgupdate.advice import PKG, REF, command
 from pkgupdate.document.document import Document
 from pkgupdate.document.encoding import decode, decoding_problem
 from pkgupdate.document.nodes import Alias, Node, Scalar
@@ -255,7 +256,7 @@ class Kptfile:
                 where=Location(file=self.file),
                 why="its Kptfile has no `upstream` section",
                 hint="add upstream.git with repo, directory and ref, "
-                "or fetch the package with: pkgupdate get",
+                f"or find the version that it came from: {command('adopt', PKG, 'REPO.git/PATH')}",
             )
         return self.upstream
 
@@ -268,8 +269,8 @@ class Kptfile:
                 where=Location(self.file, self.section_line_number("upstreamLock")),
                 why="a three-way merge needs the original version to determine which "
                 "differences are local changes",
-                hint="find that version: pkgupdate adopt PACKAGE\n"
-                "or specify it: pkgupdate update PACKAGE --original REF\n"
+                hint=f"find that version: {command('adopt', PKG)}\n"
+                f"or specify it: {command('update', PKG, '--original', 'TAG', ref=REF)}\n"
                 "or let upstream win wherever files differ: --accept-upstream",
             )
         return self.lock
