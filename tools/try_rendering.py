@@ -1,48 +1,42 @@
 #!/usr/bin/env python3
-"""Compare `update --render` with a fresh render, on the commits of a real repository.
+"""Check the invariants of updating a rendered copy, on the commits of a real repository.
 
     tools/try_rendering.py GIT_DIR [--count 50] [--command pkgupdate] [--keep DIR] [--own-step]
 
 Each case is a commit that changes a package's pipeline or a function config, or else another of its
-files. The old version is fetched for deployment, given its own setter values, rendered and updated.
-The new version is fetched, given the same values and rendered. The two should hold the same data,
-and the report of the update should match the files. `--own-step` adds a script to both pipelines.
+files. The old version is fetched as `edge-01`, given its own setter values and rendered. It is then
+updated in the ways that `tests/support/rendered_copies.py` describes. `--own-step` adds a script
+that is not idempotent. Each loss warning of the unedited copy is printed, to be judged by a reader.
 Only built-in functions run, and nothing uses the network. A case is left out if either version does
 not render with them, or if a subpackage follows another repository.
 """
 
 import argparse
-import json
+import io
+import os
 import posixpath
 import re
 import shlex
 import shutil
 import subprocess
+import tarfile
 import tempfile
 from collections import Counter
+from contextlib import redirect_stderr, redirect_stdout
+from functools import partial
 from pathlib import Path
 
-import yaml
-
 from pkgupdate import profiles
-from tests.support.report_audit import audit, read_folder
+from pkgupdate.cli import main as pkgupdate_main
+from tests.support.program import Outcome
+from tests.support.rendered_copies import EACH_DEPLOYED, NotRendered, Release
 
 BUILT_IN = {row["name"] for row in profiles.rows("functions", "version")}
-SETTER = re.compile(r"(?m)^( +(?:namespace|[\w-]*name|project-id): *)([a-z][\w.-]*)$")
-OWN_SCRIPT = """apiVersion: fn.kpt.dev/v1alpha1
-kind: StarlarkRun
-metadata:
-  name: own-step
-  annotations: {config.kubernetes.io/local-config: "true"}
-source: |
-  for r in ctx.resource_list["items"]:
-    annotations = r["metadata"].get("annotations") or {}
-    if r["kind"] != "Kptfile" and "config.kubernetes.io/local-config" not in annotations:
-      r["metadata"]["labels"] = dict(r["metadata"].get("labels") or {}, team="blue")
-      if r["metadata"].get("name", "") < "m":
-        r["metadata"]["annotations"] = dict(annotations, owner=r["kind"].lower())
+OWN_SCRIPT = f"""{EACH_DEPLOYED}\
+  r["metadata"]["labels"] = dict(r["metadata"].get("labels") or {{}}, team="blue")
+  if r["metadata"].get("name", "") < "m":
+    r["metadata"]["annotations"] = dict(annotations, runs=annotations.get("runs", "") + "x")
 """
-OWN_STEP = {"image": "gcr.io/kpt-fn/starlark:v0.5.0", "configPath": "own-step.yaml"}
 
 
 def git(repository, *words):
@@ -92,151 +86,102 @@ def cases(repository):
     return pipelines + others
 
 
-def canonical(document):
-    """Return a document as text to compare. `key:` and `key: null` are the same data."""
-    return json.dumps(document, sort_keys=True).replace(': "null"', ': ""')
+def files_at(repository, tree):
+    """Return the regular files of a Git tree."""
+    with tarfile.open(fileobj=io.BytesIO(git(repository, "archive", tree))) as archive:
+        return {file.name: archive.extractfile(file).read() for file in archive if file.isfile()}
 
 
-class Case:
-    """One commit of one package, in a scratch folder."""
+def run_here(*words):
+    """Run a command in this process, which saves half of the time."""
+    streams = [io.TextIOWrapper(io.BytesIO(), write_through=True) for _ in "12"]
+    with redirect_stdout(streams[0]), redirect_stderr(streams[1]):
+        code = pkgupdate_main([str(word) for word in words])
+    return Outcome(code, *(stream.buffer.getvalue().decode() for stream in streams))
 
-    def __init__(self, work, command, *, has_own_step=False):
-        self.work, self.command, self.has_own_step = work, command, has_own_step
-        (work / "bin").mkdir(parents=True)
-        (work / "bin/git").symlink_to(shutil.which("git"))
-        (work / ".gitconfig").write_text("[user]\nname = T\nemail = t@example.com\n")
-        self.environment = {
-            "HOME": str(work),
-            "PATH": str(work / "bin"),
-            "GIT_ALLOW_PROTOCOL": "file",
-        }
 
-    def run(self, folder, *words):
-        """Run a command without kpt on its PATH."""
-        (self.work / folder).mkdir(exist_ok=True)
-        return subprocess.run(
-            words,
-            cwd=self.work / folder,
-            env=self.environment,
-            capture_output=True,
-            text=True,
-            check=False,
-        )
+def run_program(command, *words):
+    """Run a command of another installation."""
+    done = subprocess.run([*command, *words], capture_output=True, text=True, check=False)
+    return Outcome(done.returncode, done.stdout, done.stderr)
 
-    def commit(self, folder, tag):
-        """Commit and tag everything in a folder."""
-        for words in (["init", "-q"], ["add", "-Af"], ["commit", "-qm", tag], ["tag", tag]):
-            self.run(folder, "git", *words)
 
-    def publish(self, repository, tree, tag):
-        """Release a tree of the real repository in the scratch upstream."""
-        target = self.work / "up.git/package"
-        shutil.rmtree(target, ignore_errors=True)
-        target.mkdir(parents=True)
-        archive = git(repository, "archive", tree)
-        subprocess.run(["tar", "-xC", target], input=archive, capture_output=True, check=False)
-        self.commit("up.git", tag)
+def isolate(home):
+    """Take kpt off the PATH, and leave the user's cache and settings alone."""
+    (home / "bin").mkdir()
+    (home / "bin/git").symlink_to(shutil.which("git"))
+    os.environ |= {"HOME": str(home), "PATH": str(home / "bin"), "GIT_ALLOW_PROTOCOL": "file"}
+    os.environ |= {f"PKGUPDATE_{name}_DIR": str(home / name) for name in ("CACHE", "STATE")}
+    for role in ("AUTHOR", "COMMITTER"):
+        os.environ |= {f"GIT_{role}_NAME": "tester", f"GIT_{role}_EMAIL": "tester@example.org"}
 
-    def deploy(self, folder, tag, settings):
-        """Fetch, configure and render. The old version fills `settings`, which the new one gets."""
-        address = f"file://{self.work}/up.git/package@{tag}"
-        if self.run(folder, *self.command, "get", address, "site", "--for-deployment").returncode:
-            return False
-        setters = self.work / folder / "site/setters.yaml"
-        if setters.exists():
-            head, mark, data = setters.read_text().partition("\ndata:")
-            if folder == "old":
-                settings |= {key: f"my-{value}" for key, value in SETTER.findall(data)}
-            data = SETTER.sub(lambda match: match[1] + settings.get(match[1], match[2]), data)
-            setters.write_text(head + mark + data)
-        if self.has_own_step:
-            self.add_own_step(self.work / folder / "site")
-        return self.run(folder, *self.command, "render", "site").returncode == 0
 
-    def add_own_step(self, package):
-        """Append a script that labels every resource, and annotates some by their names."""
-        (package / OWN_STEP["configPath"]).write_text(OWN_SCRIPT)
-        kptfile = yaml.safe_load((package / "Kptfile").read_text())
-        pipeline = kptfile["pipeline"] = kptfile.get("pipeline") or {}
-        steps = pipeline.get("mutators") or []
-        name = {"name": "own-step"} if any("name" in step for step in steps) else {}
-        pipeline["mutators"] = [*steps, name | OWN_STEP]
-        (package / "Kptfile").write_text(yaml.safe_dump(kptfile, sort_keys=False))
+def judge(release):
+    """Return the violations of each invariant, and the update of the unedited copy."""
+    unedited = release.update(release.deployed, "--render")
+    return {
+        "fresh render": release.unedited_problems(unedited),
+        "edit": release.edit_problems(unedited),
+        "planted losses": release.planted_loss_problems(),
+        "plain update": release.plain_update_problems(),
+    }, unedited
 
-    def resources(self, folder):
-        """Return the documents of each YAML file, and the pipeline of each Kptfile."""
-        root, files = self.work / folder / "site", {}
-        for path in (*root.rglob("*.y*ml"), *root.rglob("Kptfile")):
-            documents = [d for d in yaml.load_all(path.read_text(), yaml.BaseLoader) if d]
-            if path.name == "Kptfile":
-                documents = [document.get("pipeline") for document in documents]
-            files[str(path.relative_to(root))] = sorted(
-                canonical(document) for document in documents
-            )
-        return files
 
-    def outcome(self, repository, commit, package):
-        """Return the outcome and its details; None if the case is left out."""
-        self.publish(repository, f"{commit}^:{package}", "v1.0.0")
-        self.publish(repository, f"{commit}:{package}", "v1.0.1")
-        settings = {}
-        if not (self.deploy("old", "v1.0.0", settings) and self.deploy("new", "v1.0.1", settings)):
+def try_commit(options, run, commit, package):
+    """Print the outcome of a case and return what to count; None if it is left out."""
+    versions = (files_at(options.repository, f"{c}:{package}") for c in (f"{commit}^", commit))
+    scripts = {"own-step": OWN_SCRIPT} if options.own_step else {}
+    with tempfile.TemporaryDirectory() as scratch:
+        work = Path(options.keep or scratch).absolute() / commit[:8] / package
+        shutil.rmtree(work, ignore_errors=True)
+        try:
+            problems, update = judge(Release(work, run, *versions, scripts=scripts))
+        except NotRendered:
             return None
-        self.commit("old", "deployed")
-        before = read_folder(self.work / "old/site")
-        options = ["--render", "--no-build", "--format=json"]
-        done = self.run("old", *self.command, "update", "site@v1.0.1", *options)
-        if "repo-unreachable" in done.stderr:
-            return None
-        if done.returncode:
-            return "failed", " ".join((done.stderr or done.stdout).split())[:200]
-        (self.work / "report.json").write_text(done.stdout)
-        report, updated, fresh = (
-            json.loads(done.stdout),
-            self.resources("old"),
-            self.resources("new"),
-        )
-        differing = [
-            path for path in sorted({*updated, *fresh}) if updated.get(path) != fresh.get(path)
-        ]
-        findings = Counter(warning["check"] for warning in report["warnings"])
-        findings.update(d["rule"] for d in report["decisions"] if d["kind"] == "collision")
-        verdict = report["verdict"]["status"]
-        errors = audit(before, read_folder(self.work / "old/site"), report)
-        return (
-            f"{'differs' if differing else 'equal'}, {verdict}{', misreported' if errors else ''}",
-            f"{differing[:3]} {dict(findings)} {errors[:3]}",
-        )
+        except AssertionError as error:
+            print(commit[:8], package, "failed", " ".join(str(error).split())[:300], sep="\t")
+            return ["failed"]
+    print(commit[:8], package, update.report["verdict"]["status"], sep="\t")
+    violated = [name for name in problems if problems[name]]
+    for name in violated:
+        print(f"  violates {name}: {problems[name][:3]}")
+    for loss in update.losses:
+        print(f"  warns: {loss['file']} {loss['path']}: {loss['message']}")
+    return [*violated, *["loss warnings"] * len(update.losses)]
+
+
+def try_commits(options, run):
+    """Count the commits, the violations of each invariant and the loss warnings."""
+    counts = Counter()
+    for commit, packages in cases(options.repository):
+        if counts["commits"] == options.count:
+            break
+        wanted = (package for _, package in packages if re.search(options.packages, package))
+        for package in wanted if re.match(options.only, commit) else ():
+            if (outcome := try_commit(options, run, commit, package)) is not None:
+                counts.update(["commits", *outcome])
+                break
+    return counts
 
 
 def main():
-    """Print one line for each case, and the totals."""
+    """Print each case, and the totals."""
     parser = argparse.ArgumentParser(description=__doc__.partition("\n")[0])
     parser.add_argument("repository")
     parser.add_argument("--count", type=int, default=50)
-    parser.add_argument("--command", default="pkgupdate")
+    parser.add_argument("--command", help="another installation to try")
     parser.add_argument("--only", default="", help="a regular expression for the commits to try")
+    parser.add_argument("--packages", default="", help="a regular expression for their folders")
     parser.add_argument("--keep", help="a folder in which to leave the packages")
     parser.add_argument("--own-step", action="store_true")
     options = parser.parse_args()
-    program, *arguments = shlex.split(options.command)
-    command = [str(Path(shutil.which(program)).absolute()), *arguments]
-    counts = Counter()
-    for commit, packages in cases(options.repository):
-        if counts.total() == options.count:
-            break
-        for keeps_pipeline, package in packages if re.match(options.only, commit) else ():
-            with tempfile.TemporaryDirectory() as scratch:
-                work = Path(options.keep or scratch).absolute() / commit[:8]
-                shutil.rmtree(work, ignore_errors=True)
-                case = Case(work, command, has_own_step=options.own_step)
-                result = case.outcome(options.repository, commit, package)
-            if result:
-                counts[result[0]] += 1
-                change = "resources" if keeps_pipeline else "pipeline"
-                print(commit[:8], package, change, *result, sep="\t", flush=True)
-                break
-    print(dict(counts))
+    run = run_here
+    if options.command:
+        program, *arguments = shlex.split(options.command)
+        run = partial(run_program, [str(Path(shutil.which(program)).absolute()), *arguments])
+    with tempfile.TemporaryDirectory() as home:
+        isolate(Path(home))
+        print(dict(try_commits(options, run)))
 
 
 if __name__ == "__main__":

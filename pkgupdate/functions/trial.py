@@ -8,7 +8,7 @@ from functools import cached_property
 
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.functions.rendering import Rendering, render
-from pkgupdate.functions.resources import Resources
+from pkgupdate.functions.resources import FileResource, Resources
 from pkgupdate.functions.selection import is_selected, map_at_path
 from pkgupdate.functions.steps import PipelineStep, read_items, steps_in_order
 from pkgupdate.kptfile import KPTFILE, PACKAGE_CONTEXT, RENDERED, is_kptfile
@@ -49,7 +49,9 @@ class Trial:
             entries = [(step.kptfile, step.entry) for step in old_steps]
             new = [step for step in steps if (step.kptfile, step.entry) not in entries]
             new += (step for step in steps if step.config_file in self._changes)
-            paths = self._after.entries.keys() if new else self._changes.keys()
+            # Without a step, or in another order, a different one may have the last word.
+            has_other_steps = new or entries != [(step.kptfile, step.entry) for step in steps]
+            paths = self._after.entries.keys() if has_other_steps else self._changes.keys()
             run = try_steps(steps, self._after, paths, self._mirrors)
             pending = run.changed_paths
             untried = [s.name for s in run.skipped if s in new or self._selects_a_change(s)]
@@ -60,6 +62,8 @@ class Trial:
         is_rendered = None
         with suppress(PkgUpdateError):
             is_rendered = self._is_rendered()
+            if is_rendered is None and self._may_hold_untried_output():
+                is_rendered = True
         if is_rendered or (is_strict and is_rendered is None):
             # The update is not why these need a render, but it may have added a second cause.
             unrelated = self._pending_before - (self._changes.keys() if is_strict else set())
@@ -89,6 +93,28 @@ class Trial:
             original, local = (_only_files(t, pending) for t in (self._original, self._before))
             pending = pending - {change.place.file for change in diff_trees(original, local)}
         return False if pending else None
+
+    def _may_hold_untried_output(self) -> bool:
+        """Return whether a resource that an untried step selects differs from upstream's.
+
+        That is either the step's output or a hand edit, and only running the step could show which.
+        """
+        skipped = self._run_before.skipped
+        if not skipped:
+            return False
+        from pkgupdate.package.comparison import diff_trees
+
+        configs = {step.config_file for step in steps_in_order(self._before)} | {PACKAGE_CONTEXT}
+        selected = {
+            item.path
+            for item in Resources(self._before).items
+            if any(_selects(step, item) for step in skipped)
+        }
+        paths = {path for path in selected - configs if not is_kptfile(path)}
+        original, local = (
+            FilteredTree(t, paths.__contains__) for t in (self._original, self._before)
+        )
+        return any(difference.changes_data for difference in diff_trees(original, local))
 
     def _has_render_record(self) -> bool:
         """kpt sets a condition. Porch, which renders every revision, writes `package-path`."""
@@ -128,9 +154,8 @@ class Trial:
     def _selects_a_change(self, step: PipelineStep) -> bool:
         def selected(tree: Tree) -> Iterator[Map]:
             for item in Resources(_only_files(tree, self._changes.keys())).items:
-                is_input = item.path in self._changes and is_below(item.path, step.directory)
-                if is_input and is_selected(data := item.read(), step.entry):
-                    yield data
+                if item.path in self._changes and _selects(step, item):
+                    yield item.read()
 
         return list(selected(self._before)) != list(selected(self._after))
 
@@ -142,6 +167,10 @@ def try_steps(
     if not any(s.name == "apply-replacements" or reads_package(s.entry) for s in steps):
         tree = _only_files(tree, paths | {step.config_file for step in steps})
     return render(tree, best_effort=True, steps=steps, mirrors=mirrors) if steps else Rendering()
+
+
+def _selects(step: PipelineStep, item: FileResource) -> bool:
+    return is_below(item.path, step.directory) and is_selected(item.read(), step.entry)
 
 
 def _only_files(tree: Tree, paths: Set[str]) -> Tree:

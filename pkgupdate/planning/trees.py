@@ -22,6 +22,7 @@ from pkgupdate.package.tree import (
     FileState,
     Tree,
     blob_id,
+    read_file_state,
 )
 from pkgupdate.package.upstream_paths import check_upstream_paths
 from pkgupdate.package.write_check import check_write
@@ -48,6 +49,12 @@ def changed_paths(one: Tree, other: Tree) -> list[str]:
     """Return the files that differ between two versions."""
     paths = one.entries.keys() | other.entries.keys()
     return sorted(path for path in paths if one.entries.get(path) != other.entries.get(path))
+
+
+def changes_between(before: Tree, after: Tree) -> list[FileChange]:
+    """Return the changes that turn one version into another."""
+    paths = changed_paths(before, after)
+    return [FileChange(p, read_file_state(before, p), read_file_state(after, p)) for p in paths]
 
 
 def fetched_trees(
@@ -227,8 +234,10 @@ class Workspace:
         self.set_file(path, FileState.whole(self.entry(path).kind, content))
 
     def tree(self, directory: str) -> Tree:
-        """Return the planned files in a directory; an empty name means the root."""
-        return _Subtree(self, f"{directory}/" if directory else "")
+        """Return the files in a directory as planned so far; an empty name means the root."""
+        snapshot = Workspace(self._base)
+        snapshot._planned, snapshot._contents = dict(self._planned), self._contents
+        return _Subtree(snapshot, f"{directory}/" if directory else "")
 
     def changes(self) -> list[FileChange]:
         """Return the differences from disk: deletions first, Kptfiles last."""

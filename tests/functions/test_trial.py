@@ -76,11 +76,12 @@ def needs_render(plan):
     [
         ([NAMESPACE, SCRIPT], True, True, True),
         ([NAMESPACE, SCRIPT], False, False, False),
-        ([SCRIPT], True, False, True),
+        ([SCRIPT], True, True, True),
+        ([SCRIPT], False, False, True),
         (
             [SETTERS, SCRIPT | {"configMap": {"source": SOURCE.replace("seen", "pool")}}],
             True,
-            False,
+            True,
             True,
         ),
         ([NAMESPACE, SCRIPT | {"selectors": [{"name": "a"}]}], True, False, False),

@@ -8,12 +8,10 @@ from itertools import pairwise
 from typing import Any, Final
 
 from pkgupdate.kptfile import KPTFILE, is_kptfile
-from pkgupdate.merge.warnings import MergeWarning
 from pkgupdate.package.checks.context import CheckContext, Finding, place_of
 from pkgupdate.package.checks.functions import mutator_names
 from pkgupdate.package.model.excerpts import without_images
 from pkgupdate.package.model.kustomization import enclosing_kustomizations
-from pkgupdate.package.model.manifests import split_manifests
 from pkgupdate.package.model.sources import parent_folders, path_in
 from pkgupdate.references.fields import nested_values
 from pkgupdate.references.index import Manifest, ReferenceIndex
@@ -75,23 +73,6 @@ def _uses_of_vacated_namespaces(ctx: CheckContext) -> Iterator[tuple[Finding, bo
 def _describe_use(resource: Manifest, namespace: str, is_field: bool) -> str:
     verb = "is added to" if is_field and resource.namespace == namespace else "references"
     return f"{verb} namespace `{namespace}`"
-
-
-def is_fixed_by_render(warning: MergeWarning, before: str, after: str) -> bool:
-    """Return whether rendering a file, as by a parent's pipeline, removed the use warned of."""
-
-    def has_use(text: str) -> bool:
-        return any(
-            warning.message.startswith(_describe_use(resource, *use))
-            for resource in split_manifests(warning.file, text)
-            if warning.resource.endswith(f"/{resource.name}")
-            for use in count_namespace_mentions(resource)
-        )
-
-    # A function may also rename the resource, which then cannot be recognized.
-    names = {resource.name for resource in split_manifests(warning.file, after)}
-    is_still_there = warning.resource.rpartition("/")[2] in names
-    return is_still_there and has_use(before) and not has_use(after)
 
 
 def count_namespace_mentions(resource: Manifest) -> Counter[tuple[str, bool]]:

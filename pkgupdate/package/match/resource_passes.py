@@ -364,6 +364,19 @@ def _match_by_fetched_name(m: ResourceMatcher) -> Pairs[Resource]:
     )
 
 
+def _match_by_shared_merge_comment(scope: Key[Resource], m: ResourceMatcher) -> Pairs[Resource]:
+    """Match an original that has a merge comment itself, as after a pipeline has renamed it."""
+    if not any(MERGE_MARK in old.part.text for old in m.removed_items()):
+        return
+    yield from m.propose_pairs_by_key(
+        lambda r: (scope(r), r.fetched_identity) if r.is_named else None,
+        when=lambda old, new: (
+            old.identity != old.fetched_identity
+            and (old.directory == new.directory or m.is_moved(old, new))
+        ),
+    )
+
+
 def _match_across_api_groups(scope: Key[Resource], m: ResourceMatcher) -> Pairs[Resource]:
     return m.propose_pairs_by_key(partial(_identity_without_field, "group", scope), when=m.is_moved)
 
@@ -502,6 +515,7 @@ ADDITION_PASSES: Final = (*_EQUAL, _LONE, _SAME_DIRECTORY)
 NAME_PASSES: Final[tuple[ResourcePass, ...]] = (
     *_EQUAL,
     Pass("resource-merge-comment", "declared", _match_by_fetched_name),
+    Pass("resource-merge-comment", "declared", partial(_match_by_shared_merge_comment, _file)),
     Pass("resource-name-pattern", "declared", _match_by_name_pattern),
     Pass("resource-name-pattern", "declared", _match_by_literal_name),
     Pass("resource-extended-pattern", "heuristic", _match_extended_name_pattern),
@@ -531,6 +545,11 @@ MOVE_PASSES: Final[tuple[ResourcePass, ...]] = (
     Pass("resource-similar", "heuristic", partial(_match_similar_unnamed, _file, by_lines=True)),
     Pass("resource-similar", "heuristic", partial(_match_similar_unnamed, _file)),
     Pass("resource-merge-comment", "declared", partial(_match_by_identity_across_files, _fetched)),
+    Pass(
+        "resource-merge-comment",
+        "declared",
+        partial(_match_by_shared_merge_comment, _whole_package_key),
+    ),
     Pass("resource-group", "heuristic", partial(_match_across_api_groups, _whole_package_key)),
     Pass("resource-references", "heuristic", partial(_match_confirmed_renames, _directory)),
     Pass(

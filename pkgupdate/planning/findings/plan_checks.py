@@ -18,6 +18,7 @@ from pkgupdate.planning.findings.review_reasons import (
     with_findings_of_builds,
 )
 from pkgupdate.planning.policy.policy_notes import ineffective_policy_notes
+from pkgupdate.planning.tracking.version_labels import stale_label_notes
 from pkgupdate.secrets.printable import printable
 from pkgupdate.verdict.notes import NamedNote, Note
 from pkgupdate.verdict.reasons import ReasonName
@@ -28,6 +29,7 @@ if TYPE_CHECKING:
     from pkgupdate.package.changes import FileChange
     from pkgupdate.package.tree import Tree
     from pkgupdate.planning.findings.deployment import CheckBuilds
+    from pkgupdate.planning.merging import MergeLog
     from pkgupdate.planning.package_plan import Plan
     from pkgupdate.planning.record import PackageRecord
     from pkgupdate.planning.tracking.package import Package
@@ -39,12 +41,13 @@ def check_files(
     plan: Plan,
     workspace: Workspace,
     package: Package,
-    originals: Mapping[str, Tree],
+    log: MergeLog,
     settings: PackageSettings,
     request: UpdateRequest,
 ) -> None:
     """Add the notes, warnings and reasons for a review that follow from the changed files."""
-    _try_pipelines(plan, workspace, originals, settings)
+    _check_version_labels(plan, workspace, log)
+    _try_pipelines(plan, workspace, log.originals, settings)
     _check_changes(plan, workspace, settings, request)
     _check_crd_users(plan, package, settings)
 
@@ -82,17 +85,26 @@ def lfs_notes(changes: list[FileChange]) -> Iterator[NamedNote]:
             yield NamedNote(Note.LFS_POINTER, text)
 
 
+def _check_version_labels(plan: Plan, workspace: Workspace, log: MergeLog) -> None:
+    for package in plan.packages:
+        if sides := log.sides.get(package.directory):
+            planned = sides._replace(local=workspace.tree(package.directory))
+            notes = stale_label_notes(planned, package.from_ref, package.to_ref)
+            plan.notes += (note.in_package(printable(package.directory)) for note in notes)
+
+
 def _try_pipelines(
     plan: Plan, workspace: Workspace, originals: Mapping[str, Tree], settings: PackageSettings
 ) -> None:
-    if settings.render or not (plan.changes_content or settings.is_strict):
+    if settings.render:
         return
     if any("mutators" in decode_lenient(workspace.read(p)) for p in workspace if is_kptfile(p)):
-        from pkgupdate.planning.rendering.unrendered import trial_findings
+        from pkgupdate.planning.rendering.unrendered import advise_choose_first, trial_findings
 
         warnings, notes = trial_findings(workspace, originals, plan.warnings, settings)
         plan.packages[0].warnings += warnings
         plan.notes += notes
+        advise_choose_first(plan, workspace.on_disk)
 
 
 def _check_changes(

@@ -1,89 +1,187 @@
-"""Render the merged files of an update, and check what that costs the team."""
+"""Finish an update with `--render`: render the team's edits, and check the final files."""
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from contextlib import suppress
-from functools import partial
+from dataclasses import replace
+from functools import cached_property, partial
 from pathlib import Path
 from typing import Final
 
-from pkgupdate.document.encoding import decode_lenient
-from pkgupdate.errors import PkgUpdateError
-from pkgupdate.kptfile import KPTFILE
+from pkgupdate.errors import PackageError, PkgUpdateError
+from pkgupdate.functions.kpt_render import run_validators
+from pkgupdate.functions.resources import FileResource
+from pkgupdate.kptfile import KPTFILE, is_kptfile
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.warnings import MergeWarning, apply_warning_rules
-from pkgupdate.package.checks.namespaces import is_fixed_by_render
-from pkgupdate.package.model.sources import path_in
+from pkgupdate.package.changes import FileChange
+from pkgupdate.package.model.sources import FilteredTree, path_in
+from pkgupdate.package.package_merge import check_result
 from pkgupdate.package.tree import Tree, read_file_state
 from pkgupdate.planning.checkout import Checkout
 from pkgupdate.planning.merging import MergeLog
-from pkgupdate.planning.package_plan import Plan
-from pkgupdate.planning.rendering.own_render import render_own_files
+from pkgupdate.planning.package_plan import PackagePlan, Plan
+from pkgupdate.planning.policy.policies import policy_for_subdirectory
 from pkgupdate.planning.rendering.render_losses import Losses
+from pkgupdate.planning.rendering.render_once import RenderedOnce, render_once
+from pkgupdate.planning.rendering.rendered_merge import (
+    CHECK,
+    FUNCTION_FAILURES,
+    RenderedMerge,
+    render_local,
+)
+from pkgupdate.planning.rendering.rendered_version import RenderedVersion
 from pkgupdate.planning.tracking.own_view import view_without_upstream
 from pkgupdate.planning.tracking.package import Package
-from pkgupdate.planning.trees import Workspace, changed_tree
+from pkgupdate.planning.trees import Workspace, changed_paths, changed_tree, changes_between
 from pkgupdate.planning.update_options import PackageSettings
 
 MAX_COMMITS: Final = 10
 """How far back the settings are searched that wrote a value."""
+_UNSAFE: Final = (
+    "a step changes this resource again on every run, and may have run on your edit already; "
+    "it was merged, but not rendered"
+)
+_MAKE_IDEMPOTENT: Final = (
+    "Check that it has the step's output once. "
+    "Then make the step skip its own output, or exclude the resource from it."
+)
 
 
-def render_workspace(
-    plan: Plan, workspace: Workspace, root: Package, settings: PackageSettings
-) -> None:
-    """Run the pipelines on the merged files, and drop the warnings that this settles."""
-    assert settings.render
-    rendering = render_own_files(view_without_upstream(root), settings.render)
-    plan.packages[0].warnings += apply_warning_rules(rendering.warnings, settings.policy)
-    workspace.add_changes("", rendering.changes)
-    plan.notes += rendering.notes
-    plan.is_rendered = bool(rendering.ran)
-    plan.skipped_functions = rendering.left_out
-    rendered = {change.path: change for change in rendering.changes}
+class LastRender:
+    """The root package with its subpackages, because a parent's pipeline also runs on those.
 
-    def is_settled(warning: MergeWarning) -> bool:
-        if warning.check == "render-pending":
-            return bool(rendering.ran) and not rendering.left_out
-        if warning.check != "stale-namespace" or warning.file not in rendered:
-            return False
-        _, *states = rendered[warning.file]
-        before, after = (decode_lenient(state.content) if state else "" for state in states)
-        return is_fixed_by_render(warning, before, after)
+    root: as the merges left it.
+    """
 
-    for package in plan.packages:
-        package.warnings = [
-            w for w in package.warnings if not is_settled(w.below(package.directory))
-        ]
+    def __init__(
+        self, plan: Plan, local: Tree, root: Package, log: MergeLog, settings: PackageSettings
+    ) -> None:
+        assert settings.render
+        self._plan, self._local, self._root, self._log = plan, local, root, log
+        self._render, self._policy = settings.render, settings.policy
+        self._merged = self._own_files(plan.changes)
+        # What changed `customize` rules do is the team's own wish.
+        self._before = self._own_files(log.by_rules)
+
+    def render(self) -> list[FileChange]:
+        """Run the pipelines, add what they report to the plan, and return their changes."""
+        tree, run, unsafe = self._rendered_files()
+        self._warn([_unsafe_warning(resource) for resource in unsafe])
+        validation = run_validators(tree, self._render)
+        self._warn(validation.warnings)
+        changes = changes_between(self._merged, tree)
+        view = view_without_upstream(self._root.with_files(self._folder(self._plan.changes)))
+        run = replace(
+            run,
+            changes=[*self._log.caught_up, *changes],
+            skipped=run.skipped + validation.skipped,
+            substituted=run.substituted | validation.substituted,
+        )
+        self._plan.notes += run.notes
+        self._plan.is_rendered, self._plan.skipped_functions = bool(run.ran), run.left_out
+        return view.changes_in_folder(changes)
+
+    def check(self, folder: Path | None) -> None:
+        """Make the warnings true of the planned files. folder: the root's, if it is on disk."""
+        result = self._own_files(self._plan.changes)
+        for package in self._plan.packages:
+            if merge := self._log.rendered.get(package.directory):
+                self._repeat_checks(package, merge, result)
+        if self._plan.is_rendered and not self._plan.skipped_functions:
+            for package in self._plan.packages:
+                package.warnings = [w for w in package.warnings if w.check != "render-pending"]
+        if not self._plan.changes_content:
+            return
+        losses = Losses(
+            self._merge, result, self._log.merged, self._render, partial(_history, folder)
+        )
+        self._warn(list(losses.warnings(self._plan.decisions, self._policy)))
+
+    def _rendered_files(self) -> RenderedOnce:
+        files = self._merged
+        if not self._log.sides:  # every package is up to date
+            return render_once(files, RenderedVersion(files), self._render)
+        merge = self._merge
+        if merge.fresh and merge.is_fresh(self._with_merged_kptfile(files)):
+            return RenderedOnce(files, merge.fresh.run)
+        may_repeat = merge.may_repeat_steps(files)
+        try:
+            return render_once(files, merge.upstream, self._render, may_repeat=may_repeat)
+        except PackageError as error:
+            # If it renders upstream's files and failed on ours before, it may meet its own output.
+            fails_on_edits = merge.local.fails and bool(merge.upstream.run.ran)
+            if not (fails_on_edits and error.code in FUNCTION_FAILURES):
+                raise
+            cause = " ".join(f"{error.what}: {error.why}".split())
+            message = f"your edits were merged, but not rendered, because {cause}"
+            self._warn([MergeWarning(CHECK, KPTFILE, "", (), message, _MAKE_IDEMPOTENT)])
+            return RenderedOnce(files, merge.upstream.run)
+
+    def _with_merged_kptfile(self, files: Tree) -> Tree:
+        """Leave out the new lock, which was written after the merge."""
+        merged = (c for c in (*self._log.caught_up, *self._log.merged) if c.path == KPTFILE)
+        before = FileChange(KPTFILE, None, read_file_state(self._before, KPTFILE))
+        return changed_tree(files, [before, *merged])
+
+    @cached_property
+    def _merge(self) -> RenderedMerge:
+        """The versions of all packages together. A merge has them if it saw every file."""
+        root = self._log.rendered.get("")
+        if root and len(self._log.sides) == 1:
+            unseen = changed_paths(root.fetched.local, self._before)
+            if all(map(is_kptfile, unseen)):
+                return root
+        original, upstream = Workspace(self._before), Workspace(self._before)
+        for directory, sides in self._log.sides.items():
+            _replace_package(original, directory, sides.local, sides.original)
+            _replace_package(upstream, directory, sides.local, sides.upstream)
+        fetched = Sides(original.tree(""), upstream.tree(""), self._before)
+        local = render_local(fetched.original, fetched.local, self._render)
+        rendered = RenderedVersion.render_if_possible(fetched.upstream, self._render, self._merged)
+        return RenderedMerge(fetched, local._replace(files=self._before), rendered, None)
+
+    def _repeat_checks(self, package: PackagePlan, merge: RenderedMerge, planned: Tree) -> None:
+        """A merge has checked its own input and output, but a render may have changed both."""
+        sides, on_disk = merge.sides, merge.fetched.local
+        before, merged, result = (
+            Workspace(tree).tree(package.directory)
+            for tree in (self._before, self._merged, planned)
+        )
+        left_out = before.entries.keys() - on_disk.entries.keys()
+        merged, result = (FilteredTree(t, lambda p: p not in left_out) for t in (merged, result))
+        policy = policy_for_subdirectory(self._policy, package.directory)
+
+        def check_change(old: Tree, new: Tree) -> list[MergeWarning]:
+            return check_result(Sides(old, new, old), new, policy)
+
+        outdated, current = [], []
+        if changed_paths(merged, result):
+            outdated += check_result(sides, merged, policy)
+            current += check_result(sides, result, policy)
+        if changed_paths(on_disk, sides.local):
+            outdated += check_change(sides.local, merged)
+            current += check_change(on_disk, result)
+        settled = set(outdated) - set(current)
+        package.warnings = [warning for warning in package.warnings if warning not in settled]
+        new = (warning for warning in dict.fromkeys(current) if warning not in outdated)
+        reported = set(self._plan.warnings)  # a parent's checks may have seen the same files
+        package.warnings += (w for w in new if w.below(package.directory) not in reported)
+
+    def _warn(self, warnings: Sequence[MergeWarning]) -> None:
+        self._plan.packages[0].warnings += apply_warning_rules(warnings, self._policy)
+
+    def _folder(self, changes: Sequence[FileChange]) -> Tree:
+        return changed_tree(self._local, changes)
+
+    def _own_files(self, changes: Sequence[FileChange]) -> Tree:
+        view = view_without_upstream(self._root.with_files(self._folder(changes)))
+        return view.with_function_configs(view.tree)
 
 
-def warn_of_losses(
-    plan: Plan,
-    local: Tree,
-    root: Package,
-    log: MergeLog,
-    settings: PackageSettings,
-    folder: Path | None,
-) -> None:
-    """Warn where the planned files undo the team's work. folder: the root's, if it is on disk."""
-    assert settings.render
-    # What changed `customize` rules do is the team's own wish.
-    before = _own_files(root, changed_tree(local, log.by_rules))
-    result = _own_files(root, changed_tree(local, plan.changes))
-    original, upstream = Workspace(before), Workspace(before)
-    for directory, sides in log.sides.items():
-        _replace_package(original, directory, sides.local, sides.original)
-        _replace_package(upstream, directory, sides.local, sides.upstream)
-    sides = Sides(original.tree(""), upstream.tree(""), before)
-    losses = Losses(sides, result, log.merged, settings.render, partial(_history, folder))
-    warnings = losses.warnings(plan.decisions, settings.policy)
-    plan.packages[0].warnings += apply_warning_rules(warnings, settings.policy)
-
-
-def _own_files(root: Package, folder: Tree) -> Tree:
-    view = view_without_upstream(root.with_files(folder))
-    return view.with_function_configs(view.tree)
+def _unsafe_warning(resource: FileResource) -> MergeWarning:
+    return MergeWarning(CHECK, resource.path, str(resource.identity), (), _UNSAFE, _MAKE_IDEMPOTENT)
 
 
 def _replace_package(workspace: Workspace, directory: str, local: Tree, version: Tree) -> None:

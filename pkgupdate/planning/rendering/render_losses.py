@@ -20,16 +20,15 @@ from pkgupdate.kptfile import is_kptfile
 from pkgupdate.merge.decisions import Decision, Kind, Rule
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.resource_id import parse_resource_id
-from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.warnings import MergeWarning
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.comparison import Difference, diff_trees
 from pkgupdate.package.difference_index import DifferenceIndex, Location, location_of
 from pkgupdate.package.model.sources import FilteredTree
-from pkgupdate.package.tree import Tree, read_file_state
+from pkgupdate.package.tree import Tree
 from pkgupdate.planning.accounting import MergedChanges
-from pkgupdate.planning.rendering.rendered_merge import CHECK, rendered_if_possible
-from pkgupdate.planning.trees import Workspace
+from pkgupdate.planning.rendering.rendered_merge import CHECK, RenderedMerge
+from pkgupdate.planning.rendering.rendered_version import RenderedVersion, with_merge_comments
 from pkgupdate.references.fields import field_values
 
 _OVERWRITTEN: Final = (
@@ -42,21 +41,21 @@ _DECIDED_BY_TEAM: Final = (Rule.CHOICE, Rule.POLICY_RULE, Rule.STRATEGY)
 class Losses:
     """Compares the result of an update with the versions that show what is the team's.
 
-    sides: the root package with its subpackages; the upstream versions are not rendered.
+    merge: the versions of the root package with its subpackages.
     merged: what the merges changed.
     history: the committed versions of the local package, newest first.
     """
 
     def __init__(
         self,
-        sides: Sides[Tree],
+        merge: RenderedMerge,
         result: Tree,
         merged: Sequence[FileChange],
         render: RenderSettings,
         history: Callable[[], Iterable[Tree]] = tuple,
     ) -> None:
-        self._sides, self._result = sides, result
-        self._by_merges = MergedChanges(merged, sides.local, result).differences
+        self._merge, self._sides, self._result = merge, merge.fetched, result
+        self._by_merges = MergedChanges(merged, merge.fetched.local, result).differences
         self._render, self._history = render, history
 
     def warnings(self, decisions: Sequence[Decision], policy: Policy) -> Iterator[MergeWarning]:
@@ -88,14 +87,18 @@ class Losses:
     def _compared_with(self, version: Tree) -> DifferenceIndex:
         """Every index has the locations of the local files, so all can be asked about a change."""
         local, other = (
-            FilteredTree(tree, lambda path: not is_kptfile(path))
-            for tree in (self._sides.local, version)
+            FilteredTree(tree, lambda path: not is_kptfile(path)) for tree in (self._local, version)
         )
         return DifferenceIndex(d for d in diff_trees(local, other) if d.changes_data)
 
     @cached_property
+    def _local(self) -> Tree:
+        """Every version says what a resource was fetched as, so its name does not matter."""
+        return with_merge_comments(self._sides.local, self._merge.local.original.renames)
+
+    @cached_property
     def _changes(self) -> DifferenceIndex:
-        return self._compared_with(self._result)
+        return self._compared_with(with_merge_comments(self._result, self._merge.upstream.renames))
 
     @cached_property
     def _as_fetched(self) -> DifferenceIndex:
@@ -107,28 +110,22 @@ class Losses:
 
     @cached_property
     def _as_upstream_renders_it(self) -> DifferenceIndex:
-        rendered = Workspace(self._with_own_pipeline(self._sides.upstream))
-        # A resource in another namespace than ours is only matched if it is in the same file.
-        moves = {(str(d.before), str(d.after)) for d in self._by_merges if d.change_type == "moved"}
-        for old, new in sorted(moves):
-            if new in rendered and old not in rendered and new not in self._sides.local.entries:
-                rendered.set_file(old, read_file_state(rendered.tree(""), new))
-                rendered.set_file(new, None)
-        return self._compared_with(rendered.tree(""))
+        return self._compared_with(self._with_own_pipeline(self._sides.upstream))
 
     @cached_property
     def _with_own_settings(self) -> DifferenceIndex:
-        return self._with_settings_of(rendered_if_possible(self._sides.local, self._render))
+        return self._compared_with(self._merge.local.original.named_tree)
 
     def _with_settings_of(self, local: Tree) -> DifferenceIndex:
-        return self._compared_with(rendered_if_possible(self._sides.original, self._render, local))
+        original = RenderedVersion.render_if_possible(self._sides.original, self._render, local)
+        return self._compared_with(original.named_tree)
 
     def _with_own_pipeline(self, upstream: Tree) -> Tree:
         """Render a version as upstream would, but start no program that the team has left out."""
         accepted = _programs(self._sides.local) | _programs(self._result)
         is_accepted = _programs(upstream) <= accepted
         render = self._render._replace(best_effort=True, built_in_only=not is_accepted)
-        return rendered_if_possible(upstream, render)
+        return RenderedVersion.render_if_possible(upstream, render).named_tree
 
     def _ends_own_output(self, change: Difference) -> bool:
         """Return whether output of the team's pipeline becomes what upstream alone would have."""

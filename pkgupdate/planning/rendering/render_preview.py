@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Container, Iterable
-from contextlib import suppress
 
 from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.errors import PackageError
@@ -14,6 +13,7 @@ from pkgupdate.package.changes import FileChange
 from pkgupdate.package.comparison import diff_changes
 from pkgupdate.package.model.sources import ancestors, is_below, path_in
 from pkgupdate.package.tree import FileEntry
+from pkgupdate.planning.rendering.rendered_merge import FUNCTION_FAILURES
 from pkgupdate.planning.trees import Workspace
 
 
@@ -32,10 +32,8 @@ class RenderPreview:
         paths = entries.keys() | self._input.keys()
         changed = (path for path in paths if entries.get(path) != self._input.get(path))
         if any(_may_affect(path, directory, paths) for path in changed):
-            self._input, self._output = entries, []
-            # The last render reports an error, unless the update repairs it.
-            with suppress(PackageError):
-                self._output = run_pipelines(local, self._settings).changes
+            self._output = run_pipelines(local, self._settings).changes
+            self._input = entries
         return [change for change in self._output if is_below(change.path, directory)]
 
     def changes_data(self, directory: str) -> bool:
@@ -43,7 +41,11 @@ class RenderPreview:
         kptfiles = (p for p in self._workspace if is_kptfile(p) and is_below(p, directory))
         if not (self._has_pipeline_above(directory) or self._has_mutators(kptfiles)):
             return False
-        output = (change for change in self._output_in(directory) if not is_kptfile(change.path))
+        try:
+            output = [c for c in self._output_in(directory) if not is_kptfile(c.path)]
+        except PackageError as error:
+            # Only the original shows whether a script fails on its own output.
+            return error.code in FUNCTION_FAILURES
         return any(difference.changes_data for difference in diff_changes(output))
 
     def _has_pipeline_above(self, directory: str) -> bool:

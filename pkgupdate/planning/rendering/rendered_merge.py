@@ -2,183 +2,180 @@
 
 For the trees O (original), U (upstream) and L (local):
 
-    O'     = O rendered with L's pipeline       L differs from it only by its edits
-    fresh  = merge(O, U, L without output)      the new version with the local settings, rendered
-    U'     = U rendered with fresh's pipeline
-    result = merge(O', U', L)
+    O'     = O rendered with L's settings       L differs from it only by its edits
+    L'     = L rendered once                    adds the output that L lacks
+    fresh  = merge(O, U, L without output)      rendered: this has the merged settings
+    U'     = U rendered with fresh's settings
+    result = merge(O', U', L')
 
-A pipeline includes its function configs and the sources of its replacements. Where nobody edited a
-file, rendering the result must give the file that `fresh` has. Otherwise the update warns.
+Settings are the pipeline, its function configs and the sources of its replacements. The result has
+the right value wherever the pipeline wrote one. `last_render.py` renders the team's edits.
 """
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
-from dataclasses import dataclass
-from typing import Final
+from collections.abc import Iterable, Iterator
+from dataclasses import dataclass, replace
+from functools import cached_property
+from typing import Final, NamedTuple
 
+from pkgupdate.document.encoding import decode, decode_lenient, encode_like_previous
+from pkgupdate.document.merge_comment import MERGE_MARK, strip_merge_comment
 from pkgupdate.errors import PackageError
-from pkgupdate.functions.kpt_render import RenderSettings, run_pipelines
-from pkgupdate.functions.rendering import Rendering
-from pkgupdate.kptfile import KPTFILE, is_kptfile
-from pkgupdate.merge.decisions import Kind
-from pkgupdate.merge.policy import Policy
+from pkgupdate.functions.kpt_render import RenderSettings
+from pkgupdate.functions.steps import steps_in_order
 from pkgupdate.merge.sides import Sides
-from pkgupdate.merge.warnings import MergeWarning, rules_enabling_only
-from pkgupdate.package.changes import FileChange, PackageMerge, Stats
+from pkgupdate.merge.warnings import rules_enabling_only
+from pkgupdate.package.changes import FileChange, Stats
 from pkgupdate.package.load.normalize import is_file_unchanged
-from pkgupdate.package.model.identity import Identity
-from pkgupdate.package.model.sources import FilteredTree, PackageVersion
-from pkgupdate.package.package_merge import merge_trees
-from pkgupdate.package.tree import Tree, read_file_state
-from pkgupdate.planning.rendering.rendered import renamed_identities
+from pkgupdate.package.model.sources import PackageVersion
+from pkgupdate.package.tree import FileState, Tree, read_file_state
+from pkgupdate.package.write_check import check_write
+from pkgupdate.planning.rendering.render_once import render_once, without_output
+from pkgupdate.planning.rendering.rendered_version import RenderedVersion, with_merge_comments
 from pkgupdate.planning.resource_merge import MergeSettings
 from pkgupdate.planning.strategies import Strategy
-from pkgupdate.planning.trees import changed_tree
+from pkgupdate.planning.trees import changed_paths, changed_tree
 
 CHECK: Final = "render-differs"
+FUNCTION_FAILURES: Final = ("function-config", "function-failed")
+"""The error codes of a function that can start, but rejects its input."""
 
 
-@dataclass(slots=True)
-class RenderedSides:
-    """The trees to merge, and what the merge should come to.
+class LocalRender(NamedTuple):
+    """The local files beside the original, both rendered with the local settings.
 
-    identities: the upstream identity of each resource that rendering renamed.
-    fresh: the new version with the local settings, rendered once.
-    doubts: why some output of the local pipeline may have been taken for edits.
-    unrendered: the trees as they were given.
+    may_repeat: the local edits may hold the output of a step that is not idempotent.
+    fails: the pipeline does not run on the local files, which are then as they were.
     """
 
-    sides: Sides[Tree]
-    identities: Mapping[Identity, Identity]
-    fresh: Tree
-    doubts: list[str]
-    unrendered: Sides[Tree]
+    original: RenderedVersion
+    files: Tree
+    may_repeat: bool
+    fails: bool = False
+
+
+@dataclass
+class RenderedMerge:
+    """The trees of one package's merge.
+
+    fetched: as they were given.
+    fresh: the new version with the team's settings and edits, rendered; None if that fails.
+    """
+
+    fetched: Sides[Tree]
+    local: LocalRender
+    upstream: RenderedVersion
+    fresh: RenderedVersion | None
+
+    @cached_property
+    def sides(self) -> Sides[Tree]:
+        """The trees to merge."""
+        original = self.local.original
+        # Upstream's text replaces an unedited resource, and must not take its comment away.
+        no_longer_renamed = {fetched: fetched for fetched in original.renames.values()}
+        upstream = with_merge_comments(
+            self.upstream.tree, no_longer_renamed | {**self.upstream.renames}
+        )
+        return Sides(original.named_tree, upstream, self.local.files)
+
+    def without_added_comments(self, change: FileChange) -> FileChange:
+        """Take the merge comments of `sides` out again, for a team that has turned them off."""
+        fetched = (read_file_state(tree, change.path) for tree in self.fetched)
+        had_comments = any(state and MERGE_MARK.encode() in state.content for state in fetched)
+        text = decode(change.after.content) if change.after else None
+        if had_comments or not (change.after and text and MERGE_MARK in text):
+            return change
+        check_write(change.path, change.after)
+        content = encode_like_previous(
+            change.after.content, strip_merge_comment(text, count=0).encode()
+        )
+        return change._replace(after=FileState.whole(change.after.kind, content))
+
+    def doubts(self) -> Iterator[str]:
+        """Say why some output of the local pipeline may have been taken for edits."""
+        if self.local.fails and not self.local.original.run.ran:
+            yield "the local pipeline fails, so its earlier output counts as local edits"
+        for name in sorted({*self.local.original.run.left_out} - {*self.upstream.run.left_out}):
+            yield f"{name} cannot run on this machine, so its earlier output may remain"
+
+    def is_fresh(self, result: Tree) -> bool:
+        """Return whether the merged files have the data of one render, and so need no other."""
+        if self.fresh is None or _may_read_lock(result):
+            return False
+        return _have_same_data(self.fresh.tree, result, changed_paths(self.fresh.tree, result))
+
+    def may_repeat_steps(self, result: Tree) -> bool:
+        """Return whether the merged pipeline may act again on its output in the team's edits.
+
+        A new step has no output yet. The others have shown what they do to the local files.
+        """
+        if self.local.may_repeat:
+            return True
+        old_steps, steps = steps_in_order(self.local.files), steps_in_order(result)
+        entries = [(step.kptfile, step.entry) for step in steps]
+        changed_files = set(changed_paths(self.local.files, result))
+        return any(
+            (step.kptfile, step.entry) not in entries or step.config_file in changed_files
+            for step in old_steps
+        )
 
 
 def render_sides(
     sides: Sides[Tree], render: RenderSettings, merge: Strategy, settings: MergeSettings
-) -> RenderedSides:
+) -> RenderedMerge:
     """Render the three trees. Raises what `run_pipelines` and the strategy raise."""
-    doubts = []
+    local = render_local(sides.original, sides.local, render)
+    edited = without_output(local.files, local.original)
+    unchecked = replace(settings.policy, warning_rules=rules_enabling_only())
+    merged = merge(
+        sides._replace(local=edited), settings._replace(policy=unchecked, merge_comments=False)
+    )
+    unrendered = changed_tree(edited, merged.changes)
     try:
-        local_run = run_pipelines(sides.local, render)
-        local = changed_tree(sides.local, local_run.changes)
-        original_run = run_pipelines(sides.original, render, local)
+        fresh = RenderedVersion.render(unrendered, render)
     except PackageError as error:
-        if error.code != "function-config":
+        # A script that already failed on the team's files may only be meeting its own output.
+        if not (local.fails and error.code in FUNCTION_FAILURES):
             raise
-        # The update may be what repairs the pipeline. If it is not, the next render fails.
-        doubts.append("the local pipeline fails, so its earlier output counts as local edits")
-        local_run = original_run = Rendering()
-    original = changed_tree(sides.original, original_run.changes)
-    local = _caught_up(sides.local, local_run.changes, original, render)
-
-    edited = _without_output(sides.original, original_run.changes, original, local)
-    unrendered = Sides(sides.original, sides.upstream, edited)
-    merged = changed_tree(
-        edited, merge(unrendered, settings._replace(merge_comments=False)).changes
-    )
-    fresh_run = run_pipelines(merged, render)
-    fresh = changed_tree(merged, fresh_run.changes)
-    upstream_run = run_pipelines(sides.upstream, render, fresh)
-
-    for name in sorted({*original_run.left_out} - {*fresh_run.left_out}):
-        doubts.append(f"{name} cannot run on this machine, so its earlier output may remain")
-    upstream = changed_tree(sides.upstream, upstream_run.changes)
-    identities = dict(renamed_identities(upstream_run.changes))
-    return RenderedSides(Sides(original, upstream, local), identities, fresh, doubts, sides)
+        fresh = None
+    upstream = RenderedVersion.render(sides.upstream, render, fresh.tree if fresh else unrendered)
+    return RenderedMerge(sides, local, upstream, fresh)
 
 
-def _caught_up(
-    local: Tree, output: list[FileChange], original: Tree, render: RenderSettings
-) -> Tree:
-    """Render the local files that lack output, so that the merge does not take that for an edit.
-
-    The update's last render will run on them again, so only an idempotent result may be used.
-    """
-    is_rendered = _SameData(original, local)
-    pending = [change for change in output if not is_rendered(change.path)]
-    if not pending:
-        return local
-    once = changed_tree(local, output)
-    is_idempotent = _SameData(once, rendered_if_possible(once, render))
-    return changed_tree(local, [change for change in pending if is_idempotent(change.path)])
-
-
-def without_repeated_output(
-    rendered: RenderedSides, changes: list[FileChange], render: RenderSettings
-) -> list[FileChange]:
-    """Take output out of the merged files if the update's last render would add it once more."""
-    _, upstream, local = rendered.sides
-    merged = changed_tree(local, changes)
-    is_stable = _SameData(merged, rendered_if_possible(merged, render))
-    is_unedited = _SameData(upstream, merged)
-    fetched = rendered.unrendered.upstream
-    paths = fetched.entries.keys() & merged.entries.keys()
-    unstable = {p for p in paths if not is_kptfile(p) and not is_stable(p) and is_unedited(p)}
-    if not unstable:
-        return changes
-    # A merge keeps the comments and layout of the local file.
-    trees = (FilteredTree(tree, unstable.__contains__) for tree in (upstream, fetched, merged))
-    sides: Sides[Tree] = Sides(*trees)
-    reverts = merge_trees(sides, policy=Policy(warning_rules=rules_enabling_only())).changes
-    result = changed_tree(merged, reverts)
-    written = {change.path for change in (*changes, *reverts)}
-    return [
-        FileChange(path, read_file_state(local, path), read_file_state(result, path))
-        for path in sorted(written)
-    ]
-
-
-def _without_output(fetched: Tree, output: list[FileChange], rendered: Tree, local: Tree) -> Tree:
-    """Return `local` with each file that holds nothing but function output as it was fetched."""
-    is_unedited = _SameData(rendered, local)
-    reverts = [
-        FileChange(path, read_file_state(local, path), read_file_state(fetched, path))
-        for path, _, _ in output
-        if is_unedited(path) and not is_kptfile(path)
-    ]
-    return changed_tree(local, reverts)
-
-
-def compare_with_fresh_render(
-    rendered: RenderedSides, merged: PackageMerge, render: RenderSettings
-) -> Iterator[MergeWarning]:
-    """Warn where rendering gives something else than a fresh render."""
-    for doubt in rendered.doubts:
-        yield MergeWarning(CHECK, KPTFILE, "", (), doubt)
-    _, upstream, local = rendered.sides
-    as_merged = changed_tree(local, merged.changes)
-    result = changed_tree(as_merged, run_pipelines(as_merged, render).changes)
-    is_as_fresh, is_unedited = (
-        _SameData(rendered.fresh, result),
-        _SameData(upstream, rendered.fresh),
-    )
-    # The report already says why these files differ.
-    decided = {d.file for d in merged.decisions if d.kind in (Kind.COLLISION, Kind.WITHHELD)}
-    for path in sorted({*result.entries, *rendered.fresh.entries} - decided):
-        if not is_as_fresh(path) and is_unedited(path):
-            message = "differs from the new version rendered once with the same settings"
-            yield MergeWarning(CHECK, path, "", (), message)
-
-
-def rendered_if_possible(tree: Tree, render: RenderSettings, pipelines: Tree | None = None) -> Tree:
-    """Return a tree rendered, or as it is: a blueprint may need settings before it renders."""
+def render_local(fetched: Tree, files: Tree, render: RenderSettings) -> LocalRender:
+    """Render the original and the local files. Raises PackageError if a function cannot start."""
+    original = RenderedVersion.render_if_possible(fetched, render, files)
+    may_have_output = not _was_never_rendered(files, original)
     try:
-        return changed_tree(tree, run_pipelines(tree, render, pipelines).changes)
-    except PackageError:
-        return tree
+        once = render_once(files, original, render, may_repeat=may_have_output)
+    except PackageError as error:
+        if error.code not in FUNCTION_FAILURES:
+            raise
+        # The update may be what repairs the pipeline.
+        return LocalRender(original, files, may_repeat=True, fails=True)
+    if once.tree is not files:  # a step may have written to the config of a later one
+        original = RenderedVersion.render_if_possible(fetched, render, once.tree)
+    return LocalRender(original, once.tree, may_repeat=bool(once.unsafe))
 
 
-class _SameData:
-    """Tests whether a file has the same data in two trees, or is in neither."""
+def _may_read_lock(files: Tree) -> bool:
+    """A step may copy the version from `upstream` or `upstreamLock`, which change after a merge."""
+    steps = steps_in_order(files)
+    configs = (files.read(step.config_file) for step in steps if step.config_file in files.entries)
+    texts = [*(str(step.entry) for step in steps), *map(decode_lenient, configs)]
+    return any("upstream" in text or "configRef" in text for text in texts)
 
-    def __init__(self, one: Tree, other: Tree) -> None:
-        self._trees = one, other
-        first, second = (PackageVersion(tree, Stats()) for tree in self._trees)
-        self._versions = Sides(first, first, second)
 
-    def __call__(self, path: str) -> bool:
-        one, other = (tree.entries.get(path) for tree in self._trees)
-        return one == other or is_file_unchanged(path, self._versions, with_comments=False)
+def _was_never_rendered(files: Tree, original: RenderedVersion) -> bool:
+    """Return whether a file that the pipeline changes is as fetched, and none has its output."""
+    to_render = (change.path for change in original.run.changes if change.before)
+    if not any(_have_same_data(original.source, files, [path]) for path in to_render):
+        return False
+    return not changed_paths(files, without_output(files, original))
+
+
+def _have_same_data(one: Tree, other: Tree, paths: Iterable[str]) -> bool:
+    first, second = (PackageVersion(tree, Stats()) for tree in (one, other))
+    versions = Sides(first, first, second)
+    return all(is_file_unchanged(path, versions, with_comments=False) for path in paths)

@@ -5,6 +5,7 @@ import random
 import re
 import shutil
 from copy import deepcopy
+from pathlib import Path
 
 import pytest
 import yaml
@@ -16,15 +17,15 @@ from pkgupdate.functions.rendering import render
 from pkgupdate.merge.decisions import Kind
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.tree import MemoryTree
-from pkgupdate.planning.rendering.render_losses import Losses
+from pkgupdate.planning.merging import PackageMerger
+from pkgupdate.planning.package_plan import PackagePlan, Plan
+from pkgupdate.planning.record import PackageRecord
+from pkgupdate.planning.rendering.last_render import LastRender
 from pkgupdate.planning.rendering.rendered import sides_with_pipeline_rules
-from pkgupdate.planning.rendering.rendered_merge import (
-    compare_with_fresh_render,
-    render_sides,
-    without_repeated_output,
-)
-from pkgupdate.planning.resource_merge import MergeSettings, resource_merge
-from pkgupdate.planning.trees import changed_tree
+from pkgupdate.planning.tracking.package import Package
+from pkgupdate.planning.tracking.tracked_resources import TrackedResources
+from pkgupdate.planning.trees import Workspace, changed_tree
+from pkgupdate.planning.update_options import PackageSettings, UpdateRequest
 from tests.builds.conftest import Site
 from tests.support.command_fixtures import isolated_home, run
 from tests.support.forks import Fork
@@ -90,16 +91,19 @@ def parsed(package):
 
 def update(original, upstream, local, protected=()):
     """Return the result of an update with rendering, and what it asks the user to review."""
-    settings = MergeSettings(Policy(protected=protected))
-    prepared = render_sides(Sides(original, upstream, local), BUILT_IN, resource_merge, settings)
-    merged = resource_merge(prepared.sides, settings)
-    findings = [d.rule.value for d in merged.decisions if d.kind is Kind.COLLISION]
-    merged.changes = without_repeated_output(prepared, merged.changes, BUILT_IN)
-    result = rendered(changed_tree(local, merged.changes))
-    losses = Losses(Sides(original, upstream, local), result, merged.changes, BUILT_IN)
-    findings += (w.check for w in compare_with_fresh_render(prepared, merged, BUILT_IN))
-    findings += (w.check for w in losses.warnings(merged.decisions, settings.policy))
-    return result, findings
+    settings = PackageSettings(policy=Policy(protected=protected), render=BUILT_IN)
+    workspace, root = Workspace(local), Package.in_memory(local)
+    merger = PackageMerger(workspace, settings, UpdateRequest(), lambda _, sides: sides, [])
+    package = PackagePlan(PackageRecord("", "shop", "", "", "resource-merge", "", "", "", ""))
+    resources = TrackedResources.for_merge(root, original, upstream, [])
+    merger.merge_into_workspace(package, Sides(original, upstream, local), resources)
+    plan = Plan(Path(), [package], workspace.changes())
+    last_render = LastRender(plan, local, root, merger.log, settings)
+    workspace.add_changes("", last_render.render())
+    plan.changes = workspace.changes()
+    last_render.check(None)
+    findings = [collision.rule.value for collision in plan.collisions]
+    return workspace.tree(""), findings + [warning.check for warning in plan.warnings]
 
 
 def random_package(chance):
@@ -460,3 +464,39 @@ def test_the_report_shows_the_changes_of_a_resource_that_rendering_moves(fork):
     fork.get("v1.0.0")
     fork.release(texts({"a.yaml": config_map("a", soup="onion")}), "v1.0.1")
     assert "leek → onion" in fork.ok("update", "p@v1.0.1", "--render")
+
+
+def test_choose_is_advised_before_render_if_upstream_replaced_a_setting(fork):
+    rendered_fork(fork, "side")
+    fork.release(texts(with_desk("back")), "v1.0.2")
+    report = json.loads(fork.ok("update", "p@v1.0.2", "--format=json"))
+    [hint] = {w["hint"] for w in report["warnings"] if w["check"] == "render-pending"}
+    assert re.findall("`pkgupdate (.*?)`", hint) == ["choose p", "render p"]
+    fork.ok("choose", "p", "--on-conflict=local")
+    fork.ok("render", "p")
+    assert "desk: side" in fork.read("a.yaml")
+
+
+def test_a_render_adds_no_merge_comments_that_are_turned_off(fork, monkeypatch):
+    monkeypatch.setenv("PKGUPDATE_MERGE_COMMENTS", "false")
+    files = {"Kptfile": kptfile(NAMESPACE), CONTEXT: context("prod")}
+    fork.release(texts(files | {"a.yaml": config_map("a", soup="leek")}), "v1.0.0")
+    fork.get("v1.0.0")
+    fork.release(texts({"a.yaml": config_map("a"), "b.yaml": config_map("b")}), "v1.0.1")
+    fork.ok("update", "p@v1.0.1", "--render")
+    assert "namespace: prod" in fork.read("b.yaml")
+    assert "kpt-merge" not in fork.read("a.yaml") + fork.read("b.yaml")
+
+
+def test_a_step_that_copies_the_locked_version_gets_the_new_one(fork):
+    copy = replacements("p", "upstreamLock.git.ref")
+    copy["replacements"][0]["source"]["kind"] = "Kptfile"
+    del copy["replacements"][0]["source"]["name"]
+    files = {"Kptfile": kptfile(COPY), "copy.yaml": copy, "a.yaml": config_map("a", town="none")}
+    fork.release(texts(files), "v1.0.0")
+    fork.get("v1.0.0")
+    fork.ok("render", "p")
+    fork.edit({})
+    fork.release(texts({"b.yaml": config_map("b", town="none")}), "v1.0.1")
+    fork.ok("update", "p@v1.0.1", "--render")
+    assert all("town: v1.0.1" in fork.read(name) for name in ("a.yaml", "b.yaml"))
