@@ -1,15 +1,16 @@
 # The KRM function as an image:
-#   docker build -t pkgupdate .
-#   kpt fn eval PKG --image pkgupdate --network -- ref=v2
+#   docker build -t localhost/pkgupdate .
+#   kpt fn eval PKG --image localhost/pkgupdate --network -- ref=v2
+# kpt takes a name without a slash for one of its catalog.
 
-# The Starlark interpreter has no build for Alpine.
+# Policy rules need CEL, which has no build for Alpine.
 FROM python:3.13-slim AS build
 WORKDIR /source
 COPY pyproject.toml README.md LICENSE ./
 COPY docs ./docs
 COPY pkgupdate ./pkgupdate
 RUN python -m venv --without-pip /opt/pkgupdate \
-    && pip --python /opt/pkgupdate install --no-cache-dir ".[starlark]"
+    && pip --python /opt/pkgupdate install --no-cache-dir ".[rules]"
 
 FROM python:3.13-slim
 # Git is unpinned to get security fixes. ssh is for upstreams like git@host:repository.

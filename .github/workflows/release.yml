@@ -72,11 +72,23 @@ jobs:
       - uses: actions/checkout@11bd71901bbe5b1630ceea73d27597364c9af683 # v4.2.2
         with:
           persist-credentials: false
+      - name: Install kpt
+        run: |
+          gh release download v1.0.0-beta.56 --repo kptdev/kpt \
+            --pattern kpt_linux_amd64 --output "$RUNNER_TEMP/kpt"
+          sudo install "$RUNNER_TEMP/kpt" /usr/local/bin
+        env:
+          GH_TOKEN: ${{ github.token }}
+      - name: Run the image under kpt
+        run: |
+          docker buildx create --use
+          docker buildx build --load --tag localhost/pkgupdate .
+          scripts/smoke-image localhost/pkgupdate
       - run: docker login ghcr.io --username "$GITHUB_ACTOR" --password-stdin <<<"$TOKEN"
         env:
           TOKEN: ${{ github.token }}
-      - run: |
+      - name: Push it, from the builder's cache of the layers that were just run
+        run: |
           image="ghcr.io/${GITHUB_REPOSITORY,,}"
-          docker buildx create --use
           docker buildx build --push --sbom=true --provenance=true \
             --tag "$image:$GITHUB_REF_NAME" --tag "$image:latest" .

@@ -6,10 +6,10 @@ from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, field, replace
 from typing import TYPE_CHECKING, Final
 
-from pkgupdate.advice import PKG
+from pkgupdate.advice import PKG, command
 from pkgupdate.document.encoding import decode, decode_lenient
 from pkgupdate.document.stream import Stream
-from pkgupdate.errors import DocumentError, Location, PackageError, PkgUpdateError
+from pkgupdate.errors import DocumentError, Location, PackageError, PkgUpdateError, UpstreamError
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.kptfile import NEW_KPTFILE, PENDING, read_kptfile
 from pkgupdate.kptfile.rewrite import set_tracking
@@ -43,6 +43,7 @@ from pkgupdate.package.tree import Tree
 from pkgupdate.package.write_check import check_write
 from pkgupdate.report.report import Report, make_report, report_plan
 from pkgupdate.report.verdict import summary_line
+from pkgupdate.secrets.printable import redact
 from pkgupdate.settings.policy_file import (
     find_policy_file,
     parse_policy,
@@ -54,7 +55,15 @@ if TYPE_CHECKING:
     from pkgupdate.settings.config import Config
 
 _PARENT_POLICY: Final = (
-    "a function cannot see the policy of a parent folder; if you have one, run `pkgupdate update`"
+    "a function cannot see the policy of a parent folder; "
+    f"if you have one, run `{command('update', PKG)}` instead"
+)
+_UNREACHABLE: Final = (
+    "repo-unreachable",
+    "timeout",
+    "fetch-interrupted",
+    "auth-failed",
+    "offline-miss",
 )
 
 
@@ -128,7 +137,12 @@ class _FunctionRun:
         settings = self._load_settings()
         fails = settings.on_collision(can_prompt=False).refuses
         findings = list(self._check_results()) if self._config.mode is Mode.CHECK else []
-        merged = self._merge_with_upstream(settings)
+        try:
+            merged = self._merge_with_upstream(settings)
+        except UpstreamError as error:
+            if not self._can_do_without_upstream(error, settings):
+                raise
+            return [item.listed for item in self._items], [_not_checked_result(error)]
         for change in merged.changes:
             check_write(change.path, change.after)
         locate = make_locator(self._result_documents(merged.changes))
@@ -146,6 +160,14 @@ class _FunctionRun:
             self._items, self._local, merged.changes, self._item_trees.restored, left_out=in_sets
         )
         return texts, results
+
+    def _can_do_without_upstream(self, error: UpstreamError, settings: Config) -> bool:
+        """In a pipeline, the function runs at every render, and rarely has anything to do."""
+        from pkgupdate.krm.locked_version import has_wanted_versions
+
+        if self._config.mode is Mode.CHECK or error.code not in _UNREACHABLE:
+            return False
+        return has_wanted_versions(self._local, self._config.ref, settings["strategy"])
 
     def _read_supplied_versions(self) -> dict[str, list[int]]:
         """Return the item indexes of `original` and `upstream`; empty for a `PackageUpdate`."""
@@ -314,9 +336,17 @@ def _convert_os_error(error: OSError) -> PkgUpdateError:
 def _skipped_file_result(path: str) -> Result:
     return make_result(
         f"{path}: changed upstream, but a function cannot update this file; "
-        "the next `pkgupdate update` merges it",
+        f"`{command('update', PKG)}` merges it",
         WARNING,
         file=path,
+    )
+
+
+def _not_checked_result(error: UpstreamError) -> Result:
+    return make_result(
+        redact(f"the lock already has the wanted version, so nothing was changed; {error.what}"),
+        WARNING,
+        tags={"code": error.code},
     )
 
 

@@ -9,6 +9,7 @@ from functools import cache
 from pathlib import Path
 from typing import Final
 
+from pkgupdate.advice import PKG, command
 from pkgupdate.errors import Location, PkgUpdateError, PolicyError
 from pkgupdate.git.process import Git
 from pkgupdate.kptfile import KPTFILE, is_kptfile
@@ -42,8 +43,9 @@ def check_policies_are_visible(package: ItemPackage) -> None:
                 f"a function cannot read the package's {UNDEPLOYED_POLICY}",
                 where=Location(path),
                 why="functions receive only YAML files, so protections would be ignored",
-                hint="run `pkgupdate update`; if there is no such file, run the function in the "
-                "package's repository, or remove the annotation pkgupdate.dev/policy-file",
+                hint=f"run `{command('update', PKG)}`; if there is no such file, run the "
+                "function in the package's repository, or remove the annotation "
+                "pkgupdate.dev/policy-file",
             )
 
 

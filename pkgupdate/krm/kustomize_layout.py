@@ -10,6 +10,7 @@ from collections import defaultdict
 from collections.abc import Iterable
 from urllib.parse import quote
 
+from pkgupdate.advice import PKG, command
 from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.document.stream import Stream
 from pkgupdate.document.values import Value
@@ -52,7 +53,7 @@ def one_resource_per_file(tree: Tree, paths: Iterable[str]) -> Tree:
                     f"upstream has several versions of {name}, such as patches or overlays",
                     where=Location(path),
                     why="kustomize passes no file names, so they cannot be distinguished",
-                    hint="run `pkgupdate update` instead",
+                    hint=f"run `{command('update', PKG)}` instead",
                 )
             # Only the text can hold a duplicate key, which matters only if upstream changes it.
             has_duplicates = bool(part.document.duplicate_keys)

@@ -8,6 +8,7 @@ from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
 from typing import Any, Final
 
+from pkgupdate.advice import PKG, command
 from pkgupdate.document.document import BOM, Document
 from pkgupdate.document.geometry import SpliceError
 from pkgupdate.document.nodes import Mapping as MapNode
@@ -118,7 +119,7 @@ def serialize_document(value: Value) -> str:
             "duplicate-key",
             "a key appears twice in one map of a resource that has to be rewritten",
             where=Location(NAME, resource=str(parse_identity(value) or "")),
-            hint="remove one of the two entries; `pkgupdate check` shows the line",
+            hint=f"remove one of the two entries; `{command('check', PKG)}` shows the line",
         )
     if isinstance(value, dict | list) and value:
         return "".join(line + "\n" for line in block_lines(value))

@@ -21,9 +21,10 @@ from pkgupdate.krm.function_config import NAME as CONFIG_NAME
 from pkgupdate.krm.resource_list import NAME
 from pkgupdate.merge.decisions import Kind
 from pkgupdate.package.model.identity import Identity
-from pkgupdate.report.message import path_text
+from pkgupdate.report.message import format_both_values, path_text
 from pkgupdate.report.report import Item, Report, package_line
 from pkgupdate.report.verdict import summary_line
+from pkgupdate.secrets.documents import HIDDEN
 from pkgupdate.secrets.printable import redact
 
 Result: TypeAlias = "dict[str, Any]"
@@ -95,7 +96,7 @@ def _decision_result(item: Item, locate: Locate, severity: str) -> Result:
     decision = item.decision
     file: dict[str, Any] = {"path": decision.new_path or decision.file}
     tags = {"kind": decision.kind.value, "rule": decision.rule.value, "winner": item.winner}
-    found: Result = {"message": item.message, "severity": severity, "tags": tags}
+    found: Result = {"message": _message(item), "severity": severity, "tags": tags}
     located = locate(decision.file, decision.resource)
     if located is not None:
         found["resourceRef"], file["index"] = located
@@ -109,6 +110,17 @@ def _decision_result(item: Item, locate: Locate, severity: str) -> Result:
             if not isinstance(value, Missing)
         }
     return found | {"file": file}
+
+
+def _message(item: Item) -> str:
+    """kpt prints only the message, so that of a collision repeats the values of `field`."""
+    decision = item.decision
+    if decision.kind is not Kind.COLLISION or decision.is_whole:
+        return item.message
+    if HIDDEN in (decision.upstream, decision.local):
+        return item.message
+    upstream, local = format_both_values(decision)
+    return f"{item.message} (local {local}, upstream {upstream})"
 
 
 def resource_ref(identity: Identity, api_version: str) -> dict[str, str]:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from typing import Final
 
 from pkgupdate.document.values import MISSING, MaybeValue, Missing
@@ -246,16 +247,19 @@ def _describe_withheld(decision: Decision) -> str:
         return f"upstream's {what} withheld" + (", local state kept" if what != "addition" else "")
     if isinstance(original, str) and isinstance(upstream, str) and "\n" in original + upstream:
         return f"upstream's {_describe_line_changes(original, upstream)} withheld"
-    if Missing in map(type, (upstream, local)):
-        new, own = format_value(decision, upstream), format_value(decision, local)
-    else:
-        whole = [format_value(decision, value, WHOLE) for value in (upstream, local)]
-        new, own = (
-            whole
-            if max(map(len, whole)) <= VALUE_WIDTH
-            else cut_at_same_offsets(whole, _PAIR_WIDTHS)
-        )
+    new, own = format_both_values(decision)
     return f"upstream's {what if what == 'deletion' else new} withheld, local {own} kept"
+
+
+def format_both_values(decision: Decision) -> Sequence[str]:
+    """Format upstream's value and the local one. Long ones are cut to where they differ."""
+    values = (decision.upstream, decision.local)
+    if Missing in map(type, values):
+        return [format_value(decision, value) for value in values]
+    whole = [format_value(decision, value, WHOLE) for value in values]
+    if max(map(len, whole)) <= VALUE_WIDTH:
+        return whole
+    return cut_at_same_offsets(whole, _PAIR_WIDTHS)
 
 
 def _describe_line_changes(old: str, new: str) -> str:

@@ -221,6 +221,52 @@ def test_values_of_secrets_are_hidden(shop: Shop) -> None:
     (found,) = [f for f in outcome.results if "key.yaml" in f["message"]]
     assert found["field"]["currentValue"] == found["field"]["proposedValue"] == "(hidden)"
     assert not any(value in results for value in ("first", "second", "private"))
+    assert "(local " not in found["message"]
+
+
+def test_a_collision_shows_both_values_because_kpt_prints_only_the_message(shop: Shop) -> None:
+    outcome, _ = call(with_config(listed(shop.root), update_config(ref="v2")))
+    (message,) = [f["message"] for f in outcome.results if "spec.replicas" in f["message"]]
+    assert message.endswith("upstream wins (local 5, upstream 2)")
+
+
+@pytest.mark.parametrize(
+    ("spec", "locked", "passes"),
+    [
+        ({}, "v1", True),
+        ({"ref": "v1"}, "v1", True),
+        ({"mode": "plan"}, "v1", True),
+        ({}, "COMMIT", True),
+        ({"ref": "v2"}, "v1", False),
+        ({"ref": "latest"}, "v1", False),
+        ({"ref": "^1"}, "v1", False),
+        ({"mode": "check"}, "v1", False),
+        ({"strategy": "force-delete-replace"}, "v1", False),
+        ({}, "main", False),
+    ],
+)
+def test_without_upstream_only_a_package_at_its_wanted_version_passes(
+    shop: Shop, spec: dict[str, str], locked: str, passes: bool
+) -> None:
+    lock = yaml.safe_load((shop.root / "Kptfile").read_text())["upstreamLock"]["git"]
+    edit(shop.root / "Kptfile", "ref: v1", f"ref: {locked.replace('COMMIT', lock['commit'])}")
+    shop.upstream.rename(shop.place / "gone")
+    before = listed(shop.root)
+    outcome, data = call(with_config(before, update_config(**spec)))
+    assert data["items"] == yaml.safe_load(before)["items"]
+    (result,) = outcome.results
+    assert result["tags"] == {"code": "repo-unreachable"}
+    assert result["severity"] == ("warning" if passes else "error")
+
+
+@pytest.mark.parametrize(("wanted", "passes"), [("v1", True), ("v2", False)])
+def test_without_upstream_a_subpackage_must_be_at_its_version_too(
+    shop: Shop, wanted: str, passes: bool
+) -> None:
+    kptfile = (shop.root / "Kptfile").read_text()
+    (shop.root / "sub/Kptfile").write_text(kptfile.replace("ref: v1", f"ref: {wanted}", 1))
+    shop.upstream.rename(shop.place / "gone")
+    assert call(listed(shop.root))[0].has_failed is not passes
 
 
 def test_package_policy_file_applies(shop: Shop) -> None:
