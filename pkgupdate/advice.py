@@ -19,7 +19,7 @@ from __future__ import annotations
 import os
 import re
 import shlex
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from contextlib import contextmanager, suppress
 from pathlib import Path, PurePath
 from typing import Final
@@ -54,6 +54,11 @@ def command(
     if words:
         line.append(shell_line(*words))
     return " ".join(line)
+
+
+def update_of_several(targets: Iterable[tuple[PurePath, str | None]]) -> str:
+    """Return the command that updates each of these packages to its ref."""
+    return " ".join([command("update"), *(_target_word(*target) for target in targets)])
 
 
 def shell_line(*words: PurePath | str) -> str:

@@ -131,14 +131,20 @@ def newer_format_error(what: str, file: str, version: object) -> ApplyError:
     )
 
 
+_FOR_PYTHON_3_14 = {"starlark-go": "starlark-go>=1.1.0rc1"}
+"""Libraries of which only a prerelease has a build. Installers take one only if it is named."""
+
+
 def install_hint(*libraries: str) -> str:
     """Say how to add optional libraries. Naming an extra would fetch pkgupdate from an index."""
     import sys
     from importlib.util import find_spec
     from pathlib import Path
-    from shlex import quote
+    from shlex import join, quote
 
-    names, environment, python = " ".join(libraries), Path(sys.prefix), quote(sys.executable)
+    if sys.version_info[:2] >= (3, 14):
+        libraries = tuple(_FOR_PYTHON_3_14.get(name, name) for name in libraries)
+    names, environment, python = join(libraries), Path(sys.prefix), quote(sys.executable)
     if (environment / "pipx_metadata.json").exists():
         return f"pipx inject {quote(environment.name)} {names}"
     # uv creates its environments without pip.

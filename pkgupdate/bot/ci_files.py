@@ -6,6 +6,7 @@ does not prevent that: it covers only some events, such as `push` but not `creat
 
 from __future__ import annotations
 
+from pkgupdate.advice import PKG, REF, command
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.report.report import Report
 from pkgupdate.report.verdict import decide_verdict
@@ -29,6 +30,6 @@ def unreviewed_ci_error(report: Report) -> PkgUpdateError | None:
         "unreviewed-ci",
         printable(f"the update writes CI definitions: {abbreviate_names(files, most=3)}"),
         why="on a branch, they would run with your secrets before a review",
-        hint="run `pkgupdate update` in a clone, and read them before you push; "
+        hint=f"run `{command('update', PKG, ref=REF)}` in a clone, and read them before you push; "
         "to never take them, protect them in the policy",
     )

@@ -8,13 +8,13 @@ This hidden line is the only state: when each package began to need what it need
 from __future__ import annotations
 
 import re
-import shlex
 import time
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from functools import cache
 from typing import Final, NamedTuple
 
+from pkgupdate.advice import shell_line
 from pkgupdate.bot.branches import exists_on_origin
 from pkgupdate.bot.dashboard_entries import (
     Entry,
@@ -206,7 +206,7 @@ def _date(seconds: float) -> str:
 def _untracked_lines(copies: Sequence[Suggestion]) -> Iterator[str]:
     for copy in copies:
         notes = escape_prose(printable("; ".join(copy.notes)))
-        command = inline_code(printable(shlex.join(copy.command)))
+        command = inline_code(shell_line(*copy.command))
         yield f"- {' · '.join(filter(None, (command, notes)))}"
     yield ""
     yield f"To dismiss a copy, add the line `FILE {IGNORE_ATTRIBUTE}` to `.gitattributes`."

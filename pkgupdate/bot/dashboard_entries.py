@@ -5,14 +5,15 @@ from __future__ import annotations
 from collections.abc import Sequence
 from enum import StrEnum
 from fnmatch import fnmatchcase
+from pathlib import Path
 from typing import Final, NamedTuple
 
+from pkgupdate.advice import command, update_of_several
 from pkgupdate.bot.description import verdict_of
 from pkgupdate.bot.hosts.host import Checks
 from pkgupdate.bot.records import RETRY
 from pkgupdate.bot.states import UpdateState
 from pkgupdate.bot.summary import Outcome
-from pkgupdate.planning.versions.copy_notes import update_command
 from pkgupdate.report.reason_words import plain_words
 from pkgupdate.sources.host_tokens import GITHUB_COM_TOKEN
 from pkgupdate.util.listing import abbreviate_names
@@ -94,24 +95,27 @@ def entry_for_update(outcome: Outcome, others: Sequence[Outcome] = ()) -> Entry:
         step = f"{merge} the pull request, or close it to decline"
         package = outcome.report.packages[0]
         if package.steps > 1:
-            jump = update_command("PKG" if others else outcome.folder, package.newest)
+            jump = update_of_several((Path(o.folder), package.newest) for o in (outcome, *others))
             step += f"; to jump, run `{jump}`"
         return Entry(Need.REVIEW, cause, step)
     if outcome.state is UpdateState.PUSHED:
         return Entry(Need.REVIEW, cause, f"{merge} the update branch")
-    return Entry(Need.REVIEW, cause, "run `pkgupdate update`, or let the job open pull requests")
+    update = command("update", Path(outcome.folder), ref=outcome.report.packages[0].to_ref)
+    return Entry(Need.REVIEW, cause, f"run `{update}`, or let the job open pull requests")
 
 
 def _entry_for_decline(outcome: Outcome) -> Entry:
     # GitHub cannot reopen a pull request whose branch was deleted.
     retry = f"to take it after all, add `{RETRY}` to the pull request's title"
+    root = Path(outcome.folder)
     if outcome.choice and outcome.choice.is_only_recorded:
         cause = "recording the upgrade by hand was declined, and all updates wait for that"
-        merge = update_command(outcome.folder, outcome.choice.ref, "--original", outcome.version)
+        merge = command("update", root, "--original", outcome.version, ref=outcome.choice.ref)
         return Entry(Need.RELEASE_HOLD, cause, f"{retry}; to merge that release, run `{merge}`")
     if outcome.choice and outcome.choice.after_step:
         cause = f"it was declined, and {outcome.choice.after_step} is proposed only after it"
-        step = f"{retry}; to skip it, run `pkgupdate update PKG@TAG`; to stay, set `range: patch`"
+        skip = command("update", root, ref=outcome.choice.after_step)
+        step = f"{retry}; to skip it, run `{skip}`; to stay, set `range: patch`"
         return Entry(Need.RELEASE_HOLD, cause, step)
     return Entry(Need.DECLINED, retry)
 

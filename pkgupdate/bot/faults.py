@@ -5,6 +5,7 @@ from __future__ import annotations
 import traceback
 from pathlib import Path
 
+from pkgupdate.advice import PKG, REF, command
 from pkgupdate.errors import PkgUpdateError
 
 
@@ -18,5 +19,5 @@ def error_without_message(error: Exception) -> PkgUpdateError:
         "worker-fault",
         f"internal error: unexpected {type(error).__name__}",
         why=f"in {places}",
-        hint="run `pkgupdate update` in a clone to get a crash log",
+        hint=f"run `{command('update', PKG, ref=REF)}` in a clone to get a crash log",
     )

@@ -270,12 +270,12 @@ class Job:
             outcome.state = UpdateState.PUSHED
 
     def _fail(self, subject: str, outcomes: Sequence[Outcome], error: PkgUpdateError) -> None:
-        self._on_error(subject, error)
         self.has_failed = True
         if not outcomes:
             self._record_failure(subject, error)
         for outcome in outcomes:
             outcome.fail(error)
+        self._on_error(subject, error)  # after `fail`, which completes its hint
 
 
 def _note_missing_members(updated: Sequence[Outcome], outcomes: Sequence[Outcome]) -> None:

@@ -10,6 +10,7 @@ from functools import partial
 from pathlib import Path, PurePosixPath
 from typing import Final
 
+from pkgupdate.advice import PKG, command
 from pkgupdate.bot.records import folder_key
 from pkgupdate.bot.summary import Outcome
 from pkgupdate.errors import PkgUpdateError, UpstreamError
@@ -35,7 +36,9 @@ from pkgupdate.upstream.repository import Upstream
 from pkgupdate.upstream.versions import LATEST
 from pkgupdate.util.package_site import site_on_disk
 
-_NAME_A_VERSION: Final = "find upstream's newest release, and run `pkgupdate update PKG@TAG`"
+_NAME_A_VERSION: Final = (
+    f"find upstream's newest release, and run `{command('update', PKG, ref='TAG')}`"
+)
 
 
 class Selection:
@@ -196,9 +199,10 @@ class Selection:
         elif is_at_target and status.copy.restored and (mismatch := status.mismatch):
             outcome.held_back, outcome.hint = mismatch.problem, mismatch.remedy
         elif is_at_target and choice.held_back:
-            outcome.hint = _NAME_A_VERSION if choice.target.kind == "commit" else choice.remedy
+            outcome.advise(_NAME_A_VERSION if choice.target.kind == "commit" else choice.remedy)
         elif is_at_target and (why := _why_newer_may_exist(upstream, status, choice)):
-            outcome.held_back, outcome.hint = why, _NAME_A_VERSION
+            outcome.held_back = why
+            outcome.advise(_NAME_A_VERSION)
 
     def _describe_newer(self, repositories: Repositories, outcome: Outcome, why: str) -> None:
         """Say if a package that this job does not move is behind."""

@@ -5,8 +5,10 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Hashable, Sequence
 from dataclasses import dataclass
+from pathlib import Path
 from typing import Final
 
+from pkgupdate.advice import fill_in, readdress
 from pkgupdate.bot.states import UpdateState
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.planning.versions.addons import Addon
@@ -86,10 +88,15 @@ class Outcome:
     def hold_back(self, why: str, hint: str = "") -> None:
         """Leave the package as it is, although it may not be up to date."""
         self.is_wanted, self.state, self.held_back = False, UpdateState.HELD_BACK, why
-        self.hint = hint
+        self.advise(hint)
+
+    def advise(self, hint: str) -> None:
+        """Record what a person should do, with this package in its commands."""
+        self.hint = readdress(hint, Path(self.folder))
 
     def fail(self, error: PkgUpdateError) -> None:
         """Record an error."""
+        fill_in(error, Path(self.folder), self.choice.target.ref if self.choice else self.ref)
         self.is_wanted, self.state, self.error = False, UpdateState.FAILED, error
         line = str(error.where) if error.where.line else ""
         text = ": ".join(filter(None, (f"error[{error.code}]", error.what, line, error.why)))

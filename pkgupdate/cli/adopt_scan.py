@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 import posixpath
-import shlex
 from collections.abc import Iterator, Sequence
 from typing import Any, Final
 
 from pkgupdate.adoption.probable import group_by_add_on
+from pkgupdate.advice import shell_line
 from pkgupdate.cli import console
 from pkgupdate.operations.adopt.copy import Adoption
 from pkgupdate.operations.adopt.scan import ScanReport, Suggestion
@@ -31,13 +31,13 @@ def adopted_lines(
         yield f"  base      {adoption.base}"
         for note in adoption.notes:
             yield console.wrap_for_terminal(f"  note      {printable(note)}")
-        yield "" if dry_run else f"  next: commit it, then {printable(adoption.update_command)}\n"
+        yield "" if dry_run else f"  next: commit it, then run: {adoption.update_command}\n"
 
 
 def scan_lines(report: ScanReport, *, has_adopted: bool = False) -> Iterator[str]:
     """Format a scan. Commands are never wrapped, so that they can be pasted."""
     for suggestion in report.suggestions:
-        command = printable(shlex.join(suggestion.command))
+        command = shell_line(*suggestion.command)
         if console.is_quiet():
             yield from () if suggestion.is_refused else [command]
             continue

@@ -183,7 +183,7 @@ def _report_crash(error: Exception) -> int:
     if path is not None:
         lines.append(f"  log: {path}  (secrets are left out; safe to paste)")
     lines.append(
-        "  hint: please report it with the log; `pkgupdate recover` repairs a partial update"
+        "  hint: please report it with the log; `pkgupdate status --all` finds a partial update"
     )
     _print_to_stderr("\n".join(lines))
     return FAULT

@@ -6,6 +6,7 @@ import sys
 from collections.abc import Iterable, Mapping, Sequence
 from typing import TYPE_CHECKING, Any
 
+from pkgupdate.advice import command
 from pkgupdate.cli import console
 from pkgupdate.cli.exit_codes import render_error
 from pkgupdate.cli.options import Format
@@ -55,9 +56,7 @@ def format_report(report: Report, form: Format, policy: Policy | None = None, **
             report.changes, report.site.folder, is_update=True, file=report.site.file
         )
         if has_masked_hunks(diff):
-            console.print_note(
-                f"{REFUSED}; to share the update, store a plan: pkgupdate plan -o FILE"
-            )
+            console.print_note(f"{REFUSED}; {_how_to_share(report)}")
         return color_diff(diff, console.style)
     if form == "mutations":
         from pkgupdate.report.mutations import render_mutations
@@ -78,6 +77,13 @@ def format_report(report: Report, form: Format, policy: Policy | None = None, **
         verbose=console.is_verbose(),
         width=console.terminal_width(sys.stdout),
     )
+
+
+def _how_to_share(report: Report) -> str:
+    if not (report.dry_run and report.packages):  # `plan` would find nothing left to do
+        return "to share the result, commit it"
+    plan = command("plan", report.address, "--output", "plan.json", ref=report.packages[0].to_ref)
+    return f"to share the update, store a plan: {plan}"
 
 
 def _render_sarif(reports: Iterable[Report]) -> str:

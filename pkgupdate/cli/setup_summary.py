@@ -3,10 +3,11 @@
 from __future__ import annotations
 
 import json
-import shlex
 from collections.abc import Iterable, Iterator
+from pathlib import Path
 from typing import Final
 
+from pkgupdate.advice import readdress, shell_line
 from pkgupdate.cli import console
 from pkgupdate.cli.adopt_scan import without_upstream_lines
 from pkgupdate.git.findings import render_text
@@ -47,7 +48,12 @@ def _indented(texts: Iterable[str]) -> Iterator[str]:
 def _tracked(result: SetupResult, is_dry_run: bool) -> Iterator[str]:
     if not result.packages:
         yield _title("No package is tracked yet")
-        yield from _indented(["Add one with `pkgupdate adopt` or `pkgupdate get`."])
+        yield from _indented(
+            [
+                "Track a copy with `pkgupdate adopt DIR REPO.git/PATH`,",
+                "or fetch a package with `pkgupdate get REPO.git/PATH@VERSION`.",
+            ]
+        )
         return
     new = sum(package.is_new for package in result.packages)
     title = (
@@ -65,7 +71,8 @@ def _package_notes(packages: Iterable[TrackedPackage]) -> Iterator[str]:
             last = f"; its last release is {archived.last_release}" if archived.last_release else ""
             yield f"note: the upstream of {package.folder}, {archived.repo}, is archived{last}"
         if package.choice and package.choice.remedy:
-            yield f"note: {package.folder} is held back; {package.choice.remedy}"
+            remedy = readdress(package.choice.remedy, Path(package.folder))
+            yield f"note: {package.folder} is held back; {remedy}"
 
 
 def _package_row(package: TrackedPackage) -> tuple[str, str, str]:
@@ -94,7 +101,7 @@ def _left(result: SetupResult) -> Iterator[str]:
     for suggestion in result.left.suggestions:
         yield from _indented([f"{suggestion.path}: {'; '.join(suggestion.notes)}"])
         if not suggestion.is_refused:
-            yield f"    {printable(shlex.join([*suggestion.command, '--remember']))}"
+            yield f"    {shell_line(*suggestion.command, '--remember')}"
     yield from _indented(f"{path}: not read: {why}" for path, why in result.left.unread.items())
 
 

@@ -190,7 +190,7 @@ def read_fleet(path: Path) -> Fleet:
             "cannot read the fleet inventory",
             where=Location(str(path)),
             why=error if isinstance(error, OSError) else error.why,
-            hint="create it with `pkgupdate fleet discover URL…`, or give its path with --fleet",
+            hint="create it with `pkgupdate fleet discover URL`, or give its path with --fleet",
         ) from error
     return _InventoryReader(path, Document(text, name=str(path))).read_fleet()
 

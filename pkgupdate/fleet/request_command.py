@@ -56,7 +56,7 @@ def request_failed_error(actor: str, why: str, action: str = "open") -> PkgUpdat
         "hand-in-failed",
         f"{actor} could not {action} the pull request of a pushed branch",
         why=why,
-        hint="fix the cause and run `pkgupdate fleet update` again",
+        hint="fix the cause, and run the same command again",
     )
 
 

@@ -11,10 +11,10 @@ from dataclasses import dataclass, field, replace
 from enum import StrEnum
 from functools import partial
 from pathlib import Path
-from shlex import quote
 from tempfile import TemporaryDirectory
 from typing import TYPE_CHECKING, Final, NamedTuple
 
+from pkgupdate.advice import command
 from pkgupdate.errors import ApplyError, PkgUpdateError
 from pkgupdate.functions.kpt_render import FAILURES
 from pkgupdate.git.commit import (
@@ -303,7 +303,7 @@ def require_stopped_walk(root: Path) -> StoppedWalk:
         raise ApplyError(
             "no-walk",
             f"{root} has no walk in progress",
-            hint=f"start one with: pkgupdate update {quote(str(root))} --walk",
+            hint=f"start one with: {command('update', root, '--walk')}",
         )
     return walk
 

@@ -6,9 +6,9 @@ import json
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 from pathlib import Path
-from shlex import quote
 from typing import Any, Final, NamedTuple
 
+from pkgupdate.advice import command
 from pkgupdate.document.values import to_plain
 from pkgupdate.errors import PackageError
 from pkgupdate.field_paths import covers_path, format_path
@@ -200,7 +200,7 @@ def _no_match_error(root: Path, target: Target, lines: Iterable[Line]) -> Packag
         "nothing-there",
         f"{root} has no resource or file {printable(target.resource)}{path}",
         hint=printable(did_you_mean(wanted, tuple(dict.fromkeys(names))))
-        or f"`pkgupdate tree {quote(str(root))}` lists the resources; * is a wildcard",
+        or f"`{command('tree', root)}` lists the resources; * is a wildcard",
     )
 
 

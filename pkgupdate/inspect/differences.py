@@ -10,6 +10,7 @@ from itertools import groupby
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
+from pkgupdate.advice import command
 from pkgupdate.document.values import MaybeValue, Missing, to_plain
 from pkgupdate.field_paths import Foreign
 from pkgupdate.merge.decisions import WHOLES, Decision, Subject
@@ -332,10 +333,8 @@ def _rule_lines(versions: ComparedVersions) -> list[str]:
 
 
 def _not_compared_note(directory: str, versions: ComparedVersions) -> str:
-    root = versions.package.root
-    return printable(
-        f"not compared: {directory} follows its own upstream (pkgupdate diff {root / directory})"
-    )
+    diff = command("diff", versions.package.root / directory)
+    return f"not compared: {printable(directory)} follows its own upstream; see `{diff}`"
 
 
 def _summary_line(found: Found) -> str:

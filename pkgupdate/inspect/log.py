@@ -8,7 +8,8 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Final
 
-from pkgupdate.kptfile.kptfile import GIT_FILES, Kptfile
+from pkgupdate.advice import fill_in
+from pkgupdate.kptfile.kptfile import GIT_FILES
 from pkgupdate.planning.packages import open_package
 from pkgupdate.planning.repositories import Repositories
 from pkgupdate.planning.tracking.package import LocalPackage
@@ -71,18 +72,22 @@ def package_log(
         is_backward = not commits
         if is_backward:
             commits = upstream.history(target.commit, lock.commit, directory)
-        warnings = [*_ambiguous_move_notes(upstream, package.kptfile, target.commit)]
+        warnings = [*_ambiguous_move_notes(upstream, package, target)]
         return PackageLog(package, target, commits, is_backward and bool(commits), warnings)
 
 
-def _ambiguous_move_notes(upstream: Upstream, kptfile: Kptfile, target: str) -> Iterator[str]:
+def _ambiguous_move_notes(
+    upstream: Upstream, package: LocalPackage, target: ResolvedRef
+) -> Iterator[str]:
     """Describe each path whose history cannot be followed up to `target`."""
+    kptfile = package.kptfile
     lock = kptfile.require_lock()
     whole = [SelectedFile("", normalize_directory(lock.directory), lock.commit)]
     for file in selected_files(kptfile.tracking) if kptfile.source_type == GIT_FILES else whole:
         try:
-            upstream.path_at_commit(target, file.path, file.commit)
+            upstream.path_at_commit(target.commit, file.path, file.commit)
         except AmbiguousMove as error:
+            fill_in(error, package.root, target.ref)
             yield f"the log is incomplete: {error.what}; {error.hint}"
 
 

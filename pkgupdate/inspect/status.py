@@ -10,6 +10,7 @@ from enum import StrEnum
 from pathlib import Path
 from typing import TYPE_CHECKING, cast
 
+from pkgupdate.advice import fill_in
 from pkgupdate.errors import PackageError, PkgUpdateError, UpstreamError
 from pkgupdate.inspect.differences import attach_commit_origins
 from pkgupdate.journal.state import has_unfinished_change
@@ -124,7 +125,7 @@ class PackageStatus:
     def mismatch(self) -> Mismatch | None:
         """What to say about a copy that is not what its lock says."""
         lock = self.followed.lock if self.copy != AS_LOCKED else None
-        return describe_copy(self.copy, lock, str(self.root)) if lock else None
+        return describe_copy(self.copy, lock, self.root) if lock else None
 
     def examine_copy(self, repositories: Repositories) -> None:
         """Set `copy`. The package must have an upstream."""
@@ -183,6 +184,9 @@ def package_statuses(
     statuses = read_statuses(roots, flags)
     with Repositories(run) as repositories:
         complete_statuses(statuses, repositories, local=local, in_range=in_range, blames=blames)
+    for status in statuses:
+        if status.error:
+            fill_in(status.error, status.root)
     return statuses
 
 

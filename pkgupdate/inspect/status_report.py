@@ -5,9 +5,9 @@ from __future__ import annotations
 import json
 from collections.abc import Iterator, Sequence
 from pathlib import Path
-from shlex import quote
 from typing import TYPE_CHECKING, Any, Final
 
+from pkgupdate.advice import PKG, command, readdress
 from pkgupdate.inspect.differences import (
     count_differences,
     difference_as_json,
@@ -32,7 +32,7 @@ _COMMIT = 7
 _HEAD = ("PACKAGE", "REF", "COMMIT", "NEWEST", "BEHIND", "LOCAL CHANGES")
 _NONE = "-"
 _STATES = {
-    "interrupted": "an update was interrupted; run: pkgupdate recover {root}",
+    "interrupted": f"an update was interrupted; run: {command('recover', PKG)}",
     "unmerged": "a Git merge left conflicts; resolve and commit them",
 }
 
@@ -154,9 +154,7 @@ def _format_newest(status: PackageStatus) -> str:
 
 def _detail_lines(status: PackageStatus, style: Style, verbose: bool) -> Iterator[str]:
     if status.state.value in _STATES:
-        yield style(
-            _STATES[status.state.value].format(root=quote(printable(str(status.root)))), "warning"
-        )
+        yield style(readdress(_STATES[status.state.value], status.root), "warning")
     if status.walk:
         yield style(
             printable(_describe_stopped_walk(status.root, status.walk, status.lock)), "warning"
@@ -176,7 +174,7 @@ def _detail_lines(status: PackageStatus, style: Style, verbose: bool) -> Iterato
 def _describe_pending_files(status: PackageStatus) -> str:
     return (
         f"the KRM function skipped {count(len(status.pending_files), 'file')}; "
-        f"run: pkgupdate update {quote(printable(str(status.root)))}"
+        f"run: {command('update', status.root)}"
     )
 
 
@@ -186,16 +184,19 @@ def _describe_held_back(status: PackageStatus) -> str:
 
 def _describe_stopped_walk(root: Path, walk: StoppedWalk, lock: LockSection | None) -> str:
     target = f" to {walk.target}" if walk.target else ""
+    resume = command("update", root, "--continue")
     if lock and lock.commit == walk.at:
         return (
             f"a walk{target} was interrupted while merging {walk.at[:_COMMIT]} {walk.subject}; "
-            f"run: pkgupdate update {quote(str(root))} --continue (or --abort)"
+            f"run `{resume}`, or revert it with --abort"
         )
-    why = ", which has collisions" if walk.has_collided else ""
+    why = ""
+    if walk.has_collided:  # it would stop there again
+        why, resume = ", which has collisions", f"{resume} --on-conflict ask"
     return (
         f"a walk{target} stopped after {count(len(walk.made), 'commit')}, {walk.left} to go, "
         f"before {walk.at[:_COMMIT]} {walk.subject}{why}; "
-        f"run: pkgupdate update {quote(str(root))} --continue (or --skip, --abort)"
+        f"run `{resume}`, or use --skip, or revert it with --abort"
     )
 
 

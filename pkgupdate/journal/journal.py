@@ -20,9 +20,9 @@ from contextlib import contextmanager, suppress
 from dataclasses import replace
 from enum import StrEnum
 from pathlib import Path
-from shlex import quote
 from typing import TYPE_CHECKING
 
+from pkgupdate.advice import PKG, command, shell_line
 from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.errors import ApplyError, Location, PkgUpdateError
 from pkgupdate.journal import system_calls
@@ -193,7 +193,7 @@ def undo(root: Path, *, whole_walk: bool = False, edited_too: bool = False) -> l
                 why=_abbreviate_paths(edited),
                 hint="if it is committed: git revert COMMIT\n"
                 "otherwise, stash the update together with the edits: "
-                f"git stash push --include-untracked -- {quote(str(root))}",
+                + shell_line("git", "stash", "push", "--include-untracked", "--", root),
             )
         inverse = new_record(
             folder, ChangePurpose.UNDO, (PathChange(e.path, found, e.before) for e, found in left)
@@ -481,7 +481,7 @@ def _recovery_blocked_error(paths: list[str]) -> PkgUpdateError:
         "recovery-blocked",
         "files were edited after the update was interrupted; recovery would discard the edits",
         why=_abbreviate_paths(paths),
-        hint="move them elsewhere, then run: pkgupdate recover",
+        hint=f"move them elsewhere, then run: {command('recover', PKG)}",
     )
 
 

@@ -12,9 +12,9 @@ import os
 from collections.abc import Iterator
 from contextlib import ExitStack, contextmanager, suppress
 from pathlib import Path
-from shlex import quote
 from typing import Final, NamedTuple
 
+from pkgupdate.advice import command
 from pkgupdate.errors import ApplyError, PkgUpdateError
 from pkgupdate.util.locks import locked_file, open_file
 from pkgupdate.util.repository import find_repository
@@ -60,7 +60,7 @@ def require_no_unfinished_change(root: Path) -> None:
 
 def recovery_command(root: Path) -> str:
     """Return the command that recovers from an interrupted update."""
-    return f"pkgupdate recover {quote(str(root))}"
+    return command("recover", root)
 
 
 def user_state_directory() -> Path:

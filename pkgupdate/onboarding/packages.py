@@ -195,4 +195,4 @@ def _obstacle(upstream: Upstream, kptfile: Kptfile, target: ResolvedRef) -> str:
     for path in paths:
         if upstream.content_id(commit, path) or upstream.release_path(commit, path, lock.commit):
             return ""
-    return f"{target.ref} no longer has {paths[0]}; `update` looks for where it moved"
+    return f"{target.ref} no longer has {paths[0]}; an update looks for where it moved"

@@ -3,9 +3,10 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from functools import partial
 from pathlib import Path
-from shlex import quote
 
+from pkgupdate.advice import command, shell_line
 from pkgupdate.field_paths import format_path
 from pkgupdate.journal.journal import apply_changes
 from pkgupdate.merge.decisions import Choices
@@ -33,7 +34,8 @@ def amend_last_update(
 def suggest_commit_commands(root: Path, last: LastUpdate) -> tuple[str, ...]:
     """Suggest how to inspect and commit the correction of a committed update."""
     git, places = git_prefix_and_paths([root])
-    place, message = quote(places[root]), quote(f"Revise the collisions of {last.commit[:12]}")
+    place = shell_line(places[root])
+    message = shell_line(f"Revise the collisions of {last.commit[:12]}")
     return (
         f"{git} add -- {place} && {git} diff --cached -- {place}",
         f"{git} commit --message {message}",
@@ -46,13 +48,17 @@ def list_collisions(last: LastUpdate, root: Path) -> Report:
     last.attach_commit_origins(plan)
     questions = [place for decision in plan.collisions for place in decision.questions]
     lost = [place for place in questions if place.result != place.local]
-    command, steps = f"pkgupdate choose {quote(str(root))}", []
+    choose, steps = partial(command, "choose", root), []
     if lost:
         resource, path, _ = protection_target(lost[0])
-        place = quote(f"{resource}:{format_path(path)}" if path else resource)
-        steps.append(f"{command} --protect {place}   # keeps this local value")
-        steps.append(f"{command} --on-conflict local   # local wins everywhere")
+        place = f"{resource}:{format_path(path)}" if path else resource
+        steps.append(f"{choose('--protect', place)}   # keeps this local value")
+        steps.append(f"{choose('--on-conflict', 'local')}   # local wins everywhere")
     if len(lost) < len(questions):
-        steps.append(f"{command} --on-conflict upstream   # upstream wins everywhere")
+        steps.append(
+            f"{choose('--on-conflict', 'upstream')}   # upstream replaces your colliding values"
+        )
     standing = "nothing collided in the last update"
-    return make_report("choose", plan.collisions, [], next_steps=steps, standing=standing)
+    return make_report(
+        "choose", plan.collisions, [], next_steps=steps, standing=standing, root=root
+    )

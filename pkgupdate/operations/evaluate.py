@@ -42,7 +42,7 @@ def evaluate_function(
             if commit:
                 steps = [f"git show {commit_updates({root: changes}, message)[:7]}"]
             else:
-                steps = list(next_steps({root: changes}))
+                steps = list(next_steps({root: changes}, undone="the function's changes"))
     return make_report(
         "eval",
         (),
@@ -50,6 +50,7 @@ def evaluate_function(
         next_steps=steps,
         dry_run=dry_run,
         standing=f"{invocation.name} changes nothing.",
+        root=root,
     )
 
 

@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-import shlex
 from collections.abc import Collection, Iterator, Sequence
 from contextlib import suppress
 from difflib import get_close_matches
 from pathlib import Path
 
+from pkgupdate.advice import command
 from pkgupdate.errors import UsageError
 from pkgupdate.field_paths import Path as FieldPath
 from pkgupdate.field_paths import Wildcard, format_path, parse_pattern, positional_segments
@@ -90,9 +90,9 @@ class NamedPlaces(PackagePlaces):
 
     def protect_command(self, target: Target, *options: str) -> str:
         """Return the command that protects the target."""
-        package = [] if self._package == Path() else ["--package", str(self._package)]
+        package = None if self._package == Path() else self._package
         path = [format_path(target.path)] if target.path else []
-        return shlex.join(["pkgupdate", "protect", *package, *options, target.resource, *path])
+        return command("protect", package, *options, target.resource, *path)
 
     def _find_by_report_name(self, text: str) -> list[tuple[Target, bool]]:
         """Find locations by their name in reports, falling back to a suffix match."""

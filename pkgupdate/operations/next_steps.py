@@ -3,12 +3,12 @@
 from __future__ import annotations
 
 import os
-import shlex
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import replace
 from pathlib import Path
 
+from pkgupdate.advice import command, shell_line
 from pkgupdate.errors import PackageError
 from pkgupdate.kptfile import BASE_FILE
 from pkgupdate.merge.decisions import Decision
@@ -30,14 +30,21 @@ FEW = 4
 
 
 def keep_functions_hint(
-    root: Path, ref: str | None, collisions: Iterable[Decision], *, is_written: bool
+    root: Path,
+    ref: str | None,
+    collisions: Iterable[Decision],
+    *,
+    is_written: bool,
+    is_committed: bool = False,
 ) -> tuple[str, ...]:
     """Suggest how to keep local functions that upstream's pipeline replaced."""
     if all(decision.rule != "pipeline-replaced" for decision in collisions):
         return ()
-    target = shlex.quote(f"{root}@{ref}" if ref else str(root))
-    again = f"pkgupdate update {target} --pipeline-fallback align   # keeps the replaced functions"
-    return (f"pkgupdate undo {shlex.quote(str(root))} && {again}" if is_written else again,)
+    again = command("update", root, "--pipeline-fallback", "align", ref=ref)
+    if is_written:
+        # If the update was committed, `undo` leaves uncommitted changes.
+        again = f"{command('undo', root)} && {again}{' --allow-dirty' * is_committed}"
+    return (f"{again}   # keeps the replaced functions",)
 
 
 def git_prefix_and_paths(roots: Iterable[Path]) -> tuple[str, dict[Path, str]]:
@@ -51,7 +58,7 @@ def git_prefix_and_paths(roots: Iterable[Path]) -> tuple[str, dict[Path, str]]:
         return "git", places
     top = repository[0]
     places = {root: os.path.relpath(root.resolve(), top) for root in places}
-    return f"git -C {shlex.quote(os.path.relpath(top))}", places
+    return shell_line("git", "-C", Path(os.path.relpath(top))), places
 
 
 def next_steps(
@@ -60,17 +67,18 @@ def next_steps(
     commits: int = 0,
     collided: Sequence[Path] = (),
     has_undo: bool = True,
+    undone: str = "the update",
 ) -> tuple[str, ...]:
-    """Suggest how to inspect, revise and revert the updates that were written."""
+    """Suggest how to inspect, revise and revert what was written. undone: what `undo` reverts."""
     written = {root: list(changes) for root, changes in written.items()}
-    effect = "reverts the update" if len(written) == 1 else "reverts the updates"
-    names = shlex.join(map(str, written))
-    each = [shlex.quote(str(root)) for root in collided]
-    steps = [
-        f"pkgupdate choose {name}   # revisits collisions"
-        for name in (each if len(each) <= FEW else ["PKG"])
-    ]
-    steps += [f"pkgupdate undo {names}   # {effect}"] if has_undo else []
+    effect = f"reverts {undone}" if len(written) == 1 else "reverts the updates"
+    if len(collided) > FEW:
+        others = f"likewise in {len(collided) - 1} more packages"
+        steps = [f"{command('choose', collided[0])}   # revisits collisions; {others}"]
+    else:
+        steps = [f"{command('choose', root)}   # revisits collisions" for root in collided]
+    if has_undo:
+        steps.append(f"{command('undo', *written)}   # {effect}")
     for root, changes in written.items():
         steps += _deploy_steps(root, list(changes))
     schemas = {
@@ -81,7 +89,7 @@ def next_steps(
     if not git:
         return tuple(steps)
     paths = list(places.values())
-    where = shlex.join(paths if len(paths) <= FEW else [os.path.commonpath(paths) or "."])
+    where = shell_line(*(paths if len(paths) <= FEW else [os.path.commonpath(paths) or "."]))
     if commits:
         look = f"{git} show" if commits == 1 else f"{git} log --patch -{commits}"
     elif any(change.before is None for changes in written.values() for change in changes):
@@ -91,7 +99,7 @@ def next_steps(
             for path in Checkout(root).ignored_new_files(changes)
         ]
         hidden = list(git_prefix_and_paths(ignored)[1].values()) if ignored else []
-        force = f"{git} add --force -- {shlex.join(hidden)} && " if hidden else ""
+        force = f"{git} add --force -- {shell_line(*hidden)} && " if hidden else ""
         look = f"{force}{git} add -- {where} && {git} diff --cached"  # which shows new files, too
     else:
         look = f"{git} diff"
@@ -129,11 +137,11 @@ def add_real_run_command(
     done: Sequence[PackageReport], words: Sequence[str]
 ) -> Sequence[PackageReport]:
     """Add the command line without `--dry-run` to the first report that has changes."""
-    command = shlex.join(["pkgupdate", *(word for word in words if word != "--dry-run")])
+    real_run = shell_line("pkgupdate", *(word for word in words if word != "--dry-run"))
     for place, package in enumerate(done):
         report = package.report
         if report and not package.error and (report.changes or report.steps):
-            steps = (f"{command}   # applies the update", *report.next_steps)
+            steps = (f"{real_run}   # applies the update", *report.next_steps)
             named = package._replace(report=replace(report, next_steps=steps))
             return [*done[:place], named, *done[place + 1 :]]
     return done
@@ -142,21 +150,21 @@ def add_real_run_command(
 def next_steps_after_get(plan: Plan) -> Iterator[str]:
     """Suggest how to commit a new package, deploy it and check it for updates."""
     here, root = Path.cwd(), plan.root
-    folder = shlex.quote(str(root.relative_to(here) if root.is_relative_to(here) else root))
+    folder = root.relative_to(here) if root.is_relative_to(here) else root
     if find_repository(root):
-        message = shlex.quote(f"Fetch {root.name} {short_ref(plan.packages[0].to_ref)}")
+        message = shell_line(f"Fetch {root.name} {short_ref(plan.packages[0].to_ref)}")
         hidden = Checkout(root).ignored_new_files(plan.changes)
         add, why = ("add --force", "   # Git ignores some of its files") if hidden else ("add", "")
         if Note.GENERATED_SECRETS_WRITTEN in (note.name for note in plan.notes):
             why = "   # first encrypt or remove the generated secrets"
-        yield f"git {add} -- {folder} && git commit --message {message}{why}"
+        yield f"git {add} -- {shell_line(folder)} && git commit --message {message}{why}"
     if is_non_git_source(plan.packages[0].repo):
         from pkgupdate.operations.apply_command import steps_after_get
         from pkgupdate.planning.findings.package_manifests import PackageManifests
 
         files = {change.path: change.after for change in plan.changes if change.after}
-        yield from steps_after_get(shlex.split(folder)[0], PackageManifests(files))
+        yield from steps_after_get(str(folder), PackageManifests(files))
     if plan.packages[0].repo.startswith("generator::"):
-        yield f"pkgupdate update {folder}@LABEL --from -   # merges the next output"
+        yield f"{command('update', root, '--from', '-', ref='LABEL')}   # merges the next output"
     else:
-        yield f"pkgupdate outdated {folder}   # checks for a newer version"
+        yield f"{command('outdated', root)}   # checks for a newer version"

@@ -12,10 +12,9 @@ import os
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from pathlib import Path
-from shlex import quote
 from typing import TYPE_CHECKING, Any, Final
 
-from pkgupdate.advice import PKG
+from pkgupdate.advice import PKG, command
 from pkgupdate.document.encoding import decode_lenient, decode_utf8
 from pkgupdate.errors import DocumentError, Location, PackageError, UsageError, newer_format_error
 from pkgupdate.journal.state import make_state_directory
@@ -73,7 +72,9 @@ def _policy_hash(root: Path) -> str:
     return hashlib.sha256(json.dumps(texts).encode()).hexdigest()
 
 
-def _check_policy(folder: Path, planned: str | None, changes: Sequence[FileChange]) -> None:
+def _check_policy(
+    folder: Path, planned: str | None, changes: Sequence[FileChange], hint: str
+) -> None:
     """Raise PackageError `plan-outdated` if the inherited policy has changed."""
     if (
         _violates_parent_policy(folder, changes)
@@ -85,7 +86,7 @@ def _check_policy(folder: Path, planned: str | None, changes: Sequence[FileChang
             "the policy has changed since the package was planned",
             where=Location(str(folder)),
             why="a policy file in a parent folder changed since",
-            hint=f"make a new plan: pkgupdate plan {quote(str(folder))}",
+            hint=hint,
         )
 
 
@@ -156,17 +157,17 @@ def read_plans(path: Path, root: Path | None) -> tuple[list[StoredPlan], bool]:
             raise UsageError(
                 "usage",
                 "a plan for several packages takes no PKG argument",
-                hint=f"pkgupdate apply {quote(str(path))}",
+                hint=command("apply", path),
             )
         plans = data["plans"] if is_list else [data]
         return [_parse_stored_plan(path, plan, root) for plan in plans], is_list
-    except (OSError, ValueError, KeyError, TypeError, RecursionError, DocumentError) as e:
+    except (OSError, ValueError, LookupError, TypeError, RecursionError, DocumentError) as e:
         raise PackageError(
             "plan-unreadable",
             "cannot read the plan",
             where=Location(str(path)),
             why=str(getattr(e, "strerror", None) or e),
-            hint="create it with `pkgupdate plan`",
+            hint=f"create it with `{command('plan', 'DIR', '--output', path, ref='VERSION')}`",
         ) from e
 
 
@@ -185,20 +186,17 @@ def _parse_stored_plan(path: Path, data: dict[str, Any], root: Path | None) -> S
     folder = root or _package_folder_of_plan(path, data)
     files = [(str(f["path"]), f["before"], _parse_file_state(f["after"])) for f in data["files"]]
     tree = DiskTree(folder)
+    # The Kptfile does not have the planned version yet.
+    again = command("plan", folder, "--output", path, ref=data["packages"][0]["to"]["ref"])
+    plan_again = f"replace this file with a new plan: {again}"
     if not is_package(folder) or package_hash(folder, path) != data["packageHash"]:
         what, why = _describe_outdated_plan(folder, tree, files)
-        is_there = is_package(folder)
-        raise PackageError(
-            "plan-outdated",
-            what,
-            where=Location(str(folder)),
-            why=why,
-            hint=f"make a new plan: pkgupdate plan {quote(str(folder))}"
-            if is_there
-            else f"give its new path: pkgupdate apply {quote(str(path))} PKG",
-        )
+        hint = plan_again if why else ""  # without a cause, it was already applied
+        if not is_package(folder):
+            hint = f"give its new path: {command('apply', path, 'DIR')}"
+        raise PackageError("plan-outdated", what, where=Location(str(folder)), why=why, hint=hint)
     changes = [FileChange(p, read_file_state(tree, p), after) for p, _, after in files]
-    _check_policy(folder, data.get("policyHash"), changes)
+    _check_policy(folder, data.get("policyHash"), changes, plan_again)
     directory = path_in_repository(folder)
     report = read_report(data, changes, command="plan", directory=directory)
     report = replace(report, shares_folder=bool(site_on_disk(folder).file))

@@ -6,8 +6,8 @@ import re
 from collections.abc import Callable, Iterator
 from contextlib import suppress
 from pathlib import Path
-from shlex import join, quote
 
+from pkgupdate.advice import command, shell_line
 from pkgupdate.document.encoding import decode_lenient, encode_for_file, encode_like_previous
 from pkgupdate.errors import Location, PackageError, PkgUpdateError, PolicyError, UsageError
 from pkgupdate.git.process import Git
@@ -66,8 +66,8 @@ def add_protection(
         target, is_wider = places.resolve_target(words, protected, anyway=anyway)
     except UsageError as error:
         if error.code == "unknown-place" and not error.hint:
-            command = places.protect_command_for_words(words)
-            error.hint = f"to protect it in advance: {command}" if command else _SYNTAX_HINT
+            protect = places.protect_command_for_words(words)
+            error.hint = f"to protect it in advance: {protect}" if protect else _SYNTAX_HINT
         raise
     target = places.replace_indexes_with_keys(target)
     if undeployed:
@@ -125,7 +125,7 @@ def remove_protection(package: Path, words: list[str], note: Note) -> None:
         _require_package(package, "unprotect", *words)
     around = dict(_inherited_protections(package))
     protected = policy.protected if policy else ()
-    listing = f"pkgupdate protect --list --package {quote(str(package))}"
+    listing = command("protect", package, "--list")
     try:
         places = NamedPlaces(package)
         target, _ = places.resolve_target(words, {*protected, *around})
@@ -166,9 +166,9 @@ def suggest_policy_commit(package: Path, title: str, note: Note, *, is_moved: bo
             if Checkout(file.parent).git_status_codes.get(file.name, IGNORED) != IGNORED
         ]
         if policy in files:
-            message = quote(f"{title} in {package.resolve().name}")
+            message = shell_line(f"{title} in {package.resolve().name}")
             git, places = git_prefix_and_paths(files)
-            names = join(places.values())
+            names = shell_line(*places.values())
             is_alone = Git(package).run("diff", "--cached", "--quiet").status == 0
             only = "" if is_alone else f" -- {names}"
             note(f"next: {git} add -- {names} && {git} commit --message {message}{only}")
@@ -181,19 +181,18 @@ def _inherited_protections(package: Path) -> Iterator[tuple[Target, Path]]:
             yield from ((target, policy.path) for target in policy.protected)
 
 
-def _require_package(package: Path, *command: str) -> None:
+def _require_package(package: Path, *words: str) -> None:
     """Require a package; otherwise suggest the same command for a nearby one."""
     try:
         check_package(package)
     except PackageError as error:
         if error.code == "kptfile-missing" and (near := find_updatable_packages(package)):
-            name, first, *rest = command
+            name, first, *rest = words
             if is_package(package / first):
                 near, rest = [package / first], rest or ["PLACE"]
             else:
                 rest = [first, *rest]
-            words = ["pkgupdate", name, "--package", str(near[0]), *rest]
-            error.hint = f"name the package: {join(filter(None, words))}"
+            error.hint = f"name the package: {command(name, near[0], *filter(None, rest))}"
         raise
 
 

@@ -6,8 +6,8 @@ from collections.abc import Callable
 from dataclasses import replace
 from functools import partial
 from pathlib import Path
-from shlex import quote
 
+from pkgupdate.advice import command
 from pkgupdate.document.encoding import decode
 from pkgupdate.errors import PackageError, PkgUpdateError, UsageError
 from pkgupdate.git.merge_state import branch_names, describe_sides
@@ -260,7 +260,7 @@ def read_single_plan(path: Path) -> StoredPlan:
         raise UsageError(
             "usage",
             "the plan is for several packages, and a page shows one",
-            hint=f"pkgupdate plan show {quote(str(path))} --format html",
+            hint=command("plan show", path, "--format", "html"),
         )
     return plans[0]
 
@@ -300,7 +300,7 @@ def _stored_protections(plan: Plan, stored: StoredPlan) -> list[Target]:
             "plan-outdated",
             "the plan cannot be reproduced for review",
             why="it was made with other options, or upstream changed",
-            hint="pass the same options as to `plan`, or use `pkgupdate apply` without a review",
+            hint="pass the same options as to `plan`, or apply the plan without a review",
         )
     return found
 

@@ -5,9 +5,9 @@ from __future__ import annotations
 import os
 from collections.abc import Sequence
 from pathlib import Path
-from shlex import quote
 from typing import NamedTuple
 
+from pkgupdate.advice import command
 from pkgupdate.errors import PackageError, UsageError
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.util.package_site import is_package
@@ -57,7 +57,7 @@ def find_targets(words: Sequence[str], *, everywhere: bool = False) -> Targets:
                         f"\n--all{f' {word}' * bool(word)} takes every package of the repository"
                     )
                 raise
-            refuse_part_of_parent(root)
+            refuse_part_of_parent(root, ref)
         for package in inside or [root]:
             known, by = found.setdefault(package.resolve(), (PackageTarget(package, ref), word))
             if known.ref != ref:
@@ -141,9 +141,7 @@ def default_plan_path() -> Path | None:
 
 def apply_plan_command(path: Path) -> str:
     """Return the command that applies a stored plan."""
-    return (
-        "pkgupdate apply" if path == default_plan_path() else f"pkgupdate apply {quote(str(path))}"
-    )
+    return command("apply", None if path == default_plan_path() else path)
 
 
 def _find_packages_in(folder: Path) -> list[Path]:

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 from pathlib import Path
-from shlex import join, quote
 
+from pkgupdate.advice import command, shell_line
 from pkgupdate.errors import ApplyError
 from pkgupdate.git.commit import undo_update
 from pkgupdate.git.process import Git
@@ -50,16 +50,14 @@ def undo_package(
     site = owner.site
     show([site.stored_name(path) for path in paths])
     for target in protected:
-        words = join(
-            ["pkgupdate", "unprotect", "--package", str(package), *str(target).split(" ", 1)]
-        )
-        note(f"note: still protected: {target}; to remove it: {words}")
+        unprotect = command("unprotect", package, *str(target).split(" ", 1))
+        note(f"note: still protected: {target}; to remove it: {unprotect}")
     if protected:
         suggest_policy_commit(package, "Add a protection", note)
     git = Git(package)
     owned = [path for path in map(Path, owner.paths) if path.exists()]
-    command, places = git_prefix_and_paths(owned or [package])
-    if not (paths and command):
+    git_words, places = git_prefix_and_paths(owned or [package])
+    if not (paths and git_words):
         return
     paths = [f":(literal){path.resolve()}" for path in owned] if owner.listed else ["."]
     paths += (f":(exclude){site.stored_name(name)}" for name in POLICY_FILES if protected)
@@ -67,10 +65,10 @@ def undo_package(
     is_changed, is_staged = (
         git.run(*differs, of, "--", *paths).status for of in ("HEAD", "--cached")
     )
-    place = join(places.values())
+    place = shell_line(*places.values())
     if is_changed == is_staged == 1:
-        message = quote(f"Revert the update of {package.resolve().name}")
-        note(f"next: {command} commit --message {message} -- {place}")
+        message = shell_line(f"Revert the update of {package.resolve().name}")
+        note(f"next: {git_words} commit --message {message} -- {place}")
     elif is_staged == 1:
-        look = f"{command} diff --cached -- {place}"
+        look = f"{git_words} diff --cached -- {place}"
         note(f"note: other changes are still staged: {look}")

@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
-import shlex
 from collections.abc import Sequence
 from dataclasses import dataclass, field, replace
 from functools import partial
 from pathlib import Path
 from typing import TYPE_CHECKING
 
+from pkgupdate.advice import command, update_of_several
 from pkgupdate.errors import PkgUpdateError, UsageError
 from pkgupdate.journal.stopped_walk import save_walk_progress
 from pkgupdate.merge.decisions import Choices
@@ -68,8 +68,11 @@ class PackageUpdates:
         collided = [plan.root for plan in self._written.values() if plan.collisions]
         steps = next_steps(changed, commits=commits, collided=collided) if changed else ()
         if self._outdated and self.targets.are_many:
-            newest = ["--all", "@latest"] if everywhere else [f"{r}@latest" for r in self._outdated]
-            steps += (f"pkgupdate update {shlex.join(newest)}   # newer versions exist",)
+            if everywhere:
+                newest = command("update --all", None, "@latest")
+            else:
+                newest = update_of_several((root, "latest") for root in self._outdated)
+            steps += (f"{newest}   # newer versions exist",)
         return steps
 
     def single_step_inputs(
@@ -139,7 +142,9 @@ class PackageUpdates:
         if is_written := not (self.dry_run or error or plan.is_empty):
             self._written[str(root)] = plan
         steps = () if self.targets.are_many else self.next_steps()
-        steps += keep_functions_hint(root, ref, plan.collisions, is_written=is_written)
+        steps += keep_functions_hint(
+            root, ref, plan.collisions, is_written=is_written, is_committed=self.commit
+        )
         report = report_plan(
             "update",
             plan,

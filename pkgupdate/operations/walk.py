@@ -6,9 +6,9 @@ from collections.abc import Callable, Iterator
 from contextlib import nullcontext
 from functools import partial
 from pathlib import Path
-from shlex import quote
 from typing import NamedTuple
 
+from pkgupdate.advice import command, shell_line
 from pkgupdate.errors import ApplyError, PkgUpdateError, UsageError
 from pkgupdate.git.commit import check_commit
 from pkgupdate.history.function_replay import ReplayOutcome
@@ -71,7 +71,7 @@ def abort_walks(targets: Targets) -> Iterator[str]:
 def _abort_summary(root: Path, back: AbortResult) -> Iterator[str]:
     if back.stays:
         yield f"{root}: files restored; the commits stay because some change other files"
-        yield f"next: git commit -- {quote(str(root))}"
+        yield f"next: git commit -- {shell_line(root)}"
     else:
         yield f"{root}: walk aborted; removed {count(back.steps, 'commit')}"
     for commit, subject in back.others:
@@ -81,12 +81,12 @@ def _abort_summary(root: Path, back: AbortResult) -> Iterator[str]:
 def _refuse_if_walk_stopped(root: Path) -> None:
     """Raise ApplyError `walk-unfinished` if a walk of the package has stopped."""
     if walk := load_stopped_walk(root):
-        again = f"pkgupdate update {quote(str(root))}"
+        again = command("update", root)
         raise ApplyError(
             "walk-unfinished",
             f"a walk of {root} is already in progress",
             why=f"{count(len(walk.made), 'commit')} made, {count(walk.left, 'step')} to go",
-            hint=f"resume it: {again} --continue\nabort it: {again} --abort",
+            hint=f"resume it: {again} --continue\nor revert its commits: {again} --abort",
         )
 
 
@@ -159,7 +159,7 @@ def update_stepwise(
             raise UsageError(
                 "usage",
                 "the walk was interrupted between steps, so there is no step to skip",
-                hint=f"pkgupdate update {quote(str(root))} --continue",
+                hint=command("update", root, "--continue"),
             )
         require_clean_work_tree(Checkout(root), allow_dirty=settings.allow_dirty, is_update=True)
         ui.show_task(f"fetching the upstream history of {root}")
@@ -221,10 +221,10 @@ def _choose_target(
     )
     copy = LocalPackage(root, fetch_history=opened.run.fetch_history)
     package = examined_root(package, copy, settings, request, opened)
-    if mismatch := describe_copy(package.copy, kptfile.require_lock(), str(root)):
+    if mismatch := describe_copy(package.copy, kptfile.require_lock(), root):
         # Each of the commits up to the release that runs would be a step back.
-        command = mismatch.command if mismatch.is_moved else f"{mismatch.command} --no-walk"
-        raise mismatch._replace(command=command).as_error()
+        remedy = mismatch.command if mismatch.is_moved else f"{mismatch.command} --no-walk"
+        raise mismatch._replace(command=remedy).as_error()
     return choose_for_root(upstream, package, VersionRequest(request.ref), settings, request)
 
 
@@ -250,29 +250,30 @@ def _squash_notes(walk: Walk) -> list[str]:
 def _walk_stopped_error(root: Path, walk: Walk) -> PkgUpdateError:
     step, report = walk.steps[-1], walk.reports[-1]
     found = report.items_of_kind(Kind.COLLISION)
-    again = f"pkgupdate update {quote(str(root))}"
+    again = command("update", root)
+    other_ways = f"skip this step: {again} --skip\nrevert the walk's commits: {again} --abort"
     if error := fatal_warning_error(report.warnings):
         error.what = f"a warning stopped the walk before {step.commit[:7]}"
-        error.hint = f"{again} --continue --no-fail-on-warning, or --skip, or --abort"
+        error.hint = f"accept it: {again} --continue --no-fail-on-warning\n{other_ways}"
         return error
     return PkgUpdateError(
         "walk-stopped",
         f"the walk stopped before {step.commit[:7]} {printable(step.subject)}: "
         f"{count(len(found), 'collision')}",
         why=f"in {', '.join(dict.fromkeys(printable(item.decision.file) for item in found))}",
-        hint=f"decide: {again} --continue --on-conflict upstream, local or ask\n"
-        f"skip this step: {again} --skip\n"
-        f"abort the walk: {again} --abort",
+        hint=f"decide each: {again} --continue --on-conflict ask\n"
+        f"keep your values: {again} --continue --on-conflict local\n"
+        f"replace your values: {again} --continue --on-conflict upstream\n{other_ways}",
     )
 
 
 def _next_steps(root: Path, walk: Walk, *, is_finished: bool) -> Iterator[str]:
-    made, name = sum(bool(step.made) for step in walk.steps), quote(str(root))
+    made = sum(bool(step.made) for step in walk.steps)
     if made:
-        yield f"git log --patch -{made} -- {name}"
-        yield f"pkgupdate undo --walk {name}   # reverts all steps; without --walk, the last"
+        yield f"git log --patch -{made} -- {shell_line(root)}"
+        yield f"{command('undo --walk', root)}   # reverts all steps; without --walk, the last"
     if not is_finished and walk.steps[-1].outcome != StepOutcome.COLLIDED:
-        yield f"pkgupdate update {name} --continue"
+        yield command("update", root, "--continue")
 
 
 def _make_step_resolver(

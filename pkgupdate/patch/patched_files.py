@@ -86,7 +86,7 @@ def _read_patch(data: Data, name: str) -> FilePatch:
             "patch-hidden",
             "the patch contains the placeholder `(hidden)` instead of a value",
             where=Location(name, resource=str(resource_identity(target) or "")),
-            hint="make it with `pkgupdate diff --format patches --show-secrets`",
+            hint="make it again, and add --show-secrets to the `diff` command",
         )
     identity = resource_identity(target)
     return FilePatch(data, identity if path or (identity and identity.is_named) else None, path)

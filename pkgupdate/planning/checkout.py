@@ -8,7 +8,6 @@ upstream has it.
 from __future__ import annotations
 
 import os
-import shlex
 from collections.abc import Callable, Iterable, Iterator, Mapping, Set
 from contextlib import contextmanager, suppress
 from dataclasses import replace
@@ -16,6 +15,7 @@ from functools import cached_property
 from pathlib import Path
 from typing import TYPE_CHECKING, Final
 
+from pkgupdate.advice import shell_line
 from pkgupdate.errors import Location, PackageError, PkgUpdateError
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.merge.sides import Sides
@@ -154,6 +154,12 @@ class Checkout:
         # A branch without commits has no HEAD.
         return self._run_git("rev-list", "--ignore-missing", "HEAD", "--", *places).decode().split()
 
+    def is_shallow(self) -> bool:
+        """Return whether the clone lacks older commits."""
+        if not self.repository:
+            return False
+        return self._run_git("rev-parse", "--is-shallow-repository").strip() == b"true"
+
     def committed_content(self, revision: str, name: str) -> bytes | None:
         """Return a file's stored content; None if the revision or the file does not exist."""
         with suppress(PackageError):
@@ -212,7 +218,7 @@ class Checkout:
         listing = self._run_git("ls-files", "-z", "--full-name", "--stage", "--", ":(top)")
         links = (line.partition(b"\t")[2] for line in listing.split(b"\0") if line[:6] == b"160000")
         submodule = next((path for path in map(os.fsdecode, links) if path in around), "")
-        return f"git submodule update --init {shlex.quote(submodule)}" if submodule else ""
+        return f"git submodule update --init {shell_line(Path(submodule))}" if submodule else ""
 
     def sides_in_stored_form(self, directory: str, sides: Sides[Tree]) -> Sides[Tree]:
         """Return the three trees of a package, with local files in Git's stored form."""
@@ -446,7 +452,9 @@ class Checkout:
             return (git or self._git_gateway).run(*arguments, stdin=stdin).stdout
         except GitFailure as e:
             assert self.repository
-            trust = f"git config --global --add safe.directory {self.repository[0]}"
+            trust = (
+                f"git config --global --add safe.directory {shell_line(str(self.repository[0]))}"
+            )
             raise PackageError(
                 "git-failed",
                 f"cannot read the Git status of {self._root}",

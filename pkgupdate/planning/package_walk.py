@@ -16,6 +16,7 @@ from __future__ import annotations
 from functools import partial
 from typing import Final, NamedTuple, TypeAlias
 
+from pkgupdate.advice import readdress, subpackage
 from pkgupdate.errors import Location, PackageError, PkgUpdateError
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.kptfile import (
@@ -106,9 +107,13 @@ class NestedPackages:
             raise PackageError("too-many-packages", f"there are more than {MAX_PACKAGES} packages")
         follows = self._planner.kptfile(directory).require_upstream()
         left_out = partial(self._excluded_subpackages, directory, follows)
-        plan = self._planner.fetch_and_merge(
-            directory, ref=ref, strategy=strategy, left_out=left_out
-        )
+        try:
+            plan = self._planner.fetch_and_merge(
+                directory, ref=ref, strategy=strategy, left_out=left_out
+            )
+        except PkgUpdateError as error:
+            error.hint = readdress(error.hint, subpackage(directory))
+            raise
         self.plans.append(plan)
         # An adopted file does not own the folders beside it.
         if self._recurse and not self._planner.kptfile(directory).listed_files:

@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Mapping
 from contextlib import suppress
 from pathlib import Path
-from shlex import quote
 from typing import NamedTuple, TypeAlias
 
+from pkgupdate.advice import command
 from pkgupdate.errors import ApplyError, PkgUpdateError
 from pkgupdate.journal.journal import undo_changes
 from pkgupdate.kptfile import KPTFILE, is_kptfile
@@ -57,11 +57,13 @@ def find_last_update(root: Path, now: Tree) -> UpdateRecord:
             return UpdateRecord(checkout.changes_to_restore(f"{commit}^"), commit)
     if keeps_locks:
         return UpdateRecord(changes)
+    hint = f"check for a newer version: {command('outdated', root)}"
+    if checkout.is_shallow():
+        hint = "this clone is shallow; fetch the history: git fetch --unshallow"
     raise ApplyError(
         "nothing-to-choose",
         f"there is no update of {root} to revisit, in the journal or in Git history",
-        hint="in a shallow clone: git fetch --unshallow\n"
-        f"check for a newer version: pkgupdate outdated {quote(str(root))}",
+        hint=hint,
     )
 
 

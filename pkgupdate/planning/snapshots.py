@@ -7,6 +7,7 @@ from contextlib import suppress
 from functools import partial
 from typing import Final, NamedTuple
 
+from pkgupdate.advice import PKG, REF, command
 from pkgupdate.document.encoding import decode, decode_lenient
 from pkgupdate.errors import Location, PackageError, UpstreamError
 from pkgupdate.kptfile import ATTRIBUTES_FILE, BASE_FILE, GENERATED_BASE, KPTFILE
@@ -258,7 +259,8 @@ def _upstream_files(
     if new and is_first_fetch and download.helm:
         text = (
             "applying this over a live Helm release replaces its generated values. To keep them, "
-            "save `helm get manifest RELEASE` in the folder, and run `pkgupdate adopt --chart`"
+            "save `helm get manifest RELEASE` in a new folder instead, and adopt that: "
+            + command("adopt", "DIR", "--chart", "CHART@VERSION")
         )
         notes.append(NamedNote(Note.LIVE_RELEASE_HAS_OTHER_VALUES, text))
     return files, _Findings(notes, warnings)
@@ -303,8 +305,8 @@ def store_new_merge_base(workspace: Workspace, snapshot: Snapshot) -> None:
                 "the result needs a secret value that was changed or removed locally",
                 where=Location(path),
                 why="the stored base has only a digest of that value",
-                hint="generate new values with `update --rotate`; to revise a finished update, "
-                "undo it and run it again",
+                hint=f"`{command('update', PKG, '--rotate', ref=REF)}` replaces all generated "
+                "values; to revise a finished update, undo it and run it again",
             )
     kptfile = read_kptfile(workspace.read(KPTFILE))
     if BASE_FILE not in workspace and ATTRIBUTES_FILE not in workspace:

@@ -9,6 +9,7 @@ from functools import cache, partial
 from pathlib import Path
 from typing import TYPE_CHECKING, Final, Protocol, cast
 
+from pkgupdate.advice import PKG, command
 from pkgupdate.errors import Location, PackageError, UpstreamError, UsageError
 from pkgupdate.kptfile.kptfile import Kptfile
 from pkgupdate.planning.update_options import RunOptions, SourceInput, UpdateRequest
@@ -114,10 +115,11 @@ def fetch_source(
     from pkgupdate.sources.content import read_input
 
     if len(given.paths) not in (1, 2):
+        update = command("update", PKG, "--from", "-", ref=request.ref or "LABEL")
         raise UsageError(
             "usage",
             "a generated package needs one or two --from options",
-            hint="generate | pkgupdate update PKG@LABEL --from -",
+            hint=f"pipe the new output into: {update}",
         )
     first, *others = map(read_input, given.paths)
     return first._replace(second=others[0].files if others else None)

@@ -7,6 +7,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from itertools import groupby
 from typing import Final, NamedTuple, TypeAlias
 
+from pkgupdate.advice import command
 from pkgupdate.document.alignment import align
 from pkgupdate.document.values import MaybeValue, Missing
 from pkgupdate.merge.decisions import Decision, Rule
@@ -209,7 +210,9 @@ def urgency_key(item: Item) -> int:
 def omitted_collisions_hint(report: Report) -> str:
     """Explain where to find the collisions that a report omits."""
     is_done = report.packages and not report.dry_run
-    shown_by = "`pkgupdate choose`" if is_done else "-v, --format json or `review`"
+    shown_by = (
+        f"`{command('choose', report.address)}`" if is_done else "-v, --format json or `review`"
+    )
     return f"more (see {shown_by})"
 
 

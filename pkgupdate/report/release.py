@@ -6,9 +6,10 @@ import glob
 import re
 from collections import Counter, defaultdict
 from collections.abc import Callable, Iterable, Iterator, Sequence
-from shlex import join
+from pathlib import Path
 from typing import Final, NamedTuple
 
+from pkgupdate.advice import command, shell_line
 from pkgupdate.field_paths import format_path
 from pkgupdate.merge.decisions import Kind
 from pkgupdate.merge.protection_targets import protection_target
@@ -162,9 +163,9 @@ class _ReleasePage:
             return ""
         items = []
         for options, copies in parts[:_MAX_COMMANDS]:
-            addresses = join(copy or "." for copy in copies)
-            command = f'for copy in {addresses}; do pkgupdate choose "$copy" {options}; done'
-            items.append(f"- {inline_code(command)}")
+            addresses = shell_line(*map(Path, copies))
+            loop = f'for copy in {addresses}; do {command("choose")} "$copy" {options}; done'
+            items.append(f"- {inline_code(loop)}")
         how = (
             "Run one at this branch's root, then commit and push. `--protect` keeps your value, "
             "and `--on-conflict` decides all collisions of a copy. Without either, `choose` asks."
@@ -181,7 +182,9 @@ def _choose_options(report: Report) -> Iterator[str]:
         if item.winner == "local":
             yield "--on-conflict upstream"
         else:  # a path can contain a secret
-            yield join(["--protect", place]) if redact(place) == place else "--on-conflict local"
+            yield (
+                shell_line("--protect", place) if redact(place) == place else "--on-conflict local"
+            )
 
 
 def _first_word(line: str) -> str:

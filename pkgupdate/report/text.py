@@ -40,7 +40,7 @@ from pkgupdate.report.display import (
     common_prefix_length,
     cut_around_difference,
 )
-from pkgupdate.report.fitting import WIDTH, Page
+from pkgupdate.report.fitting import COPIED, WIDTH, Page
 from pkgupdate.report.grouping import (
     Row,
     Section,
@@ -244,7 +244,7 @@ def warning_lines(warnings: Sequence[MergeWarning], page: Page) -> Iterator[Text
         for text, files in files_by_text(of_check).items():
             where = printable(", ".join(files))
             yield from page.wrap(Text.assemble("    ", (where, "bold"), "  ", text), 6)
-        yield from page.wrap(Text(f"    hint: {printable(hint)}", "dim"), 6)
+        yield from page.wrap(Text(f"    hint: {printable(hint)}", "dim"), 6, COPIED)
 
 
 def _summary_lines(report: Report, page: Page) -> list[str]:
@@ -257,7 +257,7 @@ def _summary_lines(report: Report, page: Page) -> list[str]:
 
 def _wrap_lines(lines: Iterable[str], style: str, page: Page) -> Iterator[Text]:
     for line in lines:
-        yield from page.wrap(Text(line, style), 2)
+        yield from page.wrap(Text(line, style), 2, COPIED)
 
 
 def _render_steps(report: Report, page: Page) -> Iterator[Text]:

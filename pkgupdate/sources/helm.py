@@ -57,6 +57,9 @@ from pkgupdate.util.scratch import scratch_folder
 from pkgupdate.verdict.notes import NamedNote, Note
 
 _ADDRESS = re.compile(r"(\w+://[^@/]+(?:/[^@]*)?|\w[^@/:]*)/([^@/]+)(?:@([^/]*))?")
+_GIT_ADDRESS = re.compile(r"\.git(?:[/@]|$)|\A(?:git@|git://|ssh://|(?:https?://)?github\.com/)")
+_SERVED_FROM_GIT = re.compile(r"/(?:raw|releases)/")
+"""A Git host can serve a Helm repository's index as a raw file or a release asset."""
 _EXACT = re.compile(r"sha\d+:|v?\d+\.\d+\.\d")
 _SOURCE = re.compile(r"\A\s*# Source: [^/\n]+/(.+)")
 _CONTENT = re.compile(r"^[ \t]*[^#\s]", re.MULTILINE)
@@ -79,6 +82,14 @@ def parse_chart(text: str) -> SourceAddress:
     """Parse ``URL/CHART@VERSION``, ``oci://…`` or ``ALIAS/CHART``. An alias becomes its URL."""
     if text.startswith("oci://"):
         return parse_oci(text)._replace(type="helm")
+    if _GIT_ADDRESS.search(text) and not _SERVED_FROM_GIT.search(text):
+        raise_bad_address(
+            text,
+            "it is a Git address, and --chart takes a chart in a Helm repository",
+            "to track the chart's source files, omit --chart\n"
+            "to track its manifests, write https://charts.example.com/CHART@VERSION, "
+            "or pipe `helm template` into --from -",
+        )
     # A host followed by a version looks like credentials, which errors hide.
     if host := re.fullmatch(r"(https?://[\w.-]+(?::\d+)?)/?@(v?\d[\d.]*)", text):
         why = f"it has the version {host[2]}, but no chart name"

@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 from typing import Any, Final
 
+from pkgupdate.advice import command
 from pkgupdate.errors import UsageError
 from pkgupdate.package.tree import FileKind, FileState
 from pkgupdate.package.upstream_paths import check_upstream_paths
@@ -51,7 +52,7 @@ class OciSource:
             layers = data["layers"]
             check_size_limit(sum(layer["size"] for layer in layers), self._url)
             for layer in layers:
-                files |= self._read_layer(layer)
+                files |= self._read_layer(layer, version)
                 check_size_limit(sum(len(state.content) for state in files.values()), self._url)
         except (ValueError, KeyError, TypeError, AttributeError) as error:
             raise bad_content_error(self._url, "is not a Flux or oras artifact") from error
@@ -67,13 +68,13 @@ class OciSource:
         separator = "@" if ":" in version else ":"
         return self._run_oras(f"{separator}{version}", "manifest", "fetch", "--output=-")
 
-    def _read_layer(self, layer: dict[str, Any]) -> Files:
+    def _read_layer(self, layer: dict[str, Any], version: str) -> Files:
         annotations, media_type = layer.get("annotations", {}), layer["mediaType"]
         if media_type == _CHART:
             raise UsageError(
                 "usage",
                 f"{self._url} is a Helm chart",
-                hint="render it with: pkgupdate get --chart ADDRESS@VERSION",
+                hint=f"render it with: {command('get --chart', None, f'{self._url}@{version}')}",
             )
         title = annotations.get(_TITLE, "")
         is_archive = not title or media_type == _FLUX or annotations.get(_UNPACK) == "true"

@@ -8,6 +8,7 @@ from contextlib import suppress
 from functools import cache
 from typing import Any, NoReturn
 
+from pkgupdate.advice import PKG, REF, command
 from pkgupdate.errors import UpstreamError
 from pkgupdate.package.tree import blob_id
 from pkgupdate.secrets.printable import printable
@@ -135,7 +136,7 @@ class VersionList(Upstream):
         raise UpstreamError(
             "no-history",
             "this needs upstream's commits, but the package does not follow a Git repository",
-            hint="update in one step, or compare versions with: pkgupdate diff PKG@VERSION",
+            hint="update in one step, or compare versions with: " + command("diff", PKG, ref=REF),
         )
 
     # Every other method of `Upstream` reaches Git through one of these.

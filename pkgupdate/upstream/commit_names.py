@@ -6,6 +6,7 @@ import contextlib
 from collections.abc import Iterable, Mapping
 from types import MappingProxyType
 
+from pkgupdate.advice import PKG, command
 from pkgupdate.errors import UpstreamError
 from pkgupdate.secrets.printable import printable
 from pkgupdate.upstream.cache import CacheDamaged
@@ -100,7 +101,8 @@ class CommitNames(CachedRepository):
             "ref-unknown",
             f"'{printable(name)}' is not a commit id",
             why="" if branch == name else f"{self.repo} has no branch '{printable(branch)}'",
-            hint="name the version that was fetched: pkgupdate update PACKAGE --original REF",
+            hint="name the version that was fetched: "
+            + command("update", PKG, "--original", "TAG"),
         )
 
     def _expand_short_id(self, short: str) -> str:

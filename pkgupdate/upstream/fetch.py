@@ -11,6 +11,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Mapping
 from typing import Final
 
+from pkgupdate.advice import PKG, command
 from pkgupdate.errors import UpstreamError
 from pkgupdate.upstream.cache import Cache
 from pkgupdate.upstream.failures import refuses_clone_filter, refuses_fetch_by_id
@@ -278,6 +279,7 @@ def commit_gone_error(commit: str, repo: str) -> UpstreamError:
         f"commit {commit[:12]} is not in {repo} any more",
         why="a branch was rewritten or a tag was moved, and the server has dropped the commit",
         hint="if this is the package's locked commit, specify another version with the same "
-        "content:\npkgupdate update PACKAGE --original REF (or set upstreamLock.git.commit)\n"
+        f"content:\n{command('update', PKG, '--original', 'TAG')}\n"
+        "or set upstreamLock.git.commit\n"
         "or let upstream win wherever files differ: --accept-upstream",
     )

@@ -8,9 +8,9 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Mapping, Sequence
 from pathlib import PurePosixPath
-from shlex import quote
 from typing import Final, NamedTuple
 
+from pkgupdate.advice import PKG, REF, command
 from pkgupdate.errors import UpstreamError
 from pkgupdate.secrets.printable import printable
 from pkgupdate.upstream.successors import (
@@ -38,9 +38,15 @@ class AmbiguousMove(UpstreamError):
             "directory-missing",
             f"there is no {printable(path)} at {commit[:12]}, and its successor is unclear",
             why="\n".join(["the candidates are:", *lines]),
-            hint=f"choose one with: update --moved {printable(quote(path))}=CANDIDATE",
+            hint=f"choose one with: {move_command([(path, 'CANDIDATE')])}",
         )
         self.path, self.candidates = path, candidates
+
+
+def move_command(moves: Iterable[tuple[str, str]]) -> str:
+    """Return the command that repeats an update, given the old and the new upstream paths."""
+    options = (word for old, new in moves for word in ("--moved", f"{old}={new}"))
+    return command("update", PKG, *options, ref=REF)
 
 
 def removed_files_error(moves: Sequence[AmbiguousMove], commit: str) -> UpstreamError:
@@ -49,15 +55,16 @@ def removed_files_error(moves: Sequence[AmbiguousMove], commit: str) -> Upstream
     for move in moves:
         lines.append(f"{printable(move.path)}; the candidates are:")
         lines += (f"  {_describe_candidate(each)}" for each in move.candidates[:_SHOWN])
-    removals = " ".join(f"--moved {printable(quote(move.path))}=" for move in moves)
+    removals = move_command((move.path, "") for move in moves)
     error = moves[0]
     if len(moves) > 1:
         error.what = (
             f"{len(moves)} tracked files are gone at {commit[:12]}, with unclear successors"
         )
         error.why = "\n".join(lines)
-        error.hint = "choose a successor with: update --moved FILE=CANDIDATE"
-    error.hint += f"\nif upstream deleted {'it' if len(moves) == 1 else 'them'}: update {removals}"
+        error.hint = f"choose a successor with: {move_command([('FILE', 'CANDIDATE')])}"
+    them = "it" if len(moves) == 1 else "them"
+    error.hint += f"\nif upstream deleted {them}, delete {them} here too: {removals}"
     return error
 
 

@@ -5,7 +5,6 @@ from __future__ import annotations
 import contextlib
 import stat
 from collections.abc import Callable, Hashable, Iterable, Mapping, Set
-from shlex import quote
 
 from pkgupdate.errors import UpstreamError
 from pkgupdate.secrets.printable import printable
@@ -397,8 +396,10 @@ class Upstream(CommitGraph):
 
 
 def _removed_path_hint(path: str) -> str:
+    from pkgupdate.upstream.moves import move_command
+
     return (
-        f"if upstream moved it: update --moved {printable(quote(path))}=/NEW\n"
+        f"if upstream moved it: {move_command([(path, '/NEW')])}\n"
         "if upstream now publishes only a chart or a download, remove the Kptfile and adopt that\n"
         "to stay on this minor version, add `range: patch` to the package's policy"
     )

@@ -67,6 +67,16 @@ def test_a_missing_extra_is_installed_as_pkgupdate_was(tmp_path, monkeypatch, ma
 
 
 @pytest.mark.parametrize(
+    ("version", "library"), [((3, 13), "starlark-go"), ((3, 14), "'starlark-go>=1.1.0rc1'")]
+)
+def test_a_library_is_named_as_this_python_can_install_it(monkeypatch, version, library):
+    monkeypatch.setattr(sys, "version_info", version)
+    hint = install_hint("starlark-go")
+    monkeypatch.undo()
+    assert hint.endswith(f" {library}")
+
+
+@pytest.mark.parametrize(
     ("typed", "meant"),
     [("1.13.0", "web-chart-1.13.0"), ("0.13", "v0.13.0, v0.13.1"), ("mian", "main")],
 )

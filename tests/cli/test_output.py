@@ -104,7 +104,7 @@ def test_long_errors_wrap_without_splitting_commands(
         "        track them with:",
         "            pkgupdate adopt . REPO.git/PATH",
         "        or fetch a package with:",
-        "            pkgupdate get REPO.git/DIRECTORY@REF",
+        "            pkgupdate get REPO.git/DIRECTORY@VERSION",
         "  more: pkgupdate explain kptfile-missing",
     ]
 

@@ -219,7 +219,7 @@ def test_a_first_update_that_would_fail_is_not_announced(cluster, monkeypatch):
     commit_files(cluster, {"shop/all.yaml": shop("v1.1.0"), "own/a.yaml": resource("own")})
     monkeypatch.setenv("PKGUPDATE_MINIMUM_RELEASE_AGE", "0")
     output = " ".join(cluster.ok(*SETUP).split())
-    assert "unknown: v1.2.0 no longer has /p/one.yaml; `update` looks" in output
+    assert "unknown: v1.2.0 no longer has /p/one.yaml; an update looks" in output
     assert "No copy was recognized in 1 folder" in output
 
 

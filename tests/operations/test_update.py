@@ -256,7 +256,7 @@ def test_plan_for_a_non_package_folder_is_refused(run: Run, shop: Path, tmp_path
     (shop / "Kptfile").unlink()
     outcome = run("apply", plan)
     assert outcome.code == 3
-    assert "it has no Kptfile" in outcome.err and f"pkgupdate apply {plan} PKG" in outcome.err
+    assert "it has no Kptfile" in outcome.err and f"pkgupdate apply {plan} DIR" in outcome.err
 
 
 @pytest.mark.parametrize("name", ["web.yaml", "namespace.yaml", "new.yaml"])

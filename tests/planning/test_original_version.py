@@ -68,7 +68,7 @@ def test_nothing_is_merged_without_a_base(root: Path, how: str) -> None:
         update(root)
     assert caught.value.code == SPOILT[how]
     if how != "no repo":
-        assert "--original REF" in caught.value.hint and "--accept-upstream" in caught.value.hint
+        assert "--original " in caught.value.hint and "--accept-upstream" in caught.value.hint
     assert snapshot(root) == before
 
 

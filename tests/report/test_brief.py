@@ -577,8 +577,8 @@ def test_image_collisions_are_shown_before_text_collisions() -> None:
     assert "e.org/web:3" in text and "b0" in text and "b999" not in text
     assert "more (see -v, " in text
     package = PackageRecord("", "p", "r", "", "resource-merge", "v1", "a", "v2", "b")
-    text = render_markdown(replace(report, packages=(package,)))
-    assert "more (see `pkgupdate choose`)" in text
+    text = render_markdown(replace(report, packages=(package,), directory="apps/p"))
+    assert "more (see `pkgupdate choose apps/p`)" in text
 
 
 def test_markdown_limits_the_listed_files_and_commits() -> None:

@@ -401,7 +401,7 @@ def test_unprotect_accepts_a_removed_location(run: Run, web: Path) -> None:
     text = (web / "web.yaml").read_text()
     (web / "web.yaml").write_text(text.replace("name: A", "name: B"))
     unknown = run("unprotect", "-p", web, *words[:3], "C")
-    assert (unknown.code, "protect --list" in unknown.err) == (2, True)
+    assert (unknown.code, " --list" in unknown.err) == (2, True)
     assert run("unprotect", "-p", web, *words).code == 0
     assert run("protect", "-p", web, "--list").err == "nothing is protected\n"
 

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import json
-import shlex
 from collections.abc import Iterator
 from enum import StrEnum
 from functools import partial
@@ -13,6 +12,7 @@ from typing import Annotated, Any
 import typer
 
 from pkgupdate.adoption.base import Candidate
+from pkgupdate.advice import command, shell_line
 from pkgupdate.cli import console
 from pkgupdate.cli.options import RememberOption, package_settings, run_options
 from pkgupdate.cli.source_options import ChartOption, source_input
@@ -95,14 +95,14 @@ def adopt(
     if scan:
         if address or chart or original or whole_folder:
             raise UsageError(
-                "usage", "--scan takes only a folder", hint="pkgupdate adopt --scan [DIR]"
+                "usage", "--scan takes only a folder", hint=command("adopt --scan", path)
             )
         _print_scan(
             context, path or Path(), form, dry_run, adopts=adopt_all or remember, remember=remember
         )
         return
     if adopt_all:
-        raise UsageError("usage", "--all needs --scan", hint="pkgupdate adopt --scan --all [DIR]")
+        raise UsageError("usage", "--all needs --scan", hint=command("adopt --scan --all", path))
     if path is None:
         raise UsageError(
             "usage",
@@ -192,7 +192,8 @@ def _report_lines(found: Adoption, dry_run: bool, remember: bool) -> Iterator[st
     yield "\n" + console.style(f"Local changes: {size}", "title")
     lines = list(difference_lines(found.local_changes, console.style))
     if len(lines) > _MAX_LINES and not console.is_verbose():
-        lines[_MAX_LINES:] = [f"… {len(lines) - _MAX_LINES} more lines; `pkgupdate diff` shows all"]
+        shown_by = "-v" if dry_run else f"`{command('diff', found.root)}`"
+        lines[_MAX_LINES:] = [f"… {len(lines) - _MAX_LINES} more lines; {shown_by} shows all"]
     yield from (console.wrap_for_terminal(f"  {line}") for line in lines)
     if dry_run:
         yield "\nNothing was written. To record this base, run the command without --dry-run."
@@ -202,11 +203,10 @@ def _report_lines(found: Adoption, dry_run: bool, remember: bool) -> Iterator[st
     git, places = git_prefix_and_paths([folder])
     if git:
         paths = [*(change.path for change in found.changes), *found.files] if found.files else [""]
-        unique = dict.fromkeys(str(Path(places[folder], site.stored_name(path))) for path in paths)
-        names = printable(shlex.join(unique))
+        names = shell_line(*dict.fromkeys(Path(places[folder], site.stored_name(p)) for p in paths))
         yield f"next: {git} add -- {names} && {git} commit --message 'Track upstream'"
     option = " --remember" if found.rules and not remember else ""
-    yield f"next: {printable(found.update_command)}{option}"
+    yield f"next: {found.update_command}{option}"
 
 
 def _report_json(found: Adoption, dry_run: bool, remember: bool) -> dict[str, Any]:

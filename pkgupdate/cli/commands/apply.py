@@ -6,11 +6,11 @@ from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from dataclasses import replace
 from pathlib import Path
-from shlex import quote
 from typing import Annotated
 
 import typer
 
+from pkgupdate.advice import shell_line
 from pkgupdate.cli import output
 from pkgupdate.cli.completion import complete_package
 from pkgupdate.cli.options import (
@@ -65,7 +65,7 @@ def apply(
     has_changes = any(each.changes for each in stored)
     proposal: tuple[str, ...] = (apply_plan_command(plan),) if dry_run and has_changes else ()
     steps = proposal
-    clean = f"rm {quote(str(plan))}   # the plan was applied"
+    clean = f"{shell_line('rm', plan)}   # deletes the plan, which was applied"
     for folder, report in ((each.folder, each.report) for each in stored):
         policy = load_settings(context, folder).policy()  # the plan may change the settings
         error = fatal_warning_error(apply_warning_rules(report.warnings, policy))

@@ -85,7 +85,11 @@ def choose(
     if changes and last.commit:
         steps = suggest_commit_commands(root, last)
     elif changes:
-        steps = next_steps({root: [*plan.changes, *changes]}, has_undo=can_undo(root))
+        steps = next_steps(
+            {root: [*plan.changes, *changes]},
+            has_undo=can_undo(root),
+            undone="the update and your answers",
+        )
     report = make_report("choose", plan.decisions, changes, notes=notes, next_steps=steps)
     chosen = tuple(item for item in report.items if item.decision.key in answers)
     output.print_report(replace(report, items=chosen), form)

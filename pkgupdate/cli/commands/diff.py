@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, Annotated, Final, NamedTuple
 
 import typer
 
+from pkgupdate.advice import fill_in
 from pkgupdate.cli import console
 from pkgupdate.cli.options import (
     AllOption,
@@ -153,6 +154,7 @@ def diff(
             except PkgUpdateError as error:
                 if not targets.are_many:
                     raise
+                fill_in(error, *target)
                 found[str(target.root)] = error
     if pages:
         from pkgupdate.review.page import render_pages

@@ -8,6 +8,7 @@ from typing import Annotated, Any
 
 import typer
 
+from pkgupdate.advice import command
 from pkgupdate.cli import console
 from pkgupdate.cli.resource_files import list_resources, read_text, readable_files
 from pkgupdate.document.encoding import encode_for_file
@@ -134,7 +135,8 @@ def _read_single_document(name: str) -> Map:
             "one-resource",
             "the file must hold one resource",
             where=Location(name),
-            hint="split it, or compare packages with `pkgupdate diff --format patches`",
+            hint="split it; for a package's local changes, run: "
+            + command("diff", "DIR", "--format", "patches"),
         )
     return data
 

@@ -7,6 +7,7 @@ from typing import Annotated
 
 import typer
 
+from pkgupdate.advice import command
 from pkgupdate.cli import console
 from pkgupdate.cli.completion import complete_package
 from pkgupdate.cli.options import warn_if_interrupted
@@ -69,7 +70,8 @@ def protect(
         raise UsageError(
             "usage",
             "the resource to protect is missing",
-            hint="pkgupdate protect RESOURCE PATH, or protect --list",
+            hint=f"{command('protect', package, 'RESOURCE', 'PATH')}\n"
+            f"or list the protections: {command('protect', package, '--list')}",
         )
 
 

@@ -61,13 +61,16 @@ def render(
         is_written = not dry_run and not refusal
         if is_written:
             apply_changes(root, done.changes)
+    steps: tuple[str, ...] = ()
+    if done.changes and is_written:
+        steps = next_steps({root: done.changes}, undone="the render")
     report = make_report(
         "render",
         (),
         done.changes,
         notes=[*notes, *done.notes],
         warnings=warnings,
-        next_steps=next_steps({root: done.changes}) if done.changes and is_written else (),
+        next_steps=steps,
         dry_run=not is_written,
         standing="" if warnings else "already rendered.",
         root=root,

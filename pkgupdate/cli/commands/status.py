@@ -5,11 +5,11 @@ from __future__ import annotations
 from collections.abc import Sequence
 from enum import StrEnum
 from pathlib import Path
-from shlex import join
 from typing import TYPE_CHECKING, Annotated
 
 import typer
 
+from pkgupdate.advice import update_of_several
 from pkgupdate.cli import console
 from pkgupdate.cli.completion import complete_package
 from pkgupdate.cli.options import (
@@ -101,34 +101,26 @@ def outdated(
     console.print_result(text)
     behind = [s for s in found if s.is_behind and not (s.copy.missing or s.is_only_restored)]
     if form is StatusFormat.TEXT and behind:
-        if any(status.next_minor for status in behind):
-            by_steps = _suggest_update_command(behind, takes_one_step=True)
-            console.print_note(f"next: {by_steps}   # one minor version at a time")
-        console.print_note(f"next: {_suggest_update_command(behind)}")
+        if by_steps := [(s.root, s.next_minor) for s in behind if s.next_minor]:
+            console.print_note(f"next: {_update_step(by_steps, 'one minor version at a time')}")
+        console.print_note(f"next: {_update_step([(s.root, _ref_to_suggest(s)) for s in behind])}")
     return _exit_code(found, wanted=exit_code and any(s.is_behind for s in found))
 
 
-def _suggest_update_command(
-    behind: Sequence[PackageStatus], *, takes_one_step: bool = False
-) -> str:
-    """Suggest the command that updates these packages to their newest versions."""
+def _update_step(targets: Sequence[tuple[Path, str | None]], *remarks: str) -> str:
+    """Suggest the command that updates these packages, or the first few of many."""
     from pkgupdate.operations.next_steps import FEW
 
-    if takes_one_step:
-        behind = [status for status in behind if status.next_minor][:FEW]
-    roots = [status.root if len(behind) <= FEW else Path("PKG") for status in behind]
-    refs = [f"@{s.next_minor}" if takes_one_step else _ref_to_suggest(s) for s in behind]
-    words = [
-        f"{'' if ref and root == Path() else root}{ref}"
-        for root, ref in zip(roots, refs, strict=True)
-    ]
-    return join(["pkgupdate", "update", *dict.fromkeys(words)])
+    if len(targets) > FEW:
+        remarks += (f"the first {FEW} of {len(targets)} packages",)
+    update = update_of_several(targets[:FEW])
+    return f"{update}   # {'; '.join(remarks)}" if remarks else update
 
 
-def _ref_to_suggest(status: PackageStatus) -> str:
+def _ref_to_suggest(status: PackageStatus) -> str | None:
     if status.copy.overwritten:
-        return f"@{status.copy.overwritten.ref}"
-    return "@latest" if status.is_fixed and not status.settings.range else ""
+        return status.copy.overwritten.ref
+    return "latest" if status.is_fixed and not status.settings.range else None
 
 
 def _collect_statuses(

@@ -9,6 +9,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from enum import Enum
 
+from pkgupdate.advice import PKG, command
 from pkgupdate.errors import Location, WriteCheckError
 
 _BOM = "\ufeff"
@@ -219,5 +220,5 @@ def write_check_error(path: str, why: str) -> WriteCheckError:
         where=Location(path),
         why=why,
         hint="this is a bug in pkgupdate, please report it; as a workaround, "
-        "`pkgupdate protect FILE` leaves the file out of updates",
+        f"`{command('protect', PKG, path)}` leaves the file out of updates",
     )

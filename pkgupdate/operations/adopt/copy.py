@@ -7,12 +7,12 @@ import os
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
-from shlex import quote
 from typing import Final
 
 from pkgupdate.adoption.base import Candidate
 from pkgupdate.adoption.features import FeatureReader, is_manifest
 from pkgupdate.adoption.revisions import sample_evenly
+from pkgupdate.advice import command
 from pkgupdate.customize.inference import infer_rules
 from pkgupdate.customize.trees import customized_tree
 from pkgupdate.errors import PackageError, UsageError
@@ -137,7 +137,7 @@ class LocalCopy:
             raise PackageError(
                 "base-not-found",
                 f"{path} has no files to adopt",
-                hint="fetch a new copy with: pkgupdate get",
+                hint=f"fetch a new copy with: {command('get', None, 'REPO.git/PATH@VERSION')}",
             )
 
     def planned_files(self, base: Tree) -> Tree:
@@ -202,14 +202,16 @@ class LocalCopy:
             store_rules(self.workspace, "", rules)
         lock = kptfile.require_lock()
         is_pinned = lock.ref in (lock.commit, candidates[0].tag) or parse_version(lock.ref)
-        targets = {"generator": "@LABEL --from -", "url": "@VERSION"}
-        if release_repository(source):  # its tags list the versions
-            del targets["url"]
-        target = targets.get(kptfile.source_type, "@latest" * bool(is_pinned))
         root = self._final_root(files)
-        command = (
-            f"pkgupdate update {quote(str(root if self.shares_folder else self.path))}{target}"
-        )
+        package = root if self.shares_folder else self.path
+        if kptfile.source_type == "generator":
+            update = command("update", package, "--from", "-", ref="LABEL")
+        elif kptfile.source_type == "url" and not release_repository(
+            source
+        ):  # it lists no versions
+            update = command("update", package, ref="VERSION")
+        else:
+            update = command("update", package, ref="latest" if is_pinned else None)
         return Adoption(
             root,
             source,
@@ -218,7 +220,7 @@ class LocalCopy:
             files,
             found,
             self.workspace.changes(),
-            command,
+            update,
             notes=[f"{name} now follows the package's customize rules" for name in customized],
             rules=rules,
         )
@@ -233,7 +235,8 @@ class LocalCopy:
             raise PackageError(
                 "base-not-found",
                 f"{self.root.parent} holds several copies, and the files of this one are not clear",
-                hint="adopt its files one by one: pkgupdate adopt FILE REPO.git/PATH",
+                hint="adopt its files one by one: "
+                + command("adopt", self.root.parent / "FILE", "REPO.git/PATH"),
             )
         if address != self.path:
             kptfile = read_kptfile(self.workspace.read(KPTFILE))

@@ -7,7 +7,6 @@ from contextlib import suppress
 from dataclasses import replace
 from functools import partial
 from math import inf
-from shlex import quote
 from typing import Final
 
 from pkgupdate.adoption.base import BaseFinder, Candidate, Coverage, FileBase, FoundBase
@@ -17,6 +16,7 @@ from pkgupdate.adoption.revisions import read_revision
 from pkgupdate.adoption.scoring import Scorer
 from pkgupdate.adoption.vendored_charts import chart_field
 from pkgupdate.adoption.well_known import Recognition
+from pkgupdate.advice import command
 from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.errors import PackageError, PkgUpdateError, UpstreamError, UsageError
 from pkgupdate.inspect.status import require_path_or_successor
@@ -94,7 +94,7 @@ def git_address(copy: LocalCopy, text: str | None) -> Address:
     raise UsageError(
         "usage",
         "the address of the upstream is missing",
-        hint=f"pkgupdate adopt {quote(str(copy.path))} REPO.git/PATH",
+        hint=command("adopt", copy.path, "REPO.git/PATH"),
     )
 
 
@@ -275,7 +275,7 @@ def _notes_on_ref(
     if is_branch and (is_pasted or ref != given):
         yield (
             f"follows the branch {ref}, since no release is newer than the base; to follow "
-            f"releases once there is one, run: pkgupdate update {quote(str(copy.path))}@latest"
+            f"releases once there is one, run: {command('update', copy.path, ref='latest')}"
         )
 
 
@@ -295,13 +295,13 @@ def _name_base_by_other_tags(
     paths = [part.path for part in found.parts] or [base.path]
     tags = [t for t in tags_with_content(upstream, base.commit, paths) if t.startswith(family)]
     if len(tags) > 1:
-        command = (
-            f"pkgupdate adopt {quote(str(copy.path))} {quote(address._replace(ref='').redacted())}"
+        adopt = command(
+            "adopt", copy.path, address._replace(ref="").redacted(), "--original", "TAG"
         )
         raise PackageError(
             "base-not-found",
             printable(f"{copy.path} fits releases of several series: {', '.join(tags)}"),
-            hint=printable(f"choose the one to follow: {command} --original TAG"),
+            hint=f"choose the one to follow: {adopt}",
         )
     for tag in tags:
         (commit,) = upstream.commits_by_id([upstream.refs().tags[tag]])

@@ -3,10 +3,11 @@
 from __future__ import annotations
 
 import posixpath
-from shlex import quote
+from functools import partial
 
 from pkgupdate.adoption.features import is_manifest
 from pkgupdate.adoption.well_known import Recognition, recognize, rendered_chart
+from pkgupdate.advice import command
 from pkgupdate.document.encoding import decode
 from pkgupdate.errors import UsageError
 from pkgupdate.operations.adopt.copy import LocalCopy
@@ -17,18 +18,18 @@ from pkgupdate.upstream.remote import same_repo
 
 def known_addresses(copy: LocalCopy, original: str | None) -> tuple[list[str], str]:
     """Return the addresses of the copy's variants, and a note. Raises UsageError `usage`."""
-    texts, command = manifest_texts(copy), f"pkgupdate adopt {quote(str(copy.path))}"
+    texts, adopt = manifest_texts(copy), partial(command, "adopt", copy.path)
     found = recognize(texts)
     known = found[0].upstream if len(found) == 1 else None
     own_texts = [texts[path] for path in sorted(found[0].files)] if known else texts.values()
     if chart := rendered_chart(own_texts, found[0] if known else None):
         is_own = known and posixpath.basename(known.chart) == chart.name
         address = known.chart if known and is_own else f"REPOSITORY_URL/{chart.name}"
+        source, release = f"{address}@{chart.version or 'VERSION'}", chart.release or "NAME"
         raise UsageError(
             "usage",
             f"{copy.path} was rendered from the chart {chart.name}",
-            hint=f"{command} --chart {address}@{chart.version or 'VERSION'} "
-            f"--release {chart.release or 'NAME'} --values FILE",
+            hint=adopt("--chart", source, "--release", release, "--values", "FILE"),
         )
     if known is None:
         names = " and ".join(each.upstream.name for each in found)
@@ -38,14 +39,14 @@ def known_addresses(copy: LocalCopy, original: str | None) -> tuple[list[str], s
             why=f"it holds {names}, so adopt the file of each"
             if found
             else "the files are no copy of a well-known add-on",
-            hint=f"{command} REPO.git/PATH",
+            hint=adopt("REPO.git/PATH"),
         )
     version = (original or "").removeprefix(known.tags) or found[0].version
     if known.assets and not version:
         raise UsageError(
             "usage",
             f"{copy.path} is a copy of {known.name}, but does not show of which release",
-            hint=f"{command} --original VERSION",
+            hint=adopt("--original", "VERSION"),
         )
     return known.addresses(version), printable(f"recognized {found[0].describe()}")
 

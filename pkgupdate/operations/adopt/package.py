@@ -8,9 +8,9 @@ from collections.abc import Iterator, Sequence
 from functools import partial
 from itertools import product
 from pathlib import Path
-from shlex import quote
 
 from pkgupdate.adoption.base import Coverage
+from pkgupdate.advice import shell_line
 from pkgupdate.errors import PackageError, UpstreamError
 from pkgupdate.journal.journal import apply_changes
 from pkgupdate.kptfile.kptfile import GIT_FILES, GIT_JOINED, GIT_TYPES, format_upstream
@@ -240,12 +240,12 @@ def _unmatched_workloads(adoption: Adoption) -> Iterator[str]:
         if are_workloads and (ours.kind == theirs.kind or ours.name == theirs.name):
             yield printable(
                 f"{local} has no counterpart in the base, which has {upstream}, so updates would "
-                "not reach it. If the copy is from a different version, give it with --original REF"
+                "not reach it. If the copy is from a different version, give it with --original TAG"
             )
 
 
 def _format_original_flag(adoption: Adoption) -> str:
-    return f"--original {printable(quote(adoption.base.tag or adoption.base.commit[:12]))}"
+    return shell_line("--original", adoption.base.tag or adoption.base.commit[:12])
 
 
 def _count_changed_kinds(adoption: Adoption, change: str) -> Counter[str]:

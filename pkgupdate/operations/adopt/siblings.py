@@ -8,6 +8,7 @@ from __future__ import annotations
 import posixpath
 
 from pkgupdate.adoption.features import resource_keys_in
+from pkgupdate.advice import command
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.kptfile import GIT_FILE, read_kptfile
 from pkgupdate.operations.adopt.copy import Adoption, LocalCopy
@@ -40,5 +41,7 @@ def note_siblings(copy: LocalCopy, adoption: Adoption, repositories: Repositorie
             adoption.siblings[name] = Address(lock.repo, path, lock.ref)
     if adoption.siblings:
         names = abbreviate_names(list(adoption.siblings))
-        text = f"also copied from that folder, but not tracked: {names}; adopt each to add it"
+        name, address = next(iter(adoption.siblings.items()))
+        adopt = command("adopt", copy.path.with_name(name), address.redacted())
+        text = f"also copied from that folder, but not tracked: {names}; add each as in `{adopt}`"
         adoption.notes.append(printable(text))

@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-import shlex
 from collections.abc import Iterable, Sequence
 from dataclasses import replace
 from pathlib import Path
 
+from pkgupdate.advice import command
 from pkgupdate.document.encoding import detect_encoding, encode
 from pkgupdate.field_paths import Path as FieldPath
 from pkgupdate.kptfile import KPTFILE
@@ -88,8 +88,8 @@ def policy_file_warning(root: Path) -> str:
         return ""
     if any(is_kustomization(file.name) for file in package_folder(root).iterdir()):
         return ""
-    command = shlex.join(["pkgupdate", "protect", "--package", str(root), "--undeployed"])
-    return f"`kubectl apply -f` fails on {name}. If you deploy that way, rename it: {command}"
+    rename = command("protect", root, "--undeployed")
+    return f"`kubectl apply -f` fails on {name}. If you deploy that way, rename it: {rename}"
 
 
 def creates_policy_file(changes: Iterable[FileChange]) -> bool:

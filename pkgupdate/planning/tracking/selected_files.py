@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import shlex
 from collections import defaultdict
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from contextlib import suppress
 from typing import TYPE_CHECKING, NamedTuple
 
@@ -27,6 +27,9 @@ if TYPE_CHECKING:
     from pkgupdate.kptfile.kptfile import Kptfile, LockSection
     from pkgupdate.upstream.commits import Commit
     from pkgupdate.upstream.repository import Upstream
+
+AdoptCommand = Callable[[str, str], str]
+"""Given a file's name in the package and its upstream path, returns the command that tracks it."""
 
 
 class SelectedFile(NamedTuple):

@@ -15,7 +15,7 @@ from pkgupdate.errors import UpstreamError
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.warnings import MergeWarning
 from pkgupdate.package.tree import Tree
-from pkgupdate.planning.tracking.selected_files import SelectedFile, selected_tree
+from pkgupdate.planning.tracking.selected_files import AdoptCommand, SelectedFile, selected_tree
 from pkgupdate.secrets.printable import printable
 
 if TYPE_CHECKING:
@@ -32,6 +32,7 @@ def split_file_warnings(
     before: Sequence[SelectedFile],
     after: Sequence[SelectedFile],
     sides: Sides[Tree],
+    adopt: AdoptCommand,
 ) -> Iterator[MergeWarning]:
     """Name the untracked successors of each file. sides: the trees, with local file names."""
     kept = distinct_lines(sides.upstream, sides.upstream.entries)
@@ -53,7 +54,8 @@ def split_file_warnings(
             ]:
                 names = printable(", ".join(holders))
                 message = f"upstream moved part of this file to {names}, which you do not track"
-                hint = "To keep that content, copy those files and add them with `pkgupdate adopt`."
+                example = adopt(holders[0], join(dirname(new.path), holders[0]))
+                hint = f"To keep that content, copy those files, and add each as in `{example}`."
                 yield MergeWarning("possible-rename", old.local, "", (), message, hint)
 
 

@@ -7,7 +7,7 @@ Copies are recognized by their resources, since a `crds.yaml` often joins files 
 from __future__ import annotations
 
 from collections import Counter, defaultdict
-from collections.abc import Iterable, Iterator, Mapping, Sequence, Set
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence, Set
 from contextlib import suppress
 from posixpath import basename, commonpath, dirname, join
 from typing import TYPE_CHECKING, Final, NamedTuple
@@ -28,7 +28,7 @@ from pkgupdate.package.model.file_types import is_kustomization
 from pkgupdate.package.model.kustomization import patch_files
 from pkgupdate.package.model.ownership import files_of_neighbours
 from pkgupdate.package.tree import Tree
-from pkgupdate.planning.tracking.selected_files import SelectedFile, selected_tree
+from pkgupdate.planning.tracking.selected_files import AdoptCommand, SelectedFile, selected_tree
 from pkgupdate.planning.tracking.split_files import MAX_SIBLINGS
 from pkgupdate.releases.vocabulary import says
 from pkgupdate.secrets.printable import printable
@@ -60,6 +60,7 @@ def untracked_copy_notes(
     folder: Tree,
     tracked: Tree,
     candidates: Iterable[str],
+    adopt: AdoptCommand,
 ) -> Iterator[NamedNote]:
     """Name the files of the local folder that no package tracks, and that the release changes.
 
@@ -81,15 +82,23 @@ def untracked_copy_notes(
         upstream.ensure_all((file.commit, file.path) for file in (*before, *after))
         versions = selected_tree(upstream, before), selected_tree(upstream, after)
         own = resource_keys(tracked, filter(is_manifest, tracked.entries))
-        yield from notes_on_changed_files(folder, *versions, untracked, own)
+        yield from notes_on_changed_files(
+            folder, *versions, untracked, own, lambda name: adopt(name, new.path)
+        )
 
 
 def notes_on_changed_files(
-    folder: Tree, before: Tree, after: Tree, untracked: Sequence[str], own: Set[Key]
+    folder: Tree,
+    before: Tree,
+    after: Tree,
+    untracked: Sequence[str],
+    own: Set[Key],
+    adopt: Callable[[str], str],
 ) -> Iterator[NamedNote]:
     """Name the copies that stay behind. Those with CRDs, RBAC or accounts ask for a review.
 
     before, after: upstream's changed files. own: the tracked resources.
+    adopt: returns the command that tracks a file.
     """
     old, new = _definitions(before, before.entries), _definitions(after, after.entries)
     local = _definitions(folder, untracked)
@@ -108,7 +117,7 @@ def notes_on_changed_files(
         is_variant = 2 * len(local_keys[file] & own) > len(local_keys[file])
         prerequisites[file] = "" if is_variant else _name_prerequisites(keys - own)
     if prerequisites:
-        yield _note(prerequisites)
+        yield _note(prerequisites, adopt)
 
 
 def _name_prerequisites(keys: Iterable[Key]) -> str:
@@ -116,13 +125,13 @@ def _name_prerequisites(keys: Iterable[Key]) -> str:
     return ", ".join(sorted({"CRDs" if kind == CRD_KIND else "RBAC" for kind in kinds}))
 
 
-def _note(prerequisites: Mapping[str, str]) -> NamedNote:
+def _note(prerequisites: Mapping[str, str], adopt: Callable[[str], str]) -> NamedNote:
     files = sorted(prerequisites, key=lambda file: (not prerequisites[file], file))
     names = [f"`./{file}`{prerequisites[file] and f' ({prerequisites[file]})'}" for file in files]
     them = "it" if len(names) == 1 else "them"
     text = (
         f"upstream also changes {abbreviate_names(names, most=_MAX_NAMED)}, which you copied but do"
-        f" not track; update {them} by hand, or add {them} with `pkgupdate adopt`"
+        f" not track; update {them} by hand, or add {them} as in `{adopt(files[0])}`"
     )
     if any(prerequisites.values()):
         return NamedNote(Note.UNTRACKED_PREREQUISITE_STAYS_BEHIND, printable(text))

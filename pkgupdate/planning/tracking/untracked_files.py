@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 from collections import defaultdict
-from collections.abc import Collection, Iterable, Iterator, Sequence
+from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 from typing import Final, NamedTuple
 
 from pkgupdate import profiles
@@ -49,12 +49,12 @@ class _Need(NamedTuple):
 
 
 def untracked_files(
-    sides: Sides[Tree], old: Tree, new: Tree, tracked: Collection[str]
+    sides: Sides[Tree], old: Tree, new: Tree, tracked: Collection[str], adopt: Callable[[str], str]
 ) -> UntrackedFiles:
     """Examine two versions of the folder. sides: the tracked files, and the whole local folder.
 
     A new file is added if it alone defines a needed resource. An older file was left out on
-    purpose, so it is only named.
+    purpose, so it is only named. adopt: returns the command that tracks a file.
     """
     others = [name for name in new.entries if is_manifest(name) and name not in tracked]
     fresh = [name for name in others if name not in old.entries]
@@ -67,17 +67,16 @@ def untracked_files(
             holders = [
                 n for n in holders if n in fresh or need.key not in _defined_resources(old, [n])
             ]
+        if not holders:
+            continue
         if len(holders) == 1 and holders[0] in fresh and holders[0] not in sides.local.entries:
             found.added.extend(set(holders).difference(found.added))
             place, hint = "is added for it", "Review the new file, and deploy it with the others."
         else:
-            place, hint = "is not tracked", "Copy that file, and add it with `pkgupdate adopt`."
-        if holders:
-            message = f"{need.problem}; upstream's {' or '.join(holders[:3])} {place}"
-            warning = MergeWarning(
-                "dangling-reference", need.file, need.resource, (), message, hint
-            )
-            found.warnings.append(warning)
+            place, hint = "is not tracked", f"Copy that file, and run `{adopt(holders[0])}`."
+        message = f"{need.problem}; upstream's {' or '.join(holders[:3])} {place}"
+        warning = MergeWarning("dangling-reference", need.file, need.resource, (), message, hint)
+        found.warnings.append(warning)
     if skipped := [name for name in fresh if name not in found.added]:
         names = printable(abbreviate_names(skipped, most=MAX_LISTED))
         text = f"upstream has new files, which were not added: {names}"

@@ -6,6 +6,7 @@ from collections.abc import Callable
 from itertools import dropwhile
 from typing import TYPE_CHECKING, NamedTuple
 
+from pkgupdate.advice import PKG
 from pkgupdate.errors import UpstreamError
 from pkgupdate.kptfile.kptfile import CUSTOMIZED, Kptfile, LockSection, UpstreamSection
 from pkgupdate.planning.policy.upstream_age import enforced_minimum_age
@@ -167,7 +168,7 @@ def choose_version(
 
 def _stay(package: Followed, lock: LockSection) -> VersionChoice:
     """Propose nothing, because no allowed version suits the copy."""
-    mismatch = describe_copy(package.copy, lock, "")
+    mismatch = describe_copy(package.copy, lock, PKG)
     why = mismatch.problem if mismatch else "no allowed version is as new as the image"
     target = ResolvedRef(lock.commit, lock.ref, "commit" if is_at_commit(lock) else "tag")
     ref = package.follows.ref

@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 import re
-import shlex
 from collections.abc import Iterable, Iterator
 from pathlib import Path
 from typing import TYPE_CHECKING, NamedTuple
 
+from pkgupdate.advice import command, shell_line
 from pkgupdate.errors import PackageError
 from pkgupdate.merge.decisions import Decision, Kind, Rule
 from pkgupdate.planning.versions.answers import CopyState
@@ -52,7 +52,7 @@ class Mismatch(NamedTuple):
         return PackageError("upgraded-by-hand", self.problem, hint=hint)
 
 
-def describe_copy(state: CopyState, lock: LockSection, package: str) -> Mismatch | None:
+def describe_copy(state: CopyState, lock: LockSection, package: Path | str) -> Mismatch | None:
     """Describe a copy that does not match its lock. package: its folder, for the commands."""
     if state.missing:
         return describe_missing(state.missing, package)
@@ -62,7 +62,7 @@ def describe_copy(state: CopyState, lock: LockSection, package: str) -> Mismatch
         return Mismatch(
             f"the files were upgraded to {tag} by hand, but the lock still says {locked}",
             "record that, without changing a manifest",
-            update_command(package, tag),
+            command("update", package, ref=tag),
         )
     if state.running and not is_at_commit(lock):
         tag = printable(state.running.ref)
@@ -74,19 +74,19 @@ def describe_copy(state: CopyState, lock: LockSection, package: str) -> Mismatch
         return Mismatch(
             f"the image is {_at(lock)} {tag}, but the manifests {behind}",
             "bring them up to it",
-            update_command(package, tag),
+            command("update", package, ref=tag),
         )
     if state.restored:
         tag = printable(state.restored)
         return Mismatch(
             f"the files have gone back to {tag}, but the lock still says {locked}",
             f"restore the Kptfile too, or take {locked} again",
-            update_command(package, locked, "--original", tag),
+            command("update", package, "--original", tag, ref=locked),
         )
     return None
 
 
-def describe_missing(missing: MissingFiles, package: str) -> Mismatch:
+def describe_missing(missing: MissingFiles, package: Path | str) -> Mismatch:
     """Name the new place of a copy, and the command that repairs the package."""
     if missing.doubt:
         problem = printable(f"no update reaches the copy: {missing.doubt}")
@@ -94,39 +94,35 @@ def describe_missing(missing: MissingFiles, package: str) -> Mismatch:
             return Mismatch(problem, "fetch the history", "git fetch --unshallow", is_moved=True)
         return Mismatch(
             problem,
-            "move it back, or stop tracking it and adopt it where it is",
-            _command("git", "rm", str(package_path(Path(package), "Kptfile"))),
+            "move it back, or delete its Kptfile and adopt it where it is",
+            shell_line("git", "rm", package_path(Path(package), "Kptfile")),
             is_moved=True,
         )
     if not missing.moves:
         return Mismatch(
             "nothing of the copy is left beside its Kptfile, so no update reaches it",
-            "move the Kptfile to where the manifests are, or stop tracking them",
-            _command("git", "rm", str(package_path(Path(package), "Kptfile"))),
+            "move the Kptfile to where the manifests are, or delete it to stop tracking them",
+            shell_line("git", "rm", package_path(Path(package), "Kptfile")),
             is_moved=True,
         )
     old, new = (abbreviate_names(list(paths)) for paths in zip(*missing.moves, strict=True))
     if missing.new_folder:
-        command = _command("git", "mv", *missing.bookkeeping, missing.new_folder)
+        move = shell_line("git", "mv", *map(Path, missing.bookkeeping), missing.new_folder)
         action = "move the Kptfile too"
     else:
         # Without `-f`, Git refuses to overwrite a file, also if the hint is old by then.
-        command = " && ".join(_command("git", "mv", now, before) for before, now in missing.moves)
+        moves = (shell_line("git", "mv", Path(now), Path(before)) for before, now in missing.moves)
+        move = " && ".join(moves)
         action = "move it back"
         if missing.remains:
             remains = printable(abbreviate_names(list(missing.remains)))
             action = f"rename or delete what is left in {remains}, and {action}"
     problem = printable(f"{old} is now at {new}, where no update reaches it")
-    return Mismatch(problem, action, command, is_moved=True)
-
-
-def update_command(package: str, ref: str, *options: str) -> str:
-    """Return the command that updates a package to a version."""
-    return _command("pkgupdate", "update", f"{package}@{ref}", *options)
+    return Mismatch(problem, action, move, is_moved=True)
 
 
 def copy_notes(
-    state: CopyState, lock: LockSection, target: ResolvedRef, package: str
+    state: CopyState, lock: LockSection, target: ResolvedRef, package: Path | str
 ) -> Iterator[NamedNote]:
     """Yield what an update records about a copy that does not match its lock."""
     locked, new = _name_of(lock), printable(target.ref)
@@ -134,7 +130,7 @@ def copy_notes(
         if mismatch := describe_copy(state, lock, package):
             yield NamedNote(Note.LOCK_IS_OUTDATED, str(mismatch))
     elif state.overwritten:
-        merge = update_command(package, new, "--original", locked)
+        merge = command("update", package, "--original", locked, ref=new)
         text = (
             f"the files were upgraded to {new} by hand; this records it and changes no manifest. "
             f"Whatever differs from {new} counts as your edit from now on, "
@@ -185,7 +181,7 @@ def kept_program_notes(
 
 
 def earlier_program_notes(
-    decisions: Iterable[Decision], step: PackageRecord, upstream: Upstream, package: str
+    decisions: Iterable[Decision], step: PackageRecord, upstream: Upstream, package: Path | str
 ) -> Iterator[NamedNote]:
     """Report if the package's own image collides because it is older than the lock.
 
@@ -214,7 +210,7 @@ def earlier_program_notes(
             and compare_versions(running, program) < 0
         ):
             tag = _release_of_program(upstream, locked, running.number)
-            merge = update_command(package, step.to_ref, "--original", tag)
+            merge = command("update", package, "--original", tag, ref=step.to_ref)
             text = (
                 f"your image is that of {tag}, before the locked {locked.tag}. If the files are "
                 f"a copy of {tag}, this update takes their old parts for your edits. "
@@ -244,7 +240,3 @@ def _at(lock: LockSection) -> str:
 
 def _name_of(lock: LockSection) -> str:
     return lock.commit[:SHORT_ID_LENGTH] if is_at_commit(lock) else printable(lock.ref)
-
-
-def _command(*words: str) -> str:
-    return printable(shlex.join(words))

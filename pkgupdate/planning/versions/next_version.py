@@ -5,15 +5,19 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field
+from functools import partial
+from pathlib import Path
 from posixpath import dirname
 from typing import TYPE_CHECKING
 
+from pkgupdate.advice import PKG, command
 from pkgupdate.errors import UpstreamError
 from pkgupdate.kptfile.kptfile import GIT_FILE, GIT_FILES, Kptfile, LockSection
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.tree import EMPTY_TREE, Tree
 from pkgupdate.planning.tracking.package import Package
 from pkgupdate.planning.tracking.selected_files import (
+    AdoptCommand,
     SelectedFile,
     files_for_next_version,
     format_paths,
@@ -22,7 +26,7 @@ from pkgupdate.planning.tracking.selected_files import (
 )
 from pkgupdate.planning.trees import CommitTree
 from pkgupdate.secrets.printable import printable
-from pkgupdate.upstream.address import normalize_directory
+from pkgupdate.upstream.address import Address, normalize_directory
 from pkgupdate.upstream.remote import same_repo
 from pkgupdate.upstream.versioned_paths import path_for_release
 from pkgupdate.verdict.notes import NamedNote, Note
@@ -70,12 +74,13 @@ def next_version(
     tracked, local = TrackedResources.for_merge(package, original, version.tree), package.folder
     sides = Sides(tracked.original, tracked.upstream, tracked.local)
     paths = [normalize_directory(lock.directory), version.path]
+    adopt = partial(_adopt_command, package, upstream)
     if is_single_file:
         from pkgupdate.planning.tracking.split_files import split_file_warnings
 
         old = SelectedFile(kptfile.tracking["file"], paths[0], lock.commit)
         new = SelectedFile(old.local, paths[1], target.commit)
-        version.warnings += split_file_warnings(upstream, [old], [new], sides)
+        version.warnings += split_file_warnings(upstream, [old], [new], sides, adopt)
         paths = list(map(dirname, paths))
     if kptfile.listed_files:
         from pkgupdate.planning.tracking.untracked_copies import (
@@ -90,8 +95,15 @@ def next_version(
         )
         ignored = package.ignored_files(untracked)
         untracked = [name for name in untracked if name not in ignored]
-        version.notes += untracked_copy_notes(upstream, old, new, local, sides.local, untracked)
+        version.notes += untracked_copy_notes(
+            upstream, old, new, local, sides.local, untracked, adopt
+        )
     return version
+
+
+def _adopt_command(package: Package, upstream: Upstream, name: str, upstream_path: str) -> str:
+    file = Path(package.path_for_command(package.site.path(name)))
+    return command("adopt", file, Address(upstream.repo, upstream_path, "").redacted())
 
 
 def _next_file_or_folder(
@@ -118,7 +130,8 @@ def _next_file_or_folder(
             "directory-missing",
             f"{printable(path)} is a {actual} at {printable(target.ref)}, "
             f"but the package follows a {expected}",
-            hint="correct the path in the Kptfile, or remove it and run: pkgupdate adopt",
+            hint="correct the path in the Kptfile, or remove that file and run: "
+            + command("adopt", PKG, "REPO.git/PATH"),
         )
     notes = []
     if lock and same_repo(lock.repo, upstream.repo):
@@ -162,7 +175,7 @@ def _move_note(text: str, new_path: str, chosen: Mapping[str, str]) -> NamedNote
     """A move is inferred from upstream's history, unless `--moved` gave it."""
     if new_path in chosen.values():
         return NamedNote(Note.MOVE_GIVEN, printable(text))
-    remedy = "If that guess is wrong, update again with `--moved OLD=NEW`"
+    remedy = "If that guess is wrong, undo the update and repeat it with `--moved OLD=NEW`"
     return NamedNote(Note.MOVE_GUESSED, printable(f"{text}. {remedy}"))
 
 
@@ -210,11 +223,14 @@ def _next_selected_files(
         from pkgupdate.planning.tracking.split_files import split_file_warnings
 
         sides = Sides(merging[0], found.tree, merging[1].folder)
-        if added := _extra_files_to_track(upstream, lock, target.commit, files, sides, found):
+        adopt = partial(_adopt_command, merging[1], upstream)
+        if added := _extra_files_to_track(
+            upstream, lock, target.commit, files, sides, found, adopt
+        ):
             files += added
             found.tree = selected_tree(upstream, files)
         found.warnings += split_file_warnings(
-            upstream, before, files, sides._replace(upstream=found.tree)
+            upstream, before, files, sides._replace(upstream=found.tree), adopt
         )
     listed = [*kptfile.tracking.get("files", "").split("\n"), *(file.local for file in files)]
     found.tracking = {
@@ -255,6 +271,7 @@ def _extra_files_to_track(
     files: Sequence[SelectedFile],
     sides: Sides[Tree],
     version: NextVersion,
+    adopt: AdoptCommand,
 ) -> list[SelectedFile]:
     """Add the findings about the folder's other files to `version`, and return those to track."""
     from pkgupdate.planning.tracking.untracked_files import untracked_files
@@ -271,7 +288,8 @@ def _extra_files_to_track(
         folder_tree(lock.commit, normalize_directory(lock.directory)),
         folder_tree(commit, version.path),
     )
-    found = untracked_files(sides, old, new, {file.path.removeprefix(prefix) for file in files})
+    tracked = {file.path.removeprefix(prefix) for file in files}
+    found = untracked_files(sides, old, new, tracked, lambda name: adopt(name, prefix + name))
     version.notes += found.notes
     version.warnings += found.warnings
     return [SelectedFile(name, prefix + name, commit) for name in found.added]

@@ -12,6 +12,7 @@ import time
 from collections.abc import Sequence
 from typing import TYPE_CHECKING, NamedTuple
 
+from pkgupdate.advice import PKG, command
 from pkgupdate.planning.versions.answers import Arrival, LeaderRun, Promotion, VersionChoice
 from pkgupdate.planning.versions.release_age import ReleaseDates, format_time
 from pkgupdate.planning.versions.steps import minor_steps
@@ -189,7 +190,8 @@ class LeaderReleases(ReleaseDates):
                 continue
             order = version_order(version, lock)
             if order < 0:
-                remedy = f"allow {lock.ref} here too, or run `pkgupdate update PKG@{version.ref}`"
+                update = command("update", PKG, ref=version.ref)
+                remedy = f"allow {lock.ref} here too, or run `{update}`"
                 return f"{name} is at {lock.ref}, and has not run {version.ref}", remedy
             if order == 0 and lock.ref != version.ref:
                 return f"{name} follows {lock.ref}, not {version.ref}", "give both the same ref"

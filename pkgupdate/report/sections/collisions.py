@@ -6,9 +6,10 @@ from bisect import bisect_right
 from collections import Counter, defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from itertools import accumulate
-from shlex import quote
+from pathlib import Path
 from typing import Final
 
+from pkgupdate.advice import command
 from pkgupdate.document.values import MaybeValue, Missing
 from pkgupdate.merge.decisions import Decision, Kind, Rule
 from pkgupdate.report.brief import Names, importance_key, short_field_name, value_text
@@ -229,7 +230,7 @@ def render_collisions(report: Report, most: int) -> str:
 def revise_collisions_hint(reports: Iterable[Report]) -> str:
     """Explain how to revise the collisions of the updates that were written."""
     commands = ", ".join(
-        inline_code(f"pkgupdate choose {quote(report.directory or '.')}")
+        inline_code(command("choose", Path(report.directory)))
         for report in reports
         if report.command in ("update", "apply")
         if report.counts[Kind.COLLISION] and not report.dry_run

@@ -3,10 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from pathlib import Path
 
+from pkgupdate.advice import command
 from pkgupdate.planning.record import PackageRecord
 from pkgupdate.planning.versions.addons import addon_of
-from pkgupdate.planning.versions.copy_notes import update_command
 from pkgupdate.report.markup import as_sentence, escape, escape_prose, inline_code
 from pkgupdate.report.reason_words import plain_words
 from pkgupdate.report.report import Report, package_line
@@ -72,7 +73,7 @@ def _package_lines(report: Report) -> Iterator[str]:
 def _catch_up_line(report: Report) -> Iterator[str]:
     for package in report.packages[:1]:
         if package.steps > 1:
-            jump = update_command(report.directory or ".", package.newest)
+            jump = command("update", Path(report.directory), ref=package.newest)
             way = f"Step 1 of {package.steps} to {escape(package.newest)}."
             yield f"{way} To jump there: {inline_code(jump)}"
 

@@ -22,7 +22,7 @@ ACCOUNT = b"apiVersion: v1\nkind: ServiceAccount\nmetadata:\n  name: one\n"
 def warnings(old: bytes, new: bytes) -> list[str]:
     tracked = Sides(*(MemoryTree({"pool.yaml": text}) for text in (old, new, old)))
     folders = [MemoryTree({"pool.yaml": text, "crds.yaml": CRD}) for text in (old, new)]
-    untracked = untracked_files(tracked, *folders, ["pool.yaml"])
+    untracked = untracked_files(tracked, *folders, ["pool.yaml"], "pkgupdate adopt {}".format)
     return [warning.message for warning in untracked.warnings]
 
 

@@ -6,6 +6,8 @@ from pkgupdate.package.tree import MemoryTree
 from pkgupdate.planning.tracking.untracked_copies import notes_on_changed_files, untracked_manifests
 from pkgupdate.verdict.reasons import ReasonName
 
+ADOPT = "pkgupdate adopt {} REPO.git/PATH".format
+
 
 def role(name, *verbs):
     listed = "".join(f"  - {verb}\n" for verb in verbs)
@@ -35,13 +37,13 @@ WIDER = role("operator", "get", "list") + OTHER + pod(1)
 )
 def test_only_missing_prerequisites_ask_for_a_review(local, new, reasons):
     trees = [MemoryTree({"common.yaml": text.encode()}) for text in (local, OLD, new)]
-    notes = notes_on_changed_files(*trees, ["common.yaml"], set())
+    notes = notes_on_changed_files(*trees, ["common.yaml"], set(), ADOPT)
     assert [note.name.reason for note in notes] == reasons
 
 
 def notes_on(local, old, new, own=()):
     trees = [MemoryTree({n: t.encode() for n, t in side.items()}) for side in (local, old, new)]
-    return list(notes_on_changed_files(*trees, list(local), set(own)))
+    return list(notes_on_changed_files(*trees, list(local), set(own), ADOPT))
 
 
 def test_a_copy_is_recognized_by_its_resources_whatever_its_name():
