@@ -134,6 +134,20 @@ def _walk(trial: Trial) -> None:
         trial.run("update", TARGET, "--walk")  # may rightly differ: it merges each step
 
 
+@_tries("update", "apply", "status")
+def _refusals(trial: Trial) -> None:
+    """Provoke the everyday errors, since their hints are advice too."""
+    trial.run("get", *trial.source.at(NEW), "pkg", allowed=["destination-exists"])
+    trial.run("choose", "pkg", allowed=["nothing-to-choose"])
+    trial.run("plan", TARGET, "--output", "plan.json")
+    (trial.package / "NOTES.local").write_text("mine-100\n")
+    trial.commit("Add notes")
+    trial.run("apply", "plan.json", allowed=["plan-outdated"])
+    stops = ("walk-stopped", *_needs_history(trial))
+    trial.run("update", TARGET, "--walk", "--on-conflict", "fail", allowed=stops)
+    trial.run("status", "pkg")
+
+
 @_tries("update")
 def _api(trial: Trial) -> None:
     script = f"import pkgupdate; pkgupdate.verdict_of(pkgupdate.update('pkg', '{NEW}'))"

@@ -9,6 +9,7 @@ import re
 import shutil
 import subprocess
 import sys
+from collections import Counter
 from collections.abc import Callable, Collection, Sequence
 from contextlib import suppress
 from functools import cache
@@ -18,6 +19,7 @@ import yaml
 from published_sources import NEW, OLD, Files, Source, UnusableError
 from sandbox import Sandbox
 
+from tests.support.advice import Reader, advised_commands, edits_in
 from tests.support.report_audit import read_folder
 from tests.support.review_client import ReviewClient
 from tests.support.terminal import at_a_terminal
@@ -36,6 +38,8 @@ _OUTSIDE = re.compile(r"(CI|GH|GITHUB|GITEA|GITLAB|FORGEJO|SSH)(_.*)?|(WAYLAND_)
 """Variables with which a command would reach the user's CI job, Git host or browser."""
 _BOOKKEEPING = re.compile(r"(.*/)?(Kptfile|\.pkgupdate-base|\.gitattributes)")
 _END_OF_INPUT = "\x04"
+_QUOTE_THE_MANUAL = ("help", "explain", "fn")
+"""Their examples are not about this package, and a function does not know its folder."""
 
 
 class StoppedError(Exception):
@@ -72,12 +76,16 @@ class Trial:
     def __init__(self, sandbox: Sandbox, source: Source, chance: random.Random) -> None:
         self.sandbox, self.source, self.chance = sandbox, source, chance
         self.problems: list[str] = []
+        self.advice: Counter[str] = Counter()
+        """How many advised commands were `run`, or only `parsed` because they need a reader."""
         self.collisions = 0
         self.before: Files = {}
         self.where = "start"
         self.update_with = cache(self._update_with)
         self._copies = 0
         self._random_files: set[str] = set()
+        self._overruled_edits: set[str] | None = None
+        self._followed: set[tuple[str, int]] = set()
 
     def prepare(self, edit: Editor) -> None:
         """Create the repository. Raises UnusableError if no update with collisions results."""
@@ -99,6 +107,7 @@ class Trial:
             raise UnusableError("no edit collides")
         # A chart may generate passwords and certificates, and those differ in every update.
         self._random_files = _differing(first, self._update_with())
+        self._overruled_edits = edits_in(self.before) - edits_in(first)
 
     def _expect_support(self, *words: str) -> None:
         done = self.sandbox.attempt(self.where, *PROGRAM, *words)
@@ -150,6 +159,7 @@ class Trial:
         """Run a command. allowed: the exit codes and error codes that are no problem."""
         done = self.sandbox.attempt(self.where, *program, *words)
         self._judge(words, done.returncode, done.stdout + done.stderr, allowed)
+        self._follow_advice(words, done.stdout + done.stderr)
         return done
 
     def answer(self, *words: str, keys: Sequence[str], allowed: Collection[int | str] = ()) -> None:
@@ -159,6 +169,7 @@ class Trial:
             [*words], typed, folder=self.folder, environment=self.sandbox.environment
         )
         self._judge(words, status, shown, allowed)
+        self._follow_advice(words, shown)
 
     def review(self, *words: str, answer: str = "", button: str = "apply") -> None:
         """Open each page of a review, give each collision this answer, and press a button."""
@@ -187,6 +198,35 @@ class Trial:
             ending = " ".join(shown.split())[-400:]
             self.problems.append(f"{problem}: {' '.join(words)} in {self.where}: {ending}")
             raise StoppedError
+
+    def _follow_advice(self, words: tuple[str, ...], shown: str) -> None:
+        """Run each command that an output advises, on a copy, from the same folder."""
+        if self._overruled_edits is None or words[0] in _QUOTE_THE_MANUAL:
+            return
+        reader = Reader(
+            self.folder,
+            self._attempt,
+            environment=self.sandbox.environment,
+            expected_losses=self._overruled_edits,
+        )
+        for advice in advised_commands(shown):
+            situation = advice.command, self._state(reader)
+            if situation in self._followed:
+                continue
+            self._followed.add(situation)
+            self.advice["parsed" if advice.needs_reader else "run"] += 1
+            if problem := reader.problem_on_a_copy(advice):
+                given = f"{' '.join(words)} in {self.where}"
+                self.problems.append(f"bad advice: {given}: `{advice.command}` {problem}")
+
+    def _state(self, reader: Reader) -> int:
+        """Identify the files, and which of them are committed."""
+        status = self.sandbox.attempt(self.where, "git", "status", "--porcelain").stdout
+        return hash((status, *sorted(reader.files().values())))
+
+    def _attempt(self, words: Sequence[str]) -> tuple[int, str]:
+        done = self.sandbox.attempt(self.where, *PROGRAM, *words)
+        return done.returncode, done.stdout + done.stderr
 
     def expect(self, way: str, wanted: Files) -> None:
         """Record a problem unless the package has exactly these files."""

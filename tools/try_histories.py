@@ -15,7 +15,8 @@ copy of the older one, and merges. What comes out is judged with PyYAML alone:
 
 With `--commands`, the two versions are then published as that kind of source, and every command
 runs on a copy with colliding edits; see command_recipes.py. None may have an internal error or
-refuse, and all ways to update must give the same files. This needs kpt, and helm for a chart.
+refuse, and all ways to update must give the same files. Each command that an output advises then
+runs on a copy; see tests/support/advice.py. This needs kpt, and helm for a chart.
 """
 
 from __future__ import annotations
@@ -506,6 +507,7 @@ def _try_commands(
         if not options.keep:
             shutil.rmtree(folder)
     print(f"tried the commands on {trial.collisions} collisions", folder if options.keep else "")
+    print(f"advised commands: {trial.advice['run']} run, {trial.advice['parsed']} only parsed")
     return trial.problems
 
 
