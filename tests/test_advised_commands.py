@@ -76,6 +76,8 @@ def arguments_of(line: str) -> list[str]:
     """Return the words after `pkgupdate`, up to a comment, a pipe or a redirection."""
     line = re.sub(r"\$\{\{.*?\}\}|\$\(.*?\)", "VALUE", line.replace(r"\|", "|"))
     line = re.sub(r"(?<= )\[([^]]*)\]", r"\1", line)  # optional in a synopsis
+    line = re.sub(r"(?<=\w)(?:\|\w+)+", "", line)  # further choices in a synopsis
+    line = re.sub(r'"}+$', "", line)  # the end of a script in package.json
     words = shlex.split(line, comments=True)
     ends = (n for n, word in enumerate(words) if re.match(r"[|&;]|\d?[<>]($|[\w/&.])", word))
     return [word.rstrip(";") for word in words[1 : next(ends, None)] if word != "…"]

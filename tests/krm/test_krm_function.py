@@ -249,7 +249,7 @@ def test_without_upstream_only_a_package_at_its_wanted_version_passes(
     shop: Shop, spec: dict[str, str], locked: str, passes: bool
 ) -> None:
     lock = yaml.safe_load((shop.root / "Kptfile").read_text())["upstreamLock"]["git"]
-    edit(shop.root / "Kptfile", "ref: v1", f"ref: {locked.replace('COMMIT', lock['commit'])}")
+    edit(shop.root / "Kptfile", "ref: v1", f"ref: {locked.replace('COMMIT', lock['commit'][:12])}")
     shop.upstream.rename(shop.place / "gone")
     before = listed(shop.root)
     outcome, data = call(with_config(before, update_config(**spec)))
