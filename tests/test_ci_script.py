@@ -138,4 +138,40 @@ def test_only_a_full_run_has_every_case_of_a_sweep(tmp_path, options, cases):
 def test_every_module_and_compatibility_test_runs_by_default(tmp_path, folder, source):
     done = collect_sweep(tmp_path / folder, source)
     assert done.returncode == pytest.ExitCode.USAGE_ERROR
-    assert "is marked `full`" in done.stderr
+    assert "runs only with --full" in done.stderr
+
+
+MARKED = """\
+import pytest
+
+pytestmark = pytest.mark.matrix(rotate="source")
+sources = pytest.mark.parametrize("source", ["git", "url"])
+
+@sources
+def test_one(source): ...
+
+@sources
+def test_other(source): ...
+
+@pytest.mark.parametrize("size", [1, 2])
+@pytest.mark.parametrize(("kind", "name"), [("a", "x"), ("a", "y"), ("b", "x")])
+def test_tables(kind, name, size): ...
+
+@pytest.mark.sweep(2)
+@pytest.mark.parametrize("seed", range(10, 20))
+def test_sweep(seed): ...
+"""
+
+
+@pytest.mark.usefixtures("processes")
+def test_a_matrix_runs_each_row_once_and_a_sweep_some_cases(tmp_path):
+    listed = collect_sweep(tmp_path / "merge", MARKED).stdout
+    cases = ["git", "url", "a-x-1", "a-y-2", "b-x-1", "10", "15"]
+    assert re.findall(r"::\w+\[(.*)\]", listed) == cases
+
+
+def test_a_weekly_workflow_runs_all_seeds():
+    workflow = (ROOT / ".github/workflows/checks.yml").read_text()
+    assert re.search(r'schedule: \[{cron: "\d+ \d+ \* \* \d"}\]', workflow)
+    assert re.search(r"FULL: .*event_name == 'schedule'.* && 'full'", workflow)
+    assert ".ci/run $FULL $STAGES" in workflow

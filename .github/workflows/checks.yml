@@ -1,15 +1,17 @@
-# The stages of .ci/run, on every push to main and pull request, and before a release.
+# The stages of .ci/run, on every push to main and pull request. Each week and before a release,
+# with all seeds.
 name: checks
 on:
   push:
     branches: [main]
   pull_request:
+  schedule: [{cron: "23 3 * * 0"}]
   workflow_call:
 permissions: {}
 jobs:
   check:
     runs-on: ubuntu-latest
-    timeout-minutes: 60
+    timeout-minutes: 90
     permissions:
       contents: read
     strategy:
@@ -33,6 +35,7 @@ jobs:
           sudo install "$RUNNER_TEMP/kpt" "$RUNNER_TEMP/micromamba" /usr/local/bin
         env:
           GH_TOKEN: ${{ github.token }}
-      - run: .ci/run $STAGES
+      - run: .ci/run $FULL $STAGES
         env:
+          FULL: ${{ (github.event_name == 'schedule' || github.ref_type == 'tag') && 'full' || '' }}
           STAGES: ${{ matrix.stages }}

@@ -14,6 +14,7 @@ from pkgupdate.onboarding.ci_files import parse_ci_file
 from pkgupdate.onboarding.packages import tracked_packages
 from tests.support.adoption import resource
 from tests.support.example import git
+from tests.support.seeds import full_only
 
 REPO = "https://github.com/acme/gate"
 RAW = "https://raw.githubusercontent.com/acme/gate"
@@ -96,7 +97,7 @@ def is_named(path, summary):
     return Path(path) in listed or any(map(Path(path).is_relative_to, offered))
 
 
-@pytest.mark.parametrize("seed", [*range(8), 37, 47, 56, 73, 74, 76, 104])
+@pytest.mark.parametrize("seed", [0, 37, 47, 56, *full_only(*range(1, 8), 73, 74, 76, 104)])
 def test_each_copied_file_is_updated_or_named(released, seed):
     copied, own = generate(random.Random(seed))
     commit(copied | own)

@@ -14,6 +14,8 @@ from tests.support.known_upstreams import known, manifest, set_table, shop  # no
 from tests.support.scanning import commands, write
 from tests.support.web_server import web_server
 
+pytestmark = pytest.mark.matrix
+
 __all__ = ["charts"]
 
 

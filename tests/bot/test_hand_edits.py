@@ -432,6 +432,7 @@ class Sequence:
 @pytest.mark.parametrize(
     "seed", [0, *(pytest.param(seed, marks=pytest.mark.slow) for seed in range(1, 5))]
 )
+@pytest.mark.sweep(1)
 def test_no_merge_is_below_what_runs_and_the_lock_never_leaves_the_copy_behind(team, seed):
     team.write(ledger("v1.5.0", replicas=3))
     sequence = Sequence(team, seed)

@@ -16,6 +16,7 @@ from tests.bot.sequences import REVIEW_LABEL, Seen, World, events
 from tests.support.example import git
 from tests.support.forks import POLICY
 from tests.support.gitea_server import running_gitea
+from tests.support.seeds import full_only
 
 pytestmark = pytest.mark.slow
 SEEDS = (4, 7, 36, 127, 228)
@@ -196,12 +197,15 @@ class OnGitea(World):
         self.ask(f"pulls/{request.number}", "PATCH", state="closed")
 
 
+BY_DEFAULT = [("each-release", 4), ("fleet", 7)]
+CASES = [
+    *product(["each", "release", "fleet"], SEEDS),
+    *zip(cycle(["each-release", "release-each"]), SEEDS),
+]
+
+
 @pytest.mark.parametrize(
-    ("bot", "seed"),
-    [
-        *product(["each", "release", "fleet"], SEEDS),
-        *zip(cycle(["each-release", "release-each"]), SEEDS),
-    ],
+    ("bot", "seed"), [*BY_DEFAULT, *full_only(*(c for c in CASES if c not in BY_DEFAULT))]
 )
 def test_the_rule_holds_on_a_real_host(server, runner, tmp_path, monkeypatch, bot, seed):
     (gitea, token), name = server, f"{bot}-{seed}"

@@ -14,9 +14,10 @@ import yaml
 
 from pkgupdate import Kind, merge_yaml
 from pkgupdate.cli import main
+from tests.support.seeds import rounds
 from tests.support.valid_edits import EDITS, dump, edited
 
-PAIRS = int(os.environ.get("API_SERVER_PAIRS", "1000"))
+PAIRS = int(os.environ.get("API_SERVER_PAIRS", rounds(1000, default=250)))
 
 
 def verdicts(server, topics, prefix):
@@ -60,7 +61,7 @@ def test_warnings_agree_with_the_api_server(api_server, file):
             false.append(f"false: {warned[0]} <- {case}")
     print(*missed, *false, sep="\n")
     print(f"{rejected} rejected, {len(missed)} missed; {accepted} accepted, {len(false)} false")
-    assert min(rejected, accepted) > 100
+    assert min(rejected, accepted) > min(PAIRS, 1000) / 10
     assert len(missed) <= 0.05 * rejected and len(false) <= 0.01 * accepted
 
 

@@ -16,10 +16,11 @@ import pytest
 
 from tests.cluster.generated_releases import ENFORCE, LEVELS, TARGETS, VERBS, Release, pod_of
 from tests.support.releases import RBAC, binding, privilege_findings, resource, role, rule
+from tests.support.seeds import rounds
 
 pytestmark = pytest.mark.slow
 
-PAIRS = 300
+PAIRS = rounds(300, default=40)
 TOP = Path(__file__).parents[2]
 ROLES = f"/apis/{RBAC}/v1"
 REVIEWS = "/apis/authorization.k8s.io/v1"

@@ -77,6 +77,7 @@ def resources(text: str) -> dict[tuple[str, str], object]:
 
 @pytest.mark.slow
 @pytest.mark.parametrize("seed", range(4))
+@pytest.mark.sweep(1)
 def test_updates_agree_with_an_overlay(copy: Copy, tmp_path: Path, seed: int) -> None:
     rng = random.Random(seed)
     releases = {tag: generated_release(rng, tag) for tag in ("v1", "v2", "v3", "v4")}

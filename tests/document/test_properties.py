@@ -36,6 +36,7 @@ from pkgupdate.document.write.intent import expected_data_after_edits
 from pkgupdate.document.write.json_style import convert_edits_to_json
 from pkgupdate.document.write.verify import same_value
 from pkgupdate.errors import DocumentError
+from tests.support.seeds import rounds
 
 from .random_edits import KINDS, has_unwritable_keys, mutations, several
 
@@ -106,7 +107,7 @@ def entry_range(document: Document, edit: Edit) -> tuple[int, int]:
     return touched_range(document, edit)
 
 
-@settings(max_examples=400, deadline=None)
+@settings(max_examples=rounds(400, default=100), deadline=None)
 @given(st.data())
 @pytest.mark.slow
 def test_single_edit_changes_only_its_own_range(data: st.DataObject) -> None:
@@ -133,7 +134,7 @@ def test_single_edit_changes_only_its_own_range(data: st.DataObject) -> None:
     assert result.endswith(after)
 
 
-@settings(max_examples=200, deadline=None)
+@settings(max_examples=rounds(200, default=50), deadline=None)
 @given(st.data())
 @pytest.mark.slow
 def test_several_edits_at_once_give_the_intended_value(data: st.DataObject) -> None:

@@ -248,6 +248,7 @@ def test_the_old_apply_replacements_skips_missing_fields_and_copies_the_type():
     ],
     ids=str,
 )
+@pytest.mark.sweep(8)
 def test_apply_replacements_agrees_with_kustomize(target, tmp_path):
     kustomization = {"resources": ["r.yaml"], "replacements": replacements(target)}
     (tmp_path / "kustomization.yaml").write_text(yaml.safe_dump(kustomization))

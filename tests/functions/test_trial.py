@@ -170,6 +170,7 @@ def test_setters_that_upstream_restricts_do_not_reach_additions(site, field):
 
 
 @pytest.mark.parametrize("seed", range(16))
+@pytest.mark.sweep(6)
 def test_a_strict_update_leaves_a_copy_rendered_or_asks_for_a_render(site, seed):
     rng = random.Random(seed)
     labels = {"image": "set-labels", "tag": "~0.2", "configMap": {"team": "blue"}}

@@ -13,6 +13,7 @@ from pkgupdate.journal.journal import Recovery, apply_changes, recover, undo
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.tree import FileKind, FileState
 from tests.support.faults import count, kill_at, snapshot
+from tests.support.seeds import rounds
 
 pytestmark = pytest.mark.slow
 
@@ -59,7 +60,7 @@ def read_tree(root: Path) -> Files:
     return found
 
 
-@settings(deadline=None, max_examples=150)
+@settings(deadline=None, max_examples=rounds(150, default=37))
 @given(before=TREES, after=TREES, where=st.integers(0, 10_000))
 def test_random_changes_survive_apply_kill_recover_and_undo(
     before: Files, after: Files, where: int

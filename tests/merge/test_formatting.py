@@ -89,6 +89,7 @@ def random_text(chance: random.Random, style: str) -> list[str]:
 
 @pytest.mark.parametrize("style", ["|", "|-", "|2", "|+", ">", ">-", "'", '"', ""])
 @pytest.mark.slow
+@pytest.mark.sweep(3)
 def test_random_strings_keep_their_scalar_style(style: str) -> None:
     chance = random.Random(style)
 

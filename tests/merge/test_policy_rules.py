@@ -17,6 +17,7 @@ from pkgupdate.merge.policy_rules import KEEP_LOCAL, Asked, ConditionFailed, Pol
 from tests.merge.helpers import merge
 from tests.merge.trees import THREE
 from tests.support.policy_cases import PROTECTED, SCOPE, target
+from tests.support.seeds import rounds
 
 BASE = "a: 1\nb: 1\nc: 1\nd: 1\n"
 UPSTREAM = "a: 2\nb: 2\nc: 1\nd: 1\n"
@@ -117,7 +118,9 @@ def test_scope_is_shorthand_for_a_rule(name: str) -> None:
 
 
 FAST = settings(
-    max_examples=40, deadline=None, phases=(Phase.explicit, Phase.reuse, Phase.generate)
+    max_examples=rounds(40, default=10),
+    deadline=None,
+    phases=(Phase.explicit, Phase.reuse, Phase.generate),
 )
 PATTERNS = ("", "a", "**.a", "b[*]", "spec.template", "**.image", "*.b", "**[name=b]")
 

@@ -23,6 +23,7 @@ from pkgupdate.schema import Schema
 from tests.merge.helpers import Merged, merge, parse, schema_of
 from tests.merge.trees import IMAGES, MAPS, PODS, THREE, leaves, text, unordered
 from tests.support.merge_settings import FAST
+from tests.support.seeds import rounds
 
 Items = list[dict[str, Any]]
 Three = tuple[str, str, str]
@@ -186,7 +187,7 @@ def remarks(merged: Merged) -> list[str]:
 def test_merge_invariants_hold_for_each_rule(rule: str) -> None:
     rules = set()
 
-    @settings(FAST, max_examples=60, derandomize=True)
+    @settings(FAST, max_examples=rounds(60, default=15), derandomize=True)
     @given(*[BY_RULE[rule]] * 3)
     def holds(original: str, upstream: str, local: str) -> None:
         merged = merge(original, upstream, local)

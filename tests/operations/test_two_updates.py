@@ -15,6 +15,8 @@ from tests.support.forks import config_map
 from tests.support.upstream_repo import write_files
 from tests.support.web_server import web_server
 
+pytestmark = pytest.mark.matrix(rotate="kind")
+
 BASE = ".pkgupdate-base"
 kinds = pytest.mark.parametrize("kind", ["git", "generator"])
 
@@ -262,6 +264,7 @@ def random_versions(rng):
 @pytest.mark.slow
 @kinds
 @pytest.mark.parametrize("seed", range(8))
+@pytest.mark.sweep(3)
 def test_random_histories_end_at_the_version_plus_the_edits(fork, kind, seed):
     """Edits add a resource and change a value that upstream keeps, so nothing collides."""
     rng = random.Random(seed)

@@ -17,6 +17,7 @@ COUNTS = {"recipes": 5_000, "lines": 5_000, "strings": 1_000, "json": 1_000, "sh
     [(kind, start) for kind, count in COUNTS.items() for start in range(0, count, CHUNK)],
 )
 @pytest.mark.slow
+@pytest.mark.matrix("kind")
 def test_generated_merges_give_their_known_results(kind: str, start: int) -> None:
     make = partial(case_of, kind, (TESTDATA,))
     found = check(make, range(start, start + CHUNK))

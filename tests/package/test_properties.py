@@ -13,8 +13,11 @@ from tests.support.random_packages import (
     Package,
     packages,
 )
+from tests.support.seeds import rounds
 
-relaxed = settings(max_examples=60, deadline=None, suppress_health_check=[HealthCheck.too_slow])
+relaxed = settings(
+    max_examples=rounds(60, default=15), deadline=None, suppress_health_check=[HealthCheck.too_slow]
+)
 
 
 def merge_is_deterministic(package: Package, on_conflict: OnConflict, merge_comments: bool) -> None:

@@ -171,6 +171,7 @@ def replaced_packages(count: int) -> Versions:
     ],
 )
 @pytest.mark.slow
+@pytest.mark.sweep(2)
 def test_work_is_linear_in_the_size_of_the_change(
     sides_of: Callable[[int], Versions], calls: Callable[[Callable[[], object]], int]
 ) -> None:

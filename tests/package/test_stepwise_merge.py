@@ -16,6 +16,7 @@ from pkgupdate.merge.sides import Sides
 from pkgupdate.package.package_merge import PackageMerge, merge_trees
 from pkgupdate.package.tree import MemoryTree, Tree
 from pkgupdate.planning.trees import changed_tree
+from tests.support.seeds import rounds
 
 Resources = dict[str, dict[str, str]]
 """The data of ConfigMaps, by their names."""
@@ -66,7 +67,9 @@ def changed(resources: Resources, wanted: Sequence[Change], value: str) -> Resou
 
 
 @pytest.mark.integration
-@settings(max_examples=30, deadline=None, suppress_health_check=[HealthCheck.too_slow])
+@settings(
+    max_examples=rounds(30, default=10), deadline=None, suppress_health_check=[HealthCheck.too_slow]
+)
 @given(history=st.lists(changes, min_size=2, max_size=6), ours=changes)
 def test_stepwise_merge_equals_a_single_merge(
     history: list[list[Change]], ours: list[Change]
@@ -94,7 +97,9 @@ anything = st.dictionaries(
 
 
 @pytest.mark.integration
-@settings(max_examples=60, deadline=None, suppress_health_check=[HealthCheck.too_slow])
+@settings(
+    max_examples=rounds(60, default=15), deadline=None, suppress_health_check=[HealthCheck.too_slow]
+)
 @example(
     versions=[package({"one": {**x, "y": "b"}}) for x in ({"x": "a"}, {}, {"x": '"a"'})],
     local=package({"one": {"x": "a", "y": "ours"}}),

@@ -337,6 +337,7 @@ def write_package(resources, conditions=(), expressions=()):
 
 
 @pytest.mark.parametrize("seed", staged_seeds(60))
+@pytest.mark.sweep(15)
 def test_random_templates_keep_every_tag_and_render_as_intended(seed):
     rng = random.Random(seed)
     original = {f"r{n}": (random_items(rng, f"f{n}"), random_items(rng, f"i{n}")) for n in range(3)}

@@ -29,6 +29,7 @@ from tests.package.support import Files, merge, resource
 from tests.support.crds import OLD, crd, database
 from tests.support.random_packages import packages
 from tests.support.rendezvous import FORK, rendezvous
+from tests.support.seeds import rounds
 
 pytestmark = pytest.mark.skipif(not hasattr(os, "fork"), reason="this system cannot fork")
 
@@ -142,7 +143,9 @@ def widgets(count: int, first_has_list: bool = True) -> tuple[Files, Files, File
 KPTFILE = "apiVersion: kpt.dev/v1\nkind: Kptfile\nmetadata:\n  name: sub\n"
 
 
-@settings(max_examples=60, deadline=None, suppress_health_check=[HealthCheck.too_slow])
+@settings(
+    max_examples=rounds(60, default=15), deadline=None, suppress_health_check=[HealthCheck.too_slow]
+)
 @given(packages())
 @example(
     (

@@ -18,6 +18,7 @@ from pkgupdate.patch.local import local_patches, package_patches, render_patches
 from pkgupdate.patch.patched_files import apply_patches, read_patches
 from pkgupdate.patch.writeback import update_document_text
 from pkgupdate.schema import SchemaSet
+from tests.support.seeds import rounds
 
 from . import shapes
 
@@ -221,7 +222,7 @@ def as_text(data: Any) -> str:
     return "\n".join(block_lines(from_plain(data))) + "\n"
 
 
-@settings(max_examples=100, deadline=None)
+@settings(max_examples=rounds(100, default=25), deadline=None)
 @given(st.integers(0, 2**32))
 def test_write_back_round_trips(seed: int) -> None:
     original, wanted = versions(seed)
@@ -230,7 +231,7 @@ def test_write_back_round_trips(seed: int) -> None:
     assert json_equal(kubernetes_data(Document(text).data), wanted)
 
 
-@settings(max_examples=100, deadline=None)
+@settings(max_examples=rounds(100, default=25), deadline=None)
 @given(st.integers(0, 2**32), st.sampled_from(["", "example.com/"]), st.booleans())
 def test_local_patches_reproduce_the_local_values(seed: int, group: str, nulls: bool) -> None:
     original, local = versions(seed)

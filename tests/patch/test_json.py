@@ -11,6 +11,7 @@ from pkgupdate.errors import PatchError
 from pkgupdate.patch import json_merge, json_patch
 from pkgupdate.patch.conflicts import find_merge_patch_conflict
 from pkgupdate.patch.json_values import json_equal
+from tests.support.seeds import rounds
 
 from . import shapes
 
@@ -86,7 +87,7 @@ def versions(seed: int) -> tuple[Any, Any]:
     return original, shapes.complete(shapes.changed(rng, original, shape), api_version, kind)
 
 
-@settings(max_examples=200, deadline=None)
+@settings(max_examples=rounds(200, default=50), deadline=None)
 @given(st.integers(0, 2**32))
 def test_created_patch_reproduces_the_modified_document(seed: int) -> None:
     original, modified = versions(seed)

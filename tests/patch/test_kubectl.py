@@ -6,6 +6,8 @@ from typing import Any
 
 import pytest
 
+from tests.support.seeds import rounds
+
 from .cases import outcome, random_cases
 from .kubectl import KUBECTL, Case, run_all
 
@@ -185,7 +187,9 @@ def agree(case: Case, theirs: Any) -> bool:
 
 
 @pytest.mark.parametrize(
-    "cases", [HAND_WRITTEN, list(random_cases(7, 140))], ids=["hand-written", "random"]
+    "cases",
+    [HAND_WRITTEN, list(random_cases(7, rounds(140, default=30)))],
+    ids=["hand-written", "random"],
 )
 def test_agrees_with_kubectl(cases: list[Case], tmp_path: Path) -> None:
     results = run_all(cases, tmp_path)

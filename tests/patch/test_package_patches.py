@@ -21,6 +21,7 @@ from pkgupdate.patch.kubernetes_data import resource_data
 from pkgupdate.patch.local import to_yaml
 from pkgupdate.patch.patched_files import apply_patches, read_patches
 from pkgupdate.schema import SchemaSet
+from tests.support.seeds import rounds
 
 from . import shapes
 
@@ -85,7 +86,7 @@ def test_patches_reproduce_the_local_package() -> None:
 
 
 @pytest.mark.integration
-@settings(max_examples=60, deadline=None)
+@settings(max_examples=rounds(60, default=15), deadline=None)
 @given(st.integers(0, 2**32))
 def test_patches_reproduce_random_packages(seed: int) -> None:
     upstream, local = random_packages(random.Random(seed))

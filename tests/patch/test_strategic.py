@@ -14,6 +14,7 @@ from pkgupdate.patch import strategic
 from pkgupdate.patch.json_values import json_equal
 from pkgupdate.patch.preconditions import require_key_unchanged, require_metadata_key_unchanged
 from pkgupdate.schema import SchemaSet
+from tests.support.seeds import rounds
 
 from . import shapes
 
@@ -275,7 +276,7 @@ def random_versions(seed: int) -> tuple[Any, Any, Any, Any]:
     return original, modified, current, SCHEMAS.for_resource(api_version, kind)
 
 
-@settings(max_examples=300, deadline=None)
+@settings(max_examples=rounds(300, default=75), deadline=None)
 @given(SEEDS)
 def test_created_patch_reproduces_the_modified_resource(seed: int) -> None:
     original, modified, _, schema = random_versions(seed)
@@ -284,7 +285,7 @@ def test_created_patch_reproduces_the_modified_resource(seed: int) -> None:
     assert strategic.create_two_way(modified, modified, schema) == {}
 
 
-@settings(max_examples=200, deadline=None)
+@settings(max_examples=rounds(200, default=50), deadline=None)
 @given(SEEDS)
 def test_three_way_equals_two_way_if_live_equals_original(seed: int) -> None:
     original, modified, _, schema = random_versions(seed)
@@ -305,7 +306,7 @@ def lost(live: Any, original: Any, modified: Any, result: Any) -> list[str]:
     return found
 
 
-@settings(max_examples=200, deadline=None)
+@settings(max_examples=rounds(200, default=50), deadline=None)
 @given(SEEDS)
 def test_three_way_keeps_live_fields_and_sets_desired_ones(seed: int) -> None:
     original, modified, current, schema = random_versions(seed)

@@ -164,6 +164,7 @@ def team_edit(chance, fork, number, policy):
 @pytest.mark.parametrize(
     "seed", [*range(2), *(pytest.param(seed, marks=pytest.mark.slow) for seed in range(2, 12))]
 )
+@pytest.mark.sweep(3)
 def test_the_report_matches_the_files_over_three_updates(fork, seed):
     chance, policy = random.Random(seed), {}
     files = {

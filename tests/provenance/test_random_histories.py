@@ -19,6 +19,7 @@ from pkgupdate.provenance.steps import Blob, CommitStep
 from pkgupdate.provenance.trace import Tracer
 from pkgupdate.provenance.trace_state import Trace, read_trace, serialize_trace
 from pkgupdate.upstream.commits import Commit
+from tests.support.seeds import rounds
 
 Made = tuple[str, str]
 """Where a value comes from, and the number of the commit by which it came."""
@@ -203,7 +204,7 @@ MOVES = st.lists(
 
 
 @pytest.mark.integration
-@settings(max_examples=25, deadline=None)
+@settings(max_examples=rounds(25, default=10), deadline=None)
 @given(MOVES, st.integers(0, 5))
 @example([("edit", 0, 7), ("publish", 0, 2), ("edit", 0, 8), ("edit", 0, 0), ("update", 0, 0)], 0)
 def test_trace_matches_the_generated_history(moves: list[tuple[str, int, int]], cut: int) -> None:

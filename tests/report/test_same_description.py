@@ -74,6 +74,7 @@ def described_in_one_file(old, new, local=UNRELATED):
 
 
 @pytest.mark.parametrize("seed", staged_seeds(25))
+@pytest.mark.sweep(6)
 def test_an_unrelated_comment_or_a_large_crd_changes_no_description(seed):
     rng = random.Random(seed)
     old, new = generated_version(rng), generated_version(rng)

@@ -5,6 +5,7 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from pkgupdate.review.line_table import line_table
+from tests.support.seeds import rounds
 
 CASES = {
     "equal lines share a row": (("a", "b"), ("a", "b"), [("a", "a"), ("b", "b")]),
@@ -29,7 +30,7 @@ def test_versions_are_aligned_row_by_row(name: str) -> None:
 TEXTS = st.lists(st.sampled_from(["a: 1", "a: 2", "b: 1", "  c", "  d", "- e: 1"]), max_size=9)
 
 
-@settings(max_examples=50)
+@settings(max_examples=rounds(50, default=12))
 @given(st.fixed_dictionaries(dict.fromkeys(("original", "upstream", "local", "result"), TEXTS)))
 def test_every_line_appears_once_and_in_order(
     sides: dict[str, list[str]],

@@ -184,6 +184,7 @@ def compare(api_version: str, kind: str, folder: Path, *, deletes: bool) -> int:
 
 @needs_kubectl
 @pytest.mark.parametrize(("api_version", "kind"), KINDS)
+@pytest.mark.sweep(12)
 def test_patch_strategies_are_those_of_kubectl(api_version: str, kind: str, tmp_path: Path) -> None:
     lists = compare(api_version, kind, tmp_path, deletes=False)
     compare(api_version, kind, tmp_path, deletes=True)

@@ -19,6 +19,7 @@ from pkgupdate.package.tree import DiskTree, FileKind
 from pkgupdate.planning.plan import Plan, apply_plan
 from pkgupdate.upstream.address import parse_address
 from tests.security.hostile_repo import EXEC, FILE, KPTFILE, Entry, RawRepo, link, snapshot
+from tests.support.seeds import rounds
 from tests.support.upstream_repo import fetch_package, plan_folder
 
 NAMES = st.sampled_from(
@@ -139,7 +140,7 @@ def lost(plan: Plan, before: dict[str, bytes]) -> list[str]:
 
 
 @settings(
-    max_examples=25,
+    max_examples=rounds(25, default=10),
     deadline=None,
     database=None,
     suppress_health_check=[HealthCheck.too_slow, HealthCheck.function_scoped_fixture],

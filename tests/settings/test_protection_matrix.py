@@ -123,6 +123,7 @@ def web(processes, tmp_path):
 
 
 @pytest.mark.parametrize(("kind", "entry", "name"), MATRIX)
+@pytest.mark.matrix("kind", "entry", "name")
 def test_protected_value_survives_every_source_and_update_command(
     fork, web, kind, entry, name, monkeypatch
 ):

@@ -90,6 +90,7 @@ def leaks(text, secrets):
 
 
 @pytest.mark.parametrize("seed", staged_seeds(6))
+@pytest.mark.sweep(2)
 def test_masking_hides_and_restores_every_secret(seed):
     files, secrets = planted(seed, 1)
     if seed % 2:

@@ -113,6 +113,15 @@ def repeating_structure(match):
     return run
 
 
+def pytest_addoption(parser):
+    parser.addoption("--every", type=int, default=1, metavar="N", help="run only every Nth test")
+
+
+@pytest.hookimpl(trylast=True)  # after `-m` selects
+def pytest_collection_modifyitems(config, items):
+    items[:] = items[:: config.getoption("--every")]
+
+
 @pytest.fixture(autouse=True)
 def in_every_style(monkeypatch, request):
     if request.node.name in COUNTING_WORK:

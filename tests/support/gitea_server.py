@@ -11,12 +11,15 @@ import time
 import urllib.request
 from collections.abc import Iterator
 from contextlib import contextmanager
+from functools import cache
 from pathlib import Path
+from tempfile import TemporaryDirectory
 from typing import Any, NamedTuple
 
 from tests.support.conda_programs import program
 
 USER = "bob:hunter22hunter22"
+DATABASE = "data/gitea.db"
 SETTINGS = """\
 WORK_PATH = {folder}
 [server]
@@ -117,20 +120,35 @@ class Gitea(NamedTuple):
         return True
 
 
+def _configure(folder: Path, port: int) -> tuple[list[str], dict[str, str]]:
+    """Write the settings, and return the start of a command and its environment."""
+    (folder / "app.ini").write_text(SETTINGS.format(folder=folder, port=port))
+    own = {name: value for name, value in os.environ.items() if not name.startswith("GIT_")}
+    own["GITEA_I_AM_BEING_UNSAFE_RUNNING_AS_ROOT"] = "true"
+    return [program("gitea"), "--config", str(folder / "app.ini")], own
+
+
+@cache
+def _database_with_user() -> bytes:
+    """Creating the tables takes longer than most tests, so all servers start from a copy."""
+    name, password = USER.split(":")
+    user = ["--username", name, "--password", password, "--email", "bob@example.org", "--admin"]
+    with TemporaryDirectory() as folder:
+        command, own = _configure(Path(folder), port=1)
+        create_user = ["admin", "user", "create", *user, "--must-change-password=false"]
+        for words in (["migrate"], create_user):
+            subprocess.run([*command, *words], check=True, capture_output=True, env=own)
+        return Path(folder, DATABASE).read_bytes()
+
+
 @contextmanager
 def running_gitea(folder: Path) -> Iterator[Gitea]:
     """Run a server in a new folder. A push creates a repository."""
     with socket.create_server(("127.0.0.1", 0)) as listener:
         port = int(listener.getsockname()[1])
-    folder.mkdir()
-    (folder / "app.ini").write_text(SETTINGS.format(folder=folder, port=port))
-    own = {name: value for name, value in os.environ.items() if not name.startswith("GIT_")}
-    own["GITEA_I_AM_BEING_UNSAFE_RUNNING_AS_ROOT"] = "true"
-    command = [program("gitea"), "--config", str(folder / "app.ini")]
-    name, password = USER.split(":")
-    user = ["--username", name, "--password", password, "--email", "bob@example.org", "--admin"]
-    for words in (["migrate"], ["admin", "user", "create", *user, "--must-change-password=false"]):
-        subprocess.run([*command, *words], check=True, capture_output=True, env=own)
+    (folder / DATABASE).parent.mkdir(parents=True)
+    (folder / DATABASE).write_bytes(_database_with_user())
+    command, own = _configure(folder, port)
     server = subprocess.Popen([*command, "web"], stdout=subprocess.DEVNULL, env=own)
     try:
         while server.poll() is None:

@@ -1,7 +1,9 @@
 """A Helm repository on loopback, with versions of one chart named `app`."""
 
 import subprocess
+import tarfile
 from contextlib import contextmanager
+from pathlib import Path
 
 from tests.support.conda_programs import program
 from tests.support.web_server import web_server
@@ -21,9 +23,12 @@ class HelmRepository:
         )
         (chart / "values.yaml").write_text(values)
         (chart / "templates" / name).write_text(template)
-        subprocess.run([helm, "package", chart, "-d", self._folder], check=True)
+        archive = self._folder / f"app-{version}.tgz"
+        with tarfile.open(archive, "w:gz") as files:  # as `helm package` does, without its start-up
+            for path in filter(Path.is_file, sorted(chart.rglob("*"))):
+                files.add(path, Path("app", path.relative_to(chart)))
         subprocess.run([helm, "repo", "index", self._folder], check=True)
-        return self._folder / f"app-{version}.tgz"
+        return archive
 
 
 @contextmanager

@@ -1,11 +1,20 @@
 """Run a part of each sweep by default, and all of it with `--full`.
 
-    @pytest.mark.parametrize("seed", seeds(200, default=10))
-    @pytest.mark.parametrize("source", ["git", *full_only("chart", "url")])
-    for seed in range(rounds(400, default=50)): ...
+    write                                       by default, this runs
+    parametrize("seed", seeds(200, default=9))  the first nine seeds
+    parametrize("a", ["x", *full_only("y")])    only "x"
+    range(rounds(400, default=50))              50 rounds; also for Hypothesis' `max_examples`
+    @pytest.mark.sweep(5)                       five of the test's cases, evenly spaced
+    @pytest.mark.matrix("source", "command")    the fewest cases that have each value of both
+    @pytest.mark.matrix(rotate="source")        each row of its other tables, and each test
+                                                of the module with a different source
+    @pytest.mark.full                           nothing
 
 Every test module, and every compatibility test, must also run by default.
 """
+
+from collections import Counter
+from itertools import groupby
 
 import pytest
 
@@ -36,18 +45,67 @@ def pytest_configure(config):
     global _is_full_run
     _is_full_run = config.getoption("--full")
     config.addinivalue_line("markers", "full: runs only with --full")
+    config.addinivalue_line("markers", "sweep(count): without --full, only this many cases run")
+    config.addinivalue_line("markers", "matrix(*names, rotate): without --full, each value once")
+
+
+def _evenly_spaced(cases, count):
+    return {cases[number * len(cases) // count] for number in range(count)}
+
+
+def _tables(case):
+    """Return the argument names of each `parametrize`."""
+    names = (mark.args[0] for mark in case.iter_markers("parametrize"))
+    return [tuple(map(str.strip, n.split(","))) if isinstance(n, str) else tuple(n) for n in names]
+
+
+def _covering(cases, marker, rotation):
+    """Choose cases until each row of each table is in one. rotation: counts a module's choices."""
+    rotating = marker.kwargs.get("rotate")
+    tables = [(name,) for name in marker.args] or _tables(cases[0])
+
+    def rows(case):
+        values = case.callspec.params
+        return {(t, repr([values[name] for name in t])) for t in tables if t != (rotating,)}
+
+    def turn(case):
+        return case.path, repr(case.callspec.params.get(rotating))
+
+    missing, chosen = set().union(*map(rows, cases)), set()
+    while missing or not chosen:
+        case = min(cases, key=lambda case: (-len(rows(case) & missing), rotation[turn(case)]))
+        chosen.add(case)
+        missing -= rows(case)
+        rotation[turn(case)] += 1
+    return chosen
+
+
+def _default_cases(items):
+    rotation = Counter()
+    by_test = sorted(items, key=lambda item: item.nodeid.partition("[")[0])
+    for _, group in groupby(by_test, key=lambda item: item.nodeid.partition("[")[0]):
+        cases = [case for case in group if not case.get_closest_marker("full")]
+        if len(cases) < 2:
+            yield from cases
+        elif sweep := cases[0].get_closest_marker("sweep"):
+            yield from _evenly_spaced(cases, *sweep.args)
+        elif matrix := cases[0].get_closest_marker("matrix"):
+            yield from _covering(cases, matrix, rotation)
+        else:
+            yield from cases
 
 
 @pytest.hookimpl(tryfirst=True)  # before `-m` and `-k` select
 def pytest_collection_modifyitems(config, items):
     if config.getoption("--full"):
         return
-    left_out = [item for item in items if item.get_closest_marker("full")]
-    items[:] = [item for item in items if not item.get_closest_marker("full")]
+    running = set(_default_cases(items))
+    left_out = [item for item in items if item not in running]
+    items[:] = [item for item in items if item in running]
     config.hook.pytest_deselected(items=left_out)
     running_modules = {item.path for item in items}
     for item in left_out:
         if item.path not in running_modules or item.path.parent.name == "compat":
             raise pytest.UsageError(
-                f"{item.nodeid} is marked `full`: use --full, or let it run by default"
+                f"{item.nodeid} runs only with --full; pass that, or let it run by default"
             )

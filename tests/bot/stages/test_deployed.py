@@ -11,6 +11,8 @@ from pkgupdate.planning.tracking.team_repository import TeamRepository
 from tests.bot.stages.team import IMAGE, flux, overlay, pin
 from tests.support.copies import SOURCES, deployment, settings, stream
 
+pytestmark = pytest.mark.matrix(rotate="source")
+
 STAGING, PROD = "staging/gate", "prod/gate"
 MANIFEST, OVERLAY = f"{STAGING}/gate.yaml", "staging/kustomization.yaml"
 OLD_IMAGE = "the image was set to `gate:v1.0.0`, not `gate:v1.0.1`"

@@ -280,6 +280,7 @@ class Rollout(Team):
 
 
 @pytest.mark.parametrize(("seed", "source"), [(s, SOURCES[s % len(SOURCES)]) for s in SEEDS])
+@pytest.mark.sweep(1)
 def test_no_follower_overtakes_its_leaders(server, new_team, seed):
     team, chance = new_team(*(f"{s}/gate" for s in LEADERS), kind=Rollout), random.Random(seed)
     team.connect_to(*server, f"rollout-{seed}")
@@ -317,6 +318,7 @@ def test_no_follower_overtakes_its_leaders(server, new_team, seed):
 
 
 @pytest.mark.parametrize("seed", SEEDS[:: len(SOURCES)])
+@pytest.mark.full
 def test_followers_catch_up_unaided_with_whole_updates(server, new_team, seed):
     team, chance = new_team(*(f"{s}/gate" for s in LEADERS), kind=Rollout), random.Random(seed)
     team.connect_to(*server, f"unaided-{seed}")

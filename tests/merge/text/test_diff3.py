@@ -18,6 +18,7 @@ from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.text.diff import track_lines
 from pkgupdate.merge.text.diff3 import merge_lines
 from tests.merge.helpers import merge
+from tests.support.seeds import rounds
 
 
 def lines(word: str) -> str:
@@ -136,7 +137,7 @@ WORDS = st.text("abc", max_size=12)
 
 
 @pytest.mark.integration
-@settings(max_examples=300, deadline=None, database=None)
+@settings(max_examples=rounds(300, default=75), deadline=None, database=None)
 @given(WORDS, WORDS, WORDS)
 def test_line_merge_invariants_hold_for_random_texts(
     original: str, upstream: str, local: str
@@ -199,7 +200,7 @@ VALUES = st.lists(st.sampled_from("123"), min_size=6, max_size=6)
 
 
 @pytest.mark.integration
-@settings(max_examples=300, deadline=None, database=None)
+@settings(max_examples=rounds(300, default=75), deadline=None, database=None)
 @given(st.tuples(VALUES, VALUES, VALUES))
 def test_lines_with_the_same_prefix_collide_individually(sides: tuple[list[str], ...]) -> None:
     """Whatever else the sides changed around them."""
@@ -215,7 +216,7 @@ SETTINGS = st.lists(st.sampled_from(["a=1", "a=2", "b=1", "b=2", "c=1", "d", "d 
 
 
 @pytest.mark.integration
-@settings(max_examples=300, deadline=None, database=None)
+@settings(max_examples=rounds(300, default=75), deadline=None, database=None)
 @given(st.tuples(SETTINGS, SETTINGS, SETTINGS))
 def test_no_line_is_lost_silently(sides: tuple[list[str], ...]) -> None:
     """Nor made up: a line has gone only if a side deleted it, or a collision tells it."""
@@ -231,7 +232,7 @@ def test_no_line_is_lost_silently(sides: tuple[list[str], ...]) -> None:
     assert other.text == merge_lines(*texts, on_conflict=OnConflict.LOCAL).text
 
 
-@settings(max_examples=300, deadline=None, database=None)
+@settings(max_examples=rounds(300, default=75), deadline=None, database=None)
 @given(WORDS, WORDS)
 def test_alignment_is_a_common_subsequence(a: str, b: str) -> None:
     pairs = align(a, b)

@@ -11,6 +11,7 @@ from pathlib import Path
 import pytest
 
 from tests.package.support import merge, resource
+from tests.support.seeds import rounds
 
 SERVICE = resource("mine", "spec:\n  selector:\n    app: web\n", kind="Service")
 
@@ -35,6 +36,7 @@ def test_every_case_of_the_checks_has_the_same_findings_in_each_style():
     tests = Path(__file__).parents[2]
     cases = [tests / "package/checks", tests / "verdict/test_strict.py"]
     options = ["-p", "tests.support.every_style", "-q", "-m", "not slow and not integration"]
+    options += ["--every", str(rounds(1, default=5))]
     done = subprocess.run(
         [sys.executable, "-m", "pytest", *options, *cases],
         cwd=tests.parent,

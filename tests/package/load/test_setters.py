@@ -13,6 +13,7 @@ from pkgupdate.field_paths import parse_pattern
 from pkgupdate.merge.decisions import Kind
 from pkgupdate.merge.policy import OnConflict, Policy, Target
 from tests.package.support import Files, after, collisions, merge, resource, texts
+from tests.support.seeds import rounds
 
 Values = dict[str, str]
 Resources = dict[str, dict[str, Any]]
@@ -570,7 +571,7 @@ def written(resources: Resources, values: Values, edit: str = "") -> Files:
     return files
 
 
-@settings(max_examples=30)
+@settings(max_examples=rounds(30, default=10))
 @given(st.tuples(RESOURCES, RESOURCES, RESOURCES), st.tuples(VALUES, VALUES, VALUES), VALUES)
 @pytest.mark.slow
 def test_render_after_an_update_changes_nothing(
