@@ -22,8 +22,8 @@ from pkgupdate.errors import PackageError
 from pkgupdate.functions.kpt_render import RenderSettings, run_pipelines
 from pkgupdate.functions.rendering import Rendering
 from pkgupdate.functions.resources import FileResource, replace_files
-from pkgupdate.kptfile import is_kptfile
 from pkgupdate.package.assemble.layout import replace_documents
+from pkgupdate.package.model.file_types import Route, file_type
 from pkgupdate.package.model.identity import Identity, document_identity
 from pkgupdate.package.tree import Tree
 from pkgupdate.planning.trees import changed_tree
@@ -96,7 +96,7 @@ def with_merge_comments(tree: Tree, names: Mapping[Identity, Identity]) -> Tree:
     kinds = {identity.kind.encode() for identity in names}
     files = {}
     for path, entry in tree.entries.items() if names else ():
-        if not entry.kind.is_file or is_kptfile(path):
+        if not entry.kind.is_file or file_type(path) is not Route.RESOURCES:
             continue
         content = tree.read(path)
         if any(kind in content for kind in kinds):

@@ -500,3 +500,33 @@ def test_a_step_that_copies_the_locked_version_gets_the_new_one(fork):
     fork.release(texts({"b.yaml": config_map("b", town="none")}), "v1.0.1")
     fork.ok("update", "p@v1.0.1", "--render")
     assert all("town: v1.0.1" in fork.read(name) for name in ("a.yaml", "b.yaml"))
+
+
+def test_an_example_in_a_readme_gets_no_merge_comment():
+    def version(title):
+        files = texts({"Kptfile": kptfile(NAMESPACE), CONTEXT: context("prod")})
+        files |= texts({"a.yaml": config_map("a")})
+        example = texts({"example": config_map("a", {"namespace": "prod"})})["example"]
+        files["README.md"] = example + f"# {title}\n"
+        return MemoryTree({path: text.encode() for path, text in files.items()})
+
+    result, _ = update(version("Shop"), version("Store"), rendered(version("Shop")))
+    assert result.read("README.md") == version("Store").read("README.md")
+
+
+def test_a_parents_step_acts_once_on_a_subpackage_over_three_updates(fork):
+    fork.release(texts({"db/a.yaml": config_map("a", town="near")}), "db-0")
+    fork.release(texts(APPENDING) | {"db/a.yaml": None}, "v1.0.0")
+    fork.get("v1.0.0")
+    fork.ok("get", f"{fork.address}/db@db-0", "p/db")
+    fork.ok("render", "p")
+    for number in (1, 2, 3):
+        inner = {f"db/{name}.yaml": config_map(name, town="near") for name in "abcd"[: number + 1]}
+        fork.release(texts(inner), f"db-{number}")
+        kptfile_text = fork.read("db/Kptfile").replace(f"db-{number - 1}", f"db-{number}", 1)
+        fork.edit(
+            {"db/Kptfile": kptfile_text, "db/a.yaml": fork.read("db/a.yaml") + f"n{number}: x\n"}
+        )
+        report = json.loads(fork.ok("update", "p", "--render", "--format=json"))
+        assert report["warnings"] == []
+        assert all("town: near-Alder\n" in fork.read(path) for path in (*inner, "menu.yaml"))
