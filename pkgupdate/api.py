@@ -178,6 +178,7 @@ def _run_update(
     dry_run: bool = False,
     commit: bool = False,
 ) -> Plan:
+    from pkgupdate.advice import readdress
     from pkgupdate.operations.keyword_frontend import KeywordFrontend
     from pkgupdate.operations.target import PackageTarget, Targets
     from pkgupdate.operations.update import PackageUpdates
@@ -192,7 +193,12 @@ def _run_update(
     (done,) = updates.update_all()
     if done.error and not dry_run:
         raise done.error
-    return updates.plans[root]
+    plan = updates.plans[root]
+    # A report would name the package in the advised commands, but the caller gets the plan.
+    plan.notes = [note.with_text(readdress(note, root)) for note in plan.notes]
+    for package in plan.packages:
+        package.warnings = [w._replace(hint=readdress(w.hint, root)) for w in package.warnings]
+    return plan
 
 
 def adopt(

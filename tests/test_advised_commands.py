@@ -10,11 +10,12 @@ from pathlib import Path
 import pytest
 
 from pkgupdate.advice import command
+from pkgupdate.cli.help_page import EXAMPLES
 from pkgupdate.cli.registry import COMMANDS, GROUPS
 from tests.support.advice import parse_error
 
 ROOT = Path(__file__).parents[1]
-NOT_CONVERTED = ("git/", "review/", "cli/ask.py", "kptfile/", "functions/", "planning/merging.py")
+NOT_CONVERTED = ("git/", "review/", "cli/ask.py")
 GUIDES = [ROOT / "README.md", *(p for p in ROOT.glob("docs/*.md") if p.name != "changelog.md")]
 NAMES = "|".join(sorted({name.split()[0] for name in COMMANDS}, key=len, reverse=True))
 START = rf"pkgupdate (?:{NAMES})(?![\w-])"
@@ -108,6 +109,12 @@ def test_every_command_in_a_message_parses():
 def test_every_command_in_a_guide_parses():
     lines = {line: page.name for page in GUIDES for line in commands_in_guide(page.read_text())}
     assert len(lines) > 100
+    assert refusals(lines) == {}
+
+
+@pytest.mark.integration
+def test_every_example_in_the_help_parses():
+    lines = {f"pkgupdate {words}": name for name in EXAMPLES for words, _ in EXAMPLES[name]}
     assert refusals(lines) == {}
 
 

@@ -77,7 +77,7 @@ class Trial:
         self.sandbox, self.source, self.chance = sandbox, source, chance
         self.problems: list[str] = []
         self.advice: Counter[str] = Counter()
-        """How many advised commands were `run`, or only `parsed` because they need a reader."""
+        """How many advised commands were `run`, or only `parsed`: they need a person or Docker."""
         self.collisions = 0
         self.before: Files = {}
         self.where = "start"
@@ -214,8 +214,10 @@ class Trial:
             if situation in self._followed:
                 continue
             self._followed.add(situation)
-            self.advice["parsed" if advice.needs_reader else "run"] += 1
-            if problem := reader.problem_on_a_copy(advice):
+            problem = reader.problem_on_a_copy(advice)
+            needs_container = problem and "docker must be running" in problem
+            self.advice["parsed" if advice.needs_reader or needs_container else "run"] += 1
+            if problem and not needs_container:
                 given = f"{' '.join(words)} in {self.where}"
                 self.problems.append(f"bad advice: {given}: `{advice.command}` {problem}")
 

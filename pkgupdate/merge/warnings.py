@@ -31,7 +31,8 @@ HINTS: Final = {
     "delete-hook": "Delete the hook, or move it out of the package.",
     "generated-value": "Check the value before you deploy; restore it from Git, or use --rotate.",
     "stale-certificate": (
-        f"Renew it; `{command('update', PKG, '--rotate')}` replaces all generated values."
+        "Renew it. If a chart generated it, "
+        f"`{command('update', PKG, '--rotate')}` replaces all generated values."
     ),
     "upgrade-only": "Render it with `helm template --is-upgrade`, and apply it if you need it.",
     "deleted-returns": "Delete it again if you do not want it.",

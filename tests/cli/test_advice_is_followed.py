@@ -13,7 +13,9 @@ from contextlib import ExitStack
 from pathlib import Path
 
 import pytest
+import yaml
 
+import pkgupdate
 from pkgupdate.bot import updating
 from pkgupdate.document.stream import Stream
 from pkgupdate.errors import PkgUpdateError
@@ -22,6 +24,7 @@ from pkgupdate.krm.function import run_function
 from pkgupdate.krm.resource_list import serialize_document
 from pkgupdate.krm.results import error_result
 from pkgupdate.merge.warnings import HINTS
+from pkgupdate.onboarding import requirement
 from tests.support import faults
 from tests.support.advice import Reader, advised_commands
 from tests.support.conda_programs import program
@@ -180,7 +183,7 @@ def generated_package_without_input(team):
 def no_lock(team):
     team.start(edits={"cm.yaml": config_map(a=1, b="mine-2", c=1)})
     team.rewrite("Kptfile", r"(?s)upstreamLock:.*", "")
-    team.values |= {"TAG": "v1", "PACKAGE": QUOTED, "REF": "v1"}
+    team.values["TAG"] = "v1"
     return team.update()
 
 
@@ -460,8 +463,6 @@ def no_inventory(team):
 
 @provokes("install-source", "setup --install-from git+https://git.example.com/")
 def installed_from_a_clone(team):
-    from pkgupdate.onboarding import requirement
-
     team.start()
     git(team.fork.local, "remote", "add", "origin", "https://github.com/example/local.git")
     clone = team.fork.upstream
@@ -512,8 +513,6 @@ def function_error(team, items):
 
 
 def kptfile_item(team, **annotations):
-    import yaml
-
     team.rewrite("Kptfile", r"(?s)(upstream:.*?ref:) v1", r"\1 v2")
     item = yaml.safe_load((team.root / "Kptfile").read_text())
     item["metadata"].setdefault("annotations", {}).update(annotations)
@@ -706,6 +705,12 @@ def test_each_reader_gets_the_path_from_their_own_folder(team):
     applied = team.run("apply", "../plan.json", "--format", "json")
     assert "render '../-my shop'`" in applied
     assert "pkgupdate render '../-my shop'" in team.follow(applied, "ci")
+
+
+def test_the_api_names_the_package(team):
+    rendered_copy_gets_a_step(team)
+    hints = {warning.check: warning.hint for warning in pkgupdate.plan(SHOP, "v2").warnings}
+    assert f"`pkgupdate render {QUOTED}`" in hints["render-pending"]
 
 
 def test_a_package_that_shares_its_folder_is_named_by_its_file(team):

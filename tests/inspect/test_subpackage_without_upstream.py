@@ -22,7 +22,8 @@ def test_the_error_names_the_nearest_parent_with_an_upstream(app, run, monkeypat
     refused = run(*command.split())
     assert refused.code == 3
     assert "parent package app" in refused.err
-    assert "pkgupdate update ../..\n" in refused.err
+    target = "../..@v1" if "@v1" in command else "../.."
+    assert f"pkgupdate update {target}\n" in refused.err
 
 
 def test_without_such_a_parent_the_error_advises_an_upstream(app, run):

@@ -199,6 +199,8 @@ class Reader:
         if is_writer and _MAY_LEAVE_THE_FILES.isdisjoint(words) and after == before:
             return f"changes nothing: {' '.join(shown.split())[-200:]}"
         lost = edits_in(before) - edits_in(after) - set(EDIT.findall(advice.output + shown))
+        if "deleted upstream, changed locally" in " ".join(shown.split()):  # names whole resources
+            lost -= edits_in({path: text for path, text in before.items() if path not in after})
         if name in ("update", "apply"):
             lost -= self._expected_losses
         if lost and not _NAMES_A_LOSS.search(advice.sentence.replace(advice.command, "")):
