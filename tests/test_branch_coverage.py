@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.support.branch_coverage import TABLE, compile_with_probes
+from tests.support.branch_coverage import TABLE, Table, compile_with_probes
 
 pytestmark = pytest.mark.usefixtures("processes")
 
@@ -56,13 +56,13 @@ assert Row.__doc__ == "Another one." and Row._fields == ("size",)
 def test_the_counts_are_those_of_coverage_py(tmp_path, numbers):
     file = tmp_path / "sample.py"
     file.write_text(SAMPLE + ("" if numbers is None else f"classify({numbers})\n"))
-    reached = {}
-    exec(compile_with_probes(str(file), reached), {TABLE: reached, "__name__": __name__})
+    reached = Table()
+    exec(compile_with_probes(str(file), reached), {TABLE: reached.has_run, "__name__": __name__})
     for words in (["run", "--branch", "sample.py"], ["json", "--quiet"]):
         subprocess.run([sys.executable, "-m", "coverage", *words], cwd=tmp_path, check=True)
     totals = json.loads((tmp_path / "coverage.json").read_text())["totals"]
-    assert len(reached) == totals["num_statements"] + totals["num_branches"]
-    assert sum(reached.values()) == totals["covered_lines"] + totals["covered_branches"]
+    assert len(reached.has_run) == totals["num_statements"] + totals["num_branches"]
+    assert sum(reached.has_run) == totals["covered_lines"] + totals["covered_branches"]
 
 
 @pytest.mark.slow

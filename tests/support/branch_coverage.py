@@ -25,8 +25,28 @@ PACKAGE = "pkgupdate"
 TABLE = "__reached__"
 _HAS_DOCSTRING = ast.Module | ast.ClassDef | ast.FunctionDef | ast.AsyncFunctionDef
 
-reached: dict[str, bool] = {}
-"""For each statement and branch, whether it has run."""
+
+class Table:
+    """For each statement and branch, whether it has run.
+
+    A probe writes to a list, which Python does much faster than to a large dictionary.
+    """
+
+    def __init__(self):
+        self.has_run: list[bool] = []
+        self._indexes: dict[str, int] = {}
+
+    def index(self, key):
+        if key not in self._indexes:
+            self._indexes[key] = len(self.has_run)
+            self.has_run.append(False)
+        return self._indexes[key]
+
+    def by_key(self):
+        return dict(zip(self._indexes, self.has_run, strict=True))
+
+
+reached = Table()
 
 
 class Probes(ast.NodeTransformer):
@@ -38,10 +58,10 @@ class Probes(ast.NodeTransformer):
 
     def _probe(self, node, what="statement"):
         key = f"{self._path}:{node.lineno}: {what}"
-        self._table.setdefault(key, False)
-        target = ast.Subscript(ast.Name(TABLE, ast.Load()), ast.Constant(key), ast.Store())
+        index = ast.Constant(self._table.index(key))
+        target = ast.Subscript(ast.Name(TABLE, ast.Load()), index, ast.Store())
         probe = ast.Assign([target], ast.Constant(True))
-        for part in ast.walk(probe):
+        for part in (probe, probe.value, target, target.value, index):
             ast.copy_location(part, node)
         return probe
 
@@ -122,7 +142,7 @@ class _Finder:
 
 @pytest.hookimpl(tryfirst=True)  # a conftest.py imports the package
 def pytest_load_initial_conftests():
-    setattr(builtins, TABLE, reached)
+    setattr(builtins, TABLE, reached.has_run)
     sys.meta_path.insert(0, _Finder)
 
 
@@ -136,18 +156,18 @@ def pytest_collection_finish():
 @pytest.hookimpl(optionalhook=True)
 def pytest_testnodedown(node):
     for key, has_run in getattr(node, "workeroutput", {}).get(TABLE, {}).items():
-        reached[key] = has_run or reached.get(key, False)
+        reached.has_run[reached.index(key)] |= has_run
 
 
 def _percent_and_floor():
     settings = tomllib.loads((ROOT / "pyproject.toml").read_text())["tool"]["coverage"]["report"]
-    percent = 100 * sum(reached.values()) / max(len(reached), 1)
+    percent = 100 * sum(reached.has_run) / max(len(reached.has_run), 1)
     return round(percent, settings["precision"]), settings["fail_under"]
 
 
 def pytest_sessionfinish(session):
     if hasattr(session.config, "workeroutput"):
-        session.config.workeroutput[TABLE] = reached
+        session.config.workeroutput[TABLE] = reached.by_key()
         return
     percent, floor = _percent_and_floor()
     if percent < floor and session.exitstatus == pytest.ExitCode.OK:
@@ -158,6 +178,6 @@ def pytest_terminal_summary(terminalreporter):
     percent, floor = _percent_and_floor()
     terminalreporter.section("coverage")
     terminalreporter.line(
-        f"{percent}% of {len(reached)} statements and branches ran; the floor is {floor}%",
+        f"{percent}% of {len(reached.has_run)} statements and branches ran; the floor is {floor}%",
         red=percent < floor,
     )

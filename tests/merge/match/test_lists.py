@@ -661,7 +661,7 @@ def test_list_resources_follow_a_renamed_namespace(name: str, is_local: bool, ki
 @pytest.mark.parametrize("change", [lambda i: i % 7 == 0, lambda i: True])
 @pytest.mark.parametrize("item", ["k{}{}", "{{host: h{}, path: p{}}}", "v{1}"])
 @pytest.mark.slow
-@pytest.mark.matrix
+@pytest.mark.sweep(2)
 def test_work_is_linear_in_the_number_of_items(change, item, calls) -> None:
     def merging(count: int):
         def text(mark: str) -> str:
