@@ -30,8 +30,10 @@ FOR_ANY_PACKAGE = ("cli/help_page.py", "krm/function_config.py", "inspect/create
 
 @cache
 def modules() -> dict[str, ast.Module]:
-    files = (ROOT / "pkgupdate").rglob("*.py")
-    return {str(f.relative_to(ROOT / "pkgupdate")): ast.parse(f.read_text()) for f in files}
+    program = ROOT / "pkgupdate"
+    texts = {str(file.relative_to(program)): file.read_text() for file in program.rglob("*.py")}
+    may_advise = re.compile(rf"{START}|\bcommand\(").search
+    return {name: ast.parse(text) for name, text in texts.items() if may_advise(text)}
 
 
 def messages(module: ast.Module) -> Iterator[str]:
