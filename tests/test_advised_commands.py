@@ -15,7 +15,6 @@ from pkgupdate.cli.registry import COMMANDS, GROUPS
 from tests.support.advice import parse_error
 
 ROOT = Path(__file__).parents[1]
-NOT_CONVERTED = ("git/", "review/", "cli/ask.py")
 GUIDES = [ROOT / "README.md", *(p for p in ROOT.glob("docs/*.md") if p.name != "changelog.md")]
 NAMES = "|".join(sorted({name.split()[0] for name in COMMANDS}, key=len, reverse=True))
 START = rf"pkgupdate (?:{NAMES})(?![\w-])"
@@ -138,7 +137,7 @@ def test_no_message_spells_out_a_command_about_a_package():
     spelled = [
         f"{name}: {text}"
         for name, module in modules().items()
-        if not name.startswith((*FOR_ANY_PACKAGE, *NOT_CONVERTED))
+        if not name.startswith(FOR_ANY_PACKAGE)
         for text in messages(module)
         if ABOUT_A_PACKAGE.search(text)
     ]

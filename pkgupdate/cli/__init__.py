@@ -38,9 +38,23 @@ def _run_command_line(words: list[str]) -> int:
         from pkgupdate.git.driver import main as merge_driver
 
         return merge_driver(words[1:])
+    if words[:2] == ["hook", "run"] and len(words) == 3 and _is_idle_hook(words[2]):
+        return 0
     from pkgupdate.cli.exit_codes import run_reporting_errors
 
     return run_reporting_errors(lambda: run_command(words))
+
+
+def _is_idle_hook(hook: str) -> bool:
+    """Most merges touch no package, and Git can say so faster than the command line loads."""
+    from pkgupdate.errors import PkgUpdateError
+    from pkgupdate.git.merge_commits import HOOKS, merge_for_hook
+    from pkgupdate.git.process import Git
+
+    with suppress(PkgUpdateError, OSError):  # the command reports them
+        git = Git()
+        return hook in HOOKS and git.own_folder.is_dir() and merge_for_hook(git, hook) is None
+    return False
 
 
 def run_command(words: list[str]) -> int:

@@ -18,9 +18,11 @@ from itertools import dropwhile
 from pathlib import Path
 from typing import Final, NamedTuple, Protocol, TypeVar
 
+from pkgupdate.advice import command
 from pkgupdate.cli import console
 from pkgupdate.document.values import MaybeValue, Missing
 from pkgupdate.errors import PkgUpdateError, UsageError
+from pkgupdate.git.markers import UNKNOWN_ORIGINAL
 from pkgupdate.merge.decisions import (
     Choice,
     Decision,
@@ -41,7 +43,7 @@ from pkgupdate.report.report import Item, ItemCache
 from pkgupdate.report.styled import Text
 from pkgupdate.report.text import collision_heading, value_rows
 from pkgupdate.review.answers import (
-    NOTHING_TELLS,
+    advice_to_protect_list,
     allows_custom_value,
     answer_to_choice,
     can_share_answer,
@@ -161,6 +163,7 @@ def prompt_for_decisions(
     begin_with: Callable[[Decision], MaybeValue] = initial_edit_value,
     is_done: bool = False,
     side_names: Sides[str] = SIDE_NAMES,
+    package: Path | None = None,
 ) -> dict[DecisionKey, Choice]:
     """Prompt for decisions and return the answers by key, omitting skipped ones.
 
@@ -170,11 +173,12 @@ def prompt_for_decisions(
     versions: adds the file contents to a decision about an entire file.
     begin_with: returns the initial value for an edit.
     is_done: the update was already applied; see `answer_to_choice`.
+    package: named in advised commands.
     Raises PkgUpdateError `stopped` if the user quits.
     """
     edit = partial(edit_value, dialog=dialog, are_lines=are_lines, read=read, begin_with=begin_with)
     skipped = "leave it unresolved" if are_lines else "accept the default"
-    prompt = Prompt(dialog, edit, protected is not None, skipped, versions)
+    prompt = Prompt(dialog, edit, protected is not None, skipped, versions, package=package)
     questions = questions_about(decisions, ItemCache(), side_names)
     given, _ = prompt.ask_all(questions)
     if protected is not None:
@@ -210,7 +214,7 @@ class Prompt:
     """Asks questions in turn.
 
     skipped: says what becomes of a skipped question.
-    versions: see `prompt_for_decisions`.
+    versions, package: see `prompt_for_decisions`.
     can_leave: Enter and the words of the list of decisions end the questions early.
     """
 
@@ -220,6 +224,7 @@ class Prompt:
     skipped: str
     versions: Callable[[Decision], Decision] | None = None
     can_leave: bool = False
+    package: Path | None = None
 
     def ask_all(self, questions: Sequence[Question]) -> tuple[list[_Answer], str]:
         """Return the answers, and the word with which the user left early, if any."""
@@ -301,12 +306,17 @@ class Prompt:
                 return answer
 
     def _show_diffs(self, question: Question, shown: Decision) -> None:
-        for line in _answer_diffs(question, shown):
+        lines = [*_answer_diffs(question, shown)]
+        if shown.is_whole and not lines:
+            lines = ["it is decided as a whole"]
+            if self.package:
+                lines[0] += f"; `{command('diff', self.package)}` shows your changes"
+        for line in lines:
             self.dialog.write(f"    {line}")
 
     def _protect(self, decision: Decision, shown: Decision) -> _Answer | None:
         if whole := enclosing_list(protection_target(decision)):
-            self.dialog.write(f"  {NOTHING_TELLS}: pkgupdate protect {whole}")
+            self.dialog.write(f"  {advice_to_protect_list(whole, self.package)}")
             return None
         if what := _describe_protected_scope(shown):
             self.dialog.write(f"  protects {what}")
@@ -355,9 +365,15 @@ def _question_lines(question: Question, names: Names, dialog: Dialog) -> Iterato
     shown, page = question.item.decision, dialog.page
     heading = [*collision_heading([question.item], page, names, question.explanation)]
     yield from heading
-    if not has_values(shown):
-        return
-    rows = [*value_rows(shown, question.compared, page, _labels(question))]
+    rows: list[list[Text]] = []
+    if has_values(shown):
+        rows += value_rows(shown, question.compared, page, _labels(question))
+        rows = rows if question.knows_original else rows[1:]
+    elif question.local_edit:
+        edit = (Text(f"      {line}") for line in question.local_edit)
+        rows.append(
+            [Text("    your edit"), *(part for line in edit for part in page.wrap(line, 8))]
+        )
     room = dialog.height - len(heading) - _AROUND_QUESTION
     for row, share in zip(rows, divide_width([*map(len, rows)], room), strict=True):
         if len(row) <= max(share, 2):
@@ -398,7 +414,7 @@ def _answer_diffs(question: Question, shown: Decision) -> Iterator[str]:
     shown: the question's decision, with the contents of a whole file if they are known.
     """
     if shown.is_whole:
-        yield "it is decided as a whole; `pkgupdate diff PKG@REF --diff-type 3way` has details"
+        yield from question.local_edit
         return
     if not has_values(shown):
         yield "Secret values are hidden"
@@ -406,14 +422,15 @@ def _answer_diffs(question: Question, shown: Decision) -> Iterator[str]:
     if differs_only_in_hidden_values(shown):
         yield ALIKE
         return
-    before = _value_lines(shown.original)
+    before = _value_lines(shown.original) if question.knows_original else []
+    label = "original" if question.knows_original else "nothing"
     for offer in question.offers.values():
         name = question.side_names._asdict().get(offer.name, offer.name)
         value = getattr(shown, offer.name) if offer.row == offer.name else offer.value
         if isinstance(value, Missing):
             yield f"{name}: deleted"
             continue
-        diff = unified_diff(before, _value_lines(value), "original", name, lineterm="")
+        diff = unified_diff(before, _value_lines(value), label, name, lineterm="")
         yield from map(printable, diff)
 
 
@@ -475,7 +492,8 @@ def _context_comments(shown: Decision) -> Iterator[str]:
     """Format the location and its three versions as comments."""
     yield f"# {format_location(shown)}"
     for name in ("original", "upstream", "local"):
-        value = getattr(shown, name)
+        if (value := getattr(shown, name)) == UNKNOWN_ORIGINAL:
+            continue
         yield f"# {name}:" + (" (absent)" if isinstance(value, Missing) else "")
         yield from (f"#   {printable(line)}" for line in _value_lines(value))
 

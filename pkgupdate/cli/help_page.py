@@ -164,7 +164,7 @@ EXAMPLES: Final[dict[str, tuple[tuple[str, str], ...]]] = {
         ("check shop --format github", "as annotations in a pull request"),
     ),
     "resolve": (
-        ("resolve", "after a Git merge with conflicts"),
+        ("resolve", "after the driver or a hook stopped a merge"),
         ("resolve shop", "only what is in this folder"),
     ),
     "init": (

@@ -135,7 +135,7 @@ COMMANDS: dict[str, CommandEntry] = {
     "check": CommandEntry(
         _COMMANDS + "check:check", "Check for conflict markers and broken packages."
     ),
-    "resolve": CommandEntry(_COMMANDS + "resolve:resolve", "Resolve Git conflicts interactively."),
+    "resolve": CommandEntry(_COMMANDS + "resolve:resolve", "Finish a stopped Git merge."),
     "git enable": CommandEntry(_COMMANDS + "git:enable", "Let Git merge packages with pkgupdate."),
     "git disable": CommandEntry(_COMMANDS + "git:disable", "Remove the merge driver and hooks."),
     "git mergetool": CommandEntry(

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 from dataclasses import replace
 from functools import partial
+from pathlib import Path
 from typing import Final
 
 from pkgupdate.cli.ask import (
@@ -51,6 +52,7 @@ def revise_decisions(
     read: Callable[[str], str] = lambda file: "",
     begin_with: Callable[[Decision], MaybeValue] = initial_edit_value,
     is_done: bool = False,
+    package: Path | None = None,
 ) -> tuple[Outcome, dict[DecisionKey, Choice]]:
     """Let the user revise decisions repeatedly; return the last outcome and the answers.
 
@@ -59,7 +61,7 @@ def revise_decisions(
     See `prompt_for_decisions` for the parameters and errors.
     """
     edit = partial(edit_value, dialog=dialog, are_lines=False, read=read, begin_with=begin_with)
-    prompt = Prompt(dialog, edit, protected is not None, "leave it as it is")
+    prompt = Prompt(dialog, edit, protected is not None, "leave it as it is", package=package)
     protections = {} if protected is None else protected
     answers: dict[DecisionKey, Choice] = {}
     outcome, cache = merge({}), ItemCache()

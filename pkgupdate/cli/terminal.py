@@ -104,7 +104,7 @@ def merge_with_answers(
         from pkgupdate.cli.ask import prompt_for_decisions, terminal_dialog
 
         answers |= prompt_for_decisions(
-            new, terminal_dialog(), protected, read=partial(read_local_file, root)
+            new, terminal_dialog(), protected, read=partial(read_local_file, root), package=root
         )
         asked |= {decision.key for decision in new} | answers.keys()
         outcome = merge(answers)
@@ -127,5 +127,5 @@ def edit_decisions(
     from pkgupdate.cli.revise import revise_decisions
 
     return revise_decisions(
-        merge, terminal_dialog(), protected, read=partial(read_local_file, root)
+        merge, terminal_dialog(), protected, read=partial(read_local_file, root), package=root
     )[1]

@@ -14,6 +14,7 @@ from pkgupdate.errors import UsageError
 from pkgupdate.git.checks import config_after_merge
 from pkgupdate.git.findings import Code, PackageProblem
 from pkgupdate.git.merge_builds import check_merged_builds
+from pkgupdate.git.merge_commits import MergeCommits, Operation
 from pkgupdate.git.merge_state import MergeState, index_tree, tree_of_commit
 from pkgupdate.git.process import Git, work_tree_root
 from pkgupdate.secrets.printable import printable
@@ -37,7 +38,7 @@ def broken_builds(roots: Sequence[Path], start: Path) -> tuple[list[PackageProbl
     top = work_tree_root(roots[0]).resolve()
     git = Git(top)
     base = tree_of_commit(git, _fork_point(git))
-    state = MergeState(index_tree(git), base, base, ())
+    state = MergeState(MergeCommits(Operation.UNKNOWN), index_tree(git), base, base, ())
     if not state.touched_paths():
         return [], []
     problems: list[PackageProblem] = []

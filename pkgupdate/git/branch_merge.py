@@ -46,7 +46,6 @@ class TwoWays:
     decisions: those of the merge that ours wins.
     spans: ranges of our lines whose differences form a single conflict.
     guesses: if the text is Git's line merge, the decisions that it settled by position alone.
-    may_mix: the later lock won, but the cache cannot show that it has the other's changes.
     """
 
     upstream: str
@@ -54,7 +53,6 @@ class TwoWays:
     decisions: list[Decision] = field(default_factory=list)
     spans: Sequence[tuple[int, int]] = ()
     guesses: Sequence[Decision] = ()
-    may_mix: bool = False
 
     @property
     def is_clean(self) -> bool:
@@ -127,15 +125,19 @@ def merge_file(
     *,
     is_ancestor: IsAncestor = is_cached_ancestor,
     policy: Policy = NO_POLICY,
+    keeps_lock: bool = False,
 ) -> TwoWays:
     """Merge three versions of one file; an empty original means that both sides added it.
 
-    Raises NotStructural.
+    keeps_lock: a Kptfile keeps our lock. Raises NotStructural.
     """
     name = plain_name(path)
     try:
         if name == BASE_FILE:
             return _choose_stored_base(texts)
+        if name == KPTFILE and keeps_lock:
+            documents = texts.map(lambda text: Document(text, name=path))
+            return _merge_with_fixed_lock(documents, "local", "local", policy)
         if name == KPTFILE:
             return _merge_kptfile(texts, path, is_ancestor, policy)
         return TwoWays(*merge_with_each_winner(partial(_merge_resources, texts, path), policy))
@@ -230,7 +232,7 @@ def _choose_stored_base(texts: Sides[str]) -> TwoWays:
 
     The higher version wins if it has all changes of the other, which Git merges into the files.
     """
-    from pkgupdate.git.leftovers import loser_has_unique_changes
+    from pkgupdate.git.locked_versions import loser_has_unique_changes
     from pkgupdate.kptfile import lock
     from pkgupdate.package.tree import MemoryTree
     from pkgupdate.sources.base_file import parse_base
@@ -266,11 +268,8 @@ def _merge_kptfile(
     winner = lock.side_with_newer_lock(documents, is_ancestor)
     pins = documents.map(lock.pinned_upstream)
     are_both_new = pins.original != pins.upstream != pins.local != pins.original
-    mixes = _drops_upstream_changes(texts, winner) if winner and are_both_new else False
-    if winner and not mixes:
-        return replace(
-            _merge_with_fixed_lock(documents, winner, winner, policy), may_mix=mixes is None
-        )
+    if winner and not (are_both_new and _may_mix_versions(texts, winner)):
+        return _merge_with_fixed_lock(documents, winner, winner, policy)
     merged = _merge_with_fixed_lock(documents, "upstream", "local", policy)
     return TwoWays(
         merged.upstream,
@@ -280,9 +279,9 @@ def _merge_kptfile(
     )
 
 
-def _drops_upstream_changes(kptfiles: Sides[str], winner: Winner) -> bool | None:
-    """Compare the locked commits; None if they are not cached. A stored base is judged apart."""
-    from pkgupdate.git.leftovers import (
+def _may_mix_versions(kptfiles: Sides[str], winner: Winner) -> bool:
+    """Only the cache can show that the winner has all changes. A stored base is judged apart."""
+    from pkgupdate.git.locked_versions import (
         both_branches_updated,
         locked_upstream_trees,
         loser_has_unique_changes,
@@ -296,7 +295,7 @@ def _drops_upstream_changes(kptfiles: Sides[str], winner: Winner) -> bool | None
     if not (is_git and both_branches_updated(parsed)):
         return False
     versions = locked_upstream_trees(packages)
-    return loser_has_unique_changes(versions, winner) if versions else None
+    return versions is None or loser_has_unique_changes(versions, winner)
 
 
 def _merge_with_fixed_lock(

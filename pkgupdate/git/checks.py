@@ -13,16 +13,19 @@ from dataclasses import replace
 from functools import partial
 from pathlib import Path
 
+from pkgupdate.advice import PKG, command, readdress
 from pkgupdate.document.encoding import decode
 from pkgupdate.document.stream import Part, Stream
 from pkgupdate.document.values import Value
 from pkgupdate.errors import DocumentError, PackageError, PkgUpdateError, PolicyError, UpstreamError
 from pkgupdate.git.duplicates import identity_problems, users_on_disk
 from pkgupdate.git.findings import Code, PackageProblem
+from pkgupdate.git.leftovers import find_leftovers
 from pkgupdate.git.markers import MARK, read_conflicts
+from pkgupdate.git.merge_commits import MergeCommits, merge_in_progress
 from pkgupdate.git.merge_search import UncheckedMerge
+from pkgupdate.git.process import Git
 from pkgupdate.git.raised_version import unmerged_version
-from pkgupdate.git.repair import find_stale_version_files
 from pkgupdate.kptfile import BASE_FILE, KPTFILE
 from pkgupdate.kptfile.function_identity import function_short_name
 from pkgupdate.kptfile.functions import SECTIONS
@@ -43,11 +46,14 @@ from pkgupdate.secrets.printable import printable
 from pkgupdate.settings.config import Config, load_config
 from pkgupdate.settings.policy_file import package_roots
 from pkgupdate.util.package_site import PackageSite, site_on_disk
+from pkgupdate.util.repository import find_repository
 
 _UPSTREAM_FIELDS = ("repo", "directory", "ref")
 _SINGLE_VERSION_CHECKS = ("invalid-combination", "broken-file")
 _TEMPLATE = "{{"
-_RESTORE_BASE = "to restore the locked base from Git history, run: pkgupdate check --fix"
+_UPDATE = command("update", PKG)
+_FIX = command("check --fix", PKG)
+_RESTORE_BASE = f"to restore the locked base from Git history, run: {_FIX}"
 
 
 def check_package(
@@ -93,14 +99,18 @@ def check_package(
     return findings
 
 
-def check_merge(tree: Tree, base: Tree, parents: Sequence[Tree]) -> list[PackageProblem]:
+def check_merge(
+    tree: Tree, base: Tree, parents: Sequence[Tree], start: Tree | None = None
+) -> list[PackageProblem]:
     """Return the errors of a merge that none of its parents has.
 
     Lost functions can only be detected with two or more parents.
+    start: the package before a series of picks; it counts instead of the first parent.
     """
     findings = check_package(tree, is_merge=True)
     if findings:
-        known = {f.identity_key for parent in parents for f in check_package(parent, is_merge=True)}
+        earlier = (start, *parents[1:]) if start else parents
+        known = {f.identity_key for parent in earlier for f in check_package(parent, is_merge=True)}
         findings = [finding for finding in findings if finding.identity_key not in known]
     documents = [find_kptfile(version) for version in (tree, base, *parents)]
     if documents[0] is not None and len(parents) > 1:
@@ -188,7 +198,7 @@ def _check_stored_base(tree: Tree, kptfile: Kptfile) -> Iterator[PackageProblem]
 
             if read_base(tree, kptfile).version != kptfile.tracking.get("version"):
                 text = "the stored base is not of the version that the Kptfile names"
-                hint = "run `pkgupdate update`, or restore both files from one side"
+                hint = f"run `{_UPDATE}`, or restore both files from one side"
                 yield PackageProblem(Code.LOCK, BASE_FILE, 0, text, hint)
     except PkgUpdateError as error:
         hint = _RESTORE_BASE if error.code == "base-damaged" else error.hint
@@ -209,7 +219,7 @@ def _check_lock(kptfile: Kptfile) -> Iterator[PackageProblem]:
             and not _lock_field_matches_upstream(key, follows, fetched)
         ):
             text = f"upstream.git.{key} is not what upstreamLock.git.{key} says was fetched"
-            hint = "run `pkgupdate update`, or restore both sections from one side"
+            hint = f"run `{_UPDATE}`, or restore both sections from one side"
             yield PackageProblem(
                 Code.LOCK, KPTFILE, kptfile.section_line_number("upstreamLock"), text, hint
             )
@@ -253,7 +263,7 @@ def _check_lock_from_both_sides(
     )
     if is_mixed and pinned_upstream(merged.document) not in units:
         text = "the ref of upstreamLock comes from one side, the commit from the other"
-        hint = "take both sections from one side, then run `pkgupdate update`"
+        hint = f"take both sections from one side, then run `{_UPDATE}`"
         yield PackageProblem(
             Code.LOCK, KPTFILE, merged.section_line_number("upstreamLock"), text, hint
         )
@@ -270,7 +280,7 @@ def _check_lost_functions(
             was_removed = name in before and any(name not in names for names in present)
             if name not in after and not was_removed:
                 text = f"pipeline.{section} {name}: the merge lost this function"
-                hint = "neither side removed it; `pkgupdate hook run pre-commit --fix` merges again"
+                hint = "neither side removed it"
                 yield PackageProblem(Code.LOST_FUNCTION, KPTFILE, 0, text, hint)
 
 
@@ -316,7 +326,8 @@ def check_packages(
             )
             warnings += reduced
             if not problems:
-                problems, unchecked = check_leftovers(root, directory, fail=fail)
+                commits = merge_in_progress(Git(root)) if find_repository(root) else None
+                problems, unchecked = check_leftovers(root, directory, commits, fail=fail)
                 warnings += unchecked
             found += problems or _check_policy(root, start)
     return list(dict.fromkeys(found))  # packages share the policy of a parent folder
@@ -332,23 +343,32 @@ def _check_policy(root: Path, start: Path) -> list[PackageProblem]:
             return []
         file = Path(os.path.relpath(error.where.file, start)).as_posix()
         message = "; ".join(filter(None, (error.what, error.why)))
-        return [PackageProblem(Code.INVALID_POLICY, file, error.where.line, message, error.hint)]
+        hint = readdress(error.hint, path_for_user(root))
+        return [PackageProblem(Code.INVALID_POLICY, file, error.where.line, message, hint)]
     return []
 
 
 def check_leftovers(
-    root: Path, directory: str, staged: Tree | None = None, *, fail: bool | None = None
+    root: Path,
+    directory: str,
+    commits: MergeCommits | None,
+    staged: Tree | None = None,
+    *,
+    fail: bool | None = None,
 ) -> tuple[list[PackageProblem], list[MergeWarning]]:
     """Report files that do not match the locked version, or warn if that cannot be checked."""
+    text = "two branches updated the package, and this file does not match the locked version"
+    hint = "" if staged else f"run: {_FIX}"
     try:
-        problems = list(find_stale_version_files(root, directory, staged))
-        # A hook fetches nothing.
+        changes = find_leftovers(root, commits, staged)
+        problems = [PackageProblem(Code.LEFTOVER, change.path, 0, text, hint) for change in changes]
+        # A hook fetches only for two updates.
         if not staged and not problems and (kptfile := find_kptfile(DiskTree(root))):
             problems = unmerged_version(kptfile)
     except UncheckedMerge as error:
         warning = MergeWarning("unchecked-merge", KPTFILE, "", (), str(error))
         kept = apply_warning_rules([warning], config_after_merge(root, fail).policy())
-        return [], [each.at(_shown_site(root, directory)) for each in kept]
+        return [], located_warnings(kept, root, directory)
     return apply_finding_rules(problems, root, directory, fail=fail)
 
 
@@ -372,12 +392,26 @@ def apply_finding_rules(
         )
         action = next(actions, "fail")
         if action == "fail":
-            errors.append(replace(finding, file=site.path(finding.file)))
+            hint = readdress(finding.hint, path_for_user(root))
+            errors.append(replace(finding, file=site.path(finding.file), hint=hint))
         elif action == "warn":
             code = finding.code.value
             warning = MergeWarning(code, finding.file, "", (), finding.message, finding.hint)
-            warnings.append(warning.at(site))
-    return errors, warnings
+            warnings.append(warning)
+    return errors, located_warnings(warnings, root, directory)
+
+
+def located_warnings(
+    warnings: Iterable[MergeWarning], root: Path, directory: str
+) -> list[MergeWarning]:
+    """Prefix the warnings' paths with `directory`, and name the package in their hints."""
+    site, package = _shown_site(root, directory), path_for_user(root)
+    return [w.at(site)._replace(hint=readdress(w.hint, package)) for w in warnings]
+
+
+def path_for_user(root: Path) -> Path:
+    """Return a path from where the user stands. Git runs a hook at the top of the work tree."""
+    return Path(os.path.relpath(root, Path.cwd() / os.environ.get("GIT_PREFIX", "")))
 
 
 def new_field_notes(root: Path, start: Path) -> Iterator[str]:
@@ -402,7 +436,7 @@ def package_warnings(root: Path, start: Path, fail: bool | None) -> list[MergeWa
         warnings = [warning for warning in found if warning.check in _SINGLE_VERSION_CHECKS]
         policy = config_after_merge(root, fail).policy()
         warnings += apply_warning_rules(expiring_certificates(tree), policy)
-    return [warning.at(_shown_site(root, directory)) for warning in warnings]
+    return located_warnings(warnings, root, directory)
 
 
 def merge_warnings(

@@ -17,7 +17,7 @@ from pkgupdate.git.host_markup import (
     neutralize_subject,
     omit_mentions_and_references,
 )
-from pkgupdate.git.merge_state import has_state_file_or_ref
+from pkgupdate.git.merge_commits import resolve_ref
 from pkgupdate.git.process import PATHS_FROM_STDIN, Git, work_tree_root
 from pkgupdate.journal.journal import last_update_contents, undo, undo_changes
 from pkgupdate.kptfile import BASE_FILE
@@ -72,7 +72,7 @@ def check_commit(root: Path) -> None:
     git = Git(top)
     for (name, what), path in zip(_IN_PROGRESS.items(), _git_paths(git, _IN_PROGRESS), strict=True):
         is_ref = name.endswith("_HEAD")  # with reftable, refs are not files
-        if has_state_file_or_ref(git, name) if is_ref else path.exists():
+        if resolve_ref(git, name) if is_ref else path.exists():
             raise _cannot_commit_error(
                 f"{what} is in progress", f"finish it first: git {what} --continue"
             )

@@ -26,7 +26,7 @@ from pkgupdate.settings.config import load_config
 from pkgupdate.settings.policy_file import read_policy_file
 from pkgupdate.util.limits import LIMITS
 from pkgupdate.util.locks import atomic_replacement
-from pkgupdate.util.package_site import is_package, packages_sharing
+from pkgupdate.util.package_site import is_package, packages_sharing, site_of_kptfile
 
 if TYPE_CHECKING:
     from pkgupdate.git.branch_merge import TwoWays
@@ -78,6 +78,14 @@ def main(words: Sequence[str]) -> int:
     if not arguments.files.local.is_file():  # a device, say, which the result would replace
         _print_message(f"{arguments.files.local}: not a file")
         return _FAILED
+    status = _merge(arguments, contents, size)
+    if status == CONFLICT:
+        _print_message("to finish the merge, run: pkgupdate resolve")
+    return status
+
+
+def _merge(arguments: Arguments, contents: Sides[bytes], size: int) -> int:
+    is_large = size > LIMITS.max_file_size
     git = Git()
     settings = read_settings(git)
     try:
@@ -332,21 +340,34 @@ def _merge_structurally(
             _print_decision(
                 arguments.path, decision, f"{winner} taken" if winner else "both sides changed it"
             )
-    if merged.spans or merged.may_mix:
-        from pkgupdate.git.repair import repair_command
-
-        command = repair_command(arguments.path.rpartition("/")[0])
-        _print_message(
-            f"{arguments.path}: both branches changed the locked version; the files may mix both"
-        )
-        _print_message(f"once the Kptfile and the manifests are merged, run: {command}")
+    if merged.spans:
+        _print_message(f"{arguments.path}: both branches changed the locked version")
+    elif not winner and _combines_updates_unchecked(arguments.path, contents):
+        _print_message(f"{arguments.path}: both branches updated the package")
+        return CONFLICT
     if merged.is_clean or winner:
         return CLEAN
     for decision in merged.protected_changes:
         guard = f"guarded by {decision.ruling.name}" if decision.ruling else "protected"
         _print_decision(arguments.path, decision, f"{guard}, but the other branch changed it")
-    _print_message("to resolve interactively: pkgupdate resolve")
     return CONFLICT
+
+
+def _combines_updates_unchecked(path: str, contents: Sides[bytes]) -> bool:
+    """Return whether two updates meet where no hook can stop them, as in a rebase or a stash.
+
+    Even if one version contains the other, Git may undo an edit or add a resource twice.
+    """
+    if not site_of_kptfile(path):
+        return False
+    from pkgupdate.git.locked_versions import both_branches_updated
+    from pkgupdate.git.merge_commits import heads_in_environment
+    from pkgupdate.package.model.subpackages import find_kptfile
+    from pkgupdate.package.tree import MemoryTree
+
+    kptfiles = contents.map(lambda content: find_kptfile(MemoryTree({"Kptfile": content})))
+    has_work_tree = Path(path).exists()
+    return both_branches_updated(kptfiles) and has_work_tree and not heads_in_environment()
 
 
 def _print_warnings(path: str, merged: TwoWays, winner: str) -> None:

@@ -71,7 +71,8 @@ def identity_problems(
         if other := layout.first_deployed_with(manifest, by_identity[identity]):
             text = f"{identity} is also in {other.file}"
             hint = "keep one of the two"
-            yield PackageProblem(Code.DUPLICATE_RESOURCE, *place, text, hint, manifest.id)
+            code = Code.DUPLICATE_RESOURCE
+            yield PackageProblem(code, *place, text, hint, manifest.id, other.file)
             continue
         by_identity[identity].append(manifest)
         known_as = identity_when_fetched(manifest.part, identity)

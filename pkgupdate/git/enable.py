@@ -16,13 +16,13 @@ import shutil
 import sys
 from collections.abc import Callable, Iterable, Iterator
 from contextlib import suppress
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from fnmatch import fnmatchcase
 from pathlib import Path
 from typing import Literal, TypeAlias
 
 from pkgupdate.errors import ApplyError, Location, PackageError, PkgUpdateError
-from pkgupdate.git import hooks
+from pkgupdate.git import hooks, lefthook
 from pkgupdate.git.process import Git, work_tree_root
 from pkgupdate.kptfile import BASE_FILE, GENERATED_BASE
 from pkgupdate.util.lines import detect_newline
@@ -88,7 +88,7 @@ def enable(scope: Scope, directory: Path | None = None, *, with_hooks: bool = Tr
     ]
     if hooks_directory:
         _uninstall_hooks(git, scope, but=hooks_directory)
-        hooks.install(hooks_directory)
+        hooks.install(hooks_directory, _hooks_in_lefthook(git, scope))
     _change_attributes(attributes, add_attributes_block)
     line = merge_driver_command(_pkgupdate_command())
     _change_config(settings, lambda _: _driver_config_text(line, dict.fromkeys(made)))
@@ -111,7 +111,7 @@ def program_in_driver_command(line: str) -> str:
 
 
 def disable(scope: Scope, directory: Path | None = None) -> Status:
-    """Revert everything that `enable` changed. Raises as `enable` does."""
+    """Revert what `enable` changed, except committed attributes. Raises as `enable` does."""
     git = Git(repository_root(scope, directory))
     config, settings = _config_file(git, scope), _settings_file(git, scope)
     made = _created_paths(git, settings)
@@ -119,7 +119,12 @@ def disable(scope: Scope, directory: Path | None = None) -> Status:
         _change_config(config, lambda text: remove_include(text, _include_path(settings, scope)))
     _remove_inline_settings(git, config)
     settings.unlink(missing_ok=True)
-    _change_attributes(_attributes_file(git, scope), remove_attributes_block)
+    # Once it is committed, the block serves everyone who has the driver.
+    committed = git.run("cat-file", "blob", "HEAD:.gitattributes").text if scope == "local" else ""
+    attributes = _attributes_file(git, scope)
+    is_shared = attributes.name == ".gitattributes" and has_attributes_block(committed)
+    if not is_shared:
+        _change_attributes(attributes, remove_attributes_block)
     _uninstall_hooks(git, scope)
     for path in reversed(made):
         with suppress(OSError):  # it is in use by something else
@@ -127,7 +132,13 @@ def disable(scope: Scope, directory: Path | None = None) -> Status:
                 path.rmdir()
             elif not path.read_bytes():
                 path.unlink()
-    return status(scope, directory)
+    after = status(scope, directory)
+    notes = [*after.notes]
+    if is_shared:
+        notes.append(".gitattributes is committed, so it stays; without the driver it does nothing")
+    if any(hook.is_run_by_lefthook for hook in after.hooks):
+        notes.append("lefthook still runs the hooks; remove their entries from its configuration")
+    return replace(after, notes=tuple(notes))
 
 
 def _remove_inline_settings(git: Git, config: Path) -> None:
@@ -153,8 +164,11 @@ def status(scope: Scope, directory: Path | None = None) -> Status:
     )
     attributes_file = _attributes_file(git, scope)
     hooks_directory = _hooks_directory(git, scope)
-    found = tuple(hooks.hook_states(hooks_directory)) if hooks_directory else ()
+    in_lefthook = _hooks_in_lefthook(git, scope)
+    found = tuple(hooks.hook_states(hooks_directory, in_lefthook)) if hooks_directory else ()
     notes = list(_setup_notes(git, driver, scope, hooks_directory))
+    if scope == "local" and driver:
+        notes += _lefthook_notes(git.directory or Path(), in_lefthook, found)
     update_on_merge = hooks.updates_on_merge(git)
     if update_on_merge and scope == "local" and (obstacle := _update_obstacle(git, found)):
         notes.append(f"pkgupdate.updateOnMerge has no effect: {obstacle}")
@@ -170,6 +184,24 @@ def status(scope: Scope, directory: Path | None = None) -> Status:
         tuple(notes),
         update_on_merge,
     )
+
+
+def _hooks_in_lefthook(git: Git, scope: Scope) -> set[str]:
+    return lefthook.configured_hooks(git.directory or Path()) if scope == "local" else set()
+
+
+def _lefthook_notes(
+    top: Path, configured: set[str], states: tuple[hooks.HookState, ...]
+) -> Iterator[str]:
+    if not (files := lefthook.config_files(top)):
+        return
+    if missing := [hook.name for hook in states if hook.name not in configured]:
+        yield (
+            f"lefthook rewrites its hooks, which removes ours; merge this into {files[0].name}, "
+            f"then run `lefthook install`:\n{lefthook.entries_text(missing).rstrip()}"
+        )
+    elif not all(hook.is_run_by_lefthook for hook in states):
+        yield f"{files[0].name} has the hooks, but they are not in use: run `lefthook install`"
 
 
 def _update_obstacle(git: Git, states: tuple[hooks.HookState, ...]) -> str:

@@ -41,7 +41,7 @@ _DESCRIPTIONS: Final = {
     Code.LOST_FUNCTION: "A merge lost a function that neither side removed.",
     Code.LOCK: "A package's upstream and lock are inconsistent.",
     Code.INVALID_PIPELINE: "kpt rejects the Kptfile or its pipeline.",
-    Code.LEFTOVER: "A merge kept changes of a version that the lock does not record.",
+    Code.LEFTOVER: "A merge kept something that the locked version or a branch removed.",
     Code.INVALID_POLICY: "A policy file cannot be used, so the package cannot be updated.",
     Code.BUILD: "A kustomization builds on the target branch, but not on this one.",
     Code.CONFIG: "A function has more than one kind of configuration.",
@@ -59,6 +59,8 @@ class PackageProblem:
     hint: str = ""
     resource: str = field(default="", compare=False)
     """The resource that a rule of the policy can select; the message names it too."""
+    other_file: str = field(default="", compare=False)
+    """The file with the first copy of a duplicate, from the package; the message names it too."""
 
     @property
     def identity_key(self) -> tuple[str, str, str]:
@@ -112,7 +114,8 @@ def render_json(findings: Sequence[PackageProblem], warnings: Sequence[MergeWarn
 
 
 def _finding_json(finding: PackageProblem) -> dict[str, object]:
-    return {key: value for key, value in asdict(finding).items() if key != "resource"}
+    internal = ("resource", "other_file")
+    return {key: value for key, value in asdict(finding).items() if key not in internal}
 
 
 def render_github(findings: Sequence[PackageProblem], warnings: Sequence[MergeWarning] = ()) -> str:

@@ -6,25 +6,31 @@ from dataclasses import dataclass, field
 from fnmatch import fnmatchcase
 from pathlib import Path
 
+from pkgupdate.advice import about, command, readdress
 from pkgupdate.errors import Location, PkgUpdateError
 from pkgupdate.git.checks import (
     apply_finding_rules,
     check_leftovers,
-    check_merge,
     config_after_merge,
+    located_warnings,
     merge_warnings,
+    path_for_user,
 )
 from pkgupdate.git.findings import Code, PackageProblem
 from pkgupdate.git.hooks import updates_on_merge
-from pkgupdate.git.merge_builds import check_merged_builds
-from pkgupdate.git.merge_state import MergeState, read_merge_state
+from pkgupdate.git.merge_builds import check_merged_builds, has_changed_overlay
+from pkgupdate.git.merge_commits import MergeCommits, index_stages, merge_in_progress
+from pkgupdate.git.merge_state import MergeState, containing_package, differing_paths
 from pkgupdate.git.process import Git, work_tree_root
+from pkgupdate.git.readings import unstaged_paths
+from pkgupdate.git.resolve import blocking_findings, resolve_without_questions, wrongly_merged_files
 from pkgupdate.merge.decisions import Decision
-from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.warnings import MergeWarning, fatal_warning_error
-from pkgupdate.package.tree import Tree
+from pkgupdate.package.model.sources import is_below
 from pkgupdate.settings.config import Config, load_config
+from pkgupdate.settings.policy_file import POLICY_FILES
+from pkgupdate.util.package_site import site_among, split_own_file
 from pkgupdate.util.repository import site_in_repository
 
 
@@ -39,106 +45,127 @@ class HookOutcome:
     notes: list[str] = field(default_factory=list)
 
 
-def run_hook(
-    *, fix: bool = False, may_update: bool = True, directory: Path | None = None
-) -> HookOutcome:
-    """Check the packages of the merge in progress, if there is one.
+def run_hook(*, fix: bool = False, directory: Path | None = None) -> HookOutcome:
+    """Check the packages of the merge in progress, and update those that ask for it.
 
-    fix: merge half-merged packages again from the merge base, and stage the result. Unmerged paths
-        are left to the user.
-    may_update: update the packages that are configured to update on merge.
+    fix: first resolve what needs no answer, and stage it.
     Raises PkgUpdateError `several-branches` or `side-unknown` if a fix is impossible, and the
     errors of an update.
     """
     root = work_tree_root(directory)
     git = Git(root)
-    state = read_merge_state(git)
-    if state is None:
+    if not (commits := merge_in_progress(git)):
         return HookOutcome()
-    if unmerged := git.run_checked("diff", "--name-only", "--diff-filter=U", "-z").output_names:
-        return HookOutcome(
-            [PackageProblem(Code.MARKERS, path, 0, "not merged yet") for path in unmerged]
-        )
-    outcome = HookOutcome()
-    for package, inner in state.touched_packages().items():
-        site = site_in_repository(root / package)
-        problems = _check_merged_package(state, package, inner)
-        findings, reduced = apply_finding_rules(problems, root / package, package)
-        outcome.warnings += reduced
-        if findings and fix:
-            _remerge_and_stage(git, root, state, package, inner)
-            outcome.fixed.append(package)
-        staged = state.index.own_files(package, inner)
-        if not findings:
-            findings, unchecked = check_leftovers(root / package, package, staged)
-            outcome.warnings += unchecked
-        outcome.findings += [finding for finding in findings if finding not in outcome.findings]
-        if not findings and len(state.theirs) == 1:
-            trees = (state.index, state.base, state.theirs[0], state.ours)
-            merged, *sides = (tree.own_files(package, inner) for tree in trees)
-            warnings = merge_warnings(root / package, Sides(*sides), merged)
-            config = config_after_merge(root / package)
-            if built := check_merged_builds(root, state, package, config, warnings):
-                warnings = built.warnings
-                outcome.notes += built.notes
-            found = [warning.at(site) for warning in warnings]
-            outcome.warnings += [warning for warning in found if warning not in outcome.warnings]
-    if outcome.fixed:
-        again = run_hook(directory=directory)
-        outcome.findings, outcome.updated = again.findings, again.updated
-        outcome.warnings, outcome.notes = again.warnings, again.notes
-    elif (
-        may_update
-        and not outcome.findings
-        and state.theirs
-        and not fatal_warning_error(outcome.warnings)
-    ):
-        _update_on_merge(git, root, state, outcome)
+    outcome = _fix_and_check(root, commits) if fix else check_staged_merge(root, commits)
+    is_sound = not outcome.findings and not fatal_warning_error(outcome.warnings)
+    if is_sound and commits.theirs and not commits.may_include_staged_changes:
+        _update_on_merge(git, root, MergeState.read(git, commits), outcome)
     return outcome
 
 
-def _check_merged_package(state: MergeState, package: str, inner: set[str]) -> list[PackageProblem]:
-    merged, base, ours, *theirs = (
-        tree.own_files(package, inner)
-        for tree in (state.index, state.base, state.ours, *state.theirs)
-    )
-    return check_merge(merged, base, [ours, *theirs])
+def check_staged_merge(root: Path, commits: MergeCommits) -> HookOutcome:
+    """Return the findings and warnings about the packages in the index that a merge touches."""
+    git, outcome = Git(root), HookOutcome()
+    if unmerged := index_stages(git, "--unmerged"):
+        outcome.findings += (PackageProblem(Code.MARKERS, p, 0, "not merged yet") for p in unmerged)
+        return outcome
+    state = MergeState.read(git, commits)
+    for package, inner in state.touched_packages().items():
+        findings, warnings = _check_package(root, state, package, inner)
+        if not findings and state.sides and not commits.may_include_staged_changes:
+            warnings += _merge_warnings(root, state, package, inner, outcome.notes)
+        outcome.findings += [finding for finding in findings if finding not in outcome.findings]
+        outcome.warnings += [warning for warning in warnings if warning not in outcome.warnings]
+    return outcome
 
 
-def _remerge_and_stage(
-    git: Git, root: Path, state: MergeState, package: str, inner: set[str]
-) -> None:
-    from pkgupdate.git.branch_merge import adapt_rules_to_branch_merge
-    from pkgupdate.git.driver import read_settings
-    from pkgupdate.git.markers import MarkerForm
-    from pkgupdate.git.remerge import remerge_package, write_and_stage
+def check_with_corrections(root: Path, commits: MergeCommits) -> HookOutcome:
+    """Like `check_staged_merge`, but stage what the user has corrected in the work tree."""
+    git, outcome = Git(root), check_staged_merge(root, commits)
+    if not outcome.findings or index_stages(git, "--unmerged"):
+        return outcome
+    state = MergeState.read(git, commits)
+    folders = {
+        site_among(package, state.index.entries).folder for package in state.touched_packages()
+    }
+    broken = {containing_package(finding.file, folders) for finding in outcome.findings}
+    corrected = [
+        p for p in unstaged_paths(git) if containing_package(p, folders) in broken - {None}
+    ]
+    if not corrected:
+        return outcome
+    git.stage(corrected)
+    return check_staged_merge(root, commits)
 
-    if not state.theirs:
-        raise PkgUpdateError(
-            "side-unknown",
-            f"{package or 'the package'} cannot be merged again",
-            why="Git keeps no record of what was merged",
-            hint="correct the files, or redo the merge or cherry-pick without --no-commit",
-        )
-    if len(state.theirs) > 1:
-        raise PkgUpdateError(
-            "several-branches",
-            f"{package or 'the package'} cannot be merged again from several branches at once",
-            hint="merge the branches one after the other",
-        )
-    trees = (state.base, state.theirs[0], state.ours)
-    sides: Sides[Tree] = Sides(*(tree.own_files(package, inner) for tree in trees))
-    settings = read_settings(git)
-    config = load_config(root / package, {"prefer_newer": settings.prefer_newer})
-    policy = Policy(
-        rules=adapt_rules_to_branch_merge(config.rules),
-        protected=config.protected,
-        prefer_newer=config["prefer_newer"],
-        matching=config["matching"],
+
+def _fix_and_check(root: Path, commits: MergeCommits) -> HookOutcome:
+    resolution = resolve_without_questions(root, commits)
+    outcome = check_with_corrections(root, commits)
+    outcome.fixed = resolution.packages
+    outcome.notes += (*resolution.notes, *(f"next: {step}" for step in resolution.steps))
+    if len(commits.theirs) == 1 or all(f.code is Code.MARKERS for f in outcome.findings):
+        return outcome
+    what = f"{outcome.findings[0].file} cannot be merged again"
+    if commits.theirs:
+        hint = "merge the branches one after the other"
+        raise PkgUpdateError("several-branches", f"{what} from several branches at once", hint=hint)
+    raise PkgUpdateError(
+        "side-unknown",
+        what,
+        why="Git keeps no record of what was merged",
+        hint="correct the files, or redo the merge or cherry-pick without --no-commit",
     )
-    write_and_stage(
-        git, root, package, remerge_package(sides, MarkerForm(settings.style), policy=policy)
-    )
+
+
+def _check_package(
+    root: Path, state: MergeState, package: str, inner: set[str]
+) -> tuple[list[PackageProblem], list[MergeWarning]]:
+    """Return the findings that block the commit, and those that the policy reduces to warnings."""
+    folder = root / package
+    problems = blocking_findings(state, state.index, package, inner)
+    findings, warnings = apply_finding_rules(problems, folder, package)
+    if findings or not state.is_changed_on_both_sides(package):
+        return findings, warnings
+    findings, others = check_leftovers(folder, package, state.commits, state.index.subtree(package))
+    if findings or others:
+        return findings, warnings + others
+    text = "Git merged this file alone, and so undid an edit of one branch"
+    names = wrongly_merged_files(root, state, package, inner)
+    problems = [PackageProblem(Code.LEFTOVER, name, 0, text) for name in names]
+    findings, others = apply_finding_rules(problems, folder, package)
+    return findings, warnings + others
+
+
+def _merge_warnings(
+    root: Path, state: MergeState, package: str, inner: set[str], notes: list[str]
+) -> list[MergeWarning]:
+    """If only one branch changed the package, its warnings were for that branch to read."""
+    config = config_after_merge(root / package)
+    policy = config.policy()
+    is_new = state.is_changed_on_both_sides(package) or _is_affected_by_ours(root, state, package)
+    can_block = policy.fail_on_warning or any(rule.then == "fail" for rule in policy.warning_rules)
+    if not (is_new or can_block):
+        return []
+    trees = (state.index, state.base, state.theirs[0], state.ours)
+    merged, *sides = (tree.own_files(package, inner) for tree in trees)
+    warnings = merge_warnings(root / package, Sides(*sides), merged)
+    if built := check_merged_builds(root, state, package, config, warnings):
+        warnings = built.warnings
+        notes += built.notes if is_new else ()
+    shown = (warning for warning in warnings if is_new or warning.is_fatal)
+    return located_warnings(shown, root / package, package)
+
+
+def _is_affected_by_ours(root: Path, state: MergeState, package: str) -> bool:
+    """Return whether the result is new to their branch: by our policy or overlay, or by hand."""
+    if state.index.subtree(package).entries != state.theirs[0].subtree(package).entries:
+        return True
+    changed = differing_paths(state.base, state.ours) & differing_paths(state.theirs[0], state.ours)
+    site = site_among(package, state.index.entries)
+    for owner, name in filter(None, map(split_own_file, changed)):
+        if name in POLICY_FILES and not owner.file and is_below(f"{site.folder}/", owner.folder):
+            return True
+    return bool(changed) and has_changed_overlay(root, state, package, changed)
 
 
 def _update_on_merge(git: Git, root: Path, state: MergeState, outcome: HookOutcome) -> None:
@@ -170,6 +197,9 @@ def _update_and_stage_package(
     from pkgupdate.planning.update import run_update
     from pkgupdate.planning.update_options import PackageSettings, RunOptions, UpdateRequest
 
+    folder = root / package
+    shown = path_for_user(folder)
+
     def collisions_error(collisions: list[Decision]) -> PkgUpdateError | None:
         if config.on_collision(can_prompt=False).winner is not OnConflict.RULES:
             return None
@@ -177,22 +207,21 @@ def _update_and_stage_package(
             "collisions",
             f"updating {package or 'the package'} during the merge collides with local changes",
             where=Location(collisions[0].file),
-            hint="commit the merge with --no-verify, then run `pkgupdate update`",
+            hint=f"commit the merge with --no-verify, then run `{command('update', shown)}`",
         )
 
-    folder = root / package
     settings = PackageSettings.from_config(config)._replace(allow_dirty=True)
-    with Repositories(RunOptions.load()) as repositories:
+    with about(shown), Repositories(RunOptions.load()) as repositories:
         done = run_update(
             folder,
             config,
             lambda _: plan_update(folder, settings, UpdateRequest(), repositories),
             on_collisions=collisions_error,
         )
-    if done.error:
-        raise done.error
+        if done.error:
+            raise done.error
     site = site_in_repository(folder)
     git.stage(site.path(change.path) for change in done.plan.changes)
     outcome.updated += [package] if done.plan.changes else []
-    outcome.warnings += (warning.at(site) for warning in done.plan.warnings)
-    outcome.notes += done.plan.notes
+    outcome.warnings += located_warnings(done.plan.warnings, folder, package)
+    outcome.notes += (readdress(note, shown) for note in done.plan.notes)

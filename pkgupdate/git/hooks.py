@@ -13,17 +13,15 @@ from __future__ import annotations
 import os
 import re
 import shlex
+from collections.abc import Set
 from dataclasses import dataclass
 from pathlib import Path
 
 from pkgupdate.errors import ApplyError, Location
-from pkgupdate.git.merge_state import NEW_MARKERS, TRACES
+from pkgupdate.git.merge_commits import HOOKS, NEW_MARKERS, TRACES
 from pkgupdate.git.process import Git
 from pkgupdate.util.locks import atomic_replacement
 from pkgupdate.util.regex import regex
-
-HOOKS = ("pre-merge-commit", "pre-commit", "prepare-commit-msg", "pre-applypatch")
-"""Run for a clean merge, resolved conflicts, `git rebase --continue` and `git am`, respectively."""
 
 PROGRAM = "pkgupdate.program"
 """The Git setting with the shell-quoted command that starts pkgupdate."""
@@ -49,9 +47,15 @@ _ONLY_IN_MERGES = f"""\
   git {shlex.join(NEW_MARKERS)} || merging=yes
   test "$merging" || exit 0
 """
+_ONLY_IN_PICKS = """\
+  picked=CHERRY_PICK_HEAD
+  test -d "$(git rev-parse --git-path rebase-merge)" && picked=REBASE_HEAD
+  git rev-parse --quiet --verify $picked >/dev/null || exit 0
+"""
 _GUARDS = {
     "pre-commit": _ONLY_IN_MERGES,
-    "prepare-commit-msg": "  git rev-parse --quiet --verify REBASE_HEAD >/dev/null || exit 0\n",
+    "prepare-commit-msg": _ONLY_IN_PICKS,
+    "post-rewrite": '  test "$1" = rebase || exit 0\n',
     "pre-applypatch": _ONLY_IN_MERGES,
 }
 _CHECK = """\
@@ -60,7 +64,7 @@ _CHECK = """\
   eval "$pkgupdate hook run {name}" && exit
   eval "$pkgupdate --version" >/dev/null 2>&1 && exit 1
   echo "warning: pkgupdate cannot be started; merged packages are not checked" >&2
-) || exit
+) || {on_failure}
 """
 _EARLIER = """\
 earlier="$(dirname "$0")/{folder}/{name}"
@@ -70,20 +74,24 @@ test ! -x "$earlier" || "$earlier" "$@" || exit
 
 @dataclass(frozen=True, slots=True)
 class HookState:
-    """A hook's status. installed: it has our block. chained: another hook also runs."""
+    """A hook's status. installed: it runs our check. chained: another hook also runs."""
 
     name: str
     path: Path
     installed: bool
     chained: bool
+    is_run_by_lefthook: bool = False
 
 
-def hook_states(directory: Path) -> list[HookState]:
-    """Return the status of each of our hooks in a directory."""
+def hook_states(directory: Path, in_lefthook: Set[str] = frozenset()) -> list[HookState]:
+    """Return the status of each of our hooks. in_lefthook: those that its configuration has."""
     found = []
     for name in HOOKS:
         hook, place = directory / name, _hook_file(directory, name)
         text = _read_hook_text(place)
+        if _is_run_by_lefthook(directory, name, in_lefthook):
+            found.append(HookState(name, hook, True, False, is_run_by_lefthook=True))
+            continue
         others = (
             place != hook
             or _without_managed_block(text, name)
@@ -94,7 +102,7 @@ def hook_states(directory: Path) -> list[HookState]:
     return found
 
 
-def install(directory: Path) -> None:
+def install(directory: Path, in_lefthook: Set[str] = frozenset()) -> None:
     """Install our hooks, or bring them up to date.
 
     Raises ApplyError `hooks-not-writable`, `hook-aside-exists`.
@@ -103,10 +111,13 @@ def install(directory: Path) -> None:
         directory.mkdir(parents=True, exist_ok=True)
         for name in HOOKS:
             place = _hook_file(directory, name)
+            needs_block = not _is_run_by_lefthook(directory, name, in_lefthook)
             for path in _hooks_with_managed_block(directory, name):
-                if path != place:  # a hook manager moved it to a file that never runs
+                # A hook manager may have moved it to a file that never runs.
+                if path != place or not needs_block:
                     _remove_managed_block(path, name)
-            _install_managed_block(place, name)
+            if needs_block:
+                _install_managed_block(place, name)
     except OSError as error:
         raise _not_writable_error(directory, error) from error
 
@@ -119,6 +130,11 @@ def uninstall(directory: Path) -> None:
                 _remove_managed_block(path, name)
     except OSError as error:
         raise _not_writable_error(directory, error) from error
+
+
+def _is_run_by_lefthook(directory: Path, name: str, in_lefthook: Set[str]) -> bool:
+    """An entry has no effect until `lefthook install` has written the hook."""
+    return name in in_lefthook and "lefthook" in _read_hook_text(directory / name)
 
 
 def _hook_file(directory: Path, name: str) -> Path:
@@ -160,12 +176,16 @@ def _without_managed_block(text: str, name: str) -> str:
 
 def _managed_block_text(name: str, *, made: bool) -> str:
     """Return our block. made: we created the file, so it also runs any hook moved aside."""
+    # After a rebase there is nothing left to stop, and the rest of the hook must run.
+    on_failure = "true" if name == "post-rewrite" else "exit"
     return "".join(
         (
             f"{_BEGIN}{name}: stops a merge that leaves a package half merged;"
             " undo: `pkgupdate git disable`\n",
             _EARLIER.format(folder=_OWN_NAMES, name=name) if made else "",
-            _CHECK.format(guard=_GUARDS.get(name, ""), setting=PROGRAM, name=name),
+            _CHECK.format(
+                guard=_GUARDS.get(name, ""), setting=PROGRAM, name=name, on_failure=on_failure
+            ),
             f"{_END}{_MADE if made else ''}\n",
         )
     )

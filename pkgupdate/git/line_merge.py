@@ -81,6 +81,20 @@ def parse_documents(text: str) -> list[Document]:
     return [part.document for part in Stream(text).parts if not part.is_empty]
 
 
+def has_same_documents(one: str, other: str) -> bool:
+    """Return whether two texts are equal, except for formatting and the order of documents."""
+    if one == other:
+        return True
+    try:
+        versions = [parse_documents(text) for text in (one, other)]
+    except DocumentError:
+        return False
+    if any(document.duplicate_keys for documents in versions for document in documents):
+        return False
+    first, second = (Counter(to_hashable(d.data) for d in documents) for documents in versions)
+    return first == second
+
+
 def _contradicts_line_merge(decision: Decision, data: list[Value]) -> bool:
     """Return whether a decision shows something that the line merge missed.
 

@@ -18,6 +18,8 @@ from pkgupdate.util.regex import regex
 
 GIT_SIDES = Sides("base", "theirs", "ours")
 """Git's names for the versions, with the current branch as local."""
+UNKNOWN_ORIGINAL = "(not known)"
+"""Stands for the merge base's text of a conflict block. Questions omit it."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -69,8 +71,8 @@ def write_conflict_markers(
     """
     base, theirs, ours = (lines_of(text) for text in texts)
     blocks = differing_blocks(ours, theirs)
-    for span in spans:
-        blocks = join_blocks(blocks, span)
+    for joined in spans:
+        blocks = join_blocks(blocks, joined)
     newline = "\r\n" if ours and ours[0].endswith("\r\n") else "\n"
     anchors = [] if form.style == "merge" else [align(ours, base), align(theirs, base)]
     out: list[str] = []
@@ -82,7 +84,8 @@ def write_conflict_markers(
         out += _with_final_newline(ours[slice(*block.ours)], newline)
         if form.style != "merge":
             out.append(_marker_line("|", form.size, form.labels.original, newline))
-            out += _with_final_newline(_base_lines(base, anchors, block), newline)
+            span = _base_span(len(base), anchors, block)
+            out += _with_final_newline(base[span.start : span.stop], newline)
         out.append(_marker_line("=", form.size, "", newline))
         out += _with_final_newline(theirs[slice(*block.theirs)], newline)
         out.append(_marker_line(">", form.size, form.labels.upstream, newline))
@@ -91,13 +94,13 @@ def write_conflict_markers(
     return "".join(out), len(blocks)
 
 
-def _base_lines(base: list[str], anchors: Sequence[Pairs], block: DiffBlock) -> list[str]:
+def _base_span(length: int, anchors: Sequence[Pairs], block: DiffBlock) -> range:
     """Return the base lines between the matched lines that surround a block."""
-    start, end = 0, len(base)
+    start, end = 0, length
     for pairs, (first, last) in zip(anchors, (block.ours, block.theirs), strict=True):
         start = max([start, *(b + 1 for a, b in pairs if a < first)])
         end = min([end, *(b for a, b in pairs if a >= last)])
-    return base[start:end]
+    return range(start, end)
 
 
 def _marker_line(mark: str, size: int, label: str, newline: str) -> str:
@@ -172,13 +175,12 @@ def lines_of_side(text: str, side: str) -> tuple[list[str], list[tuple[int, int]
     return [*out, *lines[position:]], spans
 
 
-def base_text_of_conflicts(text: str, base: str) -> list[str]:
-    """Return the merge base's text for each conflict block."""
+def base_spans_of_conflicts(text: str, base: str) -> list[range]:
+    """Return the lines of the merge base that lie where each conflict block does."""
     lines = lines_of(base)
     (ours, first), (theirs, second) = (lines_of_side(text, side) for side in ("ours", "theirs"))
     anchors = [align(ours, lines), align(theirs, lines)]
-    blocks = map(DiffBlock, first, second)
-    return ["".join(_base_lines(lines, anchors, block)) for block in blocks]
+    return [_base_span(len(lines), anchors, block) for block in map(DiffBlock, first, second)]
 
 
 def _read_block(lines: list[str], start: int, size: int) -> Conflict | None:

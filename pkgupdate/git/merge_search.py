@@ -8,12 +8,14 @@ from functools import cached_property
 from itertools import chain, pairwise, product
 from typing import Final
 
-from pkgupdate.git.leftovers import both_branches_updated, locked_commit
-from pkgupdate.git.merge_state import commits_being_merged, tree_of_commit
+from pkgupdate.git.locked_versions import both_branches_updated, locked_commit
+from pkgupdate.git.merge_commits import MergeCommits
+from pkgupdate.git.merge_state import tree_of_commit
 from pkgupdate.git.process import Git
-from pkgupdate.kptfile import KPTFILE
+from pkgupdate.kptfile import BASE_FILE, KPTFILE
 from pkgupdate.kptfile.kptfile import Kptfile
 from pkgupdate.merge.sides import Sides
+from pkgupdate.package.model.sources import FilteredTree
 from pkgupdate.package.model.subpackages import find_kptfile
 from pkgupdate.package.tree import MemoryTree, Tree
 from pkgupdate.util.package_site import PackageSite
@@ -37,13 +39,17 @@ class MergeSearch:
         self._git, self._site, self._lock = git, site, lock
         self._path = site.path(KPTFILE)
 
-    def merged_updates(self, *, in_history: bool) -> Sides[Tree] | None:
+    def merged_updates(
+        self, current: MergeCommits | None, *, in_history: bool
+    ) -> Sides[Tree] | None:
         """Return the package at the merge base, on the side whose lock lost, and on the other.
 
         Raises UncheckedMerge.
         """
-        merges = chain([commits_being_merged(self._git)], self._past_merges() if in_history else ())
-        for merge in filter(None, merges):
+        merges = []
+        if current and current.base and len(current.theirs) == 1:
+            merges.append(Sides(current.base, current.theirs[0], current.ours))
+        for merge in chain(merges, self._past_merges() if in_history else ()):
             kptfiles = Sides(*self._kptfiles_at_commits(*merge))
             locks = kptfiles.map(locked_commit)
             if both_branches_updated(kptfiles) and self._lock in locks[1:]:
@@ -88,7 +94,9 @@ class MergeSearch:
                     self._package_at_commit(parent),
                 )
                 if self._lock.startswith(new):
-                    yield Sides(base, ours, self._package_at_commit(commit))
+                    # That commit's files are the mixture, so they say nothing about its branch.
+                    files = self._package_at_commit(commit)
+                    yield Sides(base, ours, FilteredTree(files, (KPTFILE, BASE_FILE).__contains__))
                 elif self._lock == before:  # only the message has the lock that lost
                     text = kptfile.document.text.replace(before, new)
                     yield Sides(base, MemoryTree({KPTFILE: text.encode()}), ours)

@@ -1,63 +1,78 @@
-"""Read the merge in progress in a repository, and find the packages that it touches."""
+"""Read the trees of a merge, find the packages that it touches, and name its sides."""
 
 from __future__ import annotations
 
-import os
-import re
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass
-from pathlib import Path
+from typing import Final
 
 from pkgupdate.git.markers import GIT_SIDES
+from pkgupdate.git.merge_commits import (
+    MergeCommits,
+    Operation,
+    merge_to_resolve,
+    read_state_file,
+    rebase_folder,
+)
 from pkgupdate.git.process import Git
 from pkgupdate.kptfile import is_kptfile
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.model.ownership import sharing_packages, without_neighbours
-from pkgupdate.package.tree import FileEntry, FileKind, Tree
+from pkgupdate.package.tree import (
+    BLOB_ID_LENGTH,
+    FileEntry,
+    FileKind,
+    FileState,
+    Tree,
+    blob_id,
+    read_file_state,
+)
 from pkgupdate.secrets.printable import printable
 from pkgupdate.util.package_site import PackageSite, site_among, site_of_kptfile
-from pkgupdate.util.regex import regex
-
-TRACES = ("MERGE_MSG", "SQUASH_MSG", "REBASE_HEAD", "AUTO_MERGE")
-"""The state files and refs that any kind of merge leaves until the next commit."""
-
-NEW_MARKERS = ("diff", "--cached", "--quiet", "--text", "--no-textconv", "-G^<<<")
-"""A Git command that fails if conflict markers are staged.
-
-It overrides display attributes such as `-diff` and `diff=sops`.
-"""
-
-_CONTINUE_COMMANDS = {
-    "MERGE_HEAD": "git commit --no-edit",
-    "REBASE_HEAD": "git rebase --continue",
-    "CHERRY_PICK_HEAD": "git cherry-pick --continue",
-    "REVERT_HEAD": "git revert --continue",
-}
-"""The command that continues each operation. Order matters: a rebase also sets CHERRY_PICK_HEAD."""
-
-_GITHEAD = regex(r"GITHEAD_([0-9a-f]{40,64})")
-_SQUASHED = regex(r"^commit ([0-9a-f]{40,64})$", re.MULTILINE)
 
 
 @dataclass(frozen=True, slots=True)
 class MergeState:
-    """The trees of a merge: the index, the merge base and both sides.
+    """The trees of `commits`, and the index."""
 
-    `theirs` has several trees in an octopus merge. It is empty, and `base` equals `ours`, if Git
-    does not record what was merged (`cherry-pick --no-commit`, `revert`, `stash pop`).
-    """
-
+    commits: MergeCommits
     index: GitTree
     base: GitTree
     ours: GitTree
     theirs: tuple[GitTree, ...]
+    start: GitTree | None = None
+
+    @classmethod
+    def read(cls, git: Git, commits: MergeCommits) -> MergeState:
+        """List the files of each tree."""
+        trees = [
+            tree_of_commit(git, name) for name in (commits.base, commits.ours, *commits.theirs)
+        ]
+        start = tree_of_commit(git, commits.start) if commits.start else None
+        return cls(commits, index_tree(git), trees[0], trees[1], tuple(trees[2:]), start)
+
+    @property
+    def before(self) -> GitTree:
+        """Our files before Git began."""
+        return self.start or self.ours
+
+    @property
+    def sides(self) -> Sides[GitTree] | None:
+        """The base, theirs and ours, if exactly two sides are known."""
+        return Sides(self.base, self.theirs[0], self.ours) if len(self.theirs) == 1 else None
 
     def touched_paths(self) -> set[str]:
         """Return the paths that the merge changed, or should have changed, on our side."""
-        paths = _differing_paths(self.ours, self.index)
+        paths = differing_paths(self.before, self.index)
         for side in self.theirs:
-            paths |= _differing_paths(self.base, side)
+            paths |= differing_paths(self.base, side)
         return paths
+
+    def is_changed_on_both_sides(self, package: str) -> bool:
+        """Return whether the branches changed a package, or a subpackage, in different ways."""
+        trees = (self.base, self.ours, *self.theirs)
+        base, ours, *theirs = (tree.subtree(package).entries for tree in trees)
+        return ours != base and any(side not in (base, ours) for side in theirs)
 
     def touched_packages(self) -> dict[str, set[str]]:
         """Map the address of each touched package to the directories of its subpackages."""
@@ -73,65 +88,49 @@ class MergeState:
         }
 
 
-def read_merge_state(git: Git) -> MergeState | None:
-    """Return the merge that is about to be committed, if there is one."""
-    if git.run("rev-parse", "-q", "--verify", "HEAD").status:
-        return None
-    merged = _merge_base_and_heads(git)
-    if merged is None:
-        return None
-    base, heads = merged
-    return MergeState(
-        index_tree(git),
-        tree_of_commit(git, base),
-        tree_of_commit(git, "HEAD"),
-        tuple(tree_of_commit(git, head) for head in heads),
-    )
+def continue_command(git: Git, commits: MergeCommits) -> str | None:
+    """Return the command to run after resolving. Uncommitted work needs none."""
+    is_empty = not git.run("diff", "--cached", "--quiet").status
+    if commits.is_committed:
+        return None if is_empty else "git commit"
+    match commits.operation:
+        case Operation.MERGE:
+            is_empty_squash = is_empty and not read_state_file(git, "MERGE_HEAD")
+            return None if is_empty_squash else "git commit --no-edit"
+        case Operation.REBASE:
+            # Only the default backend drops an empty commit by itself.
+            must_skip = is_empty and rebase_folder(git) == "rebase-apply"
+            return "git rebase --skip" if must_skip else "git rebase --continue"
+        case Operation.CHERRY_PICK:
+            return "git cherry-pick --skip" if is_empty else "git cherry-pick --continue"
+        case Operation.REVERT:
+            return "git revert --skip" if is_empty else "git revert --continue"
+    return None
 
 
-def commits_being_merged(git: Git) -> Sides[str] | None:
-    """Return the base, theirs and ours of the two-sided merge, pick or revert in progress."""
-    base, heads = _merge_base_and_heads(git) or ("", [])
-    if not heads and (reverted := _resolve_ref(git, "REVERT_HEAD")):
-        base, heads = reverted, [_resolve_ref(git, f"{reverted}^")]
-    return Sides(base, heads[0], "HEAD") if base and len(heads) == 1 and heads[0] else None
-
-
-def continue_command(git: Git) -> str:
-    """Return the command to run after resolving; empty if none is needed, as after `stash pop`."""
-    return next(
-        (command for ref, command in _CONTINUE_COMMANDS.items() if has_state_file_or_ref(git, ref)),
-        "",
-    )
-
-
-def git_side_names(git: Git) -> Sides[str]:
-    """Map original, upstream and local to Git's base, theirs and ours.
-
-    Local is always the user's own work. A rebase replays that work onto the other branch, so Git
-    calls it `theirs` (see `--merge` in git-rebase(1)). A merge, cherry-pick or revert made during a
-    paused rebase has the usual sides.
-    """
-    picked = _resolve_ref(git, "REBASE_HEAD")
-    others = [_resolve_ref(git, ref) for ref in ("MERGE_HEAD", "CHERRY_PICK_HEAD", "REVERT_HEAD")]
-    if picked and not {*others} - {"", picked}:
+def git_side_names(commits: MergeCommits | None) -> Sides[str]:
+    """Map original, upstream and local to Git's base, theirs and ours. Local is the user's work."""
+    if commits and commits.is_own_work_theirs:
         return GIT_SIDES._replace(upstream=GIT_SIDES.local, local=GIT_SIDES.upstream)
     return GIT_SIDES
 
 
-def branch_names(git: Git) -> Sides[str]:
-    """Return what the user calls the sides of the merge in progress. See `git_side_names`."""
-    if git_side_names(git) == GIT_SIDES:
-        local = git.run("symbolic-ref", "-q", "--short", "HEAD").text or "HEAD"
-        _, heads = _merge_base_and_heads(git) or ("", [])
-        other = _name_of_commit(git, heads[0]) if len(heads) == 1 else "incoming"
-    else:
-        is_applying = _read_git_state_file(git, "rebase-apply/onto")
-        folder = "rebase-apply" if is_applying else "rebase-merge"
-        branch = _read_git_state_file(git, f"{folder}/head-name").strip()
-        local = branch.removeprefix("refs/heads/") if branch.startswith("refs/") else "your commit"
-        onto = _read_git_state_file(git, f"{folder}/onto").strip()
-        other = _name_of_commit(git, onto) if onto else "HEAD"
+def branch_names(git: Git, commits: MergeCommits | None = None) -> Sides[str]:
+    """Return what the user calls the sides of a merge. See `git_side_names`."""
+    commits = commits or merge_to_resolve(git) or MergeCommits(Operation.UNKNOWN)
+    branch = git.run("symbolic-ref", "-q", "--short", "HEAD").text or "HEAD"
+    local, other = branch, "incoming"
+    if commits.operation is Operation.STASH:
+        local, other = "your changes", branch
+    elif commits.operation is Operation.REBASE and commits.start:
+        other = _name_of_commit(git, commits.start)
+    elif commits.operation is Operation.REBASE:
+        folder = rebase_folder(git)
+        rebased = read_state_file(git, f"{folder}/head-name").strip()
+        local = rebased.removeprefix("refs/heads/") if "/" in rebased else "your commit"
+        other = _name_of_commit(git, read_state_file(git, f"{folder}/onto").strip())
+    elif len(commits.theirs) == 1 and commits.operation is not Operation.REVERT:
+        other = _name_of_commit(git, commits.theirs[0])
     return Sides("original", printable(other), printable(local))
 
 
@@ -139,7 +138,7 @@ def _name_of_commit(git: Git, commit: str) -> str:
     """Return a branch or tag at a commit, preferably the one being merged, or else its id."""
     options = (f"--points-at={commit}", "--format=%(refname:short)")
     refs = git.run("for-each-ref", *options, "refs/heads", "refs/remotes", "refs/tags").text.split()
-    title = _read_git_state_file(git, "MERGE_MSG").partition("\n")[0]
+    title = read_state_file(git, "MERGE_MSG").partition("\n")[0]
     return max(refs, key=lambda ref: f"'{ref}'" in title, default=commit[:7])
 
 
@@ -169,50 +168,13 @@ def _parent_directories(path: str) -> Iterator[str]:
         yield path
 
 
-def _merge_base_and_heads(git: Git) -> tuple[str, list[str]] | None:
-    """Return the merge base and the commits being merged, as far as Git records them.
-
-    During `pre-merge-commit`, MERGE_HEAD does not exist yet; GITHEAD_* variables name the commits.
-    """
-    heads = (
-        _read_git_state_file(git, "MERGE_HEAD").split()
-        or _SQUASHED.findall(_read_git_state_file(git, "SQUASH_MSG"))[:1]
-    )
-    heads = heads or sorted(match[1] for match in map(_GITHEAD.fullmatch, os.environ) if match)
-    if heads:
-        return git.run("merge-base", "HEAD", heads[0]).text.partition("\n")[0], heads
-    for name in ("CHERRY_PICK_HEAD", "REBASE_HEAD"):
-        if picked := _resolve_ref(git, name):
-            return git.run("rev-parse", "-q", "--verify", f"{picked}^").text, [picked]
-    if any(has_state_file_or_ref(git, trace) for trace in TRACES) or git.run(*NEW_MARKERS).status:
-        return "HEAD", []
-    return None
-
-
-def _resolve_ref(git: Git, ref: str) -> str:
-    return git.run("rev-parse", "-q", "--verify", ref).text
-
-
-def has_state_file_or_ref(git: Git, trace: str) -> bool:
-    """Return whether Git has a state file or a ref of this name."""
-    return (
-        bool(_read_git_state_file(git, trace))
-        or not git.run("rev-parse", "-q", "--verify", trace).status
-    )
-
-
-def _read_git_state_file(git: Git, name: str) -> str:
-    """Read a file in the Git directory; empty if it does not exist."""
-    path = (git.directory or Path()) / git.run_checked("rev-parse", "--git-path", name).text
-    return path.read_text("utf-8", "replace") if path.is_file() else ""
-
-
-def _differing_paths(before: GitTree, after: GitTree) -> set[str]:
+def differing_paths(before: GitTree, after: GitTree) -> set[str]:
+    """Return the files that are not the same in both trees."""
     paths = before.entries.keys() | after.entries.keys()
     return {path for path in paths if before.entries.get(path) != after.entries.get(path)}
 
 
-_KINDS = {
+FILE_KINDS: Final = {
     "100644": FileKind.FILE,
     "100755": FileKind.EXEC,
     "120000": FileKind.LINK,
@@ -224,11 +186,18 @@ class GitTree:
     """Files by path, with contents that are read from the object store when first needed.
 
     Contents are read for the whole tree at once, in one process.
+    new_blobs: the contents that the object store may lack, by id.
     """
 
-    def __init__(self, git: Git, entries: Mapping[str, FileEntry]) -> None:
-        self._git_section = git
+    def __init__(
+        self,
+        git: Git,
+        entries: Mapping[str, FileEntry],
+        new_blobs: Mapping[str, bytes] | None = None,
+    ) -> None:
+        self._git = git
         self._entries = entries
+        self._new_blobs = new_blobs or {}
         self._blobs: dict[str, bytes] | None = None
 
     @property
@@ -238,15 +207,39 @@ class GitTree:
 
     def read(self, path: str) -> bytes:
         """The content of a file, or the target of a link."""
+        if (content := self._new_blobs.get(self._entries[path].oid)) is not None:
+            return content
         if self._blobs is None:
             wanted = {e.oid for e in self._entries.values() if e.kind is not FileKind.SUBMODULE}
-            self._blobs = self._git_section.read_blobs(sorted(wanted))
+            wanted -= self._new_blobs.keys()
+            self._blobs = self._git.read_blobs(sorted(wanted))
         return self._blobs[self._entries[path].oid]
+
+    def only(self, paths: Iterable[str]) -> GitTree:
+        """Return a tree of those of the files that exist, so that no others are read."""
+        entries = {path: self._entries[path] for path in paths if path in self._entries}
+        return GitTree(self._git, entries, self._new_blobs)
+
+    def with_files(self, files: Mapping[str, FileState | None]) -> GitTree:
+        """Return the tree with these files replaced. None deletes one."""
+        entries, blobs = dict(self._entries), dict(self._new_blobs)
+        id_length = next((len(entry.oid) for entry in entries.values()), BLOB_ID_LENGTH)
+        for path, state in files.items():
+            if state is None:
+                entries.pop(path, None)
+            else:
+                entries[path] = FileEntry(state.kind, blob_id(state.content, id_length))
+                blobs[entries[path].oid] = state.content
+        return GitTree(self._git, entries, blobs)
+
+    def with_files_of(self, other: GitTree, paths: set[str]) -> GitTree:
+        """Return the tree with these files as another tree has them."""
+        source = other.only(paths)
+        return self.with_files({path: read_file_state(source, path) for path in paths})
 
     def sharing_packages_with(self, paths: set[str]) -> list[PackageSite]:
         """Return the packages with a file as their address that have one of these files."""
-        kptfiles = {path: entry for path, entry in self._entries.items() if site_of_kptfile(path)}
-        packages = sharing_packages(GitTree(self._git_section, kptfiles))
+        packages = sharing_packages(self.only(filter(site_of_kptfile, self._entries)))
         return [site for site, own in packages if not own.isdisjoint(paths)]
 
     def own_files(self, package: str, inner: Iterable[str]) -> Tree:
@@ -259,12 +252,13 @@ class GitTree:
         start = site.path("")
         left_out = tuple(f"{inner}/" for inner in without)
         return GitTree(
-            self._git_section,
+            self._git,
             {
                 site.stored_name(path[len(start) :]): entry
                 for path, entry in self._entries.items()
                 if path.startswith(start) and not path.startswith(left_out)
             },
+            self._new_blobs,
         )
 
 
@@ -274,8 +268,8 @@ def index_tree(git: Git) -> GitTree:
     for line in git.run_checked("ls-files", "-s", "-z").output_names:
         about, _, path = line.partition("\t")
         mode, oid, stage = about.split(" ")
-        if stage == "0" and mode in _KINDS:
-            entries[path] = FileEntry(_KINDS[mode], oid)
+        if stage == "0" and mode in FILE_KINDS:
+            entries[path] = FileEntry(FILE_KINDS[mode], oid)
     return GitTree(git, entries)
 
 
@@ -288,6 +282,6 @@ def tree_of_commit(git: Git, commit: str) -> GitTree:
     for line in listing:
         about, _, path = line.partition("\t")
         mode, _, oid = about.split(" ")
-        if mode in _KINDS:
-            entries[path] = FileEntry(_KINDS[mode], oid)
+        if mode in FILE_KINDS:
+            entries[path] = FileEntry(FILE_KINDS[mode], oid)
     return GitTree(git, entries)

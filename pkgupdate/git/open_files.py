@@ -7,31 +7,30 @@ determines which of Git's sides is local.
 from __future__ import annotations
 
 import textwrap
-from bisect import bisect_right
 from collections.abc import Iterable, Iterator, Mapping, Sequence, Set
 from dataclasses import dataclass
 from pathlib import Path
 
-from pkgupdate.document import nodes
 from pkgupdate.document.alignment import align
-from pkgupdate.document.document import Document
 from pkgupdate.document.encoding import decode, encode_for_file
 from pkgupdate.document.stream import Stream
-from pkgupdate.document.values import MISSING, MaybeValue, key_text
+from pkgupdate.document.values import MISSING, MaybeValue
 from pkgupdate.document.write.joined_check import check_joined_segments
 from pkgupdate.errors import DocumentError
-from pkgupdate.field_paths import Keyed, Segment
+from pkgupdate.field_paths import Segment
+from pkgupdate.git.block_fields import locate_lines, original_texts
 from pkgupdate.git.markers import (
     GIT_SIDES,
     MARK,
+    UNKNOWN_ORIGINAL,
     Conflict,
-    base_text_of_conflicts,
     has_conflict_markers,
     lines_of_side,
     read_conflicts,
     resolve_conflicts_with_side,
 )
-from pkgupdate.git.merge_state import git_side_names, read_merge_state
+from pkgupdate.git.merge_commits import MergeCommits, index_stages, merge_to_resolve
+from pkgupdate.git.merge_state import git_side_names
 from pkgupdate.git.process import Git, work_tree_root
 from pkgupdate.merge.decisions import (
     Choice,
@@ -47,17 +46,22 @@ from pkgupdate.merge.decisions import (
 )
 from pkgupdate.merge.judge import Case, pick_winner
 from pkgupdate.merge.policy import Policy
+from pkgupdate.merge.rules.secrets import is_encrypted
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.three_way import forced_collision
 from pkgupdate.package.model.file_types import Route, file_type
-from pkgupdate.package.model.identity import document_identity
 from pkgupdate.secrets.documents import Mask
 from pkgupdate.util.lines import indent_width, lines_of, match_line_endings, plain_lines
 from pkgupdate.util.locks import open_file
 from pkgupdate.util.package_site import plain_name
+from pkgupdate.util.regex import regex
 
 _STAGES = {"base": 1, "ours": 2, "theirs": 3}
-_NO_BASE = "(not in the markers)"
+_MARKER_OF_UPDATE = regex(rf"(?m)^{MARK}+ local\r?$")
+_ENCRYPTED = (
+    "SOPS encrypted this file, and one checksum covers all its values, so they cannot be mixed; "
+    "take one side, then repeat the other's change with sops"
+)
 
 
 @dataclass(frozen=True, slots=True)
@@ -75,6 +79,11 @@ class OpenFile:
     stages: Mapping[int, str]
     base: str | None = None
     names: Sides[str] = GIT_SIDES
+    is_encrypted: bool = False
+
+    def blob_of(self, side: str) -> str | None:
+        """Return the id of the `base`, `ours` or `theirs` version, if that side has the file."""
+        return self.stages.get(_STAGES[side])
 
     def version_ids(self) -> Sides[str]:
         """Return each side's blob id in the index; empty for a missing side."""
@@ -107,7 +116,7 @@ class OpenFile:
         conflicts = list(read_conflicts(self.text))
         known: list[str | None] = [None] * len(conflicts)
         if self.base is not None:
-            known = [*base_text_of_conflicts(self.text, self.base)]
+            known = original_texts(self.text, self.base, is_yaml=_is_yaml(self.path))
         places = list(self._conflict_locations(self.text, conflicts))
         lines, spans = lines_of_side(self.text, self.names.local)
         local = "".join(lines)
@@ -156,10 +165,10 @@ class OpenFile:
         """Yield each block's resource and field path; empty if the file cannot be parsed."""
         sides = {side: lines_of_side(text, side) for side in ("ours", "theirs")}
         streams = {side: Stream("".join(lines)) for side, (lines, _) in sides.items()}
-        is_yaml = file_type(plain_name(self.path)) in (Route.KPTFILE, Route.RESOURCES)
+        is_yaml = _is_yaml(self.path)
         for number, conflict in enumerate(conflicts):
             side = "ours" if conflict.ours else "theirs"
-            yield _locate_lines(streams[side], sides[side][1][number]) if is_yaml else ("", ())
+            yield locate_lines(streams[side], sides[side][1][number]) if is_yaml else ("", ())
 
     def _conflict_decision(
         self,
@@ -177,7 +186,9 @@ class OpenFile:
             return "\n".join(line.removeprefix(margin) if line.strip() else line for line in lines)
 
         values = self._conflict_sides(conflict).map(conflict_side_value)
-        values = values._replace(original=_NO_BASE if base is None else conflict_side_value(base))
+        values = values._replace(
+            original=UNKNOWN_ORIGINAL if base is None else conflict_side_value(base)
+        )
         rule = Rule.EDIT_EDIT if conflict.ours and conflict.theirs else Rule.DELETE_EDIT
         resource, path = place
         case = Case(Place(f"{self.path}:{conflict.start + 1}", resource), path, values=values)
@@ -193,7 +204,7 @@ class OpenFile:
         values = ids.map(short_id)
         case = Case(Place(self.path), subject=Subject.FILE, values=values)
         rule = Rule.BINARY if ids.upstream and ids.local else Rule.DELETE_EDIT
-        return _unresolved_collision(rule, case)
+        return _unresolved_collision(rule, case)._replace(note=_ENCRYPTED * self.is_encrypted)
 
 
 def _secret_lines(texts: Iterable[str]) -> set[str]:
@@ -208,75 +219,55 @@ def _secret_lines(texts: Iterable[str]) -> set[str]:
     return found
 
 
-def _locate_lines(stream: Stream, span: tuple[int, int]) -> tuple[str, tuple[Segment, ...]]:
-    """Return the resource and field path at a range of lines."""
-    try:
-        part = next(p for p in reversed(stream.parts) if p.first_line <= span[0] + 1)
-        resource = str(document_identity(part) or "")
-        return resource, _path_at_lines(part.document, span) if resource else ()
-    except (DocumentError, StopIteration):
-        return "", ()
-
-
-def _path_at_lines(document: Document, span: tuple[int, int]) -> tuple[Segment, ...]:
-    """Return the path of the deepest value that contains all of these lines."""
-    path: list[Segment] = []
-    node = document.root
-    while isinstance(node, nodes.Mapping | nodes.Sequence):
-        firsts = [document.line_number((e.key or e.value).start) - 1 for e in node.entries]
-        index = bisect_right(firsts, span[0]) - 1
-        if index < 0:
-            break
-        entry = node.entries[index]
-        if span[1] > document.line_number(max(entry.value.end - 1, 0)):
-            break
-        name = entry.value.get("name") if isinstance(entry.value, nodes.Mapping) else None
-        if entry.key is not None:
-            path.append(key_text(nodes.key_data(entry)))
-        elif isinstance(name, nodes.Scalar):
-            path.append(Keyed((("name", name.text),)))
-        else:
-            path.append(index)
-        if firsts[index] == span[0]:  # the block begins with this very entry
-            break
-        node = entry.value
-    return tuple(path)
-
-
 def _unresolved_collision(rule: Rule, case: Case) -> Decision:
     """Create an unresolved collision."""
     decision = pick_winner(forced_collision(rule, "local"), Policy(), case).decision()
     return decision._replace(ruling=Ruling("Git", Then.ASK))
 
 
-def unresolved_files(directory: Path | None = None) -> list[OpenFile]:
+def unresolved_files(
+    directory: Path | None = None, commits: MergeCommits | None = None
+) -> list[OpenFile]:
     """Return the unresolved files below a directory, with paths relative to the work tree.
 
-    Raises PackageError `not-a-repository`.
+    commits: the merge, if it is known already. Raises PackageError `not-a-repository`.
     """
     root = work_tree_root(directory)
     here = Git(directory)
-    stages: dict[str, dict[int, str]] = {}
-    for line in here.run_checked("ls-files", "-u", "-z", "--full-name").output_names:
-        about, _, path = line.partition("\t")
-        _, oid, stage = about.split(" ")
-        stages.setdefault(path, {})[int(stage)] = oid
+    commits = commits or merge_to_resolve(here)
+    unmerged = index_stages(here, "--unmerged", below=".")
     marked = here.run("grep", "-z", "-l", "-a", "--full-name", "-e", f"^{MARK}").output_names
-    bases = {path: known[1] for path, known in stages.items() if 1 in known}
-    if (staged := {*marked} - {*stages}) and (merge := read_merge_state(here)) and merge.theirs:
-        bases |= {path: e.oid for path, e in merge.base.entries.items() if path in staged}
-    names = git_side_names(here)
-    found = []
-    for path in sorted({*stages, *marked}):
-        text = _read_text(root / path)
-        if text is not None and next(read_conflicts(text), None):
-            base = here.read_blobs([bases[path]]) if path in bases else {}
-            texts = [decode(content) for content in base.values()]
-            known = texts[0] if texts else None
-            found.append(OpenFile(path, text, stages.get(path, {}), known, names))
-        elif path in stages and _is_file_unresolved(root / path, stages[path]):
-            found.append(OpenFile(path, None, stages[path], names=names))
-    return found
+    # Git remembers the versions of a file that was staged with its markers.
+    versions = {**index_stages(here, "--resolve-undo"), **unmerged}
+    names = git_side_names(commits)
+    files = []
+    for path in sorted({*unmerged, *marked}):
+        text, stages = _read_text(root / path), versions.get(path, {})
+        has_blocks = text is not None and has_conflict_markers(text)
+        if not has_blocks and not (path in unmerged and _is_file_unresolved(root / path, stages)):
+            continue
+        has_both_sides = _STAGES["ours"] in stages and _STAGES["theirs"] in stages
+        if text is not None and is_encrypted(text) and has_both_sides:
+            files.append(OpenFile(path, None, stages, names=names, is_encrypted=True))
+        elif text is not None and not stages and _MARKER_OF_UPDATE.search(text):
+            files.append(OpenFile(path, text, stages))  # no merge of Git swapped these sides
+        elif has_blocks:
+            files.append(
+                OpenFile(path, text, stages, _base_text(here, path, stages, commits), names)
+            )
+        else:
+            files.append(OpenFile(path, None, stages, names=names))
+    return files
+
+
+def _base_text(
+    git: Git, path: str, stages: Mapping[int, str], commits: MergeCommits | None
+) -> str | None:
+    name = stages.get(_STAGES["base"])
+    if not stages and commits and commits.theirs and commits.base:
+        name = f"{commits.base}:{path}"
+    content = git.read_blobs([name]).get(name) if name else None
+    return None if content is None else decode(content)
 
 
 def resolve_files(
@@ -302,7 +293,7 @@ def resolve_files(
             continue
         text = texts[file.path]
         (root / file.path).write_bytes(encode_for_file(root / file.path, text))
-        is_sound = not has_conflict_markers(text) and _is_valid_resolution(file.path, text)
+        is_sound = not has_conflict_markers(text) and is_valid_resolution(file.path, text)
         (done if is_sound else broken).append(file.path)
     git.stage(done)
     return broken
@@ -330,7 +321,9 @@ def _dump_yaml(value: MaybeValue) -> str:
 
 def _check_out_side(git: Git, root: Path, file: OpenFile, choice: Choice) -> None:
     side = file.names.upstream if choice == "upstream" else file.names.local
-    if _STAGES[side] in file.stages:
+    if file.blob_of(side):
+        if file.is_encrypted:  # it may have been staged with its markers
+            git.run_checked("update-index", "--unresolve", file.path)
         git.run_checked("--literal-pathspecs", "checkout", "-q", f"--{side}", "--", file.path)
         git.stage([file.path])
     else:
@@ -342,13 +335,15 @@ def _is_file_unresolved(path: Path, stages: Mapping[int, str]) -> bool:
     """Return whether the work tree still has the version that Git left there."""
     from pkgupdate.package.tree import blob_id
 
-    if len(stages) < 3 or not path.is_file():
+    sides = [oid for stage, oid in stages.items() if stage != _STAGES["base"]]
+    if len(sides) < 2 or not path.is_file() or path.is_symlink():
         return True
-    return blob_id(path.read_bytes(), len(stages[2])) in (stages[2], stages[3])
+    return blob_id(path.read_bytes(), len(sides[0])) in sides
 
 
-def _is_valid_resolution(path: str, text: str) -> bool:
-    if file_type(plain_name(path)) not in (Route.KPTFILE, Route.RESOURCES):
+def is_valid_resolution(path: str, text: str) -> bool:
+    """Return whether a text may be staged: a manifest must parse, unless it is a template."""
+    if not _is_yaml(path):
         return True
     try:
         for part in Stream(text, name=path).parts:
@@ -357,6 +352,10 @@ def _is_valid_resolution(path: str, text: str) -> bool:
     except DocumentError:
         return "{{" in text
     return True
+
+
+def _is_yaml(path: str) -> bool:
+    return file_type(plain_name(path)) in (Route.KPTFILE, Route.RESOURCES)
 
 
 def _read_text(path: Path) -> str | None:

@@ -11,6 +11,7 @@ import os
 import subprocess
 from collections.abc import Container, Iterable, Mapping
 from dataclasses import dataclass
+from functools import cached_property
 from pathlib import Path
 from typing import Final
 
@@ -69,6 +70,11 @@ class Git:
         """Use `directory` (default: the working directory), with `env` on top of the inherited."""
         self.directory = directory and package_folder(directory)
         self._env = {**_git_environment(directory), "GIT_OPTIONAL_LOCKS": "0", **(env or {})}
+
+    @cached_property
+    def own_folder(self) -> Path:
+        """The Git directory of this work tree. Raises PackageError `git-failed`."""
+        return Path(self.run_checked("rev-parse", "--absolute-git-dir").text)
 
     def run(self, *args: str, stdin: bytes = b"", seconds: float | None = LOCAL_SECONDS) -> Result:
         """Run `git ARGS` and return the result, whatever its exit status.

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from contextlib import suppress
 
+from pkgupdate.advice import PKG, command
 from pkgupdate.errors import PackageError, UpstreamError
 from pkgupdate.git.findings import Code, PackageProblem
 from pkgupdate.git.merge_search import UncheckedMerge
@@ -39,7 +40,7 @@ def unmerged_version(kptfile: Kptfile) -> list[PackageProblem]:
         raise UncheckedMerge(why) from error
     text = f"the Kptfile names {printable(lock.ref)}, but the files are from {lock.commit[:12]}"
     line = kptfile.section_line_number("upstream" if kptfile.is_v1alpha1 else "metadata")
-    return [PackageProblem(Code.LOCK, KPTFILE, line, text, "run `pkgupdate update`")]
+    return [PackageProblem(Code.LOCK, KPTFILE, line, text, f"run `{command('update', PKG)}`")]
 
 
 def _is_cached_at_its_version(lock: LockSection) -> bool:

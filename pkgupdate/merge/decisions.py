@@ -260,6 +260,8 @@ class Decision(NamedTuple):
     """The resource's id in the merge, if the report gives it a different one. Not reported."""
     masked_lines: tuple[MaybeValue, MaybeValue, MaybeValue] | None = None
     """For colliding lines with secrets, what reports show as original, upstream and local."""
+    local_edit: tuple[str, str] | None = None
+    """The original and the local text of a resource that upstream deleted. Not reported."""
 
     @property
     def as_merged(self) -> Decision:

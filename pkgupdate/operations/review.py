@@ -121,6 +121,7 @@ def review_update(  # noqa: C901
             protected=protected,
             shows_secrets=shows_secrets,
             is_part=bool(few.left_out),
+            package=root,
         )
 
         def preview_report(choices: Choices = start) -> Report:
@@ -234,6 +235,7 @@ def review_last_update(
         begin_with=edit_value_from_result,
         is_done=True,
         shows_secrets=shows_secrets,
+        package=root,
     )
 
     notes: list[str] = []

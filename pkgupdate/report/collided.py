@@ -21,8 +21,8 @@ from pkgupdate.report.display import (
     cut_at_same_offsets,
     divide_width,
     excerpt_differing_words,
+    marked_lines,
     one_line,
-    text_lines,
     without_common_comment,
     without_common_indent,
     without_common_lines,
@@ -117,7 +117,7 @@ def value_lines(
         words = excerpt_differing_words(list(present.values()), room)
         if is_cut := bool(words) and sum(map(len, words)) <= max(room, _LONG_WORDS):
             whole |= zip(present, words, strict=True)
-    listed = {name: text_lines(value) for name, value in collision.values.items()}
+    listed = {name: marked_lines(value) for name, value in collision.values.items()}
     if not is_cut and sum(map(len, whole.values())) > room:
         widths = divide_width(list(map(len, present.values())), room)
         wide = {
@@ -177,7 +177,7 @@ def differing_word_spans(
         return {}
     texts = ["\n".join(shown[side]) for side in sides]
     is_short = decision.rule is Rule.EDIT_EDIT and max(map(len, texts)) <= _SHORT_VALUE
-    is_abridged = any(text_lines(values[side]) not in ([], shown[side]) for side in sides)
+    is_abridged = any(marked_lines(values[side]) not in ([], shown[side]) for side in sides)
     if is_short or is_abridged or not any(differing_words(*texts)):
         return {}
     marks = defaultdict(list)

@@ -46,6 +46,7 @@ _KEY = regex(r"(?:- )?[\w./-]+(?:: |=)")
 """The key of a config line, which is shown once and never cut."""
 _NUMBER = regex(r"(?<![\w.-])v?\d+(?:(?:\.\d+)+[\w.+-]*|\b)")
 """Versions and numbers, which would be misleading if cut."""
+_SPACE, _LINE_BREAK = "␣", "↵"
 WIDTH = 72
 _MAX_DIFFERENCE = 60
 """A difference of up to this many characters is never cut, even if its line must wrap."""
@@ -313,6 +314,20 @@ def text_lines(value: MaybeValue) -> list[str]:
     lines = value.split("\n") if isinstance(value, str) else []
     is_open = all(line.isprintable() and not line.endswith(" ") for line in lines)
     return lines if len(lines) > 1 and lines[-1] and is_open else []
+
+
+def marked_lines(value: MaybeValue) -> list[str]:
+    """Like `text_lines`, but also split a text with hidden whitespace, and make that visible."""
+    lines = value.split("\n") if isinstance(value, str) else []
+    if sum(1 for line in lines if line) < 2:
+        return text_lines(value)
+    shown = []
+    for line in lines:
+        visible = line.rstrip(" ")
+        shown.append(printable(visible) + _SPACE * (len(line) - len(visible)))
+    if not shown[-1]:  # an empty last line would not be seen
+        shown[-2:] = [shown[-2] + _LINE_BREAK]
+    return shown
 
 
 def _quote_text(text: str) -> str:

@@ -3,12 +3,14 @@
 from __future__ import annotations
 
 from contextlib import suppress
+from pathlib import PurePath
 from typing import Final
 
+from pkgupdate.advice import PKG, command
 from pkgupdate.document.document import Document
 from pkgupdate.document.values import MaybeValue, Missing
 from pkgupdate.errors import DocumentError
-from pkgupdate.field_paths import Path, positional_segments
+from pkgupdate.field_paths import Path, format_path, positional_segments
 from pkgupdate.merge.decisions import Choice, Decision, DecisionKey, FreeValue, Subject
 from pkgupdate.merge.policy import Target
 from pkgupdate.merge.protection_targets import decision_to_protect
@@ -16,8 +18,6 @@ from pkgupdate.report.message import winner_name
 
 _INT_OR_STRING: Final = ("port", "targetPort", "maxSurge", "maxUnavailable", "minAvailable")
 """Fields of a `spec` that have the type IntOrString in Kubernetes, where `"1"` is not `1`."""
-
-NOTHING_TELLS: Final = "this item has no key other than its position, so protect its list"
 
 
 def can_share_answer(one: Decision, other: Decision) -> bool:
@@ -44,6 +44,12 @@ def enclosing_list(target: Target) -> Target | None:
     """
     positions = positional_segments(target.path)
     return target._replace(path=target.path[: positions[0]]) if positions else None
+
+
+def advice_to_protect_list(target: Target, package: PurePath | None) -> str:
+    """Explain how to protect an `enclosing_list`."""
+    line = command("protect", package or PKG, target.resource, format_path(target.path))
+    return f"this item has no key other than its position, so protect its list: {line}"
 
 
 def initial_edit_value(decision: Decision) -> MaybeValue:

@@ -10,6 +10,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from itertools import islice
+from pathlib import Path
 from typing import TYPE_CHECKING, Final, Literal, NamedTuple, Protocol
 
 from pkgupdate.document.encoding import decode
@@ -26,7 +27,7 @@ from pkgupdate.package.model.sources import path_in
 from pkgupdate.package.tree import Entries, FileEntry, FileKind, Tree, blob_id
 from pkgupdate.report.report import Item, ItemCache
 from pkgupdate.review.answers import (
-    NOTHING_TELLS,
+    advice_to_protect_list,
     answer_to_choice,
     can_share_answer,
     edit_value_from_result,
@@ -88,6 +89,7 @@ class Review:
     begin_with: returns the initial value for editing an unanswered decision.
     is_done: the update is already applied; see `answer_to_choice`.
     is_part: only the first files are merged until `replace_partial_merge` is called.
+    package: named in advised commands.
     touched: the sections that the last answer may have changed.
     """
 
@@ -106,8 +108,9 @@ class Review:
         shows_secrets: bool = False,
         is_part: bool = False,
         side_names: Sides[str] = SIDE_NAMES,
+        package: Path | None = None,
     ) -> None:
-        self._side_names = side_names
+        self._side_names, self._package = side_names, package
         self._is_part = is_part
         self._begin_with, self._is_done = begin_with, is_done
         self._local, self._versions = local, versions
@@ -268,7 +271,7 @@ class Review:
         protected = [place for place in self._answers.protected if place not in places]
         if answer == "protect":
             if whole := next(filter(None, map(enclosing_list, places)), None):
-                return f"{NOTHING_TELLS}: pkgupdate protect {whole}"
+                return advice_to_protect_list(whole, self._package)
             protected += places
         answers = dict(answer_to_choice(d, choice, is_done=self._is_done) for d in decided)
         choices = {**self._answers.choices, **answers}

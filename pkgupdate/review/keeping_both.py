@@ -8,6 +8,7 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Hashable, Iterable
 from textwrap import indent
+from typing import Final
 
 from pkgupdate.document.config_files import config_format_by_name
 from pkgupdate.document.config_files.parse import parse_config
@@ -16,6 +17,7 @@ from pkgupdate.document.values import MaybeValue, Missing, Value
 from pkgupdate.document.write.render import reads_as_json
 from pkgupdate.errors import DocumentError
 from pkgupdate.git.line_merge import count_duplicates, duplicates_in_value, parse_documents
+from pkgupdate.git.markers import differing_blocks
 from pkgupdate.merge.decisions import Decision, EnclosingText, Subject
 from pkgupdate.merge.match import cli_flags
 from pkgupdate.merge.match.item_names import matches_profile_pattern
@@ -24,6 +26,9 @@ from pkgupdate.references.items import nested_maps
 from pkgupdate.util.file_names import MANIFEST_SUFFIXES
 from pkgupdate.util.lines import lines_of, plain_lines
 
+_PEM: Final = "-----BEGIN "
+"""Two certificates or keys share their first and last lines, but cannot be interleaved."""
+
 
 def both_additions(decision: Decision) -> Value | None:
     """Return the value with both sides' additions; None if they did more, or it is invalid."""
@@ -31,10 +36,11 @@ def both_additions(decision: Decision) -> Value | None:
     if isinstance(upstream, list) and isinstance(local, list) and decision.subject is Subject.VALUE:
         field = str(decision.path[-1]) if decision.path else ""
         return _both_lists(original, upstream, local, field)
-    if not (isinstance(upstream, str) and isinstance(local, str) and decision.enclosing_text):
+    if not (isinstance(upstream, str) and isinstance(local, str) and isinstance(original, Missing)):
         return None
-    if not isinstance(original, Missing):
-        return None
+    if not decision.enclosing_text:
+        is_key = decision.subject is Subject.VALUE and decision.path
+        return _both_texts(str(decision.path[-1]), upstream, local) if is_key else None
     sides = (_terminated(lines, decision) for lines in (upstream, local))
     return joined_lines(decision) if _is_valid_text(decision.enclosing_text, *sides) else None
 
@@ -48,6 +54,20 @@ def _terminated(lines: str, decision: Decision) -> str:
     """End the last line. A conflict block's values never include that line break."""
     is_block = decision.enclosing_text is not None and decision.enclosing_text.margin is not None
     return lines if lines.endswith("\n") and not is_block else f"{lines}\n"
+
+
+def _both_texts(key: str, upstream: str, local: str) -> str | None:
+    """Join two multi-line strings. The lines that they share appear once."""
+    if "\n" not in upstream or "\n" not in local or _PEM in upstream + local:
+        return None
+    theirs, ours = plain_lines(upstream), plain_lines(local)
+    lines = list(ours)
+    for block in reversed(differing_blocks(ours, theirs)):
+        lines[block.ours[1] : block.ours[1]] = theirs[slice(*block.theirs)]
+    if lines in (ours, theirs):
+        return None  # one side has everything already
+    both = "\n".join(lines) + "\n" * local.endswith("\n")
+    return both if _is_as_valid(key, upstream, local, both) else None
 
 
 def _both_lists(
@@ -99,14 +119,19 @@ def _is_valid_text(enclosing: EnclosingText, upstream: str, local: str) -> bool:
         "".join((*before, indent(middle, enclosing.margin or ""), *after))
         for middle in (upstream, local, local + upstream)
     )
-    if format := config_format_by_name(enclosing.name):
+    return _is_as_valid(enclosing.name, theirs, ours, both)
+
+
+def _is_as_valid(name: str, theirs: str, ours: str, both: str) -> bool:
+    """Return whether the joined text of a file or key is valid, and has all of each side."""
+    if format := config_format_by_name(name):
         return parse_config(both, format) is not None
     if reads_as_json(ours) and not reads_as_json(both):
         return False
     try:
         sides = [parse_documents(text) for text in (theirs, ours)]
     except DocumentError:  # free text has no syntax to break, but a template has
-        return not enclosing.name.endswith(MANIFEST_SUFFIXES)
+        return not name.endswith(MANIFEST_SUFFIXES)
     if not any(isinstance(document.data, dict | list) for document in sides[1]):
         return True
     try:

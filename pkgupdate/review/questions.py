@@ -7,11 +7,16 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
+from difflib import unified_diff
 from functools import cached_property
+from itertools import islice
+from operator import ne
 from typing import Final, Literal, NamedTuple
 
-from pkgupdate.document.values import MaybeValue, Missing
+from pkgupdate.document.values import MISSING, MaybeValue, Missing
+from pkgupdate.git.markers import UNKNOWN_ORIGINAL
 from pkgupdate.merge.decisions import Choice, Decision, FreeValue, Kind
+from pkgupdate.merge.resource_id import parse_resource_id
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.three_way import Winner
 from pkgupdate.report.collided import (
@@ -22,11 +27,16 @@ from pkgupdate.report.collided import (
     value_lines,
 )
 from pkgupdate.report.report import Item, ItemCache, report_items
+from pkgupdate.secrets.documents import Mask
+from pkgupdate.secrets.printable import printable
+from pkgupdate.util.lines import plain_lines
 
 OfferName = Literal["upstream", "local", "both"]
 KEYS: Final[dict[OfferName, str]] = {"upstream": "u", "local": "l", "both": "o"}
 """The key of each answer, in the terminal and in the browser."""
 SIDE_NAMES: Final = Sides("original", "upstream", "local")
+_DIFF_HEADER: Final = 3
+"""The lines of a unified diff that name the files and the first hunk."""
 
 
 class Offer(NamedTuple):
@@ -78,7 +88,9 @@ class Question:
             return
         if (both := both_additions(decision)) is None:
             return
-        if isinstance(both, str):  # on their own, the lines may not look secret
+        if (
+            isinstance(both, str) and decision.enclosing_text
+        ):  # on their own, the lines may not look secret
             value: MaybeValue = joined_lines(shown._replace(enclosing_text=decision.enclosing_text))
             value = value if decision.is_about_lines else str(value).removesuffix("\n")
         else:
@@ -96,7 +108,29 @@ class Question:
     def compared(self) -> ComparedValues:
         """The sides, and what the answers write instead of them, trimmed to their differences."""
         own_rows = {o.row: o.value for o in self.offers.values() if o.row != o.name}
-        return compared_values(self.item, own_rows)
+        if self.knows_original:
+            return compared_values(self.item, own_rows)
+        item = self.item._replace(decision=self.item.decision._replace(original=MISSING))
+        return compared_values(item, own_rows)
+
+    @property
+    def knows_original(self) -> bool:
+        """Conflict markers alone do not say what the merge base had."""
+        return self.decision.original != UNKNOWN_ORIGINAL
+
+    @cached_property
+    def local_edit(self) -> list[str]:
+        """The user's edit of a resource that upstream deleted, as a diff without secrets."""
+        if not (texts := self.decision.local_edit):
+            return []
+        shown = list(texts) if self.shows_secrets else [*map(Mask().mask_text, texts)]
+        # An item of a SecretList need not state its kind, so its values are not recognized.
+        is_secret = parse_resource_id(self.decision.resource).kind == "Secret"
+        if is_secret and not self.shows_secrets and not all(map(ne, shown, texts)):
+            return []
+        before, after = map(plain_lines, shown)
+        lines = islice(unified_diff(before, after, n=2, lineterm=""), _DIFF_HEADER, None)
+        return ["…" if line.startswith("@@") else printable(line) for line in lines]
 
     def offered_lines(self, most: int) -> dict[OfferName, list[str]]:
         """Return the first lines of what each answer writes; nothing for a file or a secret."""
@@ -113,6 +147,8 @@ class Question:
         """What the values do not show."""
         decision, names = self.decision, self.side_names
         if names != SIDE_NAMES:
+            if decision.is_whole and decision.note:
+                return decision.note
             if not decision.is_whole or isinstance(decision.original, Missing):
                 return ""
             sides = {names.upstream: decision.upstream, names.local: decision.local}

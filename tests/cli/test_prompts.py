@@ -382,7 +382,7 @@ def test_list_item_is_protected_by_its_identifying_field() -> None:
     talk = Talk("p", "p", "l")
     ask.prompt_for_decisions(collisions, talk.dialog, protected)
     assert [str(place) for place in protected] == ["a.yaml rules[alert=X].for"]
-    assert any("pkgupdate protect a.yaml rules" in line for line in talk.shown)
+    assert any("pkgupdate protect --package PKG a.yaml rules" in line for line in talk.shown)
 
 
 @pytest.mark.parametrize(

@@ -156,11 +156,12 @@ def test_corrupt_output_blocks_the_hook_fix(
     merging: Path, run: Run, broken: Callable[[], None]
 ) -> None:
     git(merging, "merge", "-q", "--no-commit", "theirs")
-    (merging / "m.yaml").write_text("<<<<<<< a\nk: 1\n=======\nk: 2\n>>>>>>> b\n")
+    (merging / "m.yaml").write_text(LOCAL)
+    (merging / "n.yaml").write_text(UPSTREAM)
     git(merging, "add", "-A")
     before = content(merging)
     broken()
-    assert is_refused(run("hook", "run", "pre-commit", "--fix"), "m.yaml")
+    assert is_refused(run("hook", "run", "pre-commit", "--fix"), "n.yaml")
     assert content(merging) == before
 
 
@@ -206,7 +207,6 @@ WRITERS = {
     "journal/stopped_walk.py": "where a walk stopped",
     "upstream/downstream.py": "for `fleet/updating.py`, which asks check_write",
     "inspect/create.py": "a new Kptfile, from no merge",
-    "git/remerge.py": "asks check_write",
     "git/open_files.py": "calls check_joined_segments",
     "git/driver.py": "what a merge of a package gives, which asks check_write",
     "git/commit.py": "Git's index, put back",

@@ -248,10 +248,10 @@ def test_the_hooks_fix_does_not_override_protection(repository: Repository) -> N
     repository.commit("package", {"shop/Kptfile": kptfile})
     branches(repository, THEIRS, OURS)
     repository.run("git", "merge", "theirs")
-    (repository.path / "shop/web.yaml").write_text(f"{BOTH}---\n{BOTH}")
+    repository.write({"shop/web.yaml": OURS, "shop/moved.yaml": THEIRS})
     repository.git("add", "shop")
     assert run_hook(fix=True, directory=repository.path).findings
-    text = repository.read("shop/web.yaml")
+    text = repository.read("shop/moved.yaml")
     assert (
         resolve_conflicts_with_side(text, "ours"),
         resolve_conflicts_with_side(text, "theirs"),

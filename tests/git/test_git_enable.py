@@ -291,3 +291,11 @@ def test_enable_status_and_disable_commands_report_the_setup(repository: Reposit
     assert shown["mergedByUs"] == {"Kptfile": True, "*.yaml": True, "*.yml": True}
     assert "driver      not registered" in repository.pkgupdate("git", "disable").stdout
     assert repository.pkgupdate("git", "enable", "--local", "--global").returncode == 2
+
+
+def test_disable_keeps_attributes_that_the_team_has_committed(repository: Repository) -> None:
+    enable.enable("local", repository.path)
+    repository.commit("attributes")
+    status = enable.disable("local", repository.path)
+    assert not status.driver and "is committed, so it stays" in status.notes[0]
+    assert repository.git("status", "--porcelain") == ""

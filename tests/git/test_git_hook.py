@@ -10,7 +10,6 @@ from pkgupdate.errors import PkgUpdateError
 from pkgupdate.git import enable
 from pkgupdate.git.hook_run import run_hook
 from tests.git.git_repository import Repository, use_driver
-from tests.support.terminal import at_a_terminal
 
 HEAD = "apiVersion: kpt.dev/v1\nkind: Kptfile\nmetadata:\n  name: shop\n"
 
@@ -215,7 +214,7 @@ def test_fix_merges_a_duplicated_resource(repository: Repository) -> None:
     assert sorted(repository.git("ls-files", "shop").split()) == ["shop/Kptfile", "shop/two.yaml"]
 
 
-def test_fix_follows_what_the_other_side_moved_and_deleted(repository: Repository) -> None:
+def test_resolve_follows_what_the_other_side_moved_and_deleted(repository: Repository) -> None:
     files = {"shop/cm.yaml": CM, "shop/old.yaml": config_map("old")}
     repository.commit("base", {"shop/Kptfile": KPTFILE, **files})
     repository.git("checkout", "-q", "-b", "theirs")
@@ -227,11 +226,8 @@ def test_fix_follows_what_the_other_side_moved_and_deleted(repository: Repositor
     repository.commit("ours", {"shop/cm.yaml": edited})
     repository.git("merge", "theirs", ok=False)
     assert repository.unmerged() == {"shop/cm.yaml": [1, 2]}
-    status, shown = at_a_terminal(["resolve", str(repository.path)], "l\n")
-    assert status == 0 and "ConfigMap/settings is also in app.yaml" in shown
-    assert "next: pkgupdate hook run pre-commit --fix" in shown and "git commit" not in shown
-    outcome = run_hook(fix=True, directory=repository.path)
-    assert (outcome.findings, outcome.fixed) == ([], ["shop"])
+    done = repository.pkgupdate("resolve")
+    assert done.returncode == 0 and "next: git commit --no-edit" in done.stderr
     repository.git("commit", "-q", "--no-edit")
     assert repository.git("status", "--porcelain") == ""
     assert repository.git("ls-files", "shop").split() == ["shop/Kptfile", "shop/app.yaml"]
@@ -242,10 +238,10 @@ def test_fix_leaves_collisions_unresolved(merging: Repository) -> None:
     merging.git("checkout", "-q", "theirs")
     merging.commit("more", {"shop/cm.yaml": CM.replace("k: v", "k: x")})
     merging.git("checkout", "-q", "main")
-    merge_and_stage(merging, {"shop/cm.yaml": "<<<<<<< a\nk: 1\n=======\nk: 2\n>>>>>>> b\n"})
+    merge_and_stage(merging, {})
     outcome = run_hook(fix=True, directory=merging.path)
     assert [f.code.value for f in outcome.findings] == ["conflict-markers"]
-    assert "<<<<<<< ours\n  k: w\n=======\n  k: x\n>>>>>>> theirs\n" in merging.read("shop/cm.yaml")
+    assert "  k: w\n=======\n  k: x\n" in merging.read("shop/cm.yaml")
 
 
 def test_driver_and_hook_work_together(merging: Repository) -> None:
@@ -277,7 +273,7 @@ def test_octopus_merge_is_checked_but_cannot_be_fixed(merging: Repository) -> No
     merging.commit("third", {"shop/third.yaml": config_map("third")})
     merging.git("checkout", "-q", "main")
     merging.git("merge", "-q", "--no-commit", "theirs", "third")
-    merging.write({"shop/again.yaml": config_map("third")})
+    merging.write({"shop/third.yaml": "a: [\n"})
     merging.git("add", "-A")
     found = run_hook(directory=merging.path).findings
     assert [f.file for f in found] == ["shop/third.yaml"]

@@ -143,3 +143,21 @@ def test_the_manuals_recipe_stops_a_merge_with_a_duplicate_key(shop: Repository)
     merged = shop.run("git", "merge", "--no-edit", "last")
     assert merged.returncode == 1
     assert "'immutable' is given twice" in merged.stdout + merged.stderr
+
+
+@pytest.mark.parametrize("manager", ["lefthook"], indirect=True)
+def test_the_advised_entries_survive_when_lefthook_rewrites_its_hooks(shop: Repository) -> None:
+    install(shop, "lefthook")
+    (note,) = enable.enable("local", shop.path).notes
+    entries = note.partition("\n")[2] + "\n"
+    page = (Path(__file__).parents[2] / "docs/git.md").read_text()
+    assert re.findall(r"```yaml\n(pre-merge-commit:[^`]*)```", page)[0] in entries
+    shop.commit("entries", {"lefthook.yml": entries})
+    install(shop, "lefthook")
+    status = enable.enable("local", shop.path)
+    assert all(hook.is_run_by_lefthook for hook in status.hooks) and not status.notes
+    for command, code in (("merge --no-edit theirs", 1), ("rebase theirs", 0)):
+        done = shop.run("git", *command.split())
+        assert done.returncode == code
+        assert (done.stdout + done.stderr).count("duplicate-resource") == 1
+        shop.git("reset", "-q", "--hard")

@@ -112,5 +112,7 @@ def test_cache_determines_which_commit_is_later(
     assert not is_cached_ancestor(repo, "--all", second)
     upstream.path.rename(tmp_path / "gone")
     ours, theirs = kptfile("v2", first, repo=repo), kptfile("v3", second, repo=repo)
-    merged = merge_file(Sides(OLD, theirs, ours), "Kptfile")
+    merged = merge_file(Sides(HEAD + TAIL, theirs, ours), "Kptfile")
     assert merged.is_clean and merged.local == theirs
+    # The base's version is not cached, so the earlier one may have changes that the later lacks.
+    assert not merge_file(Sides(OLD, theirs, ours), "Kptfile").is_clean

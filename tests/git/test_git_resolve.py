@@ -7,6 +7,7 @@ import pytest
 from pkgupdate.cli.ask import Dialog, prompt_for_decisions
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.field_paths import format_path
+from pkgupdate.git.merge_commits import merge_in_progress
 from pkgupdate.git.merge_state import continue_command
 from pkgupdate.git.open_files import resolve_files, unresolved_files
 from pkgupdate.git.process import Git
@@ -44,6 +45,11 @@ class Person:
 
     def dialog(self) -> Dialog:
         return Dialog(lambda _: self.answers.pop(0), self.shown.append, lambda _: self.value)
+
+
+def next_command(repository: Repository) -> str:
+    git = Git(repository.path)
+    return continue_command(git, merge_in_progress(git))
 
 
 def resolve_with(repository: Repository, person: Person) -> list[str]:
@@ -206,7 +212,7 @@ def test_suggested_commands_complete_the_merge(in_a_deployment: Repository) -> N
     in_a_deployment.git("add", "--all")
     assert advice in run("hook", "run", "pre-commit", "--fix").stderr
     assert resolve_with(in_a_deployment, Person("l")) == []
-    assert continue_command(Git(in_a_deployment.path)) == "git commit --no-edit"
+    assert next_command(in_a_deployment) == "git commit --no-edit"
     assert run("hook", "run", "pre-commit").returncode == 0
 
 
@@ -258,7 +264,7 @@ def test_local_side_is_the_users_own_commit(
     assert resolve_with(feature, person) == []
     assert any("deleted upstream, changed locally" in line for line in person.shown)
     assert not any("before" in line or "mine" in line for line in person.shown)
-    feature.git(*continue_command(Git(feature.path)).split()[1:], GIT_EDITOR="true")
+    feature.git(*next_command(feature).split()[1:], GIT_EDITOR="true")
     assert feature.read("web.yaml") == BASE.replace("b: 1", "b: 50")
     assert feature.read("secret.yaml") == secret("mine")
     assert not feature.git("status", "--porcelain")

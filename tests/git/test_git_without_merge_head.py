@@ -124,7 +124,10 @@ def test_cherry_picked_removal_is_not_reported_as_lost(shop: Repository) -> None
     shop.commit("add", {"shop/Kptfile": functions("a", "b")})
     shop.git("revert", "-n", "HEAD")
     assert run_hook(directory=shop.path).findings == []
-    shop.write({"shop/copy.yaml": NEW})
+    shop.git("reset", "-q", "--hard")
+    shop.git("cherry-pick", "-n", "twice")
+    assert run_hook(fix=True, directory=shop.path).fixed == ["shop"]
+    shop.write({"shop/cm.yaml": "a: [\n"})
     shop.git("add", "-A")
     with pytest.raises(PkgUpdateError) as caught:
         run_hook(fix=True, directory=shop.path)

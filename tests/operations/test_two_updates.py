@@ -83,7 +83,7 @@ def test_driver_stops_and_names_the_repair(fork, kind, command):
     package.enable("--no-hooks")
     package.diverge(2, 3)
     done = try_git(*command.split())
-    assert done.returncode and "pkgupdate check --fix p" in done.stderr
+    assert done.returncode and "pkgupdate resolve" in done.stderr
     keep_lock(fork, "main")
     assert fork.run("check").code == 1
     fork.ok("check", "--fix", "p")
@@ -99,9 +99,9 @@ def test_hook_blocks_leftovers_until_they_are_repaired(fork, kind):
     try_git("merge", "other")
     git(fork.local, "checkout", "HEAD", "p/Kptfile", *[f"p/{BASE}"] * (kind != "git"))
     blocked = try_git("commit", "--no-edit")
-    assert blocked.returncode and "run: pkgupdate check --fix p" in blocked.stderr
-    fork.ok("check", "--fix", "p")
-    fork.edit({})
+    assert blocked.returncode and "next: pkgupdate resolve" in blocked.stderr
+    fork.ok("resolve")
+    git(fork.local, "commit", "--no-edit")
     assert package.data() == ONLY_IN_2[3] and "immutable" in fork.read("b.yaml")
     fork.ok("check")
 
@@ -187,14 +187,16 @@ def test_squash_of_successive_updates_has_no_leftovers(fork, kind):
     fork.ok("check", "--fail-on-warning")
 
 
-def test_hook_warns_if_a_version_is_not_cached(fork, tmp_path, monkeypatch):
+def test_hook_fetches_nothing_if_it_is_set_to_be_offline(fork, tmp_path, monkeypatch):
     package = withdrawn(fork, "git")
     package.enable()
     package.diverge(2, 3)
     monkeypatch.setenv("PKGUPDATE_CACHE_DIR", str(tmp_path / "empty"))
     try_git("merge", "--no-commit", "other")
     keep_lock(fork, "main")
-    assert "warning: unchecked-merge" in try_git("commit", "--no-edit").stderr
+    with monkeypatch.context() as offline:
+        offline.setenv("PKGUPDATE_OFFLINE", "true")
+        assert "warning: unchecked-merge" in try_git("commit", "--no-edit").stderr
     assert "merge-leftover" in fork.run("check").out
 
 
@@ -307,9 +309,8 @@ def attempt(package, command, *words):
     done = try_git(command, *words)
     unmerged = set(try_git("diff", "--name-only", "--diff-filter=U").stdout.split())
     is_repairable = command == "merge" and unmerged <= {"p/Kptfile", f"p/{BASE}"}
-    if done.returncode and is_repairable and "check --fix" in done.stderr:
-        keep_lock(package.fork, "HEAD")
-        package.fork.ok("check", "--fix", "p")
+    if done.returncode and is_repairable and "pkgupdate resolve" in done.stderr:
+        package.fork.ok("resolve")
         package.fork.edit({})
         return True
     if done.returncode:
@@ -348,9 +349,8 @@ def test_changed_helm_value_survives_a_chart_update_on_another_branch(fork, tmp_
         fork.ok("update", "p", "--commit")
         git(fork.local, "switch", "-q", "main")
         fork.ok("update", "p@2.0.0", "--commit")
-        assert "pkgupdate check --fix p" in try_git("merge", "other").stderr
-        assert "next: pkgupdate update p --allow-dirty" in fork.run("check", "--fix", "p").err
-        git(fork.local, "add", "-A")
+        assert "pkgupdate resolve" in try_git("merge", "other").stderr
+        assert "next: pkgupdate update p --allow-dirty" in fork.run("resolve").err
         fork.ok("update", "p", "--allow-dirty")
         fork.edit({})
         assert (rendered()["step"], rendered()["debug"]) == (2, "all")

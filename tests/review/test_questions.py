@@ -202,3 +202,65 @@ def test_a_number_goes_to_that_question_and_the_others_follow():
     shown, choices = screen(collisions(texts), "2", "l", "u", "2", "u", "l")
     assert [line[1] for line in shown if line.endswith(" of 3")] == list("123121")
     assert [*choices.values()] == ["local", "upstream", "upstream"]
+
+
+def config_with(**data):
+    return yaml.safe_dump(
+        {"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": "c"}, "data": data}
+    )
+
+
+@pytest.mark.parametrize(
+    ("key", "upstream", "local", "both"),
+    [
+        ("paths", "/a\n/new\n/z\n", "/a\n/own\n/z\n", "/a\n/own\n/new\n/z\n"),
+        ("paths", "/a\n/new\n", "/a\n", None),
+        ("text", "a: 1\nb: new\n", "a: 1\nb: own\n", None),
+        ("text", '{\n"a": 1\n}\n', '{\n"b": 1\n}\n', None),
+        (
+            "ca",
+            "-----BEGIN A-----\nx\n-----END A-----\n",
+            "-----BEGIN A-----\ny\n-----END A-----\n",
+            None,
+        ),
+    ],
+)
+def test_both_is_offered_for_a_new_multi_line_key_if_the_result_is_valid(
+    key, upstream, local, both
+):
+    texts = [config_with(k="v", **new) for new in ({}, {key: upstream}, {key: local})]
+    (question,) = questions_about(collisions(texts), ItemCache())
+    assert ("both" in question.offers) == (both is not None)
+    if both:
+        offered, written = offered_and_written(texts, "both")
+        assert offered == yaml.safe_load(written)["data"][key] == both
+
+
+@pytest.mark.parametrize("kind", ["ConfigMap", "Secret"])
+def test_edit_of_a_deleted_resource_is_shown_without_secrets(kind):
+    kept = config_with(k="v")
+    resource = "---\napiVersion: v1\nkind: {}\nmetadata:\n  name: s\ndata:\n  level: {}\n"
+    texts = [
+        kept + resource.format(kind, "aW5mbw=="),
+        kept,
+        kept + resource.format(kind, "bG91ZA=="),
+    ]
+    shown = "\n".join(screen(collisions(texts), "d", "l")[0])
+    assert "+  level: " in shown and ("bG91ZA==" in shown) == (kind == "ConfigMap")
+
+
+@pytest.mark.parametrize(
+    ("base", "original"),
+    [
+        ("a: 1\nb: old\nc: 1\n", "b: old"),
+        ("b: old\na: 1\nc: 1\n", "b: old"),
+        ("a: 1\nc: 1\n", "(absent)"),
+        ("a: 1\nother: old\nc: 1\n", None),
+        (None, None),
+    ],
+)
+def test_original_is_that_of_the_same_field_or_omitted(base, original):
+    text = "a: 1\n<<<<<<< ours\nb: own\n=======\nb: new\n>>>>>>> theirs\nc: 1\n"
+    shown, _ = screen(OpenFile("a.yaml", text, {}, base).collisions(), "l", are_lines=True)
+    rows = [line.split(None, 1)[1] for line in shown if line.lstrip().startswith("original")]
+    assert rows == ([original] if original else [])

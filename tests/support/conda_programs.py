@@ -21,6 +21,7 @@ PACKAGES = {
     "gitea": "gitea=1.25",
     "sshd": "openssh=10",
     "helm": "kubernetes-helm=4",
+    "sops": "go-sops=3.13",
     "oras": "oras=1",
     "git": "git=2.56",
     "git2.31": "git=2.31",

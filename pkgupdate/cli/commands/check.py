@@ -37,7 +37,7 @@ def check(
         typer.Option("--fail-on-warning/--no-fail-on-warning", help="Exit 3 on a warning."),
     ] = None,
     fix: Annotated[
-        bool, typer.Option("--fix", help="First make files and base match the lock after a merge.")
+        bool, typer.Option("--fix", help="First repair what a merge left, without staging it.")
     ] = False,
     build: Annotated[
         bool, typer.Option("--build", help="Also fail if this branch breaks a kustomize build.")
@@ -55,7 +55,6 @@ def check(
         package_warnings,
     )
     from pkgupdate.git.process import Git
-    from pkgupdate.git.repair import repair_package
     from pkgupdate.merge.warnings import MergeWarning, fatal_warning_error
     from pkgupdate.report.display import count
     from pkgupdate.settings.config import load_config
@@ -65,9 +64,8 @@ def check(
     for path in paths or [Path()]:
         warn_if_interrupted(path)
     roots = find_packages(paths or [Path()])
-    for root in roots if fix else ():
-        for note in repair_package(root):
-            console.print_note(note)
+    if fix:
+        _repair(roots)
     repository = (
         find_repository(Path()) if form in (CheckFormat.GITHUB, CheckFormat.SARIF) else None
     )
@@ -110,3 +108,14 @@ def check(
     if not found and (error := fatal_warning_error(warnings)):
         raise error
     return 1 if found else 0
+
+
+def _repair(roots: list[Path]) -> None:
+    from pkgupdate.git.resolve import repair_packages
+    from pkgupdate.secrets.printable import printable
+
+    done = repair_packages(roots)
+    for path in sorted(done.files):
+        console.print_note(f"repaired: {printable(path)}")
+    for note in (*done.notes, *(f"next: {step}" for step in dict.fromkeys(done.steps))):
+        console.print_note(note)

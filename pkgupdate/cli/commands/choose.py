@@ -70,6 +70,7 @@ def choose(
                 read=partial(read_local_file, root),
                 begin_with=edit_value_from_result,
                 is_done=True,
+                package=root,
             )
         else:
             answers = last.answers_from_policy(load_settings(context, root).policy())

@@ -88,6 +88,8 @@ def _print_status(status: Status, form: SetupFormat) -> None:
     for hook in status.hooks:
         state = "installed" if hook.installed else "not installed"
         chained = ", chained with the existing hook" if hook.chained else ""
+        if hook.is_run_by_lefthook:
+            state = "run by lefthook"
         lines.append(f"hook        {hook.name}: {state}{chained}")
     lines.append(f"setting     updateOnMerge: {'on' if status.update_on_merge else 'off'}")
     console.print_result("\n".join(lines) + "\n")

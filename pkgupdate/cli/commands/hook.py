@@ -2,17 +2,17 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
 from enum import StrEnum
 from typing import TYPE_CHECKING, Annotated
 
 import typer
 
+from pkgupdate.advice import command
 from pkgupdate.cli import console
 from pkgupdate.merge.warnings import fatal_warning_error
 
 if TYPE_CHECKING:
-    from pkgupdate.git.findings import PackageProblem
+    from pkgupdate.git.hook_run import HookOutcome
 
 
 class Hook(StrEnum):
@@ -22,30 +22,30 @@ class Hook(StrEnum):
     PRE_COMMIT = "pre-commit"
     PREPARE_COMMIT_MSG = "prepare-commit-msg"
     PRE_APPLYPATCH = "pre-applypatch"
+    POST_REWRITE = "post-rewrite"
 
 
 def run(
     hook: Annotated[Hook, typer.Argument(help="The hook that runs.", metavar="NAME")],
     fix: Annotated[
-        bool, typer.Option("--fix", help="Merge partly merged packages again, and stage them.")
+        bool, typer.Option("--fix", help="Run `resolve` without its questions first.")
     ] = False,
 ) -> None:
     """Check the packages that the merge touches; exit 1 stops the commit."""
-    from pkgupdate.git.findings import render_text
-    from pkgupdate.git.hook_run import run_hook
+    from pkgupdate.git.hook_run import check_staged_merge, run_hook
+    from pkgupdate.git.merge_commits import is_clean_cherry_pick, merge_for_hook
+    from pkgupdate.git.process import Git, work_tree_root
 
+    root = work_tree_root()
+    git = Git(root)
+    is_clean_pick = hook is Hook.PREPARE_COMMIT_MSG and is_clean_cherry_pick(git)
+    if not fix and (hook is Hook.POST_REWRITE or is_clean_pick):
+        if commits := merge_for_hook(git, hook):
+            _print_outcome(check_staged_merge(root, commits), "the result is half merged")
+        return
     outcome = run_hook(fix=fix)
-    for package in outcome.fixed:
-        console.print_note(f"merged again: {package or '.'}")
-    for package in outcome.updated:
-        console.print_note(f"updated: {package or '.'}")
-    for note in dict.fromkeys(outcome.notes):
-        console.print_note(note)
-    if outcome.warnings:
-        console.print_result(render_text([], outcome.warnings))
+    _print_outcome(outcome, f"{hook.value}: not everything is merged yet")
     if outcome.findings:
-        console.print_result(render_text(outcome.findings))
-        console.print_note(f"{hook.value}: {hint_to_finish_merge(outcome.findings)}")
         raise typer.Exit(1)
     if error := fatal_warning_error(outcome.warnings):
         error.hint = "fix the cause, ignore the check in the policy, or commit with --no-verify"
@@ -56,15 +56,17 @@ def run(
         raise typer.Exit(1)
 
 
-def hint_to_finish_merge(findings: Sequence[PackageProblem]) -> str:
-    """Suggest how to complete a merge with these findings."""
-    from pkgupdate.git.findings import Code
+def _print_outcome(outcome: HookOutcome, summary: str) -> None:
+    from pkgupdate.git.findings import render_text
 
-    if any(finding.code is Code.MARKERS for finding in findings):
-        return "not everything is merged yet\nnext: pkgupdate resolve   # then commit"
-    if all(finding.code is Code.LEFTOVER for finding in findings):
-        return "the merge mixes two upstream versions; repair the package, stage it and commit"
-    return (
-        "the merge leaves a package half merged; correct it and commit, or merge it again\n"
-        "next: pkgupdate hook run pre-commit --fix"
-    )
+    for package in outcome.fixed:
+        console.print_note(f"merged again: {package or '.'}")
+    for package in outcome.updated:
+        console.print_note(f"updated: {package or '.'}")
+    for note in dict.fromkeys(outcome.notes):
+        console.print_note(note)
+    if outcome.warnings:
+        console.print_result(render_text([], outcome.warnings))
+    if outcome.findings:
+        console.print_result(render_text(outcome.findings))
+        console.print_note(f"{summary}\nnext: {command('resolve')}")

@@ -1,4 +1,4 @@
-"""`pkgupdate resolve`: decide the conflicts that a merge left in the work tree."""
+"""`pkgupdate resolve`: finish a stopped Git merge."""
 
 from __future__ import annotations
 
@@ -8,16 +8,21 @@ from typing import Annotated
 
 import typer
 
+from pkgupdate.advice import command
 from pkgupdate.cli import console
 from pkgupdate.cli.ask import prompt_for_decisions, terminal_dialog
-from pkgupdate.cli.commands.hook import hint_to_finish_merge
+from pkgupdate.errors import PkgUpdateError
 from pkgupdate.git.findings import render_text
-from pkgupdate.git.hook_run import run_hook
-from pkgupdate.git.merge_state import branch_names, continue_command
-from pkgupdate.git.open_files import resolve_files, unresolved_files
+from pkgupdate.git.hook_run import check_with_corrections
+from pkgupdate.git.merge_commits import MergeCommits, Operation, index_stages, merge_to_resolve
+from pkgupdate.git.merge_state import branch_names, continue_command, git_side_names
+from pkgupdate.git.open_files import OpenFile, resolve_files, unresolved_files
 from pkgupdate.git.process import Git, work_tree_root
+from pkgupdate.git.resolve import Resolution, resolve_without_questions
 from pkgupdate.secrets.printable import printable
 from pkgupdate.settings.config import load_config
+
+_CORRECT = f"no merge can repair that; correct the files, then run: {command('resolve')}"
 
 
 def resolve(
@@ -25,39 +30,100 @@ def resolve(
         Path, typer.Argument(help="Where to look.", metavar="FOLDER", file_okay=False, exists=True)
     ] = Path(),
 ) -> None:
-    """Show each conflict, ask for a side or a value, then write and stage the files."""
+    """Finish a stopped merge: merge its packages, ask about what collides, and stage the files."""
     load_config()  # for the limits that the user has set
-    files = unresolved_files(directory)
-    if not files:
-        console.print_note("nothing to resolve")
-        return
-    collisions = [decision for file in files for decision in file.collisions()]
-    dialog = terminal_dialog()
-    by_path = {file.path: file for file in files}
-    git = Git(directory)
-    answers = prompt_for_decisions(
-        collisions,
-        dialog,
-        are_lines=True,
-        side_names=branch_names(git),
-        versions=lambda decision: by_path[decision.file].attach_file_contents(decision, git),
-    )
-    broken = resolve_files(files, answers, directory)
     root = work_tree_root(directory)
-    for file in files:
-        state = "resolved" if os.path.lexists(root / file.path) else "deleted"
-        if file.path in broken:
-            state = "not valid YAML, not staged"
-        if any(decision.key not in answers for decision in file.collisions()):
-            state = "left open"
-        console.print_result(f"{printable(file.path)}: {state}\n")
-    is_open = bool(unresolved_files(directory))
-    if is_open:
-        console.print_note("next: pkgupdate resolve")
-    if broken:
+    commits = merge_to_resolve(Git(root))
+    steps: list[str] = []
+    has_worked = False
+    # An answer can allow more merging: about a lock, or by keeping a resource that moved.
+    while True:
+        done = _merge_packages(root, directory.resolve(), commits)
+        steps += done.steps
+        files = [f for f in unresolved_files(directory, commits) if f.path not in done.postponed]
+        has_worked |= bool(done.files or done.staged or files)
+        if not files:
+            break
+        if not _ask(root, files, commits):
+            console.print_note(f"next: {command('resolve')}")
+            return
+    _print_next_step(root, commits, steps, has_worked=has_worked)
+
+
+def _merge_packages(root: Path, folder: Path, commits: MergeCommits | None) -> Resolution:
+    def is_wanted(path: Path) -> bool:
+        return path.is_relative_to(folder) or folder.is_relative_to(path)
+
+    done = (
+        resolve_without_questions(root, commits, is_wanted=is_wanted) if commits else Resolution()
+    )
+    for note in done.notes:
+        console.print_note(note)
+    for path in sorted(done.files):
+        _print_file(
+            path, "merged again" if os.path.lexists(root / path) else "merged again, and deleted"
+        )
+    for path in sorted(done.staged):
+        _print_file(path, "staged as you resolved it")
+    return done
+
+
+def _ask(root: Path, files: list[OpenFile], commits: MergeCommits | None) -> bool:
+    """Ask, write and stage. Return whether every question has an answer."""
+    git, by_path = Git(root), {file.path: file for file in files}
+    collisions = {file.path: file.collisions() for file in files}
+    if all(file.names != git_side_names(commits) for file in files):  # the markers of an update
+        commits = MergeCommits(Operation.UNKNOWN)
+    try:
+        answers = prompt_for_decisions(
+            [decision for decisions in collisions.values() for decision in decisions],
+            terminal_dialog(),
+            are_lines=True,
+            side_names=branch_names(git, commits),
+            versions=lambda decision: by_path[decision.file].attach_file_contents(decision, git),
+        )
+    except PkgUpdateError as error:
+        if error.code == "stopped":
+            raise PkgUpdateError("stopped", "stopped; these answers were not written") from None
+        raise
+    unstaged = resolve_files(files, answers, root)
+    skipped = {path for path in by_path if any(d.key not in answers for d in collisions[path])}
+    for path in by_path:
+        if path in skipped:
+            _print_file(path, "left open")
+        elif path in unstaged:
+            _print_file(path, "not valid YAML, not staged")
+        else:
+            _print_file(path, "resolved" if os.path.lexists(root / path) else "deleted")
+    if unstaged:
+        console.print_note(f"next: {command('resolve')}" if skipped else _CORRECT)
         raise typer.Exit(1)
-    if not is_open and (command := continue_command(git)):
-        findings = run_hook(may_update=False, directory=directory).findings
-        if findings:
-            console.print_result(render_text(findings))
-        console.print_note(hint_to_finish_merge(findings) if findings else f"next: {command}")
+    return not skipped
+
+
+def _print_next_step(
+    root: Path, commits: MergeCommits | None, steps: list[str], *, has_worked: bool
+) -> None:
+    git = Git(root)
+    if unresolved_files(root, commits):
+        console.print_note(f"next: {command('resolve', Path(os.path.relpath(root)))}")
+        return
+    if unmerged := index_stages(git, "--unmerged"):
+        for path in unmerged:
+            _print_file(path, "not valid YAML, not staged")
+        console.print_note(_CORRECT)
+        raise typer.Exit(1)
+    if commits and (findings := check_with_corrections(root, commits).findings):
+        console.print_result(render_text(findings))
+        console.print_note(_CORRECT)
+        raise typer.Exit(1)
+    if not has_worked:
+        console.print_note("nothing to resolve")
+    for step in dict.fromkeys(steps):
+        console.print_note(f"next: {step}")
+    if commits and (line := continue_command(git, commits)):
+        console.print_note(f"next: {line}")
+
+
+def _print_file(path: str, state: str) -> None:
+    console.print_result(f"{printable(path)}: {state}\n")

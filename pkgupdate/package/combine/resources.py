@@ -305,10 +305,15 @@ class UnitMerger:
         ):
             outcome = Outcome(Kind.APPLIED, own, "upstream")
         verdict = pick_winner(outcome, self._policy, resource_case(unit, self._policy))
+        edit = None
+        if unit.original and outcome.rule is Rule.DELETE_EDIT:
+            edit = (unit.original.bare_text, local.bare_text)
         if verdict.winner != "upstream":
-            return Merged(unit, local.part.text, local.path, [verdict.decision()])
+            decision = verdict.decision()._replace(local_edit=edit)
+            return Merged(unit, local.part.text, local.path, [decision])
         note = note_on_deleted_comments([(unit.original.part, local.part)]) if unit.original else ""
-        return Merged(unit, None, local.path, [verdict.decision(note=note)])
+        decision = verdict.decision(note=note)._replace(local_edit=edit)
+        return Merged(unit, None, local.path, [decision])
 
     def _rule_explaining_edits(self, original: Resource | None, local: Resource) -> Rule | None:
         """Return the rule that explains all local edits, so that they do not block a deletion."""

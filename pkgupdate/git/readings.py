@@ -1,0 +1,202 @@
+"""Read and write the files of a stopped merge as two trees without conflict markers.
+
+One reading takes their side of every open conflict, and the other one ours. What Git or the user
+has resolved is the same in both, and whatever differs is still a question.
+"""
+
+from __future__ import annotations
+
+import os
+import shutil
+from collections.abc import Iterable, Iterator, Mapping
+from contextlib import contextmanager, suppress
+from pathlib import Path
+from tempfile import TemporaryDirectory
+from typing import NamedTuple
+
+from pkgupdate.document.encoding import decode, detect_encoding, encode
+from pkgupdate.git.branch_merge import NotStructural, merge_file
+from pkgupdate.git.line_merge import has_same_documents
+from pkgupdate.git.markers import MarkerForm, resolve_conflicts_with_side, write_conflict_markers
+from pkgupdate.git.merge_commits import index_stages, resolve_ref
+from pkgupdate.git.merge_state import (
+    FILE_KINDS,
+    GitTree,
+    MergeState,
+    differing_paths,
+    index_tree,
+    tree_of_commit,
+)
+from pkgupdate.git.open_files import OpenFile, is_valid_resolution, unresolved_files
+from pkgupdate.git.process import Git
+from pkgupdate.merge.rules.secrets import is_encrypted
+from pkgupdate.merge.sides import Sides
+from pkgupdate.package.tree import FileKind, FileState, Tree, read_file_state
+
+_MODES = {kind: mode for mode, kind in FILE_KINDS.items()}
+
+
+class Readings(NamedTuple):
+    """The repository's files with their side of each open conflict, and with ours."""
+
+    theirs: GitTree
+    ours: GitTree
+
+    @property
+    def open_paths(self) -> set[str]:
+        """The files with an open conflict."""
+        return differing_paths(self.theirs, self.ours)
+
+
+def read_work_tree(git: Git, state: MergeState) -> tuple[Readings, set[str]]:
+    """Return the tracked files as Git would store them, and their `resolved_paths`."""
+    with _scratch_index(git) as scratch:
+        scratch.stage(unstaged_paths(git))
+        work = index_tree(scratch)
+    work = GitTree(git, work.entries)
+    result = _automatic_result(git, state)
+    theirs: dict[str, FileState | None] = {}
+    ours: dict[str, FileState | None] = {}
+    for file in unresolved_files(git.directory, state.commits):
+        entry = work.entries.get(file.path)
+        if entry and entry.kind is FileKind.SUBMODULE:
+            continue
+        current = read_file_state(work.only([file.path]), file.path)
+        is_replaced = result is not None and result.entries.get(file.path) != entry
+        if file.text is None and is_replaced and len(file.stages) == 3 and _can_mark(current):
+            continue  # as after `git checkout --theirs`
+        theirs[file.path] = _side_of_file(git, file, current, "theirs")
+        ours[file.path] = _side_of_file(git, file, current, "ours")
+    readings = Readings(work.with_files(theirs), work.with_files(ours))
+    return readings, resolved_paths(git, state, work, theirs)
+
+
+def unstaged_paths(git: Git) -> set[str]:
+    """Return the tracked files that differ from the index, or are unmerged."""
+    options = ("--name-only", "--no-renames", "--ignore-submodules", "-z")
+    return set(git.run_checked("diff", *options).output_names)
+
+
+def resolved_paths(
+    git: Git, state: MergeState, current: GitTree, open_paths: Iterable[str] = ()
+) -> set[str]:
+    """Return the files that may hold the user's decisions, which no new merge may replace."""
+    sides, result = state.sides, _automatic_result(git, state)
+    paths = {path for tree in (current, state.ours, *state.theirs) for path in tree.entries}
+    if sides is None or result is None:
+        return paths
+    answered = index_stages(git, "--resolve-undo").keys() - set(open_paths)
+    absent = paths - current.entries.keys()
+    untracked = {path for path in absent if os.path.lexists(Path(git.directory or "", path))}
+    resolved = differing_paths(result, current) | answered | untracked
+    if state.commits.may_include_staged_changes:
+        resolved.update(_paths_with_earlier_changes(git, sides, result))
+    return resolved
+
+
+def _automatic_result(git: Git, state: MergeState) -> GitTree | None:
+    """Return the files as Git left them. Only its default strategy records that."""
+    name = resolve_ref(git, "HEAD" if state.commits.is_committed else "AUTO_MERGE")
+    return tree_of_commit(git, name) if name else None
+
+
+def _paths_with_earlier_changes(git: Git, sides: Sides[GitTree], result: GitTree) -> Iterator[str]:
+    """Yield the files whose result the three commits do not explain."""
+    conflicts = index_stages(git, "--unmerged")
+    for path in differing_paths(result, sides.local) & differing_paths(result, sides.upstream):
+        if path in conflicts:
+            ours = sides.local.entries.get(path)
+            if conflicts[path].get(2) != (ours and ours.oid):
+                yield path
+            continue
+        *versions, merged = (_text(tree.only([path]), path) for tree in (*sides, result))
+        with suppress(NotStructural):
+            if has_same_documents(merged, merge_file(Sides(*versions), path).local):
+                continue
+        yield path
+
+
+def _text(tree: Tree, path: str) -> str:
+    state = read_file_state(tree, path)
+    return (state and decode(state.content)) or ""
+
+
+def _side_of_file(
+    git: Git, file: OpenFile, current: FileState | None, side: str
+) -> FileState | None:
+    if file.text is not None and current:
+        text = resolve_conflicts_with_side(decode(current.content) or file.text, side)
+        return FileState.whole(current.kind, encode(text, detect_encoding(current.content)))
+    oid = file.blob_of(side)
+    kind = current.kind if current else FileKind.FILE
+    content = git.read_blobs([oid]).get(oid) if oid else None
+    return None if content is None else FileState.whole(kind, content)
+
+
+def write_readings(
+    git: Git, readings: Readings, paths: set[str], base: GitTree, form: MarkerForm, *, stages: bool
+) -> None:
+    """Write these files into the work tree, with markers where the readings differ.
+
+    stages: also stage them. A file with a conflict becomes unmerged, so Git refuses a commit.
+    """
+    trees = Sides(*(tree.only(paths) for tree in (base, *readings)))
+    versions = {path: Sides(*(read_file_state(t, path) for t in trees)) for path in sorted(paths)}
+    files = {path: _file_with_markers(states, form) for path, states in versions.items()}
+    conflicts = {path: v for path, v in versions.items() if v.upstream != v.local}
+    if stages:
+        for path, (original, theirs, ours) in conflicts.items():
+            _set_index_entries(git, path, {1: original, 2: ours, 3: theirs})
+    present = {path: state for path, state in files.items() if state}
+    for path in files.keys() - present.keys():
+        Path(git.directory or "", path).unlink(missing_ok=True)
+    # A checkout applies the line endings and filters of the work tree.
+    with _scratch_index(git) as scratch:
+        for path, state in present.items():
+            _set_index_entries(scratch, path, {0: state})
+        names = b"".join(os.fsencode(f"{path}\0") for path in present)
+        scratch.run_checked("checkout-index", "--force", "-z", "--stdin", stdin=names)
+    if stages:
+        git.stage(files.keys() - conflicts.keys())
+
+
+def resolved_without_staging(git: Git, readings: Readings) -> set[str]:
+    """Return the unmerged files in which the user, or `git rerere`, has left a valid result."""
+    paths = index_stages(git, "--unmerged").keys() - readings.open_paths
+    files = readings.ours.only(paths)
+    regular = (path for path, entry in files.entries.items() if entry.kind.is_file)
+    return {path for path in regular if is_valid_resolution(path, _text(files, path))}
+
+
+def _file_with_markers(versions: Sides[FileState | None], form: MarkerForm) -> FileState | None:
+    """A file that can only be chosen as a whole keeps our version, if we have one."""
+    _, theirs, ours = versions
+    if theirs == ours or not (ours and _can_mark(ours) and _can_mark(theirs)):
+        return ours or theirs
+    texts = versions.map(lambda state: (state and decode(state.content)) or "")
+    marked, _ = write_conflict_markers(texts, form)
+    return FileState.whole(ours.kind, encode(marked, detect_encoding(ours.content)))
+
+
+def _can_mark(state: FileState | None) -> bool:
+    text = decode(state.content) if state and state.kind.is_file else None
+    return text is not None and not is_encrypted(text)
+
+
+def _set_index_entries(git: Git, path: str, stages: Mapping[int, FileState | None]) -> None:
+    entries = []
+    for stage, state in stages.items():
+        if state:
+            oid = git.run_checked("hash-object", "-w", "--stdin", stdin=state.content).text
+            entries.append(f"{_MODES[state.kind]} {oid} {stage}\t{path}\0")
+    removal = f"0 {'0' * len(oid)}\t{path}\0"
+    feed = os.fsencode("".join((removal, *entries)))
+    git.run_checked("update-index", "-z", "--index-info", stdin=feed)
+
+
+@contextmanager
+def _scratch_index(git: Git) -> Iterator[Git]:
+    """Run Git with a copy of the index."""
+    index = git.run_checked("rev-parse", "--path-format=absolute", "--git-path", "index").text
+    with TemporaryDirectory(prefix="pkgupdate-") as folder:
+        yield Git(git.directory, env={"GIT_INDEX_FILE": str(shutil.copy2(index, folder))})

@@ -1,0 +1,110 @@
+"""Repair the findings of a merge in one reading of a package, and keep everything else."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from contextlib import suppress
+from typing import NamedTuple
+
+from pkgupdate.document.encoding import decode, detect_encoding, encode
+from pkgupdate.document.stream import Stream, strip_start_marker
+from pkgupdate.document.write.apply import apply_edits
+from pkgupdate.document.write.edits import DeleteEntry
+from pkgupdate.errors import DocumentError
+from pkgupdate.git.branch_merge import NotStructural, merge_file
+from pkgupdate.git.findings import PackageProblem
+from pkgupdate.kptfile import KPTFILE
+from pkgupdate.merge.policy import Policy
+from pkgupdate.merge.rules.secrets import is_encrypted
+from pkgupdate.merge.sides import Sides
+from pkgupdate.merge.three_way import Winner
+from pkgupdate.package.model.file_types import Route, file_type, is_kustomization
+from pkgupdate.package.model.identity import document_identity
+from pkgupdate.package.tree import FileState, Tree
+from pkgupdate.references.files import find_file_references
+
+
+class _Copy(NamedTuple):
+    """A resource in a file. number: that of its document."""
+
+    file: str
+    number: int
+    text: str
+
+
+def merge_duplicate(
+    files: Tree, finding: PackageProblem, base: Tree, ours: Tree, winner: Winner, policy: Policy
+) -> dict[str, FileState | None]:
+    """Return the changes that merge two copies of a resource into one.
+
+    It stays in our file, unless only the other branch moved it.
+    """
+    names = sorted({finding.file, finding.other_file})
+    copies = [*_copies(files, names, finding.resource)]
+    if len(copies) < 2 or any(is_encrypted(_text(files, name)) for name in names):
+        return {}
+    known = [*_copies(ours, names, finding.resource)]
+    own, other, *_ = sorted(copies, key=lambda copy: _resemblance(copy, known), reverse=True)
+    manifests = [name for name in base.entries if file_type(name) is Route.RESOURCES]
+    originals = [*_copies(base, names, finding.resource)]
+    originals = originals or [*_copies(base, manifests, finding.resource)]
+    original = originals[0] if len(originals) == 1 else _Copy("", 0, "")
+    kept, removed = (other, own) if original.file == own.file else (own, other)
+    try:
+        merged = merge_file(Sides(original.text, other.text, own.text), kept.file, policy=policy)
+    except NotStructural:
+        return {}
+    replacements: dict[str, dict[int, str | None]] = {kept.file: {}, removed.file: {}}
+    replacements[kept.file][kept.number] = getattr(merged, winner)
+    replacements[removed.file][removed.number] = None
+    texts = {name: Stream(_text(files, name)).render(new) for name, new in replacements.items()}
+    if not texts[removed.file].strip():
+        texts |= _without_entries(files, removed.file, kept.file)
+    return {name: _with_text(files, name, text) for name, text in texts.items()}
+
+
+def restore_functions(files: Tree, sides: Sides[Tree]) -> dict[str, FileState | None]:
+    """Return the Kptfile with the changes of both branches that it lacks. Its own values win."""
+    base, theirs, ours = (_text(tree, KPTFILE) for tree in sides)
+    text = _text(files, KPTFILE)
+    with suppress(NotStructural):
+        for side in (ours, theirs):
+            text = merge_file(Sides(base, side, text), KPTFILE, keeps_lock=True).local
+    return {KPTFILE: _with_text(files, KPTFILE, text)}
+
+
+def _copies(tree: Tree, names: list[str], resource: str) -> Iterator[_Copy]:
+    for name in names:
+        for number, part in enumerate(Stream(_text(tree, name), name=name).parts):
+            if str(document_identity(part)) == resource:
+                yield _Copy(name, number, strip_start_marker(part.text))
+
+
+def _resemblance(copy: _Copy, known: list[_Copy]) -> tuple[bool, bool]:
+    return any(copy.file == k.file for k in known), any(copy.text == k.text for k in known)
+
+
+def _without_entries(files: Tree, removed: str, kept: str) -> dict[str, str]:
+    """Return the kustomizations that list both files, without the entry of the removed one."""
+    texts = {}
+    for name in filter(is_kustomization, files.entries):
+        with suppress(DocumentError):
+            stream = Stream(_text(files, name), name=name)
+            for number, part in enumerate(stream.parts):
+                references = find_file_references(part.document.root)
+                entries = {entry.package_relative_path(name): entry for entry in references}
+                if removed in entries and kept in entries:
+                    edit = DeleteEntry(entries[removed].collection, entries[removed].position)
+                    texts[name] = stream.render({number: apply_edits(part.document, [edit])})
+    return texts
+
+
+def _text(tree: Tree, name: str) -> str:
+    is_file = name in tree.entries and tree.entries[name].kind.is_file
+    return (decode(tree.read(name)) or "") if is_file else ""
+
+
+def _with_text(tree: Tree, name: str, text: str) -> FileState | None:
+    """Return a file with a new text; None if nothing is left of it."""
+    content = encode(text, detect_encoding(tree.read(name)))
+    return FileState.whole(tree.entries[name].kind, content) if text.strip() else None

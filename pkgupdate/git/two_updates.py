@@ -1,0 +1,131 @@
+"""Merge a package that both branches updated, as if one update had followed the other.
+
+    base 1.0 ─┬─▶ 1.1 and edits        base at 1.1 ─┬─▶ the same: only its edits are changes
+              └─▶ 1.2 and edits                     └─▶ the same: 1.1 → 1.2, and its edits
+
+With the base on the right, upstream's values never collide with each other.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from contextlib import suppress
+from dataclasses import dataclass
+from pathlib import Path
+
+from pkgupdate.document.encoding import encode_like_previous
+from pkgupdate.errors import PkgUpdateError
+from pkgupdate.git.leftovers import changes_between_versions, leftover_changes, require_versions
+from pkgupdate.git.locked_versions import both_branches_updated, locked_commit, merged_tree
+from pkgupdate.kptfile import BASE_FILE, KPTFILE
+from pkgupdate.kptfile.kptfile import Kptfile
+from pkgupdate.kptfile.lock import (
+    copy_pinned_upstream,
+    pinned_upstream,
+    side_with_higher_version,
+    side_with_newer_lock,
+)
+from pkgupdate.merge.policy import OnConflict
+from pkgupdate.merge.sides import Sides
+from pkgupdate.merge.three_way import Winner
+from pkgupdate.package.changes import FileChange
+from pkgupdate.package.model.subpackages import find_kptfile
+from pkgupdate.package.tree import FileState, Tree, read_file_state
+from pkgupdate.planning.repositories import Repositories
+from pkgupdate.planning.tracking.package import LocalPackage
+from pkgupdate.planning.trees import changed_paths, changed_tree
+from pkgupdate.planning.update_options import RunOptions
+
+
+class UnsettledLock(Exception):
+    """Neither lock is the later one, so the user has to choose."""
+
+
+@dataclass(frozen=True, slots=True)
+class TwoUpdates:
+    """The package at the merge base, on the branch whose lock lost, and on the other one.
+
+    versions: the upstream files that each of them locks. kptfile: that of the winner.
+    """
+
+    package: LocalPackage
+    packages: Sides[Tree]
+    versions: Sides[Tree]
+    kptfile: Kptfile
+
+    def changes_to_base(self) -> dict[str, FileState | None]:
+        """Return the files that update the merge base to the version that lost."""
+        base, loser, _ = self.packages
+        package, (old, new, _) = self.package.with_files(base), self.versions
+        with_edits, without_edits = (
+            changed_tree(base, changes_between_versions(package, old, new, winner))
+            for winner in (OnConflict.LOCAL, OnConflict.UPSTREAM)
+        )
+        updated = with_edits
+        if changed_paths(with_edits, without_edits):
+            # Decide each collision of that update as its branch did, so that it is no new edit.
+            restored = merged_tree(Sides(without_edits, with_edits, loser), OnConflict.LOCAL)
+            updated = merged_tree(Sides(restored, loser, with_edits), OnConflict.UPSTREAM)
+        files = {path: read_file_state(updated, path) for path in changed_paths(base, updated)}
+        return files | _with_lock_of(updated, loser)
+
+    def changes_to_lock(self, files: Tree) -> dict[str, FileState | None]:
+        """Return the Kptfile and the stored base of a result, with the lock that won."""
+        return _with_lock_of(files, self.packages.local)
+
+    def leftover_changes(self, files: Tree) -> list[FileChange]:
+        """Return the changes that remove the losing version's values from a result."""
+        if find_kptfile(files) is None:
+            return []
+        return leftover_changes(self.package, files, self.versions, self.packages.local)
+
+
+def find_two_updates(
+    root: Path, packages: Sides[Tree], readings: Sequence[Tree]
+) -> TwoUpdates | None:
+    """Return the updates of a package, if both branches have one. This may fetch.
+
+    readings: the result so far. If it has one side's lock, that lock wins.
+    Raises UnsettledLock and UncheckedMerge.
+    """
+    base, theirs, ours = kptfiles = packages.map(find_kptfile)
+    if not (base and theirs and ours and both_branches_updated(kptfiles)):
+        return None
+    locks = {locked_commit(find_kptfile(tree)) for tree in readings}
+    sides: dict[str, Winner] = {locked_commit(theirs): "upstream", locked_commit(ours): "local"}
+    if locks.isdisjoint(sides):  # the package was updated again, or removed
+        return None
+    winner = sides[locks.pop()] if len(locks) == 1 else _later_side(Sides(base, theirs, ours))
+    if winner is None:
+        raise UnsettledLock
+    if winner == "upstream":
+        packages = Sides(packages.original, packages.local, packages.upstream)
+    kptfile = theirs if winner == "upstream" else ours
+    return TwoUpdates(LocalPackage(root), packages, require_versions(packages, readings), kptfile)
+
+
+def _later_side(kptfiles: Sides[Kptfile]) -> Winner | None:
+    """Versions come first: releases on different branches do not descend from each other."""
+    theirs, ours = kptfiles.upstream.require_lock(), kptfiles.local.require_lock()
+    higher = side_with_higher_version(theirs.ref, ours.ref)
+
+    def precedes(repo: str, older: str, newer: str) -> bool:
+        if higher:
+            return newer == (theirs if higher == "upstream" else ours).commit
+        with suppress(PkgUpdateError), Repositories(RunOptions.load()) as repositories:
+            upstream = repositories.open(repo)
+            upstream.cache_history([older, newer])
+            return upstream.descends_from(newer, older)
+        return False
+
+    return side_with_newer_lock(kptfiles.map(lambda kptfile: kptfile.document), precedes)
+
+
+def _with_lock_of(files: Tree, source: Tree) -> dict[str, FileState | None]:
+    changes = {BASE_FILE: read_file_state(source, BASE_FILE)}
+    kptfile, wanted = find_kptfile(files), find_kptfile(source)
+    if kptfile and wanted and pinned_upstream(kptfile.document) != pinned_upstream(wanted.document):
+        text = copy_pinned_upstream(kptfile.document, wanted.document)
+        content = encode_like_previous(files.read(KPTFILE), text.encode())
+        changes[KPTFILE] = FileState.whole(files.entries[KPTFILE].kind, content)
+    return changes

@@ -1,0 +1,329 @@
+"""`resolve` finishes a merge that a hook or the driver stopped, and keeps both branches' work."""
+
+from __future__ import annotations
+
+import shutil
+from pathlib import Path
+
+import pytest
+
+from tests.support.example import git
+from tests.support.forks import POLICY, config_map
+from tests.support.merging_user import Follower, try_git
+
+KPTFILE = "apiVersion: kpt.dev/v1\nkind: Kptfile\nmetadata:\n  name: p\n"
+OTHERS = "---\n".join(config_map(name, k=name) for name in "abcdefgh")
+
+
+@pytest.fixture
+def user(fork, monkeypatch):
+    fork.ok("git", "enable")
+    return Follower(fork.run, monkeypatch)
+
+
+def diverge(fork, base, theirs, ours):
+    fork.edit({"Kptfile": KPTFILE, **base})
+    git(fork.local, "switch", "-qc", "other")
+    fork.edit(theirs)
+    git(fork.local, "switch", "-q", "main")
+    fork.edit(ours)
+
+
+def add_twice(fork):
+    theirs = {"logging.yaml": config_map(level="debug", theirs=1)}
+    diverge(fork, {}, theirs, {"settings.yaml": config_map(level="warn", ours=1)})
+
+
+def manifests():
+    return {file.name: file.read_text() for file in Path("p").glob("*.yaml")}
+
+
+def test_open_collision_between_two_copies_keeps_git_from_committing(fork, user):
+    add_twice(fork)
+    assert "next: pkgupdate resolve" in try_git("merge", "other")[1]
+    assert fork.run("hook", "run", "pre-commit", "--fix").code == 1
+    assert try_git("commit", "--no-edit", "--no-verify")[0]
+    user.answer = "u"
+    git(fork.local, *user.resolve())
+    assert manifests() == {"settings.yaml": config_map(level="debug", ours=1, theirs=1)}
+    assert len(user.questions) == 1 and "original" not in user.questions[0]
+
+
+def test_check_fix_stages_nothing_and_resolve_goes_on_from_there(fork, user):
+    diverge(fork, {}, {"a.yaml": config_map(k=1)}, {"b.yaml": config_map(k=1)})
+    try_git("merge", "other")
+    index = git(fork.local, "ls-files", "--stage")
+    assert "repaired: p/a.yaml" in fork.run("check", "--fix", "p").err
+    assert git(fork.local, "ls-files", "--stage") == index
+    git(fork.local, *user.resolve())
+    assert manifests() == {"b.yaml": config_map(k=1)} and not git(fork.local, "status", "-s")
+
+
+def test_kustomization_stops_listing_the_copy_that_is_removed(fork, user):
+    def listing(*names):
+        return {"kustomization.yaml": "resources:\n" + "".join(f"- {n}.yaml\n" for n in names)}
+
+    theirs = {"a.yaml": config_map(k=1), **listing("all", "a")}
+    ours = {"b.yaml": config_map(k=1), **listing("all", "b")}
+    for files in (theirs, ours, base := {"all.yaml": OTHERS, **listing("all")}):
+        files["kustomization.yaml"] += (
+            "apiVersion: kustomize.config.k8s.io/v1beta1\nkind: Kustomization\n"
+        )
+    diverge(fork, base, theirs, ours)
+    user.git("merge", "other")
+    assert fork.read("kustomization.yaml") == ours["kustomization.yaml"]
+
+
+def test_resource_that_both_branches_moved_has_the_edits_of_both(fork, user):
+    base = {"all.yaml": f"{OTHERS}---\n{config_map(x=0, y=0)}"}
+    theirs = {"all.yaml": OTHERS, "a.yaml": config_map(x=1, y=0)}
+    diverge(fork, base, theirs, {"all.yaml": OTHERS, "b.yaml": config_map(x=0, y=2)})
+    user.git("merge", "other")
+    assert sorted(manifests().values()) == sorted([OTHERS, config_map(x=1, y=2)])
+    assert not user.questions
+
+
+def test_deletion_follows_a_resource_that_the_other_branch_moved(fork, user):
+    base = {"all.yaml": f"{OTHERS}---\n{config_map(k=0)}"}
+    diverge(fork, base, {"all.yaml": OTHERS, "a.yaml": config_map(k=0)}, {"all.yaml": OTHERS})
+    user.git("merge", "other")
+    assert manifests() == {"all.yaml": OTHERS} and not user.questions
+
+
+@pytest.mark.parametrize("deleter", ["ours", "theirs"])
+def test_resource_added_to_a_file_that_the_other_branch_deleted_stays(fork, user, deleter):
+    added = {"a.yaml": f"{config_map(k=0)}---\n{config_map('new', other=1)}"}
+    sides = [added, {"a.yaml": None}]
+    diverge(fork, {"a.yaml": config_map(k=0)}, *(sides if deleter == "ours" else sides[::-1]))
+    user.git("merge", "other")
+    assert manifests() == {"a.yaml": config_map("new", other=1)} and not user.questions
+
+
+def test_edit_of_a_resource_that_was_renamed_into_a_different_file_is_not_lost(fork, user):
+    data = {f"key{number}": "value" for number in range(12)}
+    base = {"all.yaml": f"{OTHERS}---\n{config_map('old', k=0, **data)}"}
+    theirs = {"all.yaml": OTHERS, "new.yaml": config_map("new", k=0, **data)}
+    diverge(fork, base, theirs, {"all.yaml": base["all.yaml"].replace("k: 0", "k: mine")})
+    user.git("merge", "other")
+    assert "k: mine" in "".join(manifests().values())
+
+
+def test_edits_by_hand_survive_the_merge_of_two_copies(fork, user):
+    theirs = {"all.yaml": f"{config_map('a', k='theirs')}---\n{config_map(x=1)}"}
+    ours = {"all.yaml": config_map("a", k="ours"), "b.yaml": config_map(y=1)}
+    diverge(fork, {"all.yaml": config_map("a", k=0)}, theirs, ours)
+    try_git("merge", "other")
+    Path("p/all.yaml").write_text(f"{config_map('a', k='by-hand')}---\n{config_map(x=2)}")
+    git(fork.local, *user.resolve())
+    assert manifests() == {"all.yaml": config_map("a", k="by-hand"), "b.yaml": config_map(y=1, x=2)}
+    assert not user.questions
+
+
+@pytest.mark.parametrize("removed", ["logging.yaml", "settings.yaml"])
+def test_copy_that_the_user_kept_stays_as_it_is(fork, user, removed):
+    add_twice(fork)
+    try_git("merge", "other")
+    Path("p", removed).unlink()
+    before = manifests()
+    git(fork.local, *user.resolve())
+    assert manifests() == before and not git(fork.local, "status", "-s")
+
+
+def test_error_that_no_merge_repairs_is_left_to_the_user(fork, user):
+    diverge(fork, {}, {"a.yaml": config_map("a", k=1)}, {"b.yaml": config_map("b", k=1)})
+    git(fork.local, "merge", "--no-commit", "other")
+    Path("p/a.yaml").write_text("a: [\n")
+    git(fork.local, "add", "-A")
+    done = fork.run("resolve")
+    assert done.code == 1 and "yaml-syntax" in done.out and "correct the files" in done.err
+    assert fork.read("a.yaml") == "a: [\n"
+
+
+def test_package_that_one_branch_deleted_can_be_resolved(fork, user):
+    base = {"a.yaml": config_map(k=0)}
+    diverge(fork, base, {"a.yaml": config_map(k=1)}, {"a.yaml": None, "Kptfile": None})
+    user.git("merge", "other")
+    assert len(user.questions) == 1 and not git(fork.local, "ls-files", "p")
+
+
+def test_conflict_in_the_policy_is_asked_first(fork, user):
+    def files(strategy, name):
+        return {"pkgupdate.yaml": f"{POLICY}onConflict: {strategy}\n", name: config_map(k=1)}
+
+    base = {"pkgupdate.yaml": f"{POLICY}onConflict: fail\n"}
+    diverge(fork, base, files("local", "a.yaml"), files("upstream", "b.yaml"))
+    user.git("merge", "other")
+    assert len(user.questions) == 1 and sorted(manifests()) == ["b.yaml", "pkgupdate.yaml"]
+
+
+def test_files_are_written_with_the_line_endings_of_the_work_tree(fork, user):
+    add_twice(fork)
+    git(fork.local, "config", "core.autocrlf", "true")
+    user.git("merge", "other")
+    assert b"theirs: 1\r\n" in Path("p/settings.yaml").read_bytes()
+    assert "i/lf" in git(fork.local, "ls-files", "--eol", "p/settings.yaml")
+
+
+@pytest.mark.parametrize("command", ["rebase other", "rebase --apply other", "cherry-pick other"])
+def test_clean_rebase_or_cherry_pick_reports_once_and_can_be_repaired(fork, user, command):
+    add_twice(fork)
+    fork.edit({"later.yaml": config_map("later", k=1)})
+    status, output = try_git(*command.split())
+    assert not status and output.count("duplicate-resource") == 1 and "pkgupdate resolve" in output
+    assert user.resolve() == ["commit"]
+    (merged,) = (text for name, text in manifests().items() if name != "later.yaml")
+    assert all(line in merged for line in ("level: warn", "ours: 1", "theirs: 1"))
+
+
+@pytest.mark.parametrize("command", ["stash pop", "merge --autostash other", "checkout -m other"])
+def test_l_keeps_uncommitted_work(fork, user, command):
+    diverge(fork, {"a.yaml": config_map(k="base")}, {"a.yaml": config_map(k="colleague")}, {})
+    Path("p/a.yaml").write_text(config_map(k="mine"))
+    if command == "stash pop":
+        git(fork.local, "stash")
+        git(fork.local, "merge", "other")
+    user.git(*command.split())
+    assert fork.read("a.yaml") == config_map(k="mine") and "your changes" in user.questions[0]
+
+
+def test_l_is_local_in_the_markers_of_an_update_after_a_rebase(fork, user):
+    diverge(fork, {"notes.txt": "old\n"}, {"a.txt": "a\n"}, {"b.txt": "b\n"})
+    git(fork.local, "rebase", "other")
+    Path("p/notes.txt").write_text("<<<<<<< local\nmine\n=======\nnew\n>>>>>>> upstream\n")
+    user.resolve()
+    assert fork.read("notes.txt") == "mine\n"
+
+
+def update_twice(fork, versions, before_ours=(), after_theirs=(), refs=("v2.0.0", "v3.0.0")):
+    """`other` takes the first of `refs`, and `main` the second."""
+    for ref, files in zip(("v1.0.0", *refs), versions, strict=True):
+        fork.release(files, ref)
+    fork.get("v1.0.0")
+    git(fork.local, "switch", "-qc", "other")
+    fork.ok("update", f"p@{refs[0]}", "--commit")
+    fork.edit(dict(after_theirs))
+    git(fork.local, "switch", "-q", "main")
+    fork.edit(dict(before_ours))
+    fork.ok("update", f"p@{refs[1]}", "--commit")
+
+
+THREE = [{"a.yaml": config_map(image=n, x=0, y=0)} for n in (1, 2, 3)]
+
+
+def test_only_the_teams_edits_are_asked_about_and_answers_stay(fork, user):
+    ours, theirs = config_map(image=1, x="ours", y=0), config_map(image=2, x="theirs", y="theirs")
+    update_twice(fork, THREE, {"a.yaml": ours}, {"a.yaml": theirs})
+    try_git("merge", "other")
+    user.answer = "s"
+    assert fork.run("resolve").err.endswith("next: pkgupdate resolve\n")
+    user.answer = "u"
+    git(fork.local, *user.resolve())
+    assert user.questions[0] == user.questions[1] and len(user.questions) == 2
+    fork.ok("check", "--fix")
+    assert fork.read("a.yaml").endswith("  image: 3\n  x: theirs\n  y: theirs\n")
+
+
+def test_blocks_beside_one_that_was_resolved_by_hand_are_still_settled(fork, user):
+    def text(image, x):
+        return {"a.yaml": config_map(image=image, a=0, b=0, x=x)}
+
+    update_twice(fork, [text(n, 0) for n in (1, 2, 3)], text(1, "ours"), text(2, "theirs"))
+    try_git("merge", "other")
+    marked = fork.read("a.yaml")
+    Path("p/a.yaml").write_text(marked[: marked.rindex("<<<<<<<")] + "  x: by-hand\n")
+    git(fork.local, *user.resolve())
+    assert fork.read("a.yaml").endswith("image: 3\n  a: 0\n  b: 0\n  x: by-hand\n")
+    assert not user.questions
+
+
+def test_resource_that_one_branch_declined_does_not_come_back(fork, user):
+    versions = [THREE[0], {"new.yaml": config_map("new", k=1)}, {"b.yaml": config_map("b", k=1)}]
+    update_twice(fork, versions, after_theirs={"new.yaml": None})
+    user.git("merge", "other")
+    assert sorted(manifests()) == ["a.yaml", "b.yaml"] and not user.questions
+
+
+def test_edit_that_equals_the_losing_version_is_no_leftover(fork, user):
+    versions = [{"a.yaml": config_map(image=1, x=x)} for x in ("old", "new", "old")]
+    update_twice(fork, versions, before_ours=versions[1])
+    user.git("merge", "other")
+    fork.ok("check")
+    assert "x: new" in fork.read("a.yaml") and "v3.0.0" in fork.read("Kptfile")
+
+
+def test_lock_that_the_user_chose_wins(fork, user):
+    update_twice(fork, THREE)
+    try_git("merge", "other")
+    git(fork.local, "checkout", "other", "p/Kptfile")
+    git(fork.local, *user.resolve())
+    assert "image: 2" in fork.read("a.yaml") and not user.questions
+
+
+def test_later_commit_wins_if_the_refs_are_no_versions(fork, user, monkeypatch, tmp_path):
+    update_twice(fork, THREE, refs=("spring", "autumn"))
+    monkeypatch.setenv("PKGUPDATE_CACHE_DIR", str(tmp_path / "empty"))
+    user.git("merge", "other")
+    assert "image: 3" in fork.read("a.yaml") and not user.questions
+
+
+def test_lock_is_the_only_question_if_neither_is_later(fork, user):
+    fork.release(THREE[0], "v1.0.0")
+    fork.get("v1.0.0")
+    for branch, files in (("left", THREE[1]), ("right", THREE[2])):
+        git(fork.upstream, "switch", "-qc", branch, "v1.0.0")
+        fork.release(files)
+        git(fork.local, "switch", "-qc", branch, "main")
+        fork.ok("update", f"p@{branch}", "--commit")
+    user.answer = "u"
+    user.git("merge", "left")
+    assert len(user.questions) == 1 and "ref: left" in user.questions[0]
+    assert "image: 2" in fork.read("a.yaml")
+
+
+def test_unreachable_upstream_leaves_questions_and_a_warning(fork, user, monkeypatch, tmp_path):
+    update_twice(fork, THREE)
+    monkeypatch.setenv("PKGUPDATE_CACHE_DIR", str(tmp_path / "empty"))
+    shutil.rmtree(fork.upstream)
+    try_git("merge", "other")
+    assert "one version is unavailable" in fork.run("resolve").err
+    status, output = try_git("commit", "--no-edit")
+    assert not status and "warning: unchecked-merge" in output
+
+
+def test_subpackage_without_an_upstream_is_merged_with_its_parent(fork, user):
+    versions = [{"db/Kptfile": KPTFILE, "db/a.yaml": files["a.yaml"]} for files in THREE]
+    update_twice(fork, versions)
+    user.git("merge", "other")
+    assert "image: 3" in fork.read("db/a.yaml") and not user.questions
+
+
+def test_changes_that_were_staged_before_a_stash_pop_stay(fork, user):
+    versions = [{**files, "b.yaml": config_map("b", k=0)} for files in THREE]
+    update_twice(fork, versions)
+    git(fork.local, "switch", "-q", "other")
+    git(fork.local, "reset", "--soft", "main~2")
+    git(fork.local, "stash")
+    git(fork.local, "switch", "-q", "main")
+    Path("p/b.yaml").write_text(config_map("b", k="staged"))
+    git(fork.local, "add", "-A")
+    user.git("stash", "pop")
+    assert "image: 3" in fork.read("a.yaml") and "staged" in fork.read("b.yaml")
+    assert not user.questions
+
+
+def test_copy_of_one_file_in_a_shared_folder_is_merged_without_its_neighbours(fork, user):
+    for number, files in enumerate(THREE, 1):
+        fork.release({**files, "b.yaml": config_map("b", k=number)}, f"v{number}.0.0")
+    fork.edit({**THREE[0], "b.yaml": config_map("b", k=1)})
+    git(
+        fork.local, "clone", "-q", str(fork.upstream), str(second := fork.upstream.with_name("two"))
+    )
+    for name, address in (("a.yaml", fork.address), ("b.yaml", f"file://{second}/.git/p")):
+        fork.ok("adopt", f"p/{name}", f"{address}/{name}@v1.0.0")
+        fork.edit({})
+    for switch, ref in ((["-qc", "other"], "v3.0.0"), (["-q", "main"], "v2.0.0")):
+        git(fork.local, "switch", *switch)
+        fork.ok("update", f"p/b.yaml@{ref}", "--commit")
+    user.git("merge", "other")
+    assert Path("p/Kptfile.b-yaml").exists()
+    assert not user.questions and not git(fork.local, "diff", "other")
