@@ -173,10 +173,9 @@ class Release:
 
     def unedited_problems(self, update):
         """Without edits, the result equals one fresh render, and the report is true."""
-        differing = differing_files(update.after, self.fresh)
-        # If upstream removes a setter that the team has set, that collides, and the value stays.
+        # A setter that the team has set stays if upstream removes it, but a fresh copy lacks it.
         kept = {d["file"] for d in update.report["decisions"] if d["rule"] == "delete-edit"}
-        differing = [path for path in differing if path not in kept & {"setters.yaml"}]
+        differing = [] if "setters.yaml" in kept else differing_files(update.after, self.fresh)
         problems = [f"{path} differs from a fresh render" for path in differing]
         return problems + audit(update.before, update.after, update.report)
 

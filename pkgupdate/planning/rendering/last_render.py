@@ -94,10 +94,10 @@ class LastRender:
                 package.warnings = [w for w in package.warnings if w.check != "render-pending"]
         if not self._plan.changes_content:
             return
-        losses = Losses(
-            self._merge, result, self._log.merged, self._render, partial(_history, folder)
-        )
-        self._warn(list(losses.warnings(self._plan.decisions, self._policy)))
+        merged, decisions = self._log.merged, self._plan.decisions
+        history = partial(_history, folder)
+        losses = Losses(self._merge, result, merged, decisions, self._render, history)
+        self._warn(list(losses.warnings(self._policy)))
 
     def _rendered_files(self) -> RenderedOnce:
         files = self._merged

@@ -18,23 +18,28 @@ from pkgupdate.functions.kpt_render import RenderSettings
 from pkgupdate.functions.steps import steps_in_order
 from pkgupdate.kptfile import is_kptfile
 from pkgupdate.merge.decisions import Decision, Kind, Rule
-from pkgupdate.merge.policy import Policy
+from pkgupdate.merge.policy import OnConflict, Policy
 from pkgupdate.merge.resource_id import parse_resource_id
-from pkgupdate.merge.warnings import MergeWarning
+from pkgupdate.merge.sides import Sides
+from pkgupdate.merge.warnings import MergeWarning, rules_enabling_only
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.comparison import Difference, diff_trees
 from pkgupdate.package.difference_index import DifferenceIndex, Location, location_of
 from pkgupdate.package.model.sources import FilteredTree
-from pkgupdate.package.tree import Tree
+from pkgupdate.package.package_merge import merge_trees
+from pkgupdate.package.tree import Tree, read_file_state
 from pkgupdate.planning.accounting import MergedChanges
+from pkgupdate.planning.rendering.render_once import without_output
 from pkgupdate.planning.rendering.rendered_merge import CHECK, RenderedMerge
 from pkgupdate.planning.rendering.rendered_version import RenderedVersion, with_merge_comments
+from pkgupdate.planning.trees import Workspace, changed_tree
 from pkgupdate.references.fields import field_values
 
 _OVERWRITTEN: Final = (
     "To keep your edit, make it in the function's config, or exclude the resource from it."
 )
 _NO_EFFECT: Final = "Adapt your step or setting to the new version, or make the change by hand."
+_OTHER_CHANGES_STAY: Final = Policy(OnConflict.LOCAL, warning_rules=rules_enabling_only())
 _DECIDED_BY_TEAM: Final = (Rule.CHOICE, Rule.POLICY_RULE, Rule.STRATEGY)
 
 
@@ -42,7 +47,7 @@ class Losses:
     """Compares the result of an update with the versions that show what is the team's.
 
     merge: the versions of the root package with its subpackages.
-    merged: what the merges changed.
+    merged, decisions: what the merges changed, and why.
     history: the committed versions of the local package, newest first.
     """
 
@@ -51,16 +56,19 @@ class Losses:
         merge: RenderedMerge,
         result: Tree,
         merged: Sequence[FileChange],
+        decisions: Sequence[Decision],
         render: RenderSettings,
         history: Callable[[], Iterable[Tree]] = tuple,
     ) -> None:
         self._merge, self._sides, self._result = merge, merge.fetched, result
         self._by_merges = MergedChanges(merged, merge.fetched.local, result).differences
-        self._render, self._history = render, history
+        self._decisions, self._render, self._history = decisions, render, history
 
-    def warnings(self, decisions: Sequence[Decision], policy: Policy) -> Iterator[MergeWarning]:
+    def warnings(self, policy: Policy) -> Iterator[MergeWarning]:
         """Yield a warning for each loss that no decision explains."""
-        decided = [d for d in decisions if d.kind is Kind.COLLISION or d.rule in _DECIDED_BY_TEAM]
+        decided = [
+            d for d in self._decisions if d.kind is Kind.COLLISION or d.rule in _DECIDED_BY_TEAM
+        ]
         edits = []
         for change in self._changes:
             file, resource, path, _ = location = location_of(change)
@@ -79,7 +87,8 @@ class Losses:
         for change in self._deleted_by_hand([c for c in edits if c.before is MISSING]):
             what = "field" if change.place.path else "resource"
             yield _warning(change, f"the pipeline adds this {what}, which was deleted locally")
-        for change in self._set_by_hand([c for c in edits if c.before is not MISSING]):
+        overwritten = self._set_by_hand([c for c in edits if c.before is not MISSING])
+        for change in self._without_script_output(overwritten):
             verb = "removes" if change.after is MISSING else "overwrites"
             what = "value" if change.place.path else "resource"
             yield _warning(change, f"the pipeline {verb} this local {what}")
@@ -110,7 +119,21 @@ class Losses:
 
     @cached_property
     def _as_upstream_renders_it(self) -> DifferenceIndex:
-        return self._compared_with(self._with_own_pipeline(self._sides.upstream))
+        return self._compared_with(self._with_own_pipeline(self._without_adopted_settings()))
+
+    def _without_adopted_settings(self) -> Tree:
+        """Return the new version, with its old values where it now has the team's settings.
+
+        Their output is then still the team's, although upstream alone would have it too.
+        """
+        original, upstream, local = self._sides
+        agreed = {d.file for d in self._decisions if d.kind is Kind.AGREED}
+        shared = agreed & original.entries.keys() & upstream.entries.keys() & local.entries.keys()
+        if not shared:
+            return upstream
+        versions = (FilteredTree(tree, shared.__contains__) for tree in (local, original, upstream))
+        undo: Sides[Tree] = Sides(*versions)
+        return changed_tree(upstream, merge_trees(undo, policy=_OTHER_CHANGES_STAY).changes)
 
     @cached_property
     def _with_own_settings(self) -> DifferenceIndex:
@@ -186,6 +209,22 @@ class Losses:
             output = self._with_settings_of(commit)
             changes = [change for change in changes if output.touches(location_of(change))]
         return edits + changes
+
+    def _without_script_output(self, edits: list[Difference]) -> list[Difference]:
+        """Drop what the local pipeline writes again once its file is as fetched.
+
+        A script may keep its results in a local-config resource. The original is rendered with the
+        team's version of those, so what the script wrote there looks like an edit.
+        """
+        files = {edit.place.file for edit in edits}
+        if not files or self._merge.local.fails:
+            return edits
+        reset = Workspace(without_output(self._sides.local, self._merge.local.original))
+        for path in files:
+            reset.set_file(path, read_file_state(self._sides.original, path))
+        again = RenderedVersion.render_if_possible(reset.tree(""), self._render)
+        differences = self._compared_with(again.named_tree)
+        return [edit for edit in edits if differences.touches(location_of(edit))]
 
 
 def _warning(change: Difference, message: str, hint: str = _OVERWRITTEN) -> MergeWarning:

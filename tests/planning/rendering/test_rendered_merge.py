@@ -5,6 +5,7 @@ import random
 import re
 import shutil
 from copy import deepcopy
+from importlib.util import find_spec
 from pathlib import Path
 
 import pytest
@@ -530,3 +531,36 @@ def test_a_parents_step_acts_once_on_a_subpackage_over_three_updates(fork):
         report = json.loads(fork.ok("update", "p", "--render", "--format=json"))
         assert report["warnings"] == []
         assert all("town: near-Alder\n" in fork.read(path) for path in (*inner, "menu.yaml"))
+
+
+def test_a_setting_that_upstream_adopts_is_not_lost():
+    def version(size, town):
+        setters = config_map("setters", LOCAL_CONFIG, cup=size)
+        step = {"image": SETTERS["image"], "configPath": "setters.yaml"}
+        files = texts(
+            {"Kptfile": kptfile(step), "setters.yaml": setters, "a.yaml": config_map("a")}
+        )
+        field = f"data:\n  order: unset # kpt-set: {town}-${{cup}}"
+        files["a.yaml"] = files["a.yaml"].replace("data: {}", field)
+        return MemoryTree({path: text.encode() for path, text in files.items()})
+
+    local = rendered(version("large", "alder"))
+    result, findings = update(version("small", "alder"), version("large", "birch"), local)
+    assert (parsed(result)["a.yaml"]["data"], findings) == ({"order": "birch-large"}, [])
+
+
+@pytest.mark.usefixtures("processes")
+@pytest.mark.skipif(not find_spec("starlark_go"), reason="needs the extra `starlark`")
+def test_what_a_script_keeps_in_a_local_config_is_no_hand_edit():
+    def version(city, greeting):
+        source = f"""
+data = {{r["metadata"]["name"]: r.get("data") for r in ctx.resource_list["items"]}}
+data["store"]["text"] = "{greeting} " + data["place"]["city"]"""
+        script = {"image": "starlark:v0.5.0", "configMap": {"source": source}}
+        files = {"place.yaml": config_map("place", LOCAL_CONFIG, city=city)}
+        files["store.yaml"] = config_map("store", LOCAL_CONFIG, text="unset")
+        return tree(files | {"Kptfile": kptfile(script)})
+
+    local = rendered(version("Cedar", "Hello"))
+    result, findings = update(version("Alder", "Hello"), version("Alder", "Welcome"), local)
+    assert (parsed(result)["store.yaml"]["data"], findings) == ({"text": "Welcome Cedar"}, [])
