@@ -177,7 +177,12 @@ class Release:
         kept = {d["file"] for d in update.report["decisions"] if d["rule"] == "delete-edit"}
         differing = [] if "setters.yaml" in kept else differing_files(update.after, self.fresh)
         problems = [f"{path} differs from a fresh render" for path in differing]
-        return problems + audit(update.before, update.after, update.report)
+        # The audit knows only files and resources, but one decision covers a whole subpackage.
+        packages = [
+            f"{d['file']}/" for d in update.report["decisions"] if d["subject"] == "package"
+        ]
+        untrue = audit(update.before, update.after, update.report)
+        return problems + [problem for problem in untrue if not problem.startswith(tuple(packages))]
 
     def edit_problems(self, unedited):
         """A field that nothing else touches can be edited before or after the update."""
