@@ -7,7 +7,7 @@ from collections import Counter, defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from enum import IntEnum
 from functools import cached_property, lru_cache
-from itertools import zip_longest
+from itertools import chain, zip_longest
 from typing import TYPE_CHECKING, NamedTuple
 
 from pkgupdate.builds.gitops_search import Users
@@ -41,6 +41,7 @@ from pkgupdate.util.package_site import split_own_file
 
 if TYPE_CHECKING:
     from pkgupdate.builds.gitops_deployer import Deployer
+    from pkgupdate.settings.config import StageBuilds
 
 SourceName = tuple[str, str]
 """A resource's kind, and its name in the package, which no stage's prefix alters."""
@@ -116,7 +117,7 @@ class Deployment:
     """How a version of the repository uses a package. paths: at least the package's files."""
 
     def __init__(self, owner: Ownership, paths: Iterable[str], users: Users) -> None:
-        self._owner, self._users, read = owner, users, users.after
+        self.owner, self._users, read = owner, users, users.after
         self._paths = sorted(filter(owner.owns_path, paths))
         self._unchanged = RepositoryUpdate(owner, read, read, read, EMPTY_TREE, ())
         self._targets = Targets(self._unchanged, users.folders)
@@ -129,13 +130,13 @@ class Deployment:
     @cached_property
     def _deployers(self) -> list[Deployer]:
         deployers = self._users.deployers()
-        return [d for d, inputs in deployers if any(map(self._owner.owns_path, inputs.files))]
+        return [d for d, inputs in deployers if any(map(self.owner.owns_path, inputs.files))]
 
     @cached_property
     def deployer_files(self) -> list[str]:
         """The files of the Flux and Argo CD resources outside the package that deploy it."""
         files = {deployer.file for deployer in self._deployers}
-        return sorted(file for file in files if not self._owner.owns_path(file))
+        return sorted(file for file in files if not self.owner.owns_path(file))
 
     @property
     def overlays(self) -> list[str]:
@@ -155,7 +156,7 @@ class Deployment:
     def _missing_use(self) -> Use:
         if (use := self.use) is Use.UNLISTED_DEPLOYER:
             return Use.DEPLOYER
-        is_left_out = use is Use.NONE and not self._is_listed(self._owner.site.address)
+        is_left_out = use is Use.NONE and not self._is_listed(self.owner.site.address)
         return Use.OVERLAY if is_left_out else Use.NONE
 
     def _is_listed(self, file: str) -> bool:
@@ -178,31 +179,44 @@ class Deployment:
             paths.update(path for folder in inputs.folders for path in kustomization_paths(folder))
         return paths
 
-    def deployed(self, builder: Builder | None) -> Deployed:
-        """Build the package. builder: None if the setting `build` is off."""
+    def deployed(self, builds: StageBuilds, builder: Builder) -> Deployed:
+        """Build the package."""
         pause = next((deployer.pause for deployer in self._deployers if deployer.pause), "")
-        return self._built(builder)._replace(pause=pause, missing_use=self._missing_use)
+        built = self._built(self._builds, builds, builder)
+        return built._replace(pause=pause, missing_use=self._missing_use)
 
-    def _built(self, builder: Builder | None) -> Deployed:
-        if not self._builds:
+    def _built(self, targets: Sequence[Target], builds: StageBuilds, builder: Builder) -> Deployed:
+        if not targets:
             return self.files()
-        if not (builder and builder.command):
-            why = "neither kustomize nor kubectl is on PATH" if builder else "`build` is off"
-            return Deployed(problem=why)
-        resources: list[tuple[SourceName, str]] = []
-        for target in self._builds:
-            try:
-                output = builder.build(
-                    target.after,
-                    is_unrestricted=target.is_unrestricted,
-                    allows_old_syntax=target.after.has_old_syntax,
-                )
-            except BuildSkipped as reason:
-                return Deployed(problem=f"the build of {target.name} is skipped ({reason})")
-            if output.error:
-                return Deployed(problem=f"the build of {target.name} fails ({output.error})")
-            resources += self._own_resources(built_resources(output, target.after), target.after)
-        return _by_name(resources)
+        if not builds.is_on:
+            return Deployed(problem="`build` is off")
+        if not builder.command:
+            return Deployed(problem="neither kustomize nor kubectl is on PATH")
+        parts = [self._built_or_inner(target, builds, builder) for target in targets]
+        if unknown := next((part for part in parts if part.problem), None):
+            return unknown
+        resources = (part.resources.items() for part in parts)
+        return _by_name((name, text) for name, texts in chain(*resources) for text in texts)
+
+    def _built_or_inner(self, target: Target, builds: StageBuilds, builder: Builder) -> Deployed:
+        """A cluster's kustomization may have an unrelated chart, while its bases can be built."""
+        try:
+            return self._build(target, builder)
+        except BuildSkipped as reason:
+            if builds.is_waived(target.name):
+                return self._built(self._targets.direct_bases(target), builds, builder)
+            return Deployed(problem=f"the build of {target.name} is skipped ({reason})")
+
+    def _build(self, target: Target, builder: Builder) -> Deployed:
+        inputs = target.after
+        output = builder.build(
+            inputs, is_unrestricted=target.is_unrestricted, allows_old_syntax=inputs.has_old_syntax
+        )
+        if output.needs_plugins:
+            raise BuildSkipped("needs Helm or a plugin")
+        if output.error:
+            return Deployed(problem=f"the build of {target.name} fails ({output.error})")
+        return _by_name(self._own_resources(built_resources(output, inputs), inputs))
 
     def files(self) -> Deployed:
         """Return the documents of the package's files, as if no build used them."""
@@ -225,7 +239,7 @@ class Deployment:
                 fitting = (name for name in names if name in name_without_hash(resource))
                 if name := max(fitting, key=len, default=""):
                     yield (resource.kind, name), resource.text
-            elif self._owner.owns_path(resource.file):
+            elif self.owner.owns_path(resource.file):
                 source = sources.find_source_resource(resource) or resource
                 yield (resource.kind, source.name), resource.text
 

@@ -17,11 +17,12 @@ from pkgupdate.package.changes import FileChange
 from pkgupdate.package.model.sources import is_below
 from pkgupdate.package.model.stage_folders import StageFolder, is_production, stage_folder
 from pkgupdate.package.tree import DiskTree, FileKind, FileState, Tree, read_file_state
-from pkgupdate.planning.tracking.package import LocalPackage
+from pkgupdate.planning.tracking.package import LocalPackage, Package
 from pkgupdate.planning.update_options import RunOptions
 from pkgupdate.planning.versions.leaders import Stages, copied_source
 from pkgupdate.planning.versions.routes import route_of
 from pkgupdate.secrets.printable import printable
+from pkgupdate.settings.config import VersionSettings, load_config
 from pkgupdate.settings.field_reader import settings_text
 from pkgupdate.settings.policy_edit import with_follows
 from pkgupdate.settings.policy_file import (
@@ -72,7 +73,10 @@ def plan_stages(packages: Sequence[TrackedPackage], uncommitted: Set[str]) -> Pl
 def unstaged_notes(
     packages: Sequence[TrackedPackage], changes: Mapping[Path, Sequence[FileChange]]
 ) -> Iterator[str]:
-    """Name the packages that no stage protects. changes: may not be written yet."""
+    """Name the packages that no stage protects, or that no stage can follow.
+
+    changes: may not be written yet.
+    """
     planned = {
         package_path(root, change.path).as_posix(): change.after.content
         for root, own in changes.items()
@@ -83,6 +87,8 @@ def unstaged_notes(
     for package in packages:
         with suppress(PkgUpdateError):  # `check` reports it
             copy = LocalPackage(Path(package.folder)).with_files(package.tree)
+            if stages.is_followed(copy.site):
+                yield from _unbuilt_stage_notes(copy, package.folder, stages)
             route = route_of(copy, stages)
             # A repository with a single cluster has nothing to put before it.
             is_bypass = route.direct and stages.followed_places
@@ -94,6 +100,15 @@ def unstaged_notes(
             if is_bypass:
                 words.append("its updates need a review, unless its policy has `follows: []`")
             yield printable("; ".join(words))
+
+
+def _unbuilt_stage_notes(copy: Package, folder: str, stages: Stages) -> Iterator[str]:
+    builds = VersionSettings.from_config(load_config(Path(folder))).builds
+    if problem := stages.build_problem(copy, builds):
+        yield printable(
+            f"cannot determine what {folder} deploys: {problem}. The next stage's updates need a "
+            "review until that builds. If it needs Helm or a plugin, waive `not-checked/build`"
+        )
 
 
 def _unordered_copies(packages: Iterable[TrackedPackage]) -> Iterator[list[TrackedPackage]]:

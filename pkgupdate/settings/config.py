@@ -14,7 +14,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
 from pkgupdate.errors import Location
-from pkgupdate.merge.policy import Policy, Target
+from pkgupdate.merge.policy import Policy, Target, WarningRule
 from pkgupdate.settings.collision_handling import CollisionHandling, collision_handling
 from pkgupdate.settings.customization import Customization, inherited_rules
 from pkgupdate.settings.policy_file import (
@@ -113,6 +113,22 @@ class ShortenedAge(NamedTuple):
     long: int
 
 
+class StageBuilds(NamedTuple):
+    """How to find out what a stage deploys. is_on: the setting `build`."""
+
+    is_on: bool = True
+    waivers: tuple[WarningRule, ...] = ()
+
+    def is_waived(self, build: str) -> bool:
+        """Return whether the team accepts that a build cannot be checked."""
+        from pkgupdate.verdict.notes import BUILD_CAUSE
+        from pkgupdate.verdict.reasons import ReasonName
+        from pkgupdate.verdict.rules import VerdictRules
+
+        rules = VerdictRules(waivers=self.waivers)
+        return rules.waives(ReasonName.NOT_CHECKED, cause=BUILD_CAUSE, build=build)
+
+
 class VersionSettings(NamedTuple):
     """A package's settings about versions. range: empty if unset. minimum_age: in seconds."""
 
@@ -122,7 +138,7 @@ class VersionSettings(NamedTuple):
     is_strict: bool = False
     shortened_age: ShortenedAge | None = None
     follows: tuple[FollowedPath, ...] = ()
-    may_build: bool = True
+    builds: StageBuilds = StageBuilds()
 
     @classmethod
     def from_config(cls, config: Config) -> VersionSettings:
@@ -132,8 +148,10 @@ class VersionSettings(NamedTuple):
         overridden = config.overridden_value("minimum_release_age") or 0
         shortened = ShortenedAge(age, overridden) if overridden > age else None
         follows = followed_paths(config.policies)
+        waivers = tuple(rule for file in config.policies for rule in file.warning_rules)
+        builds = StageBuilds(config["build"], waivers)
         versions, prereleases = config["range"] or "", config["prereleases"]
-        return cls(versions, prereleases, age, is_strict, shortened, follows, config["build"])
+        return cls(versions, prereleases, age, is_strict, shortened, follows, builds)
 
 
 def load_config(

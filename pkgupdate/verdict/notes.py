@@ -32,6 +32,7 @@ class Note(Enum):
     # Stages
     SHARED_BASE = "shared-base", _INFORMATION
     IN_LEADER = "in-leader", _INFORMATION
+    STAGE_HAS_OWN_VALUE = "stage-has-own-value", _INFORMATION
     NOT_IN_LEADER = "not-in-leader", ReasonName.SKIPPED_STAGE
     NO_LEADER = "no-leader", ReasonName.SKIPPED_STAGE
 

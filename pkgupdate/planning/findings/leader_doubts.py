@@ -64,21 +64,23 @@ def compare_with_leaders(plan: Plan, tree: Tree, root: Package, builds: BuildRep
     users = (builds and builds.users) or Users([], before, after)
     for package in plan.packages:
         directory, promotion = package.directory, package.promotion
-        if not (promotion and promotion.runs):
+        if not (promotion and promotion.runs and promotion.builds):
             continue
         owner = root.with_files(trees[1]).ownership.including(c.path for c in plan.changes)
         if directory:
             owner = Ownership(PackageSite(path_in(folder, directory)))
         readers = users.before, users.after
         sides = [Deployment(owner, paths, users._replace(after=read)) for read in readers]
-        old, new = (side.deployed(Builder() if plan.builds else None) for side in sides)
+        settings = promotion.builds._replace(is_on=bool(plan.builds))
+        old, new = (side.deployed(settings, Builder()) for side in sides)
         if old.problem or new.problem:  # that is a reason of its own, which a policy can waive
             old, new = (side.files() for side in sides)
         update = _FollowerUpdate(old, new, sides[1].use, package.has_new_rules)
         doubts = _doubts(promotion.runs, update)
         name = printable(directory)
         plan.notes = [note for note in plan.notes if note != NOT_COMPARED.in_package(name)]
-        plan.notes += (note.in_package(name) for note in doubts or [promotion.note])
+        notes = [*(doubts or [promotion.note]), *_own_value_notes(promotion.runs, update)]
+        plan.notes += (note.in_package(name) for note in notes)
 
 
 def _doubts(runs: Iterable[LeaderRun], update: _FollowerUpdate) -> list[NamedNote]:
@@ -88,6 +90,14 @@ def _doubts(runs: Iterable[LeaderRun], update: _FollowerUpdate) -> list[NamedNot
             addresses[doubt].append(run.address)
     texts = (f"in {abbreviate_names(own)}, {doubt}" for doubt, own in addresses.items())
     return [NamedNote(Note.NOT_IN_LEADER, printable(text)) for text in texts]
+
+
+def _own_value_notes(runs: Iterable[LeaderRun], update: _FollowerUpdate) -> Iterator[NamedNote]:
+    for run in runs:
+        changes = [c for _, c, own in update.changes_in(run) if own == {_Side.OTHER}]
+        if changes:
+            text = f"{run.address} changed a value for which this package has its own"
+            yield NamedNote(Note.STAGE_HAS_OWN_VALUE, printable(f"{text}: {_listed(changes)}"))
 
 
 class _FollowerUpdate:
@@ -122,23 +132,25 @@ class _FollowerUpdate:
         ]
         return f"this part of the update is not deployed: {_listed(untried)}" if untried else ""
 
-    def lacking_from(self, run: LeaderRun) -> str:
-        """Describe the changes that came with or after the leader's update, such as a fix."""
+    def changes_in(self, run: LeaderRun) -> Iterator[tuple[str, ResourceChange, set[_Side]]]:
+        """Yield what a leader changed with or after its update: the commit, and our sides of it."""
         if run.deployed is None or self._before == self._after:  # then only the lock moves
-            return ""
-        lacking, commits, names = [], [], self._after.differing_names(run.deployed)
+            return
+        names = self._after.differing_names(run.deployed)
         for step in run.changes:
             for change in step.before.changes_to(step.after, names):
                 own = _sides(change, self._after)
-                if step.is_update:  # upstream's changes may meet an edit of the follower's
-                    is_lacking = _Side.OLD in own and _is_comparable(change, run)
-                else:
-                    is_lacking = own != {_Side.NEW}
-                if is_lacking and _Side.NEW in _sides(change, run.deployed):
-                    lacking.append(change)
-                    commits.append(step.commit[:12])
-        if not lacking:
+                # Upstream's changes may meet an edit of ours, which the merge reports.
+                is_missed = _Side.OLD in own and _is_comparable(change, run)
+                if (is_missed or not step.is_update) and _Side.NEW in _sides(change, run.deployed):
+                    yield step.commit[:12], change, own
+
+    def lacking_from(self, run: LeaderRun) -> str:
+        """Describe the changes, such as a fix, of which we still have the leader's old value."""
+        missed = [(commit, c) for commit, c, own in self.changes_in(run) if _Side.OLD in own]
+        if not missed:
             return ""
+        commits, lacking = zip(*missed, strict=True)
         return (
             f"a change came with or after the update ({', '.join(dict.fromkeys(commits))}), and "
             f"this package lacks it: {_listed(lacking)}. Copy it, unless only that stage needs it"

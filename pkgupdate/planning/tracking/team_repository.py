@@ -27,9 +27,10 @@ NOW: Final = ""
 """The revision of the files as they are, with uncommitted edits."""
 _GREP: Final = ("grep", "-l", "-z", "-F", "-f", "-", "--no-color", "--no-recurse-submodules")
 _NOTHING_FOUND: Final = 1
-FETCH_FLAGS: Final = ("--quiet", "--no-tags", "--no-recurse-submodules")
+FETCH_FLAGS: Final = ("--quiet", "--no-tags", "--no-recurse-submodules", "--no-auto-gc")
+"""A repack in the background would make the next `--deepen` fail."""
 _HISTORY_SECONDS: Final = 1800
-_STATUSES: Final = ("-z", "--name-status", "--no-renames")
+_STATUSES: Final = ("-z", "--raw", "--no-abbrev", "--no-renames")
 
 
 class Revision(NamedTuple):
@@ -39,13 +40,20 @@ class Revision(NamedTuple):
     parents: tuple[str, ...]
 
 
+class Change(NamedTuple):
+    """What a commit did to a file. status: such as `A`. blob: its new content."""
+
+    status: str
+    blob: str
+
+
 class LogEntry(NamedTuple):
-    """A commit. time: its committer's. changes: the status of each changed file, such as `A`."""
+    """A commit. time: its committer's. changes: by path."""
 
     revision: Revision
     time: int
     subject: str
-    changes: dict[str, str]
+    changes: dict[str, Change]
 
 
 class TeamRepository(ABC):
@@ -121,8 +129,8 @@ class TeamRepository(ABC):
             revision = Revision(commit, tuple(parents))
             yield LogEntry(revision, int(time), subject, _by_path(changes.split("\0")))
 
-    def changes_between(self, old: str, new: str) -> dict[str, str]:
-        """Return the status of each file that differs between two commits."""
+    def changes_between(self, old: str, new: str) -> dict[str, Change]:
+        """Return each file that differs between two commits."""
         return _by_path(_split(self._run_query("diff-tree", "-r", *_STATUSES, old, new)))
 
     def list_files(self, commit: str) -> dict[str, tuple[str, str]]:
@@ -207,6 +215,7 @@ class WorkTree(TeamRepository):
 
     def read_blobs(self, commit: str, paths: Mapping[str, str]) -> Iterator[bytes]:
         """One process reads them all."""
+        self._fetch_missing_blobs(commit, paths.keys())
         requests = "".join(f"{blob}\n" for blob in paths).encode()
         output = BytesIO(self._run("cat-file", "--batch=%(objectsize)", stdin=requests))
         for path in paths.values():
@@ -214,6 +223,25 @@ class WorkTree(TeamRepository):
             if not size.isdigit():  # a partial clone could not download it
                 raise PackageError("git-failed", printable(f"cannot read {path} at {commit[:12]}"))
             yield output.read(int(size) + 1)[:-1]
+
+    def _fetch_missing_blobs(self, commit: str, blobs: Set[str]) -> None:
+        """A partial clone would ask its server for each one by itself."""
+        if len(blobs) < 2 or self._promisor is None:
+            return
+        listed = self._run_query("rev-list", "--objects", "--missing=print", "--no-walk", commit)
+        missing = blobs & {line[1:] for line in listed.split("\n") if line.startswith("?")}
+        if missing:
+            fetch = ("-c", "fetch.negotiationAlgorithm=noop", "fetch", *FETCH_FLAGS)
+            options = ("--no-write-fetch-head", "--filter=blob:none", "--stdin")
+            with suppress(PackageError):  # reading them tries again, and names the file
+                self._run(*fetch, *options, self._promisor, stdin="\n".join(missing).encode())
+
+    @cached_property
+    def _promisor(self) -> str | None:
+        """The remote from which a partial clone gets what it lacks."""
+        settings = self._query("config", "--type=bool", "--get-regexp", r"^remote\..*\.promisor$")
+        names = (line for line in plain_lines(settings) if line.endswith(".promisor true"))
+        return next((n.removeprefix("remote.").removesuffix(".promisor true") for n in names), None)
 
     def remote_urls(self) -> list[str]:
         """Those of all remotes."""
@@ -310,8 +338,13 @@ def history_lock(git_directory: Path) -> AbstractContextManager[object]:
     return locked_file(git_directory / "pkgupdate-history.lock", _HISTORY_SECONDS)
 
 
-def _by_path(fields: Sequence[str]) -> dict[str, str]:
-    return dict(zip(fields[1::2], fields[::2], strict=False))
+def _by_path(fields: Sequence[str]) -> dict[str, Change]:
+    """Read Git's raw format: two modes, two ids and a status, and then the path."""
+    changes = {}
+    for record, path in zip(fields[::2], fields[1::2], strict=False):
+        *_, blob, status = record.split()
+        changes[path] = Change(status, blob)
+    return changes
 
 
 def _split(output: str) -> list[str]:

@@ -12,6 +12,7 @@ from pkgupdate.verdict.notes import NamedNote, Note
 
 if TYPE_CHECKING:
     from pkgupdate.builds.deployed import Deployed
+    from pkgupdate.settings.config import StageBuilds
 
 NOT_COMPARED: Final = NamedNote(
     Note.NOT_IN_LEADER, "the result was not compared with what the earlier stage deploys"
@@ -99,6 +100,8 @@ class Promotion(NamedTuple):
     note: NamedNote
     digest: str = ""
     runs: tuple[LeaderRun, ...] = ()
+    builds: StageBuilds | None = None
+    """How those were built."""
 
 
 class VersionChoice(NamedTuple):

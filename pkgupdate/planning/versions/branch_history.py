@@ -14,7 +14,7 @@ from pkgupdate.package.model.ownership import Ownership
 from pkgupdate.package.model.sources import is_below, path_in
 from pkgupdate.package.model.subpackages import find_kptfile
 from pkgupdate.package.tree import MemoryTree
-from pkgupdate.planning.tracking.team_repository import TeamRepository
+from pkgupdate.planning.tracking.team_repository import Change, TeamRepository
 from pkgupdate.planning.update_options import RunOptions
 from pkgupdate.util.file_names import YAML_SUFFIXES
 from pkgupdate.util.package_site import PackageSite, site_of_kptfile
@@ -33,12 +33,12 @@ _UNNAMED_TARGETS: Final = ("main", "master")
 
 
 class Commit(NamedTuple):
-    """parent: the branch's tip before it; empty for the first. changes: Git's status, by path."""
+    """parent: the branch's tip before it; empty for the first. changes: by path."""
 
     id: str
     time: int
     parent: str
-    changes: dict[str, str]
+    changes: dict[str, Change]
 
 
 class BranchHistory:
@@ -59,6 +59,17 @@ class BranchHistory:
             while position >= len(self._commits) and self._next:
                 self._read_page()
         return self._commits[position] if position < len(self._commits) else None
+
+    def adds_possible_user(self, commit: Commit) -> bool:
+        """Return whether a commit adds a kustomization, or a resource of Flux or Argo CD."""
+        added = {path: own.blob for path, own in commit.changes.items() if own.status == "A"}
+        if any(map(is_kustomization, added)):
+            return True
+        manifests = {blob: path for path, blob in added.items() if path.endswith(YAML_SUFFIXES)}
+        if missing := {blob: path for blob, path in manifests.items() if blob not in self._blobs}:
+            contents = self.repository.read_blobs(commit.id, missing)
+            self._blobs.update(zip(missing, contents, strict=True))
+        return any(may_have_gitops_resources(self._blobs[blob]) for blob in manifests)
 
     def _read_page(self) -> None:
         repository, start = self.repository, self._next
@@ -127,10 +138,6 @@ class CommitFiles:
     @cached_property
     def _deployer_files(self) -> list[str]:
         return [path for path in self._manifests if may_have_gitops_resources(self._content(path))]
-
-    def may_use_packages(self, path: str) -> bool:
-        """Return whether a file may be a kustomization, or belong to Flux or Argo CD."""
-        return path in self._kustomizations or path in self._deployer_files
 
     def ownership(self, site: PackageSite) -> Ownership:
         """Return the files that a package has in this commit."""

@@ -57,7 +57,7 @@ class Followed(NamedTuple):
     is_adopted: annotations track it, and not the Kptfile's `upstream` section.
     has_one_ref: one field is both ref and lock, so only the locked commit reveals an edit.
     paths: what it takes from a Git upstream. copy: the answer of `examine_copy`.
-    leaders: None unless its policy has `follows`. may_build: see `LeaderReleases`.
+    leaders: None unless its policy has `follows`. is_judged: see `LeaderReleases`.
     route: known if it follows nothing, although other packages of its repository do.
     """
 
@@ -68,7 +68,7 @@ class Followed(NamedTuple):
     paths: tuple[str, ...] = ()
     copy: CopyState = AS_LOCKED
     leaders: Leaders | None = None
-    may_build: bool | None = None
+    is_judged: bool = False
     route: Route | None = None
 
     @classmethod
@@ -89,7 +89,7 @@ class Followed(NamedTuple):
         """Apply the setting `follows`. Raises PolicyError `bad-follows`."""
         if not settings.follows:
             return self
-        return self.for_update(copy, settings, repositories)._replace(may_build=None)
+        return self.for_update(copy, settings, repositories)._replace(is_judged=False)
 
     def for_update(
         self,
@@ -109,7 +109,7 @@ class Followed(NamedTuple):
         stages = stages or stages_of(copy, repositories)
         if settings.follows:
             leaders = find_leaders(copy, settings.follows, stages)
-            return self._replace(leaders=leaders, may_build=settings.may_build)
+            return self._replace(leaders=leaders, is_judged=True)
         if not (stages and stages.followed_places):
             return self
         from pkgupdate.planning.versions.routes import route_of
@@ -198,7 +198,9 @@ def _choose_update(
     if package.leaders and package.lock:
         from pkgupdate.planning.versions.promotion import LeaderReleases
 
-        releases = LeaderReleases(upstream, package.leaders, package.lock, package.may_build)
+        releases = LeaderReleases(
+            upstream, package.leaders, package.lock, settings.builds, is_judged=package.is_judged
+        )
         if is_constraint(request.ref or LATEST):
             upstream = releases.listing_upstream()
     versions = settings.range or request.default_range

@@ -20,6 +20,7 @@ from pkgupdate.upstream.refs import ResolvedRef, version_order
 if TYPE_CHECKING:
     from pkgupdate.kptfile.kptfile import LockSection
     from pkgupdate.planning.versions.lock_history import Period
+    from pkgupdate.settings.config import StageBuilds
     from pkgupdate.upstream.repository import Upstream
 
 
@@ -118,23 +119,23 @@ class LeaderVersions:
             later.append(period.lock)
         return False
 
-    def _find_runs(self, version: ResolvedRef, may_build: bool) -> tuple[LeaderRun, ...]:
+    def _find_runs(self, version: ResolvedRef, builds: StageBuilds) -> tuple[LeaderRun, ...]:
         """Build the leaders. The arrivals of the version must be known."""
         pairs = zip(self.kept, self.periods(version), strict=True)
-        runs = [self._run(leader, period, may_build) for leader, period in pairs]
+        runs = [self._run(leader, period, builds) for leader, period in pairs]
         for leader in self._leaders.indirect:
             if leader.present and version_order(version, leader.present.lock) <= 0:
-                runs.append(LeaderRun(leader.address, None, (), (leader.present.last(may_build),)))
+                runs.append(LeaderRun(leader.address, None, (), (leader.present.last(builds),)))
         return tuple(runs)
 
-    def _run(self, leader: Leader, period: Period, may_build: bool) -> LeaderRun:
+    def _run(self, leader: Leader, period: Period, builds: StageBuilds) -> LeaderRun:
         kept = self.kept[leader]
-        changes = (c for own in kept[kept.index(period) :] for c in _changes(own, may_build))
-        later = (state for own in period.later_ones() for state in own.states(may_build))
+        changes = (c for own in kept[kept.index(period) :] for c in _changes(own, builds))
+        later = (state for own in period.later_ones() for state in own.states(builds))
         is_same_path = period.lock.directory == self._lock.directory
         return LeaderRun(
             leader.address,
-            period.states(may_build)[-1].deployed,
+            period.states(builds)[-1].deployed,
             tuple(changes),
             tuple(state.deployed for state in later),
             has_same_files=is_same_path and not is_chart(self._lock),
@@ -160,17 +161,17 @@ class LeaderVersions:
         return is_downgrade(self._upstream, self.version(lock), other)
 
 
-def _changes(period: Period, may_build: bool) -> Iterator[LeaderChange]:
+def _changes(period: Period, builds: StageBuilds) -> Iterator[LeaderChange]:
     if period.arrival is None:
         from pkgupdate.builds.deployed import Deployed
 
         unknown = Deployed(problem="this shallow clone lacks a part of its history")
         yield LeaderChange(unknown, unknown, "", is_update=False)
         return
-    states = period.states(may_build)
+    states = period.states(builds)
     first, last = states[0], states[-1]
     if period.earlier:
-        before = period.earlier.last(may_build)
+        before = period.earlier.last(builds)
         yield LeaderChange(before, first.deployed, first.since.commit, is_update=True)
     # Only the net change counts, so a rollback and its retry leave nothing to copy.
     yield LeaderChange(first.deployed, last.deployed, last.since.commit, is_update=False)

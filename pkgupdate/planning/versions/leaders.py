@@ -22,6 +22,7 @@ from pkgupdate.planning.versions.branch_history import BranchHistory
 from pkgupdate.planning.versions.leader_versions import Leader, Leaders
 from pkgupdate.planning.versions.lock_history import Period, read_locked, read_shared_kptfile
 from pkgupdate.secrets.printable import printable
+from pkgupdate.settings.config import StageBuilds
 from pkgupdate.settings.policy_file import (
     POLICY_FILES,
     FollowedPath,
@@ -124,6 +125,21 @@ class Stages:
             return [], []
         deployment = self._history.files(self.head).deployment(package.ownership)
         return deployment.overlays, deployment.deployer_files
+
+    def build_problem(self, package: Package, builds: StageBuilds) -> str:
+        """Return why it is unknown what a package deploys in the last commit; else nothing."""
+        from pkgupdate.builds.kustomize import Builder
+
+        builder = Builder()
+        # The job installs kustomize, whether or not this machine has it.
+        if not (self.head and builds.is_on and builder.command):
+            return ""
+        deployment = self._history.files(self.head).deployment(package.ownership)
+        return deployment.deployed(builds, builder).problem
+
+    def is_followed(self, site: PackageSite) -> bool:
+        """Return whether a package is in a place that a policy follows."""
+        return any(_is_in(site.address, place) for place in self.followed_places)
 
     @cached_property
     def followed_places(self) -> list[str]:

@@ -11,17 +11,16 @@ from typing import TYPE_CHECKING, NamedTuple
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.kptfile import LockSection, read_kptfile
-from pkgupdate.package.model.file_types import is_kustomization
 from pkgupdate.package.model.ownership import Ownership
 from pkgupdate.planning.versions.answers import Arrival
 from pkgupdate.planning.versions.branch_history import BranchHistory, Commit
 from pkgupdate.planning.versions.locks import fetched_lock
 from pkgupdate.upstream.remote import same_repo
-from pkgupdate.util.file_names import YAML_SUFFIXES
 from pkgupdate.util.package_site import PackageSite, site_of_kptfile
 
 if TYPE_CHECKING:
     from pkgupdate.builds.deployed import Deployed, Deployment
+    from pkgupdate.settings.config import StageBuilds
 
 # Every follower reads all Kptfiles of the stage before it.
 read_shared_kptfile = lru_cache(maxsize=1024)(read_kptfile)
@@ -117,13 +116,23 @@ class Period:
         merged = merge_time(arrival) if merge_time else 0
         return arrival._replace(time=max(commit.time, merged, not_before))
 
-    def _find_states(self, may_build: bool) -> list[State]:
+    def restart(self, builds: StageBuilds) -> Arrival | None:
+        """Return the last change to what the version deployed. Needs the `arrival`."""
+        deployment = self._last_deployment
+        # Without a commit that may have changed anything, nothing needs to be built.
+        later_commits = (commit for commit, _ in self._start.commits[1:])
+        if not any(self._touches(c, deployment.owner, deployment.inputs) for c in later_commits):
+            return None
+        _, *changes = self.states(builds)
+        return changes[-1].since if changes else None
+
+    def _find_states(self, builds: StageBuilds) -> list[State]:
         """Build the first commit, and each one that touches the inputs. Needs the `arrival`."""
         from pkgupdate.builds.deployed import Deployed, Use
         from pkgupdate.builds.kustomize import Builder
 
         history, commits = self._history, self._start.commits
-        builder = Builder() if may_build else None
+        builder = Builder()
         # An overlay that uses the package only at the end was edited to do so in between.
         final_inputs = self._last_deployment.inputs
         states: list[State] = []
@@ -139,7 +148,8 @@ class Period:
             inputs = final_inputs | deployment.inputs
             usual_use = usual_use if states else max(usual_use, deployment.use)
             # Its files are not what runs after the last overlay or deployer has dropped it.
-            deployed = deployment.deployed(builder) if deployment.use >= usual_use else Deployed()
+            is_dropped = deployment.use < usual_use
+            deployed = Deployed() if is_dropped else deployment.deployed(builds, builder)
             if not states or not deployed.is_same_as(states[-1].deployed):
                 not_before = max(clock, states[-1].since.time) if states else 0
                 states.append(State(deployed, self._arrival_of(commit, site, not_before)))
@@ -148,14 +158,12 @@ class Period:
     def _touches(self, commit: Commit, owner: Ownership, inputs: set[str]) -> bool:
         if any(path in inputs or owner.owns_path(path) for path in commit.changes):
             return True
-        added = (path for path, status in commit.changes.items() if status == "A")
-        possible_users = (p for p in added if p.endswith(YAML_SUFFIXES) or is_kustomization(p))
-        return any(self._history.files(commit.id).may_use_packages(p) for p in possible_users)
+        return self._history.adds_possible_user(commit)
 
-    def _build_last(self, may_build: bool) -> Deployed:
+    def _build_last(self, builds: StageBuilds) -> Deployed:
         from pkgupdate.builds.kustomize import Builder
 
-        return self._last_deployment.deployed(Builder() if may_build else None)
+        return self._last_deployment.deployed(builds, Builder())
 
     @cached_property
     def _last_deployment(self) -> Deployment:
@@ -185,7 +193,7 @@ class Period:
         history = self._history
         if before := read_locked(history, after.site, commit.parent):
             return before if same_repo(before.lock.repo, after.lock.repo) else None
-        removed = (path for path, status in commit.changes.items() if status == "D")
+        removed = (path for path, change in commit.changes.items() if change.status == "D")
         sites = filter(None, map(site_of_kptfile, removed))
         packages = filter(None, (read_locked(history, site, commit.parent) for site in sites))
         sources = [p for p in packages if same_repo(p.lock.repo, after.lock.repo)]

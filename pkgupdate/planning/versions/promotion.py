@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from pkgupdate.advice import PKG, command
 from pkgupdate.planning.versions.answers import Arrival, LeaderRun, Promotion, VersionChoice
-from pkgupdate.planning.versions.release_age import ReleaseDates, format_time
+from pkgupdate.planning.versions.release_age import ReleaseDates, Restart, format_time
 from pkgupdate.planning.versions.steps import minor_steps
 from pkgupdate.planning.versions.version_range import minor_version
 from pkgupdate.secrets.printable import printable
@@ -28,6 +28,7 @@ if TYPE_CHECKING:
     from pkgupdate.kptfile.kptfile import LockSection
     from pkgupdate.planning.versions.leader_versions import Leaders
     from pkgupdate.planning.versions.lock_history import Period
+    from pkgupdate.settings.config import StageBuilds
     from pkgupdate.upstream.repository import Upstream
 
 
@@ -35,12 +36,18 @@ class LeaderReleases(ReleaseDates):
     """The versions after a follower's `lock` that its leaders have had, with their dates."""
 
     def __init__(
-        self, upstream: Upstream, leaders: Leaders, lock: LockSection, may_build: bool | None
+        self,
+        upstream: Upstream,
+        leaders: Leaders,
+        lock: LockSection,
+        builds: StageBuilds,
+        *,
+        is_judged: bool,
     ) -> None:
-        """may_build: the setting `build`; None if no update follows, so that nothing is judged."""
+        """is_judged: an update follows, whose verdict needs what the leaders deployed."""
         super().__init__(upstream)
         self._leaders, self._places, self._lock = leaders.packages, leaders.places, lock
-        self._indirect, self._may_build = leaders.indirect, may_build
+        self._indirect, self._builds, self._is_judged = leaders.indirect, builds, is_judged
         self._had = leaders.versions_after(upstream, lock)
         self._stages = abbreviate_names(list(dict.fromkeys(p.stage for p in self._leaders)), most=3)
         self._step_targets: dict[ResolvedRef, ResolvedRef] = {}
@@ -88,6 +95,13 @@ class LeaderReleases(ReleaseDates):
             return super().time_of(version)
         return max(map(_start_time, self._had.periods(self._step_targets.get(version, version))))
 
+    def restart_of(self, version: ResolvedRef) -> Restart | None:
+        """Waiting helps only while a leader has the version. Later, a short stay needs a review."""
+        periods = self._had.periods(self._step_targets.get(version, version))
+        restarts = (period.restart(self._builds) for period in periods if period.later is None)
+        last = max(filter(None, restarts), key=lambda change: change.time, default=None)
+        return last and Restart(last.time, f"{last.address} changed in {last.commit[:12]}")
+
     def describe_wait(self, version: ResolvedRef, ready: float) -> str:
         """Say for whom a version waits, and until when."""
         if version == self._backport:
@@ -132,10 +146,10 @@ class LeaderReleases(ReleaseDates):
         if not all(period.arrival for period in periods):
             text = f"this shallow clone does not show when {stages} took {version.ref}"
             return promotion(Note.NOT_IN_LEADER, text)._replace(digest=digest)
-        if self._may_build is None:
+        if not self._is_judged:
             return promotion(Note.NOT_IN_LEADER, f"what {stages} deploys was not examined")
-        runs = self._had.runs(version, self._may_build) if kept else ()
-        stays = [_Stay.of(period, self._may_build) for period in periods]
+        runs = self._had.runs(version, self._builds) if kept else ()
+        stays = [_Stay.of(period, self._builds) for period in periods]
         if unknown := next(filter(None, map(_why_unknown, runs)), ""):
             return promotion(Note.NOT_IN_LEADER, unknown)._replace(digest=digest)
         reverting = (p for p in self._indirect if self._had.has_reverted(p, version))
@@ -148,7 +162,7 @@ class LeaderReleases(ReleaseDates):
             text = f"{version.ref} is {text}, but {leader.address} has reverted it"
         else:
             name = Note.IN_LEADER
-        return promotion(name, text)._replace(digest=digest, runs=runs)
+        return promotion(name, text)._replace(digest=digest, runs=runs, builds=self._builds)
 
     def _why_not_run(self, version: ResolvedRef) -> str:
         did = "reverted" if self._had.is_reverted(version) else "has not run"
@@ -218,8 +232,8 @@ class _Stay(NamedTuple):
     is_restarted: bool
 
     @classmethod
-    def of(cls, period: Period, may_build: bool) -> _Stay:
-        states, end = period.states(may_build), period.later.arrival if period.later else None
+    def of(cls, period: Period, builds: StageBuilds) -> _Stay:
+        states, end = period.states(builds), period.later.arrival if period.later else None
         return cls(states[-1].since, end, len(states) > 1)
 
     @property

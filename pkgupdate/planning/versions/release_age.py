@@ -24,6 +24,13 @@ class AgedTarget(NamedTuple):
     waiting: str = ""
 
 
+class Restart(NamedTuple):
+    """When a wait began again, and why."""
+
+    time: float
+    cause: str
+
+
 class ReleaseDates:
     """The dates from which the minimum age counts: those of upstream."""
 
@@ -39,6 +46,10 @@ class ReleaseDates:
     def time_of(self, version: ResolvedRef) -> float:
         """Return the Unix time of a version."""
         return self._upstream.release_time(version)
+
+    def restart_of(self, version: ResolvedRef) -> Restart | None:
+        """Return what began a version's wait again. A release of upstream never changes."""
+        return None
 
     def describe_wait(self, version: ResolvedRef, ready: float) -> str:
         """Say that a version is old enough at the time `ready`."""
@@ -71,6 +82,9 @@ def first_old_enough(
         successors[line] = released
         if ready > now:
             waiting = waiting or dates.describe_wait(version, ready)
+        elif (restart := dates.restart_of(version)) and restart.time + seconds > now:
+            until = dates.describe_wait(version, restart.time + seconds)
+            waiting = waiting or f"{until}, because {restart.cause}"
         elif not was_replaced:
             return AgedTarget(version, _with_skipped(waiting, replaced))
         elif released + _LONGEST_WAIT * seconds <= now:

@@ -10,13 +10,14 @@ from pkgupdate.fleet import engine
 from pkgupdate.planning.tracking.team_repository import TeamRepository
 from tests.bot.stages.team import IMAGE, flux, overlay, pin
 from tests.support.copies import SOURCES, deployment, settings, stream
+from tests.support.upstream_repo import git
 
 pytestmark = pytest.mark.matrix(rotate="source")
 
 STAGING, PROD = "staging/gate", "prod/gate"
 MANIFEST, OVERLAY = f"{STAGING}/gate.yaml", "staging/kustomization.yaml"
 OLD_IMAGE = "the image was set to `gate:v1.0.0`, not `gate:v1.0.1`"
-TOO_SHORT = "less than the minimum release age"
+RESTARTED = f"because {STAGING} changed in "
 FIX = "in Deployment `gate`, `replicas` changes from `1` to `3`"
 ROLLBACKS = {
     "file": {MANIFEST: deployment("1.0.0")},
@@ -49,7 +50,7 @@ def test_a_rollback_needs_a_review_and_a_retry_waits_again(team, means):
     assert OLD_IMAGE in team.doubt()
     team.git("revert", "--no-edit", "HEAD")
     team.wait(2)
-    assert TOO_SHORT in team.doubt()
+    assert RESTARTED in team.offered()
     team.wait(1)
     assert not team.doubt()
 
@@ -147,7 +148,7 @@ def test_the_wait_starts_when_staging_applies_the_version(team, means):
     assert doubt in team.doubt()
     team.git("revert", "--no-edit", "HEAD")
     team.wait(2)
-    assert TOO_SHORT in team.doubt()
+    assert RESTARTED in team.offered()
     team.wait(1)
     assert not team.doubt()
 
@@ -164,7 +165,7 @@ def test_a_package_that_staging_left_out_before_its_update(team, path):
     team.wait()
     assert "lists neither the package nor its deployer" in team.doubt()
     team.copies.commit({path: listing})
-    assert TOO_SHORT in team.doubt()
+    assert RESTARTED in team.offered()
     team.wait()
     assert not team.doubt()
 
@@ -218,6 +219,64 @@ def test_a_fix_is_shown_until_production_has_it(team, place):
     assert f"({commit}), and this package lacks it: {FIX}" in team.doubt()
     team.edit(f"{PROD}/gate.yaml", "replicas: 1", "replicas: 3")
     assert not team.doubt()
+
+
+def test_a_value_that_production_sets_for_itself_is_only_a_note(team):
+    team.edit(f"{PROD}/gate.yaml", "replicas: 1", "replicas: 15")
+    team.edit(MANIFEST, "replicas: 1", "replicas: 3")
+    team.wait()
+    assert not team.doubt()
+    shown = team.copies.output("update", f"{PROD}@latest", "--dry-run")
+    assert f"for which this package has its own: {FIX}" in shown and "Copy it" not in shown
+
+
+def test_a_stage_with_a_chart_is_judged_by_its_base_once_that_is_waived(team):
+    def write_base(**fields):
+        team.copies.commit({"staging/apps/kustomization.yaml": overlay("../gate", **fields)})
+        team.wait()
+
+    team.git("reset", "--hard", team.start)
+    charts = [{"name": "cache", "repo": "https://charts.example.com", "version": "1.0.0"}]
+    team.copies.commit({f"{STAGING}/kustomization.yaml": overlay("gate.yaml")})
+    write_base()
+    team.copies.commit({OVERLAY: overlay("apps", helmCharts=charts)})
+    team.take(STAGING, "1.0.1")
+    team.wait()
+    assert "needs Helm or a plugin" in team.doubt()
+    setup = ("setup", "--dry-run", "--host=gitea", "--install-from=https://example.com/p.whl")
+    assert f"cannot determine what {STAGING} deploys" in team.copies.output(*setup)
+    waiver = "warnings: [{check: not-checked/build, then: ignore}]"
+    team.policy("", "verdict: strict", "minimumReleaseAge: 3d", waiver)
+    assert not team.doubt()
+    assert "cannot determine" not in team.copies.output(*setup)
+    write_base(images=pin("1.0.0"))
+    assert OLD_IMAGE in team.doubt()
+
+
+def test_a_commit_that_adds_unrelated_files_is_not_listed_whole(team, monkeypatch):
+    listed, list_files = set(), TeamRepository.list_files
+    added = [team.copies.commit({f"other/{n}.yaml": settings(n)}) for n in range(3)]
+    team.wait()
+    monkeypatch.setattr(
+        TeamRepository, "list_files", lambda own, id: listed.add(id) or list_files(own, id)
+    )
+    assert not team.doubt()
+    assert listed and listed.isdisjoint(added[:-1])
+
+
+def test_a_blobless_clone_fetches_unrelated_files_at_once(team, tmp_path, monkeypatch):
+    team.copies.commit({f"other/{n}.yaml": settings(n) for n in range(40)})
+    team.wait()
+    team.git("config", "uploadpack.allowFilter", "true")
+    team.git("config", "uploadpack.allowAnySHA1InWant", "true")
+    clone = tmp_path / "blobless"
+    team.git(
+        "clone", "-q", "--filter=blob:none", "--sparse", f"file://{team.copies.path}", str(clone)
+    )
+    git(clone, "sparse-checkout", "set", "staging", "prod")
+    monkeypatch.chdir(clone)
+    assert not team.doubt()
+    assert len(list(clone.glob(".git/objects/pack/*.pack"))) < 15
 
 
 def test_a_fix_of_a_version_that_production_skips_still_counts(team):
@@ -284,14 +343,15 @@ def test_an_unrelated_event_changes_nothing(team, event, is_retried):
         team.copies.commit(ROLLBACKS["file"])
         team.git("revert", "--no-edit", "HEAD")
     team.wait(1)
-    before = team.doubt()
-    assert (TOO_SHORT in before) == is_retried
+    before = team.offered()
+    assert (RESTARTED in before) == is_retried
     if event == "pull":
         team.pull_unrelated_commit(team.start)
     else:
         team.git("mv", STAGING, "staging/edge")
         team.edit(OVERLAY, "gate/gate.yaml", "edge/gate.yaml")
-    assert team.doubt() == before
+    assert team.offered() == before
+    assert is_retried or not team.doubt()
 
 
 def test_a_merge_of_a_branch_is_no_pull(team):
@@ -303,9 +363,11 @@ def test_a_merge_of_a_branch_is_no_pull(team):
 def test_an_unknown_build_needs_a_review(team, monkeypatch):
     team.wait()
     team.edit(OVERLAY, "gate/gate.yaml", 'gate/gate.yaml", "missing.yaml')
+    team.wait()
     assert f"cannot determine what {STAGING} deployed: the build of staging fails" in team.doubt()
     team.git("revert", "--no-edit", "HEAD")
-    assert TOO_SHORT in team.doubt()
+    assert RESTARTED in team.offered()
+    team.wait()
     monkeypatch.setenv("PKGUPDATE_BUILD", "false")
     assert "`build` is off" in team.doubt()
 
