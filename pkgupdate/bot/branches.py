@@ -13,6 +13,7 @@ from pathlib import Path
 from typing import Final
 
 from pkgupdate.bot import seal
+from pkgupdate.bot.configured_ci import has_checks
 from pkgupdate.bot.hosts.commands import last_lines, run_command
 from pkgupdate.bot.runner import branch_of_job
 from pkgupdate.errors import PkgUpdateError
@@ -22,6 +23,7 @@ from pkgupdate.kptfile.kptfile import read_kptfile
 from pkgupdate.planning.tracking.team_repository import FETCH_FLAGS, history_lock
 from pkgupdate.secrets.printable import printable
 from pkgupdate.upstream.refs import parse_head
+from pkgupdate.util.lines import plain_lines
 from pkgupdate.util.package_site import site_of_kptfile, site_on_disk
 from pkgupdate.util.regex import regex
 from pkgupdate.util.subjects import prefix_of
@@ -38,6 +40,7 @@ _SIMILARITY: Final = "--find-renames=80%"
 """The Kptfiles of different packages have much in common, so Git's default is too low."""
 _AUTHOR: Final = {"user.name": "pkgupdate", "user.email": "pkgupdate@users.noreply.github.com"}
 _IDENTITY: Final = regex(r"^(author|committer) (.*) <(.*)> (\d+ [-+]\d+)$", re.MULTILINE)
+_NEEDS_WORKFLOW_PERMISSION: Final = regex(r"without `workflows?` (?:scope|permission)")
 _UPDATE_MESSAGE: Final = regex(r"^(?:Update .* → .*\)|Upstream-Commit: \w+)$", re.MULTILINE)
 """A line that every update commit has, also those of releases whose jobs did not seal."""
 
@@ -54,9 +57,20 @@ def _ask_origin(*words: str) -> str:
     failed, output = run_command(["git", *words])
     if failed:
         code = "push-refused" if words[0] == "push" else "git-failed"
-        hint = "check the job's permissions and the server's branch protection rules"
-        raise PkgUpdateError(code, f"git {words[0]} failed", why=last_lines(output), hint=hint)
+        why = last_lines(output)
+        raise PkgUpdateError(code, f"git {words[0]} failed", why=why, hint=_hint(words[0], why))
     return output.strip()
+
+
+def _hint(command: str, output: str) -> str:
+    if command != "push":
+        return "check the connection to origin and the job's read access, and run the job again"
+    if _NEEDS_WORKFLOW_PERMISSION.search(output):
+        return (
+            "the branch is older than a change of a workflow: delete the branch if its update is "
+            "merged, or give the token the Workflows permission"
+        )
+    return "check the job's permissions and the server's branch protection rules"
 
 
 def _fetch_history(ref: str, extent: str = _ALL_COMMITS) -> bool:
@@ -70,6 +84,13 @@ def _fetch_history(ref: str, extent: str = _ALL_COMMITS) -> bool:
 def exists_on_origin(branch: str) -> bool:
     """Ask the server, since a job's checkout has only its own branch."""
     return bool(_ask_origin("ls-remote", "origin", f"refs/heads/{branch}"))
+
+
+def branches_on_origin(prefix: str) -> dict[str, str]:
+    """Return the head of each branch whose name starts with a prefix."""
+    listing = _ask_origin("ls-remote", "origin", f"refs/heads/{prefix}*")
+    rows = (line.split("\t") for line in plain_lines(listing))
+    return {ref.removeprefix("refs/heads/"): commit for commit, ref in rows}
 
 
 def head_commit() -> str:
@@ -142,6 +163,15 @@ class JobCheckout:
     @property
     def _base_ref(self) -> str:
         return f"refs/heads/{self.base}" if self.base else "HEAD"
+
+    def has_ci(self) -> bool:
+        """Return whether the files at the start configure checks of pull requests."""
+        paths = Git().run_checked("ls-tree", "-r", "-z", "--name-only", "--full-tree", self.start)
+
+        def read(path: str) -> bytes:
+            return Git().run_checked("cat-file", "blob", f"{self.start}:{path}").stdout
+
+        return has_checks(paths.output_names, read, self.base or self.default_branch)
 
     def fetch_history(self) -> None:
         """Complete a shallow checkout."""
@@ -313,6 +343,12 @@ class RemoteBranch:
         messages = _git("log", "--format=%B", self.commit, "--not", self._start, "--")
         return Owner.REVIEWER if _UPDATE_MESSAGE.search(messages) else Owner.STRANGER
 
+    @property
+    def is_sealed(self) -> bool:
+        """Whether a job made its last commit, and nobody has edited that."""
+        trailers = seal.read_seal(*self._commits.read_commit_message(self.commit))
+        return bool(trailers and trailers.is_intact)
+
     def _is_own_work(self, tip: str) -> bool:
         """Return whether a job made all that a commit adds to the job's commit."""
         tip = seal.before_branch_updates(self._commits, tip, self._start)
@@ -372,3 +408,7 @@ class RemoteBranch:
         """Replace it with a commit, unless someone has pushed since it was fetched."""
         lease = f"--force-with-lease={self._ref}:{self.commit}"
         _ask_origin("push", "--quiet", lease, "origin", f"{commit}:{self._ref}")
+
+    def delete(self) -> None:
+        """Delete it, unless someone has pushed since it was fetched."""
+        self.push("")

@@ -11,12 +11,12 @@ from typing import Final, NamedTuple
 from pkgupdate.advice import command, update_of_several
 from pkgupdate.bot.description import verdict_of
 from pkgupdate.bot.hosts.host import Checks
+from pkgupdate.bot.merging import name_checks
 from pkgupdate.bot.records import RETRY
 from pkgupdate.bot.states import UpdateState
 from pkgupdate.bot.summary import Outcome
 from pkgupdate.report.reason_words import plain_words
 from pkgupdate.sources.host_tokens import GITHUB_COM_TOKEN
-from pkgupdate.util.listing import abbreviate_names
 from pkgupdate.verdict.notes import UNREAD_NOTES_CAUSE
 
 _LISTED: Final = 4
@@ -64,7 +64,7 @@ def entry_for(outcome: Outcome) -> Entry:
         case UpdateState.FAILED:
             return Entry(Need.FIX, outcome.reason, outcome.hint or "read the job's log")
         case UpdateState.MERGING:
-            return Entry(Need.MERGE, "it merges when its checks pass")
+            return Entry(Need.MERGE, outcome.reason or "it merges when its checks pass")
         case UpdateState.IN_REVIEW | UpdateState.PUSHED | UpdateState.AVAILABLE:
             return entry_for_update(outcome)
         case UpdateState.DECLINED:
@@ -132,16 +132,18 @@ def _entry_without_update(outcome: Outcome) -> Entry:
 
 def entry_for_stuck_merge(checks: Checks) -> Entry:
     """Name what keeps the host from merging a clean update."""
-    started = (*checks.failed, *checks.running, *checks.passed)
-    missing = [r for r in checks.required if not _has_match(r, started)]
+    missing = [r for r in checks.required if not _has_match(r, checks.started)]
     start = "run the workflow for pull requests, and use a token whose pushes start workflows"
     if checks.failed:
-        cause, step = f"{_checks(checks.failed)} failed", "fix the check, or run it again"
+        cause, step = f"{name_checks(checks.failed)} failed", "fix the check, or run it again"
     elif missing:
-        cause, step = f"{_checks(missing)} never started", start
+        cause, step = f"{name_checks(missing)} never started", start
     elif checks.running:
-        cause, step = f"{_checks(checks.running)} did not finish", "see whether a runner is online"
-    elif not started:
+        cause, step = (
+            f"{name_checks(checks.running)} did not finish",
+            "see whether a runner is online",
+        )
+    elif not checks.started:
         cause, step = "no check has started", start
     else:
         cause, step = "its checks passed", "look for a missing approval or a branch rule"
@@ -150,8 +152,3 @@ def entry_for_stuck_merge(checks: Checks) -> Entry:
 
 def _has_match(required: str, names: Sequence[str]) -> bool:
     return required in names or any(fnmatchcase(name, required) for name in names)
-
-
-def _checks(names: Sequence[str]) -> str:
-    noun = "the check" if len(names) == 1 else "the checks"
-    return f"{noun} {abbreviate_names([f'`{name}`' for name in names], most=_LISTED)}"

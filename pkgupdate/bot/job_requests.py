@@ -16,6 +16,7 @@ from pkgupdate.bot.branches import JobCheckout, Owner, RemoteBranch
 from pkgupdate.bot.description import describe, is_titled_like, verdict_of, with_paragraph
 from pkgupdate.bot.grouping import RELEASE, has_one_branch
 from pkgupdate.bot.hosts.host import LABELS, Description, Host, PullRequest
+from pkgupdate.bot.merged_branches import delete_merged_branches
 from pkgupdate.bot.publish import Published, publish
 from pkgupdate.bot.reconcile import (
     RESOLVE_CONFLICT,
@@ -204,9 +205,22 @@ class JobRequests:
                     if error.code not in _NOT_OUR_BRANCH:  # else its pull requests are not ours
                         goals[branch.name] = Pause(f"the job failed: {error.what}")
             wanted.append(goals)
-        results = publish(self._host, wanted, chain(*by_branch.values()), self._push)
+        requests = list(chain(*by_branch.values()))
+        results = publish(self._host, wanted, requests, self._push, self._checkout.has_ci)
         for group, goals, result in zip(groups, wanted, results, strict=True):
             self._report(group, goals, result)
+        # Gitea closes a branch's pull request a while after its deletion, even a new one. So a
+        # branch is deleted last, and never in order to push it again.
+        in_use = {r.branch for r in requests if r.state == "open"}.union(*wanted)
+        self._delete_merged_branches(in_use.difference(*(result.merged for result in results)))
+
+    def _delete_merged_branches(self, in_use: Set[str]) -> None:
+        def merged() -> list[PullRequest]:
+            return list(filter(self._is_from_this_job, self._host.merged_requests(self._name)))
+
+        if not self._checkout.continues:
+            problems = delete_merged_branches(self._name, self._checkout, in_use, merged)
+            self.notes += map(escape_prose, problems)
 
     def _open_requests(self, outcomes: Sequence[Outcome]) -> list[PullRequest]:
         try:

@@ -5,8 +5,10 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field
+from typing import NamedTuple
 
 from pkgupdate.bot.hosts.host import AutoMergeLeftOff, Description, Host, PullRequest
+from pkgupdate.bot.merging import MergeGate
 from pkgupdate.bot.reconcile import Action, Reconciliation, Target, Verb, Wanted, reconcile
 from pkgupdate.bot.records import Status, key_of, read_record, with_record, without_record
 from pkgupdate.bot.states import UpdateState
@@ -21,7 +23,7 @@ class Published:
     """The result for one `Wanted`.
 
     error: what stopped it. problem: a failure that did not.
-    created, merged: by branch.
+    created, merged: by branch. waiting: why the bot does not merge a branch yet.
     """
 
     targets: Sequence[Target] = ()
@@ -29,6 +31,7 @@ class Published:
     problem: str = ""
     created: dict[str, PullRequest] = field(default_factory=dict)
     merged: set[str] = field(default_factory=set)
+    waiting: dict[str, str] = field(default_factory=dict)
 
     def target_of(self, branch: str) -> Target | None:
         """Return the first target of a branch. Any others are duplicates."""
@@ -52,7 +55,9 @@ class Published:
         """Return why a proposed update is not merged although it is clean, and any problem."""
         target = self.target_of(branch)
         notice = target.notice.removesuffix(".") if target else ""
-        return "; ".join(filter(None, (notice, self.problem)))
+        why = self.waiting.get(branch)
+        waiting = why and f"a later run merges it once its checks have passed: {why}"
+        return "; ".join(filter(None, (notice, waiting, self.problem)))
 
     @property
     def unwanted(self) -> list[tuple[str, str]]:
@@ -60,10 +65,24 @@ class Published:
         return [(t.request.url, t.notice) for t in self.targets if t.request and not t.proposal]
 
 
+class _Remote(NamedTuple):
+    host: Host
+    push: Push
+    gate: MergeGate
+
+
 def publish(
-    host: Host, wanted: Sequence[Wanted], requests: Iterable[PullRequest], push: Push
+    host: Host,
+    wanted: Sequence[Wanted],
+    requests: Iterable[PullRequest],
+    push: Push,
+    has_ci: Callable[[], bool] = lambda: True,
 ) -> list[Published]:
-    """Bring the open pull requests in line with the goals. One failure stops only its package."""
+    """Bring the open pull requests in line with the goals. One failure stops only its package.
+
+    has_ci: see `MergeGate`.
+    """
+    remote = _Remote(host, push, MergeGate(host, has_ci))
     open_requests = [request for request in requests if request.state == "open"]
     results, plans = [], []
     for goals in wanted:
@@ -77,9 +96,9 @@ def publish(
         plans.append(plan)
     for plan, result in zip(plans, results, strict=True):
         for withdrawal in plan.withdrawals:
-            _try(host, withdrawal, result, push)
+            _try(remote, withdrawal, result)
     for plan, result in zip(plans, results, strict=True):
-        _apply_in_order(host, plan, result, push)
+        _apply_in_order(remote, plan, result)
     return results
 
 
@@ -91,16 +110,16 @@ def _read_auto_merge(host: Host, request: PullRequest, result: Published) -> Pul
         return request
 
 
-def _apply_in_order(host: Host, plan: Reconciliation, result: Published, push: Push) -> None:
+def _apply_in_order(remote: _Remote, plan: Reconciliation, result: Published) -> None:
     for action in plan.actions:
         if result.error:
             return
-        _try(host, action, result, push)
+        _try(remote, action, result)
 
 
-def _try(host: Host, action: Action, result: Published, push: Push) -> None:
+def _try(remote: _Remote, action: Action, result: Published) -> None:
     try:
-        _apply(host, action, result, push)
+        _apply(remote, action, result)
     except PkgUpdateError as error:
         if action.may_fail:
             result.problem = f"{error.what}: {error.why}"
@@ -108,9 +127,10 @@ def _try(host: Host, action: Action, result: Published, push: Push) -> None:
             result.error = result.error or error
 
 
-def _apply(host: Host, action: Action, result: Published, push: Push) -> None:
+def _apply(remote: _Remote, action: Action, result: Published) -> None:
+    host = remote.host
     if action.verb is Verb.PUSH:
-        push(action.branch, action.commit)
+        remote.push(action.branch, action.commit)
         return
     if action.verb is Verb.CREATE:
         result.created[action.branch] = host.create(action.branch, action.description)
@@ -126,8 +146,26 @@ def _apply(host: Host, action: Action, result: Published, push: Push) -> None:
         case Verb.CLOSE:
             host.close(request)
         case Verb.MERGE:
-            if _enable_auto_merge(host, request, action):
-                result.merged.add(action.branch)
+            _merge_when_checked(remote, request, action, result)
+
+
+def _merge_when_checked(
+    remote: _Remote, request: PullRequest, action: Action, result: Published
+) -> None:
+    target = result.target_of(action.branch)
+    assert target and target.proposal
+    base = target.proposal.description.base or request.base
+    is_just_pushed = target.proposal.needs_push or action.request is None
+    at_head = request._replace(commit=action.commit, base=base)
+    why = remote.gate.why_to_wait(at_head, is_just_pushed=is_just_pushed)
+    if why is None:
+        if _enable_auto_merge(remote.host, request, action):
+            result.merged.add(action.branch)
+        return
+    result.waiting[action.branch] = why
+    if action.request and request.may_auto_merge:  # it was enabled for the previous commit
+        remote.host.disable_auto_merge(request)
+        _record_own_stop(remote.host, request.id)
 
 
 def _enable_auto_merge(host: Host, request: PullRequest, action: Action) -> bool:

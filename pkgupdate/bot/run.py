@@ -9,6 +9,7 @@ import os
 import secrets
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager, nullcontext
+from typing import Final
 
 from pkgupdate.bot.grouping import GROUP_KEYS
 from pkgupdate.bot.hosts.host import merge_method
@@ -22,6 +23,10 @@ from pkgupdate.secrets.printable import escape_ci_commands, printable, sanitize_
 from pkgupdate.settings.table import validate_flag
 from pkgupdate.util.lines import plain_lines
 
+_GIT_SETTINGS: Final = "GIT_CONFIG_PARAMETERS"
+"""Where `git -c` leaves its settings for the programs that it starts."""
+_NO_MAINTENANCE: Final = "'maintenance.auto=false' 'gc.auto=0'"
+
 
 def is_in_actions() -> bool:
     """Return whether an Actions runner reads the output."""
@@ -30,7 +35,8 @@ def is_in_actions() -> bool:
 
 def run_job(options: JobOptions) -> int:
     """Run the job, and print its reports. Return 1 if anything failed."""
-    with without_workflow_commands() if is_in_actions() else nullcontext():
+    quoting = without_workflow_commands() if is_in_actions() else nullcontext()
+    with quoting, _without_git_maintenance():
         try:
             return _run_and_report(options)
         except PkgUpdateError as error:
@@ -47,6 +53,19 @@ def without_workflow_commands() -> Iterator[None]:
         yield
     finally:
         print(f"::{token}::", flush=True)
+
+
+@contextmanager
+def _without_git_maintenance() -> Iterator[None]:
+    """A repack in the background makes the next fetch of a shallow clone fail."""
+    before = os.environ.get(_GIT_SETTINGS)
+    os.environ[_GIT_SETTINGS] = " ".join(filter(None, (before, _NO_MAINTENANCE)))
+    try:
+        yield
+    finally:
+        del os.environ[_GIT_SETTINGS]
+        if before is not None:
+            os.environ[_GIT_SETTINGS] = before
 
 
 def _run_and_report(options: JobOptions) -> int:

@@ -160,12 +160,12 @@ def _renovate(result: SetupResult) -> Iterator[str]:
 
 
 def _steps(result: SetupResult, is_dry_run: bool) -> Iterator[str]:
-    steps = [*result.steps.steps]
+    host = result.steps
+    steps = [*host.before_push, *host.after_push]
     would_commit = is_dry_run and bool(_changed_files(result))
     if result.commit or result.uncommitted or would_commit:
-        # The push comes first, since a protected branch may refuse it.
         push = "Push, or merge, the commit to the default branch."
-        steps = [push, *steps, result.steps.first_run]
+        steps = [*host.before_push, push, *host.after_push, host.first_run]
     if result.uncommitted:
         steps.insert(0, "Commit the files above.")
     if would_commit:
@@ -173,8 +173,9 @@ def _steps(result: SetupResult, is_dry_run: bool) -> Iterator[str]:
     if steps:
         yield _title("What only you can do")
     yield from _indented(f"{number}. {step}" for number, step in enumerate(steps, 1))
-    yield console.wrap_for_terminal(printable(redact(result.steps.remark)))
-    if result.steps.merges_unchecked:
+    for text in filter(None, (host.optional, host.remark)):
+        yield console.wrap_for_terminal(printable(redact(text)))
+    if host.merges_unchecked:
         warning = (
             "warning: no check is required, so a clean update merges at once, even if tests fail"
         )

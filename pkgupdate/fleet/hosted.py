@@ -8,6 +8,7 @@ from dataclasses import replace
 from functools import cached_property
 from typing import Final
 
+from pkgupdate.bot.configured_ci import has_checks
 from pkgupdate.bot.description import describe, shorten
 from pkgupdate.bot.hosts.connect import CONNECTORS, Repository
 from pkgupdate.bot.hosts.host import Description, Host, PullRequest
@@ -95,7 +96,8 @@ class _HostedRepository:
         """Return an outcome for each update, given with its tip and whether it is unchanged."""
         requests = self._host.open_requests()
         planned = [self._plan(*update) for update in updates]
-        results = publish(self._host, [goals for goals, _ in planned], requests, self._push)
+        wanted = [goals for goals, _ in planned]
+        results = publish(self._host, wanted, requests, self._push, self._has_ci)
         return [
             _with_result(outcome, goals[outcome.branch], result)
             for (goals, outcome), result in zip(planned, results, strict=True)
@@ -124,6 +126,14 @@ class _HostedRepository:
         )
         replaced = goals_for_branches(order.others, Drop(f"{order.target.ref} replaces it"))
         return replaced | {branch: proposal}, replace(update.outcome, verdict=verdict)
+
+    def _has_ci(self) -> bool:
+        files = self._repository.tree(self._batch.tip, "/")
+
+        def read(path: str) -> bytes:
+            return self._repository.read_one(files[path].oid)
+
+        return has_checks(files, read, self._batch.base)
 
     def _push(self, branch: str, commit: str) -> None:
         change = RefChange(f"refs/heads/{branch}", commit, self._pushed[branch])

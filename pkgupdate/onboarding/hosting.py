@@ -18,16 +18,27 @@ from pkgupdate.upstream.hosts import ASSUMED_MET, HOSTS, Prerequisite, host_name
 from pkgupdate.upstream.remote import parse_remote
 
 _USUAL_BRANCHES: Final = ("main", "master")
+_BEFORE_PUSH: Final = (Prerequisite.TOKEN, Prerequisite.PROTECTED_TOKEN)
+_OPTIONAL: Final = (
+    "Optional: the bot merges a clean update in its first run after the checks have passed. "
+    "To have the host merge it sooner:"
+)
 
 
 class HostSteps(NamedTuple):
-    """What is left to do on the host. remark: whether that was checked."""
+    """What is left to do on the host. remark: whether that was checked.
 
-    steps: list[str]
+    before_push: the push starts the job, which fails without its token.
+    after_push: a protected branch may refuse the push.
+    """
+
+    before_push: list[str]
+    after_push: list[str]
     first_run: str
     remark: str
+    optional: str | None = None
     merges_unchecked: bool = False
-    """The host has confirmed that no check is required."""
+    """The host has confirmed that no check is required, and the job's release does not wait."""
 
 
 def choose_host(given: str | None, origin: str, top: Path) -> str:
@@ -67,8 +78,13 @@ def find_default_branch(top: Path) -> str:
     return git.run("branch", "--show-current").text or _USUAL_BRANCHES[0]
 
 
-def remaining_steps(host: str, origin: str, *, is_offline: bool, check: CheckName) -> HostSteps:
-    """Return the steps, without those that the host confirms if there is a token."""
+def remaining_steps(
+    host: str, origin: str, *, is_offline: bool, check: CheckName, waits_for_checks: bool = True
+) -> HostSteps:
+    """Return the steps, without those that the host confirms if there is a token.
+
+    waits_for_checks: the release that the job installs needs no required check.
+    """
     ci, token_variables = HOSTS[host].ci, HOSTS[host].api.token_variables
     is_done: Mapping[Prerequisite, bool] = {}
     again = f"pkgupdate setup --host {host}"
@@ -84,6 +100,10 @@ def remaining_steps(host: str, origin: str, *, is_offline: bool, check: CheckNam
             remark = f"These steps could not be checked: {error.why or error.what}"
     is_done = {**dict.fromkeys(ASSUMED_MET, True), **is_done}
     name = ci.check_name.format(**check._asdict())
-    steps = [text.format(check=name) for step, text in ci.steps.items() if not is_done.get(step)]
-    merges_unchecked = is_done.get(Prerequisite.REQUIRED_CHECK) is False
-    return HostSteps(steps, ci.first_run, remark, merges_unchecked)
+    steps = {s: text.format(check=name) for s, text in ci.steps.items() if not is_done.get(s)}
+    optional = None
+    if waits_for_checks and Prerequisite.REQUIRED_CHECK in steps:
+        optional = f"{_OPTIONAL} {steps.pop(Prerequisite.REQUIRED_CHECK)}"
+    before_push = [steps.pop(step) for step in _BEFORE_PUSH if step in steps]
+    is_unchecked = is_done.get(Prerequisite.REQUIRED_CHECK) is False and not waits_for_checks
+    return HostSteps(before_push, [*steps.values()], ci.first_run, remark, optional, is_unchecked)

@@ -12,14 +12,21 @@ from pathlib import Path
 from posixpath import dirname
 from typing import Any, Final, NamedTuple, Protocol
 
-from pkgupdate.onboarding.ci_files import CiFiles, parse_ci_file, runs_command
+from pkgupdate.bot.ci_syntax import parse_ci_file, runs_command
+from pkgupdate.onboarding.ci_files import CiFiles
 from pkgupdate.onboarding.generated import has_mark, marked, split_around_block
 from pkgupdate.onboarding.gitlab.pipeline import UnclearPipeline, read_pipeline
 from pkgupdate.onboarding.gitlab.placement import Placement, place_jobs
 from pkgupdate.onboarding.job_templates import BUILD_OPTION, PROGRAMS, render_template
 from pkgupdate.onboarding.requirement import address_of, is_pinned, pinned_version
 from pkgupdate.references.fields import field_values
-from pkgupdate.upstream.hosts import GITLAB, GITLAB_FILE, HOSTS, SCHEDULE_VARIABLE
+from pkgupdate.upstream.hosts import (
+    GITLAB,
+    GITLAB_FILE,
+    HOSTS,
+    SCHEDULE_DESCRIPTION,
+    SCHEDULE_VARIABLE,
+)
 from pkgupdate.util.listing import abbreviate_names
 
 _WORKFLOWS: Final = (
@@ -253,9 +260,13 @@ def _with_gap(text: str) -> str:
 
 
 def _schedule_notes(placement: Placement, *, is_upgrade: bool) -> Iterator[str]:
-    condition = f'${SCHEDULE_VARIABLE} == "true"'
+    described = f'$CI_PIPELINE_SCHEDULE_DESCRIPTION == "{SCHEDULE_DESCRIPTION}"'
+    condition = f'{described} || ${SCHEDULE_VARIABLE} == "true"'
     if is_upgrade:
-        yield f"give your schedule the variable {SCHEDULE_VARIABLE}=true, or the bot will not run"
+        yield (
+            f'the bot runs only if your schedule has the description "{SCHEDULE_DESCRIPTION}" '
+            f"or the variable {SCHEDULE_VARIABLE}=true"
+        )
     if placement.blocks_schedules:
         yield f"your workflow rules allow no schedule; add a rule `if: {condition}`"
     if names := placement.scheduled_jobs:

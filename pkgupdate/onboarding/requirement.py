@@ -79,6 +79,12 @@ def pinned_version(requirement: str) -> tuple[int, ...]:
     return tuple(map(int, version.groups())) if version else ()
 
 
+def waits_for_checks(requirement: str) -> bool:
+    """Return False if it pins a release whose bot relies on the host to require checks."""
+    version = pinned_version(requirement)
+    return not version or version >= (0, 10)
+
+
 def _checked_address(text: str) -> str:
     address = _with_git_prefix(address_of(text.strip()))
     if "://" not in address or address.startswith(("file:", "git+file:")):

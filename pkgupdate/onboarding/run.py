@@ -33,7 +33,7 @@ from pkgupdate.onboarding.packages import (
     tracked_packages,
 )
 from pkgupdate.onboarding.renovate import RenovateAdvice, renovate_advice
-from pkgupdate.onboarding.requirement import choose_requirement, requirement_notes
+from pkgupdate.onboarding.requirement import choose_requirement, requirement_notes, waits_for_checks
 from pkgupdate.onboarding.stages import plan_stages, unstaged_notes
 from pkgupdate.onboarding.unfinished import UnfinishedSetup
 from pkgupdate.operations.adopt.all_copies import PlanAdoption, adopt_sure_copies
@@ -176,7 +176,10 @@ def set_up(options: SetupOptions) -> SetupResult:
     options.show_task("checking the packages")
     problems = check_packages(package_roots(_TOP), _TOP)
     options.show_task("reading the host's settings")
-    steps = remaining_steps(host, origin, is_offline=options.run.offline, check=jobs.check)
+    waits = waits_for_checks(requirement)
+    steps = remaining_steps(
+        host, origin, is_offline=options.run.offline, check=jobs.check, waits_for_checks=waits
+    )
     renovate = renovate_advice(_TOP, packages)
     return SetupResult(
         packages, left, files, notes, problems, renovate, steps, commit, jobs.printed, written

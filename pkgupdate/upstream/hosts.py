@@ -12,7 +12,7 @@ class Prerequisite(Enum):
 
     TOKEN = auto()
     SCHEDULE = auto()
-    AUTO_MERGE = auto()
+    SQUASH = auto()
     REQUIRED_CHECK = auto()
     ISSUES = auto()
     PROTECTED_TOKEN = auto()
@@ -20,6 +20,7 @@ class Prerequisite(Enum):
 
 
 ASSUMED_MET: Final = (
+    Prerequisite.SQUASH,
     Prerequisite.ISSUES,
     Prerequisite.PROTECTED_TOKEN,
     Prerequisite.MARKED_SCHEDULE,
@@ -113,8 +114,10 @@ class HostKind(NamedTuple):
 
 
 GITLAB_FILE: Final = ".gitlab-ci.yml"
+SCHEDULE_DESCRIPTION: Final = "package updates"
+"""Distinguishes our schedule on GitLab from those of the team. Jobs see it since GitLab 17.8."""
 SCHEDULE_VARIABLE: Final = "PACKAGE_UPDATES"
-"""Distinguishes our schedule on GitLab from those of the team."""
+"""Does the same on an older server. A new project on GitLab.com allows a schedule no variables."""
 _START_WORKFLOW: Final = 'The workflow "package updates" runs daily; start it by hand to try it.'
 
 GITHUB: Final = HostKind(
@@ -133,11 +136,12 @@ GITHUB: Final = HostKind(
     ci=Ci(
         steps={
             Prerequisite.TOKEN: "Store a bot account's token with write access to contents, "
-            "issues and pull requests as the Actions secret UPDATE_TOKEN.",
-            Prerequisite.AUTO_MERGE: 'Under Settings > General, enable "Allow auto-merge" and '
-            '"Allow squash merging".',
+            "issues and pull requests, and read access to Actions and commit statuses, as the "
+            "Actions secret UPDATE_TOKEN.",
+            Prerequisite.SQUASH: 'Under Settings > General, enable "Allow squash merging".',
             Prerequisite.REQUIRED_CHECK: "Under Settings > Rules, require the status check "
-            "{check}, and your own tests, on the default branch.",
+            "{check}, and your own tests, on the default branch, and under General, enable "
+            '"Allow auto-merge". A private repository needs a paid plan for both.',
             Prerequisite.ISSUES: "Under Settings > General, enable issues, for the dashboard.",
         },
         first_run=_START_WORKFLOW,
@@ -169,17 +173,19 @@ GITLAB: Final = HostKind(
     ),
     ci=Ci(
         steps={
-            Prerequisite.TOKEN: "Store a project token with the scopes api and write_repository, "
-            "and a role that may merge, as the masked and protected CI/CD variable PUSH_TOKEN.",
+            Prerequisite.TOKEN: "Store a token with the scopes api and write_repository, and a "
+            "role that may merge, as the masked and protected CI/CD variable PUSH_TOKEN. Use a "
+            "project token or, on GitLab.com's free plan, the personal token of a bot account.",
             Prerequisite.PROTECTED_TOKEN: "The variable PUSH_TOKEN is not protected, so a job on "
             "any branch can read it. Under Settings > CI/CD > Variables, protect it.",
             Prerequisite.REQUIRED_CHECK: 'Under Settings > Merge requests, enable "Pipelines must '
             'succeed".',
             Prerequisite.SCHEDULE: "Under Build > Pipeline schedules, add a daily schedule for "
-            f"the default branch, with the variable {SCHEDULE_VARIABLE}=true.",
-            Prerequisite.MARKED_SCHEDULE: f"No active schedule sets {SCHEDULE_VARIABLE}=true, "
-            "without which the update job does not run, unless it is still that of pkgupdate "
-            "0.6.0. Under Build > Pipeline schedules, add the variable to a daily schedule.",
+            f'the default branch, with the description "{SCHEDULE_DESCRIPTION}". Before GitLab '
+            f"17.8, also give it the variable {SCHEDULE_VARIABLE}=true.",
+            Prerequisite.MARKED_SCHEDULE: f"No active schedule sets {SCHEDULE_VARIABLE}=true or "
+            f'has the description "{SCHEDULE_DESCRIPTION}", so the update job does not run, unless '
+            "it is still that of pkgupdate 0.6.0. Change that under Build > Pipeline schedules.",
             Prerequisite.ISSUES: "Under Settings > General, enable issues, for the dashboard.",
         },
         first_run="To try it, run the schedule by hand.",
@@ -207,7 +213,7 @@ GITEA: Final = HostKind(
             "write:issue as the Actions secret UPDATE_TOKEN.",
             Prerequisite.SCHEDULE: "Under Settings, enable Actions. It needs a runner with the "
             "label ubuntu-latest.",
-            Prerequisite.AUTO_MERGE: 'Under Settings, allow "Create squash commit".',
+            Prerequisite.SQUASH: 'Under Settings, allow "Create squash commit".',
             Prerequisite.REQUIRED_CHECK: "Under Settings > Branches, protect the default branch, "
             'and require the status check "{check}", and your own tests.',
             Prerequisite.ISSUES: "Under Settings, enable issues, for the dashboard.",

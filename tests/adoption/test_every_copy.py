@@ -10,7 +10,7 @@ import pytest
 import pkgupdate.adoption.scan  # a first import under `released` would keep its table
 from pkgupdate.adoption import base
 from pkgupdate.adoption.well_known import KnownUpstream
-from pkgupdate.onboarding.ci_files import parse_ci_file
+from pkgupdate.bot.ci_syntax import parse_ci_file
 from pkgupdate.onboarding.packages import tracked_packages
 from tests.support.adoption import resource
 from tests.support.example import git

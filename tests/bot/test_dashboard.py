@@ -181,7 +181,7 @@ def test_without_permission_the_job_says_so_and_goes_on(runner, host, monkeypatc
     ],
 )
 def test_a_stuck_merge_names_its_check(states, required, cause):
-    assert entry_for_stuck_merge(Checks.from_states(states, required)).cause.endswith(cause)
+    assert entry_for_stuck_merge(Checks.from_states(states.items(), required)).cause.endswith(cause)
 
 
 @pytest.mark.slow

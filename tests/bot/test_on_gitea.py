@@ -120,3 +120,41 @@ def test_the_link_to_the_log_opens_the_jobs_run(runner, gitea, monkeypatch):
     assert job_url() == run["html_url"]
     with urllib.request.urlopen(job_url()) as page:
         assert page.status == 200
+
+
+def test_without_a_required_check_the_bot_waits_and_then_deletes_its_branch(runner, gitea):
+    def report(number, state, context):
+        commit = gitea.ask(f"config/pulls/{number}")["head"]["sha"]
+        gitea.ask(f"config/statuses/{commit}", state=state, context=context)
+
+    def waits_because(number, why):
+        return why in runner.job(AUTO) and not gitea.is_merged_within(1, "config", number)
+
+    gitea.ask("config/branch_protections/main", "DELETE")
+    runner.push({"../.gitea/workflows/test.yml": "on: pull_request\njobs: {}\n"})
+    runner.publish("v1.0.1")
+    assert waits_because(1, "no check has started")
+    report(1, "success", "lint")
+    report(1, "failure", "e2e")
+    assert waits_because(1, "the check `e2e` failed")
+    report(1, "pending", "e2e")
+    assert waits_because(1, "the check `e2e` did not finish")
+    report(1, "success", "e2e")
+    runner.job(AUTO)
+    assert gitea.is_merged_within(60, "config", 1)
+
+    git(runner.local, "switch", "-q", "main")
+    git(runner.local, "pull", "-q", "origin", "main")
+    runner.job(AUTO)
+    assert not runner.pushed()
+    runner.publish("v1.0.2")
+    assert waits_because(2, "no check has started")
+    report(2, "success", "lint")
+    assert waits_because(2, "the check `e2e` did not start")
+
+
+def test_without_any_ci_the_first_run_merges(runner, gitea):
+    gitea.ask("config/branch_protections/main", "DELETE")
+    runner.publish("v1.0.1")
+    runner.job(AUTO)
+    assert gitea.is_merged_within(60, "config", 1)

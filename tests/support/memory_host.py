@@ -9,6 +9,7 @@ class MemoryHost:
     def __init__(self):
         self.requests, self.calls = [], []
         self.issues, self.checks = [], Checks()
+        self.has_required_checks = True
 
     def change(self, number, **fields):
         self.requests[int(number)] = self.requests[int(number)]._replace(**fields)
@@ -26,6 +27,12 @@ class MemoryHost:
 
     def merged_requests(self, prefix):
         return [r for r in self.requests if r.state == "merged" and r.branch.startswith(prefix)]
+
+    def latest_merged(self, most):
+        return self.merged_requests("")[::-1][:most]
+
+    def requires_checks(self, branch):
+        return self.has_required_checks
 
     def read_auto_merge(self, request):
         return request

@@ -62,6 +62,10 @@ class Gitea:
         closed = self._closed_requests()
         return [r for r in closed if r.state == "merged" and r.branch.startswith(prefix)]
 
+    def latest_merged(self, most: int) -> list[PullRequest]:
+        """Return the first of the merged ones, which are listed by their last change."""
+        return self.merged_requests("")[:most]
+
     def _closed_requests(self) -> list[PullRequest]:
         if self._closed is None:
             listed = self._pages("list pull requests", "/pulls?state=closed&sort=recentupdate&")
@@ -158,9 +162,15 @@ class Gitea:
     def read_checks(self, request: PullRequest) -> Checks:
         """Read the commit's statuses. Unlike a protection rule, a branch needs no admin to read."""
         action = "read the checks"
-        combined = self._api.call(action, "GET", f"/commits/{request.commit}/status?limit=50")
-        states = {status["context"]: status["status"] for status in combined["statuses"] or ()}
+        path = f"/commits/{request.commit}/status?limit=50"
+        statuses = self._api.pages(action, path, key="statuses")
+        states = [(status["context"], status["status"]) for status in statuses]
         return Checks.from_states(states, self._required_checks(action, request.base))
+
+    @expected_answer("read the branch")
+    def requires_checks(self, branch: str) -> bool:
+        """Read the branch's protection."""
+        return bool(self._required_checks("read the branch", branch))
 
     def _required_checks(self, action: str, name: str) -> list[str]:
         branch = self._api.call(action, "GET", f"/branches/{quote(name)}")
@@ -176,7 +186,7 @@ class Gitea:
         )
         is_met = {
             Prerequisite.SCHEDULE: repository["has_actions"],
-            Prerequisite.AUTO_MERGE: repository["allow_squash_merge"],
+            Prerequisite.SQUASH: repository["allow_squash_merge"],
             Prerequisite.REQUIRED_CHECK: bool(checks),
             Prerequisite.ISSUES: repository["has_issues"],
         }

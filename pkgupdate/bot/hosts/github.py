@@ -7,6 +7,7 @@ import time
 from collections.abc import Callable, Mapping, Sequence
 from contextlib import suppress
 from functools import partial
+from itertools import count
 from typing import Any, Final
 from urllib.parse import quote, urlsplit
 
@@ -46,6 +47,10 @@ _READ_AUTO_MERGE: Final = """query($id: ID!) { node(id: $id) { ... on PullReques
 _DEQUEUE: Final = "mutation($id: ID!) { dequeuePullRequest(input: {id: $id}) { clientMutationId } }"
 _NOT_READY: Final = regex(r"(?i)is in \w+ status|branch was modified|pull request is not mergeable")
 """GitHub's refusals while it has not yet examined a new pull request or commit."""
+_NO_AUTO_MERGE: Final = regex(r"(?i)auto.merge is not allowed|branch rules not configured")
+"""`gh` asks for auto-merge until GitHub has found that a pull request can be merged."""
+_PAGE: Final = 100
+_CHECKS_HINT: Final = "give the token read access to Actions and Commit statuses"
 
 
 class GitHub:
@@ -74,6 +79,10 @@ class GitHub:
         """Search for merged pull requests. `head:` matches the start of a branch name."""
         search = ("--search", f"head:{prefix}", "--limit", _MAX_LISTED)
         return self._list("--state", "merged", *search, "--json", _FIELDS)
+
+    def latest_merged(self, most: int) -> list[PullRequest]:
+        """Return the newest merged pull requests."""
+        return self._list("--state", "merged", "--limit", str(most), "--json", _FIELDS)
 
     @expected_answer("list pull requests")
     def _list(self, *flags: str) -> list[PullRequest]:
@@ -134,7 +143,7 @@ class GitHub:
         self._output(action, command, json.dumps(data))
 
     def enable_auto_merge(self, request: PullRequest, commit: str, method: str) -> bool:
-        """Enable auto-merge. `gh` merges at once if nothing is required."""
+        """Enable auto-merge. `gh` merges at once if nothing is required, even without it."""
         action = "enable auto-merge"
         flags = ("--auto", f"--{method}", "--match-head-commit", commit)
         for delay in (*rest.RETRY_DELAYS, None):
@@ -142,7 +151,10 @@ class GitHub:
                 self._gh(action, "pr", "merge", request.id, *flags)
                 break
             except PkgUpdateError as error:
-                if delay is None or not _NOT_READY.search(error.why):
+                lacks_auto_merge = _NO_AUTO_MERGE.search(error.why)
+                if lacks_auto_merge and delay is None:  # a rule blocks it; the next run asks again
+                    return False
+                if delay is None or not (lacks_auto_merge or _NOT_READY.search(error.why)):
                     raise
                 time.sleep(delay)
         state = self._gh(action, "pr", "view", request.id, "--json", "state", "--jq", ".state")
@@ -159,21 +171,63 @@ class GitHub:
     @expected_answer("read the checks")
     def read_checks(self, request: PullRequest) -> Checks:
         """Read check runs and statuses. A token that may not read check runs may read workflows."""
-        read = partial(self._call, "read the checks", "GET")
-        commit, required = f"commits/{request.commit}", []
+        commit = f"commits/{request.commit}"
         try:
-            runs = read(f"{commit}/check-runs?per_page=100")["check_runs"]
+            states = _states_of_runs(self._listing(f"{commit}/check-runs?", "check_runs"))
         except PkgUpdateError:
             # Workflows have other names than their checks, so the required ones say nothing here.
-            runs = read(f"actions/runs?head_sha={request.commit}&per_page=100")["workflow_runs"]
+            states, required = self._workflow_states(request), []
         else:
-            with suppress(PkgUpdateError):
-                required = _required_checks(read, quote(request.base, safe=""))
-        states = {run["name"]: run["conclusion"] or run["status"] for run in reversed(runs)}
-        with suppress(PkgUpdateError):
-            statuses = read(f"{commit}/status?per_page=100")["statuses"]
-            states |= {status["context"]: status["state"] for status in statuses}
+            required = self._required_checks(request.base)
+        statuses = self._listing(f"{commit}/status?", "statuses")
+        states += [(status["context"], status["state"]) for status in statuses]
         return Checks.from_states(states, required)
+
+    def _workflow_states(self, request: PullRequest) -> list[tuple[str, str]]:
+        """Of the check runs of apps, such a token sees only whether all have passed."""
+        runs = self._listing(f"actions/runs?head_sha={request.commit}&", "workflow_runs")
+        states = _states_of_runs(runs)
+        workflows = Checks.from_states(states)
+        if request.state == "open" and not (workflows.failed or workflows.running):
+            field = ("--json", "mergeStateStatus", "--jq", ".mergeStateStatus")
+            status = self._gh("read the checks", "pr", "view", request.id, *field).strip()
+            if status == "UNSTABLE" or (status == "UNKNOWN" and states):
+                states.append(("of an app", "pending"))
+        return states
+
+    def _listing(self, path: str, key: str) -> list[Any]:
+        """Read all pages of checks. path: ends where a parameter can be added."""
+        items: list[Any] = []
+        for page in count(1):
+            try:
+                answer = self._call("read the checks", "GET", f"{path}per_page={_PAGE}&page={page}")
+            except PkgUpdateError as error:
+                raise host_error("read the checks", error.why, _CHECKS_HINT) from error
+            items += answer[key]
+            if len(answer[key]) < _PAGE:
+                break
+        return items
+
+    @expected_answer("read the branch")
+    def requires_checks(self, branch: str) -> bool:
+        """Read the branch's protection and rulesets."""
+        return bool(self._required_checks(branch))
+
+    def _required_checks(self, branch: str) -> list[str]:
+        """The free plan refuses to list the rules of a private repository, and has none."""
+        read, name = partial(self._call, "read the branch", "GET"), quote(branch, safe="")
+        names: list[str] = []
+        with suppress(PkgUpdateError):
+            protection = read(f"branches/{name}").get("protection") or {}
+            checks = protection.get("required_status_checks") or {}
+            if checks.get("enforcement_level") != "off":
+                names += checks.get("contexts", ())
+        with suppress(PkgUpdateError):
+            for rule in read(f"rules/branches/{name}"):
+                if rule["type"] == "required_status_checks":
+                    checks = rule["parameters"]["required_status_checks"]
+                    names += (check["context"] for check in checks)
+        return list(dict.fromkeys(names))
 
     @expected_answer("read the settings")
     def read_prerequisites(self) -> dict[Prerequisite, bool]:
@@ -181,11 +235,8 @@ class GitHub:
         read = partial(self._call, "read the settings", "GET")
         repository = read("")
         is_met = {Prerequisite.ISSUES: repository["has_issues"]}
-        merging = [repository.get(name) for name in ("allow_auto_merge", "allow_squash_merge")]
-        is_met[Prerequisite.AUTO_MERGE] = all(merging)
-        with suppress(PkgUpdateError):
-            branch = quote(repository["default_branch"], safe="")
-            is_met[Prerequisite.REQUIRED_CHECK] = bool(_required_checks(read, branch))
+        is_met[Prerequisite.SQUASH] = repository.get("allow_squash_merge") is not False
+        is_met[Prerequisite.REQUIRED_CHECK] = self.requires_checks(repository["default_branch"])
         for kind in ("secrets", "organization-secrets"):
             with suppress(PkgUpdateError):
                 names = [s["name"] for s in read(f"actions/{kind}?per_page=100")["secrets"]]
@@ -240,14 +291,14 @@ def _is_persons_stop(event: Mapping[str, str | None]) -> bool:
     return not reason or "manual" in reason or "dequeued" in reason
 
 
-def _required_checks(read: Callable[[str], Any], branch: str) -> list[str]:
-    """Checks are required by a branch protection rule, or by rulesets."""
-    protection = read(f"branches/{branch}").get("protection") or {}
-    names = [*(protection.get("required_status_checks") or {}).get("contexts", ())]
-    for rule in read(f"rules/branches/{branch}"):
-        if rule["type"] == "required_status_checks":
-            names += (check["context"] for check in rule["parameters"]["required_status_checks"])
-    return list(dict.fromkeys(names))
+def _states_of_runs(runs: Sequence[Mapping[str, Any]]) -> list[tuple[str, str]]:
+    """A run that a later one of its name cancelled says nothing. runs: the newest first."""
+    states: list[tuple[str, str]] = []
+    for run in runs:
+        is_repeated = any(name == run["name"] for name, _ in states)
+        if not (is_repeated and run["conclusion"] == "cancelled"):
+            states.append((run["name"], run["conclusion"] or run["status"]))
+    return states
 
 
 def _read_issue(data: Mapping[str, Any]) -> Issue:

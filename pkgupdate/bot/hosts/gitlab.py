@@ -21,12 +21,13 @@ from pkgupdate.bot.hosts.host import (
 )
 from pkgupdate.bot.hosts.rest import Api
 from pkgupdate.errors import PkgUpdateError
-from pkgupdate.upstream.hosts import SCHEDULE_VARIABLE, Prerequisite
+from pkgupdate.upstream.hosts import SCHEDULE_DESCRIPTION, SCHEDULE_VARIABLE, Prerequisite
 from pkgupdate.util.durations import unix_time
 
 _STATES: Final[dict[str, Literal["closed", "merged"]]] = {"closed": "closed", "merged": "merged"}
 _NOT_READY: Final = (405, 406, 409, 422)
 """GitLab refuses to merge until it has seen the push and checked for conflicts."""
+_MUST_SUCCEED: Final = "only_allow_merge_if_pipeline_succeeds"
 _PAGE: Final = 100
 _MAX_MERGED: Final = 1000
 _CANCELLED: Final = (
@@ -72,6 +73,10 @@ class GitLab:
         listed = self._list(state="merged", search="pkgupdate-versions")
         merged = _own_requests(islice(listed, _MAX_MERGED))
         return [request for request in merged if request.branch.startswith(prefix)]
+
+    def latest_merged(self, most: int) -> list[PullRequest]:
+        """Return the newest merged merge requests."""
+        return _own_requests(islice(self._list(state="merged"), most))
 
     def _list(self, **filters: str) -> Iterable[Any]:
         query = urlencode({**filters, "per_page": _PAGE})
@@ -139,12 +144,21 @@ class GitLab:
         """Read the jobs of the head pipeline, which may have run on a merge commit."""
         action = "read the pipeline"
         pipeline = self._api.call(action, "GET", _path(request)).get("head_pipeline")
-        if not pipeline:
+        if not pipeline or _is_for_earlier_commit(pipeline, request):
             return Checks()
         path = f"/pipelines/{pipeline['id']}/jobs?per_page={_PAGE}"
         jobs = self._api.pages(action, path, _PAGE - 1)
-        states = {job["name"]: job["status"] for job in jobs if not job.get("allow_failure")}
-        return Checks.from_states(states or {"pipeline": pipeline["status"]})
+        states = [(job["name"], job["status"]) for job in jobs if not job.get("allow_failure")]
+        of_jobs = Checks.from_states(states)
+        if of_jobs.failed or of_jobs.running:
+            return of_jobs
+        # Child pipelines and the statuses of other services are not among the jobs.
+        return Checks.from_states([*states, ("pipeline", pipeline["status"])])
+
+    @expected_answer("read the settings")
+    def requires_checks(self, branch: str) -> bool:
+        """Read "Pipelines must succeed", which applies to every branch."""
+        return bool(self._api.call("read the settings", "GET", "")[_MUST_SUCCEED])
 
     @expected_answer("read the settings")
     def read_prerequisites(self) -> dict[Prerequisite, bool]:
@@ -152,7 +166,7 @@ class GitLab:
         read = partial(self._api.call, "read the settings", "GET")
         project = read("")
         is_met = {
-            Prerequisite.REQUIRED_CHECK: bool(project["only_allow_merge_if_pipeline_succeeds"]),
+            Prerequisite.REQUIRED_CHECK: bool(project[_MUST_SUCCEED]),
             Prerequisite.ISSUES: project["issues_access_level"] != "disabled",
         }
         with suppress(PkgUpdateError):
@@ -168,6 +182,8 @@ class GitLab:
         active = list(self._api.pages(action, f"{path}?scope=active&per_page={_PAGE}", _PAGE - 1))
         if not active:
             return {Prerequisite.SCHEDULE: False}
+        if any(listed.get("description") == SCHEDULE_DESCRIPTION for listed in active):
+            return {Prerequisite.SCHEDULE: True, Prerequisite.MARKED_SCHEDULE: True}
         are_all_readable = True
         for listed in active:
             schedule = self._api.call(action, "GET", f"{path}/{listed['id']}")
@@ -198,6 +214,12 @@ class GitLab:
         reopening = {} if issue.is_open else {"state_event": "reopen"}
         self._api.call(action, "PUT", f"/issues/{issue.id}", fields | reopening)
         return issue.url
+
+
+def _is_for_earlier_commit(pipeline: Mapping[str, Any], request: PullRequest) -> bool:
+    """A pipeline for merged results runs on a commit of its own."""
+    is_for_merged_results = pipeline.get("ref", "").endswith(("/merge", "/train"))
+    return not is_for_merged_results and pipeline.get("sha", request.commit) != request.commit
 
 
 def _read_issue(data: Mapping[str, Any]) -> Issue:

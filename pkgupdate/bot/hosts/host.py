@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from contextlib import contextmanager
 from typing import Final, Literal, NamedTuple, Protocol
 
@@ -86,12 +86,23 @@ class Checks(NamedTuple):
     required: Sequence[str] = ()
 
     @classmethod
-    def from_states(cls, states: Mapping[str, str], required: Sequence[str] = ()) -> Checks:
-        """Sort checks by their state, in the words of any host."""
-        failed = [name for name, state in states.items() if state in _FAILED_STATES]
-        passed = [name for name, state in states.items() if state in _PASSED_STATES]
-        running = [name for name in states if name not in (*failed, *passed)]
+    def from_states(cls, states: Iterable[tuple[str, str]], required: Sequence[str] = ()) -> Checks:
+        """Sort checks by their state, in the words of any host.
+
+        Two workflows may each have a check of one name. The worst of their states counts.
+        """
+        by_name: dict[str, list[str]] = {}
+        for name, state in states:
+            by_name.setdefault(name, []).append(state)
+        failed = [name for name, own in by_name.items() if any(s in _FAILED_STATES for s in own)]
+        passed = [name for name, own in by_name.items() if all(s in _PASSED_STATES for s in own)]
+        running = [name for name in by_name if name not in (*failed, *passed)]
         return cls(failed, running, passed, required)
+
+    @property
+    def started(self) -> tuple[str, ...]:
+        """All that the host has reported."""
+        return (*self.failed, *self.running, *self.passed)
 
 
 class AutoMergeLeftOff(PkgUpdateError):
@@ -110,6 +121,9 @@ class Host(Protocol):
     def merged_requests(self, prefix: str) -> list[PullRequest]:
         """Return the latest merged pull requests from branches with this prefix."""
 
+    def latest_merged(self, most: int) -> list[PullRequest]:
+        """Return the latest merged pull requests of anyone in the team."""
+
     def read_auto_merge(self, request: PullRequest) -> PullRequest:
         """Complete an open pull request with what listings do not say about auto-merge."""
 
@@ -126,7 +140,7 @@ class Host(Protocol):
         """Add one of `LABELS`, and remove the other."""
 
     def enable_auto_merge(self, request: PullRequest, commit: str, method: str) -> bool:
-        """Have the host merge a commit once its checks pass. Return whether it is merged now.
+        """Have the host merge a commit once its rules allow that. Return whether it is merged now.
 
         The error may be an `AutoMergeLeftOff`.
         """
@@ -135,7 +149,10 @@ class Host(Protocol):
         """Withdraw auto-merge, if it is on."""
 
     def read_checks(self, request: PullRequest) -> Checks:
-        """Return the checks of a pull request's head."""
+        """Return all checks of a pull request's head. An error's hint names the permission."""
+
+    def requires_checks(self, branch: str) -> bool:
+        """Return whether the host is known to merge into a branch only after checks have passed."""
 
     def dashboard_issues(self) -> list[Issue]:
         """Return the issues with `DASHBOARD_LABEL`, in any state."""

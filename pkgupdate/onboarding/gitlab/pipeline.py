@@ -7,7 +7,8 @@ from collections.abc import Iterator, Mapping
 from posixpath import normpath
 from typing import Any, Final, NamedTuple
 
-from pkgupdate.onboarding.ci_files import CiFiles, Reference, parse_ci_file
+from pkgupdate.bot.ci_syntax import Reference, parse_ci_file
+from pkgupdate.onboarding.ci_files import CiFiles
 from pkgupdate.upstream.hosts import GITLAB_FILE
 
 EDGE_STAGES: Final = (".pre", ".post")

@@ -19,6 +19,7 @@ update-packages:
   resource_group: package-updates
   rules:
     - if: $CI_PIPELINE_SOURCE == "schedule" && $PACKAGE_UPDATES == "true"
+    - if: $CI_PIPELINE_SOURCE == "schedule" && $CI_PIPELINE_SCHEDULE_DESCRIPTION == "package updates"
     - if: $CI_PIPELINE_SOURCE == "push" && $CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH
       changes: ["**/Kptfile*"]
       allow_failure: true

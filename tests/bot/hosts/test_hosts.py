@@ -329,7 +329,8 @@ def test_setup_names_what_gitlab_lacks(monkeypatch, schedule, is_protected, step
     answers = project, *schedules, {"protected": is_protected}
     with api(*((200, answer) for answer in answers)) as (url, _):
         check = CheckName("workflow", "job")
-        steps = remaining_steps("gitlab", f"{url}/o/r.git", is_offline=False, check=check).steps
+        left = remaining_steps("gitlab", f"{url}/o/r.git", is_offline=False, check=check)
+    steps = [*left.before_push, *left.after_push]
     assert [step in text for text in steps] == ([True] if step else [])
 
 

@@ -103,7 +103,12 @@ def host(request, stand_in, tmp_path, monkeypatch):
 
 
 def test_pull_requests_are_listed(host):
-    for listed in (host.find("up"), host.open_requests(), host.merged_requests("up")):
+    for listed in (
+        host.find("up"),
+        host.open_requests(),
+        host.merged_requests("up"),
+        host.latest_merged(5),
+    ):
         assert [(r.id, r.branch, r.commit, r.labels) for r in listed] == [
             ("3", "up", COMMIT, ("pkgupdate:clean",))
         ]
@@ -186,10 +191,10 @@ def test_checks_are_read(host, stand_in):
         "repos/get-combined-status-for-ref": {"statuses": [{"context": "ci", "state": "pending"}]},
     }
     states = {"build": "failure", "ci": "pending"}
-    assert host.read_checks(request) == Checks.from_states(states, ["scan"])
+    assert host.read_checks(request) == Checks.from_states(states.items(), ["scan"])
     stand_in.refused.add("checks/list-for-ref")
     stand_in.answers["actions/list-workflow-runs-for-repo"] = {"workflow_runs": [run]}
-    assert host.read_checks(request) == Checks.from_states(states, [])
+    assert host.read_checks(request) == Checks.from_states(states.items(), [])
 
 
 def test_prerequisites_are_read_as_far_as_the_token_allows(host, stand_in):
@@ -202,7 +207,7 @@ def test_prerequisites_are_read_as_far_as_the_token_allows(host, stand_in):
     stand_in.refused.add("actions/list-repo-secrets")
     assert host.read_prerequisites() == {
         Prerequisite.ISSUES: True,
-        Prerequisite.AUTO_MERGE: False,
+        Prerequisite.SQUASH: True,
         Prerequisite.REQUIRED_CHECK: False,
         Prerequisite.TOKEN: True,
     }
@@ -225,3 +230,21 @@ def test_the_stand_in_refuses_what_the_schemas_do_not_allow(stand_in):
     stand_in.answer("PUT", "/repos/team/cluster/pulls/3", {})
     stand_in.answer("PATCH", "/repos/team/cluster/pulls/3", {"title": 1, "text": ""})
     assert len(stand_in.problems) == 4
+
+
+@pytest.mark.parametrize("host", [JOBS[0]], indirect=True, ids="-".join)
+def test_on_the_free_plan_no_check_is_required_and_gh_merges_without_auto_merge(host, stand_in):
+    stand_in.refused |= {"repos/get-branch-rules", "checks/list-for-ref"}
+    run = {"name": "build", "status": "completed", "conclusion": "success"}
+    stand_in.answers |= {
+        "actions/list-workflow-runs-for-repo": {"workflow_runs": [run]},
+        "repos/get-combined-status-for-ref": {"statuses": []},
+    }
+    (request,) = host.open_requests()
+    assert not host.requires_checks("main")
+    stand_in.data["node"]["mergeStateStatus"] = "UNSTABLE"
+    assert host.read_checks(request).running == ["of an app"]
+    stand_in.data["node"]["mergeStateStatus"] = "CLEAN"
+    assert host.read_checks(request) == Checks([], [], ["build"], [])
+    host.enable_auto_merge(request, COMMIT, "squash")
+    assert [name for name, _ in stand_in.changes] == ["mergePullRequest"]

@@ -1,0 +1,187 @@
+"""Without required checks, no commit merges while a check has failed or is pending."""
+
+import random
+import subprocess
+
+import pytest
+
+from pkgupdate.bot.configured_ci import has_checks
+from pkgupdate.bot.hosts.host import Checks, Description
+from pkgupdate.bot.publish import publish
+from pkgupdate.bot.reconcile import Propose
+from pkgupdate.bot.records import Record
+from pkgupdate.onboarding.job_templates import render_template
+from tests.bot.hosts.free_plans import FreeGitHub, FreeGitLab, Request
+from tests.support.auto_merge import AUTO
+from tests.support.example import git
+from tests.support.forks import config_map
+from tests.support.seeds import seeds
+
+CHECKS = ("lint", "e2e", "scan")
+GREEN = dict.fromkeys(CHECKS, "success")
+PLANS = {
+    "github": FreeGitHub,
+    "github without check runs": lambda: FreeGitHub(refused=("check-runs",)),
+    "gitlab": FreeGitLab,
+}
+every_plan = pytest.mark.parametrize("plan", PLANS)
+
+
+def run_bot(server, commit, *, has_ci=True):
+    host, record = server.connect(), Record(versions=(commit,))
+    text = Description("main", f"Update to {commit}", "Clean.")
+    goal = Propose(commit, server.head != commit, text, record, True, "squash")
+    (result,) = publish(host, [{"up": goal}], host.open_requests(), server.push, lambda: has_ci)
+    assert result.error is None
+    return result
+
+
+def with_earlier_request(server):
+    server.requests.append(Request("old", is_merged=True))
+    server.checks["old"] = dict(GREEN)
+    return server
+
+
+@every_plan
+@pytest.mark.parametrize("seed", seeds(200, default=20))
+def test_a_commit_merges_exactly_in_the_first_run_after_all_checks_passed(plan, seed):
+    server, chance, release = with_earlier_request(PLANS[plan]()), random.Random(seed), 0
+    for _ in range(150):
+        commit, event = f"c{release}", chance.choices(["run", "check", "release"], [8, 16, 1])[0]
+        if event == "release":
+            release += 1
+        elif event == "check" and server.head:  # it starts, ends, or is run again
+            state = chance.choices(["pending", "failed", "success"], [1, 1, 5])[0]
+            server.checks.setdefault(server.head, {})[chance.choice(CHECKS)] = state
+        elif event == "run":
+            is_green = server.checks.get(commit) == GREEN
+            result = run_bot(server, commit)
+            assert server.requests[-1].is_merged == bool(result.merged) == is_green
+            assert is_green or "once its checks have passed" in result.note_of("up")
+            release += is_green
+    assert sum(request.is_merged for request in server.requests) > 1
+
+
+@every_plan
+def test_a_repository_without_ci_merges_in_the_same_run(plan):
+    assert run_bot(PLANS[plan](), "c", has_ci=False).merged
+
+
+@every_plan
+def test_checks_on_earlier_pull_requests_are_ci(plan):
+    server = with_earlier_request(PLANS[plan]())
+    assert not any(run_bot(server, "c", has_ci=False).merged for _ in range(2))
+
+
+@pytest.mark.parametrize("refused", [("check-runs", "actions/runs"), ("/status",)])
+def test_checks_that_the_token_cannot_read_are_pending(refused):
+    server = FreeGitHub(refused=refused)
+    run_bot(server, "c")
+    server.checks["c"] = GREEN
+    result = run_bot(server, "c")
+    assert not result.merged and "read access to Actions and Commit statuses" in result.note_of(
+        "up"
+    )
+
+
+def test_a_check_that_only_some_earlier_pull_requests_had_is_not_awaited():
+    server = with_earlier_request(FreeGitHub())
+    server.requests.append(Request("docs", is_merged=True))
+    server.checks |= {"docs": {"lint": "success"}, "c": {"lint": "success"}}
+    assert [bool(run_bot(server, "c").merged) for _ in range(2)] == [False, True]
+
+
+def test_a_passed_check_hides_no_failed_one_of_the_same_name():
+    states = [("build", "success"), ("build", "failure"), ("build", "success")]
+    assert Checks.from_states(states).failed == ["build"]
+
+
+def test_auto_merge_of_an_earlier_commit_ends_if_checks_are_no_longer_required(runner, host):
+    runner.push({"../Jenkinsfile": "pipeline {}"})
+    runner.publish("v1.0.1")
+    runner.job(AUTO)
+    host.has_required_checks = False
+    runner.publish("v1.0.2")
+    assert "no check has started" in runner.job(AUTO)
+    assert not host.requests[0].may_auto_merge
+    host.checks = Checks(passed=["build"])
+    runner.job(AUTO)
+    assert host.requests[0].may_auto_merge
+
+
+WORKFLOW = ".github/workflows/a.yml"
+PIPELINE = render_template("gitlab.yml", "pkgupdate", [])
+
+
+@pytest.mark.parametrize(
+    ("path", "text", "expected"),
+    [
+        (WORKFLOW, render_template("actions-updates.yml", "pkgupdate", []), False),
+        (WORKFLOW, render_template("actions-check.yml", "pkgupdate", []), True),
+        (WORKFLOW, "on: push", True),
+        (WORKFLOW, "'on': [schedule, pull_request_target]", True),
+        (WORKFLOW, "on: {push: {paths: [apps]}}", True),
+        (WORKFLOW, "on: {push: {branches: ['**']}}", True),
+        (WORKFLOW, "on: {push: {tags: [v*]}}", False),
+        (WORKFLOW, "on: workflow_dispatch", False),
+        (WORKFLOW, "on: [", True),
+        (".github/workflows/README.md", "on: push", False),
+        (".github/actions/a/action.yml", "runs: {}", False),
+        (".gitlab-ci.yml", PIPELINE, True),
+        (
+            ".gitlab-ci.yml",
+            f"stages: [test]\n{PIPELINE[PIPELINE.index('update-packages') :]}",
+            False,
+        ),
+        (".gitlab-ci.yml", "include: [{template: a.yml}]", True),
+        (".woodpecker.yml", "", True),
+        ("apps/web.yaml", "on: push", False),
+    ],
+)
+def test_files_show_whether_a_pull_request_gets_checks(path, text, expected):
+    assert has_checks([path], lambda _: text.encode(), "main") is expected
+
+
+@pytest.mark.parametrize(
+    ("state", "has_own_commit", "stays"),
+    [("merged", False, False), ("merged", True, True), ("closed", False, True)],
+)
+def test_only_a_merged_branch_of_the_bot_is_deleted(runner, host, state, has_own_commit, stays):
+    runner.publish("v1.0.1")
+    runner.job()
+    if has_own_commit:
+        git(runner.local, "switch", "-q", "up-p")
+        runner.edit({"b.yaml": config_map("own", a=1)})
+        git(runner.local, "push", "-q", "origin", "up-p")
+    host.change(0, state=state, commit=runner.pushed())
+    if state == "merged":
+        git(runner.local, "switch", "-q", "main")
+        git(runner.local, "merge", "-q", "--squash", "up-p")
+        runner.push({})
+    runner.job()
+    assert bool(runner.pushed()) is stays
+
+
+def test_no_git_command_of_a_job_starts_maintenance(runner, host, monkeypatch):
+    create, seen = host.create, []
+
+    def create_and_ask_git(*arguments):
+        seen.append(subprocess.check_output(["git", "config", "maintenance.auto"], text=True))
+        return create(*arguments)
+
+    git(runner.local, "config", "maintenance.auto", "true")
+    monkeypatch.setattr(host, "create", create_and_ask_git)
+    runner.publish("v1.0.1")
+    runner.job()
+    assert seen == ["false\n"]
+    assert git(runner.local, "config", "maintenance.auto").strip() == "true"
+
+
+def test_a_push_that_needs_the_workflows_permission_says_so(runner, host, tmp_path, capsys):
+    hook = tmp_path / "origin/hooks/update"
+    hook.parent.mkdir(exist_ok=True)
+    hook.write_text("#!/bin/sh\necho 'refusing to update a.yml without `workflow` scope'; exit 1\n")
+    hook.chmod(0o755)
+    runner.publish("v1.0.1")
+    runner.job(code=1)
+    assert "Workflows permission" in capsys.readouterr().out
