@@ -601,7 +601,6 @@ def merge_of_two_updates_cannot_be_checked(team):
     away = team.fork.upstream.rename(team.fork.local.parent / "away")
     output = team.run("check")
     away.rename(team.fork.upstream)
-    team.values["PKG"] = QUOTED
     return output
 
 

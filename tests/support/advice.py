@@ -36,6 +36,7 @@ _NOT_WRITTEN = re.compile(r'would change|"dryRun": true|stopped before')
 _NAMES_A_LOSS = re.compile(r"(?i)replaces? (?:your|all)|overwrites|delete|stash|your answers")
 _WRITERS = ("update", "undo", "render", "apply", "get", "protect", "unprotect")
 _MAY_LEAVE_THE_FILES = frozenset({"--list", "--help", "--abort", "--skip"})
+_REMOVED_WITH_EDITS = re.compile(r"(\S+): deleted upstream, changed locally; upstream wins")
 _STOP_OF_A_WALK = re.compile(r"stopped before [0-9a-f]{7}")
 _KEEP_LOCAL = "l\n\n" * 600 + "\x04" * 3
 
@@ -199,8 +200,9 @@ class Reader:
         if is_writer and _MAY_LEAVE_THE_FILES.isdisjoint(words) and after == before:
             return f"changes nothing: {' '.join(shown.split())[-200:]}"
         lost = edits_in(before) - edits_in(after) - set(EDIT.findall(advice.output + shown))
-        if "deleted upstream, changed locally" in " ".join(shown.split()):  # names whole resources
-            lost -= edits_in({path: text for path, text in before.items() if path not in after})
+        # A collision on a whole resource names that, instead of each edit in it.
+        removed = tuple(_REMOVED_WITH_EDITS.findall(" ".join(shown.split())))
+        lost -= edits_in({path: text for path, text in before.items() if path.endswith(removed)})
         if name in ("update", "apply"):
             lost -= self._expected_losses
         if lost and not _NAMES_A_LOSS.search(advice.sentence.replace(advice.command, "")):
