@@ -60,7 +60,7 @@ def test_the_tag_completes_the_directory_of_a_porch_package(porch, ref, director
 )
 def test_a_porch_lock_without_a_commit_needs_the_original(porch, old, new):
     porch.edit({"Kptfile": re.sub(old, new, porch.read("Kptfile"))})
-    assert "--original REF" in porch.run("update", "p@v2").err
+    assert "--original TAG" in porch.run("update", "p@v2").err
     porch.ok("update", "p@v2", "--original", "v1")
     assert "a: 2" in porch.read("a.yaml")
 
