@@ -1,5 +1,6 @@
 """`pkgupdate.get` and the command fetch the same package."""
 
+import shlex
 from pathlib import Path
 
 import pytest
@@ -53,7 +54,7 @@ def test_references_that_leave_the_folder_lead_to_the_wider_address(fork):
     fork.release(files, "v1")
     [note] = pkgupdate.get(f"{fork.address}/config/native@v1", "native").notes
     assert "references ../crd, outside" in note
-    wider = note.partition("Delete the copy, get ")[2].partition(",")[0]
+    *_, wider, _ = shlex.split(note.split("`")[1])
     assert pkgupdate.get(wider, "whole").notes == []
     assert Path("whole/native/kustomization.yaml").exists()
 

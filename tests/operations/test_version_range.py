@@ -66,7 +66,7 @@ def test_walk_ends_within_the_range(released):
 def test_fleet_uses_the_range_of_a_repository(released):
     released.get("v1.0.0", {"../pkgupdate.yaml": f"{POLICY}range: patch\n"})
     released.ok("fleet", "discover", f"file://{released.local}")
-    out = released.ok("fleet", "plan")
+    out = released.ok("fleet", "plan", "-v")
     assert "data.version v1.0.0 → v1.0.1" in out
     assert "local:p: v2.0.0 is outside the range patch" in out
 
