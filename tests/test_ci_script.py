@@ -130,6 +130,12 @@ def test_only_a_full_run_has_every_case_of_a_sweep(tmp_path, options, cases):
 
 
 @pytest.mark.usefixtures("processes")
+def test_a_named_test_runs_all_its_cases(tmp_path):
+    listed = collect_sweep(tmp_path / "merge", SWEEP, "test_sweep.py::test_seed").stdout
+    assert re.findall(r"::\w+\[(.*)\]", listed) == ["0", "1", "2"]
+
+
+@pytest.mark.usefixtures("processes")
 @pytest.mark.parametrize(
     ("folder", "source"),
     [("merge", f"{SWEEP}\npytestmark = pytest.mark.full\n"), ("compat", SWEEP)],
@@ -175,3 +181,18 @@ def test_a_weekly_workflow_runs_all_seeds():
     assert re.search(r'schedule: \[{cron: "\d+ \d+ \* \* \d"}\]', workflow)
     assert re.search(r"FULL: .*event_name == 'schedule'.* && 'full'", workflow)
     assert ".ci/run $FULL $STAGES" in workflow
+
+
+@pytest.mark.usefixtures("processes")
+@pytest.mark.parametrize("mode", [[], ["full"]])
+def test_only_a_full_run_passes_the_option_to_each_test_stage(tmp_path, mode):
+    programs = {"scripts/test": 'echo "pytest $*"', ".venv/bin/python": "echo true"}
+    for path, body in {**programs, "scripts/environment": "prepare() { :; }"}.items():
+        (tmp_path / path).parent.mkdir(parents=True, exist_ok=True)
+        (tmp_path / path).write_text(f"#!/bin/sh\n{body}\n")
+        (tmp_path / path).chmod(0o755)
+    shutil.copytree(ROOT / ".ci", tmp_path / ".ci")
+    stages = [stage for stage in STAGES if stage.endswith("tests")]
+    printed = subprocess.check_output([tmp_path / ".ci/run", *mode, *stages], text=True)
+    runs = [line.split() for line in printed.splitlines() if line.startswith("pytest ")]
+    assert ["--full" in run for run in runs] == [bool(mode)] * 3

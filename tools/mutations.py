@@ -29,7 +29,7 @@ WANTED = 0.95
 COPIED = ("pkgupdate", "tests", "testdata", "docs", "tools", "README.md", "pyproject.toml")
 # Without the tests of how long something takes, and of what the source says: no mutation here is
 # about these.
-OPTIONS = ("-x", "-q", "-p", "no:cacheprovider", "--hypothesis-seed=0")
+OPTIONS = ("-x", "-q", "-p", "no:cacheprovider", "--hypothesis-seed=0", "--full")
 OPTIONS += ("-k", "not work_is_linear and not need_a_fallback_writer and not only_the_judge")
 
 MERGE = (

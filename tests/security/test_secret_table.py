@@ -74,7 +74,6 @@ def leaks(text):
 
 
 @pytest.mark.parametrize("wrapper", WRAPPERS)
-@pytest.mark.sweep(2)
 def test_no_output_shows_a_colliding_secret(fork, tmp_path, wrapper):
     write_files(tmp_path / "1", package(wrapper, "old"))
     write_files(tmp_path / "2", package(wrapper, "new"))

@@ -10,11 +10,13 @@
                                                 of the module with a different source
     @pytest.mark.full                           nothing
 
-Every test module, and every compatibility test, must also run by default.
+Every test module, and every compatibility test, must also run by default. A test that the command
+line names with `::` runs all its cases, so that it includes one that failed in CI.
 """
 
 from collections import Counter
 from itertools import groupby
+from pathlib import Path
 
 import pytest
 
@@ -71,11 +73,16 @@ def _covering(cases, marker, rotation):
     def turn(case):
         return case.path, repr(case.callspec.params.get(rotating))
 
-    missing, chosen = set().union(*map(rows, cases)), set()
-    while missing or not chosen:
-        case = min(cases, key=lambda case: (-len(rows(case) & missing), rotation[turn(case)]))
+    def rank(case):
+        """Prefer new rows. Among equals, spread the values that must be repeated anyway."""
+        new_rows = sum(not uses[row] for row in rows(case))
+        return -new_rows, rotation[turn(case)], sum(uses[row] for row in rows(case))
+
+    all_rows, uses, chosen = set().union(*map(rows, cases)), Counter(), set()
+    while all_rows - set(uses) or not chosen:
+        case = min(cases, key=rank)
         chosen.add(case)
-        missing -= rows(case)
+        uses.update(rows(case))
         rotation[turn(case)] += 1
     return chosen
 
@@ -99,7 +106,10 @@ def _default_cases(items):
 def pytest_collection_modifyitems(config, items):
     if config.getoption("--full"):
         return
-    running = set(_default_cases(items))
+    named = {
+        Path(argument.partition("::")[0]).resolve() for argument in config.args if "::" in argument
+    }
+    running = set(_default_cases(items)) | {item for item in items if item.path in named}
     left_out = [item for item in items if item not in running]
     items[:] = [item for item in items if item in running]
     config.hook.pytest_deselected(items=left_out)

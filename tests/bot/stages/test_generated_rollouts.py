@@ -1,6 +1,7 @@
 """On Gitea: no version merges itself into a follower unless its leaders deployed it long enough.
 
-Every follower catches up, or the dashboard says why not. `ROLLOUT_SEEDS=N` tries more sequences.
+Every follower catches up, or the dashboard says why not.
+With `--full`, `ROLLOUT_SEEDS=N` tries more sequences.
 """
 
 import os
