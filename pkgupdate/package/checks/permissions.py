@@ -44,18 +44,18 @@ def changed_permissions(ctx: CheckContext) -> Iterator[Finding]:
         for row in profiles.rows("permissions", "grant"):
             if local.identity.kind not in row["kinds"]:
                 continue
-            for message in _describe_permission_differences(texts, row["rules"], collided=collided):
+            for message in _describe_permission_differences(texts, row, collided=collided):
                 yield Finding(Place(local.path, str(local.identity)), message)
 
 
 def _describe_permission_differences(
-    texts: Iterable[str], rules: profiles.Row, *, collided: bool
+    texts: Iterable[str], grant: profiles.Row, *, collided: bool
 ) -> list[str]:
     """Describe unintended differences. A collision gets reviewed anyway, so only losses count."""
     versions = []
     for text in texts:
         data = Manifest(Part(text, "", 1), None).data
-        permissions = list(islice(_granted_permissions(data, rules), MAX_PERMISSIONS + 1))
+        permissions = list(islice(_granted_permissions(data, grant), MAX_PERMISSIONS + 1))
         if data is None or len(permissions) > MAX_PERMISSIONS:
             return []
         versions.append(frozenset(permissions))
@@ -83,11 +83,13 @@ def _select(
     return [p for p in allowed if not any(_allows_permission(side, p) for side in denied_by)]
 
 
-def _granted_permissions(data: Any, locations: profiles.Row) -> Iterator[_Permission]:
+def _granted_permissions(data: Any, grant: profiles.Row) -> Iterator[_Permission]:
     if value_at_path(data, "spec.action") not in (None, "ALLOW"):
         return
-    if value_at_path(data, "roleRef") and not value_at_path(data, "subjects"):
-        return  # unlike other omitted fields, missing subjects allow nobody
+    required = grant.get("grants_nothing_without")
+    if required and not value_at_path(data, required):
+        return
+    locations = grant["rules"]
     for path, fields in locations.items():
         rules = value_at_path(data, path)
         direction = path.rpartition(".")[2] if len(locations) > 1 else ""
