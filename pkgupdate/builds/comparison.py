@@ -23,7 +23,7 @@ from pkgupdate.references.fields import field_values
 from pkgupdate.references.index import Manifest
 from pkgupdate.schema import schema_of_data
 
-_RESOURCE_CHECKS: Final = rules_enabling_only(
+RESOURCE_CHECKS: Final = (
     "immutable-field",
     "destructive-removal",
     "invalid-combination",
@@ -34,7 +34,7 @@ _RESOURCE_CHECKS: Final = rules_enabling_only(
     "stale-namespace",
     "unmirrored-image",
 )
-"""The checks that judge resources. The remaining ones judge files or the merge itself."""
+"""The checks that judge resources, and so also run on what an overlay builds."""
 HIDDEN_CHANGE: Final = "hidden-change"
 """In place of a check's name, marks a finding that is reported as a note."""
 _HIDES_EDIT: Final = "Move the edit into the kustomization, or remove the override."
@@ -169,7 +169,7 @@ class BuildComparison:
         after = _ResourceTree(self.after.with_crds(crds.after))
         sides: Sides[Tree] = Sides(_ResourceTree(base), before, before)
         built_by_id = {m.id: (m, side) for side in (self.before, self.after) for m in side.built}
-        policy = replace(policy, warning_rules=_RESOURCE_CHECKS)
+        policy = replace(policy, warning_rules=rules_enabling_only(*RESOURCE_CHECKS))
 
         def deployers_of(resource: Manifest) -> Deployers:
             return deployers_of_source(resource.file.removesuffix(".yaml"))
