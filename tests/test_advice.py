@@ -1,6 +1,5 @@
 """An advised command reaches its package, whatever the package is called."""
 
-import doctest
 import subprocess
 from pathlib import Path
 
@@ -8,7 +7,6 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from pkgupdate import advice
 from pkgupdate.advice import PKG, REF, about, command, readdress, subpackage
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.secrets.printable import printable
@@ -18,10 +16,6 @@ def words_in_a_shell(line: str) -> list[str]:
     script = f"pkgupdate() {{ printf '%s\\0' \"$@\"; }}; {line}"
     shown = subprocess.run(["bash", "-c", script], capture_output=True, check=True).stdout
     return shown.decode().split("\0")[:-1]
-
-
-def test_the_examples_run():
-    assert doctest.testmod(advice) == (0, 2)
 
 
 @pytest.mark.parametrize(

@@ -12,9 +12,9 @@ from dataclasses import replace
 
 from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.document.stream import Stream
-from pkgupdate.document.values import MISSING, MaybeValue, to_plain
+from pkgupdate.document.values import MISSING, MaybeValue
 from pkgupdate.errors import DocumentError, PackageError
-from pkgupdate.field_paths import Foreign, Path
+from pkgupdate.field_paths import Foreign
 from pkgupdate.kptfile import is_kptfile
 from pkgupdate.kptfile.kptfile import read_kptfile
 from pkgupdate.kptfile.rewrite import set_tracking
@@ -23,6 +23,7 @@ from pkgupdate.merge.resource_id import parse_resource_id
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.comparison import Difference, diff_changes
 from pkgupdate.package.difference_index import DifferenceIndex, Location, location_of
+from pkgupdate.package.load.locate import value_at
 from pkgupdate.package.model.identity import document_identity
 from pkgupdate.package.model.sources import path_in
 from pkgupdate.package.tree import FileState, Tree, read_file_state
@@ -30,7 +31,6 @@ from pkgupdate.planning.merging import MergeLog
 from pkgupdate.planning.package_plan import Plan, relative_to_root
 from pkgupdate.planning.rendering.rendered import renamed_identities
 from pkgupdate.planning.trees import changed_tree
-from pkgupdate.references.fields import segment_selects
 from pkgupdate.settings.policy_file import is_policy_file
 
 _CORRECTED = {
@@ -233,17 +233,5 @@ def _value_in(
         for part in Stream(decode_lenient(file.content)).parts:
             if str(document_identity(part)) == resource:
                 with suppress(DocumentError):
-                    return _value_at(part.document.data, decision.path, default)
+                    return value_at(part.document.data, decision.path, in_scalar=default)
     return default
-
-
-def _value_at(value: MaybeValue, path: Path, default: MaybeValue) -> MaybeValue:
-    for segment in path:
-        if isinstance(value, dict):
-            value = value.get(segment, MISSING) if isinstance(segment, str) else MISSING
-        elif isinstance(value, list):
-            selected = (v for i, v in enumerate(value) if segment_selects(segment, i, to_plain(v)))
-            value = next(selected, MISSING)
-        else:
-            return MISSING if value is MISSING else default  # the path leads into a string
-    return value

@@ -21,12 +21,11 @@ from pkgupdate.builds.findings import BuildReport
 from pkgupdate.builds.gitops_search import Users
 from pkgupdate.builds.kustomize import Builder
 from pkgupdate.builds.usage import reader_with_tree
-from pkgupdate.document.values import MISSING, MaybeValue, Missing, key_text
-from pkgupdate.field_paths import Segment
-from pkgupdate.merge.match.item_names import key_by_name
+from pkgupdate.document.values import MISSING, MaybeValue, Missing
 from pkgupdate.merge.resource_id import CRD_KIND
 from pkgupdate.package.checks.routine.differences import Action
 from pkgupdate.package.checks.routine.wording import describe_difference
+from pkgupdate.package.load.locate import value_at
 from pkgupdate.package.model.images import pulled_images
 from pkgupdate.package.model.ownership import Ownership
 from pkgupdate.package.model.sources import path_in
@@ -254,23 +253,14 @@ def _sides(change: ResourceChange, deployed: Deployed) -> set[_Side]:
 
 def _side(change: ResourceChange, resource: MaybeValue) -> _Side:
     path, old, new, *_ = change.difference
-    parent = resource
-    for segment in path[:-1]:
-        parent = _child(parent, segment)
+    parent = value_at(resource, path[:-1])
     if not path or isinstance(parent, Missing):
         return _Side.OTHER
     if isinstance(path[-1], int) and isinstance(parent, list):  # its position may differ
         value = next((item for item in (new, old) if item in parent), MISSING)
     else:
-        value = _child(parent, path[-1])
+        value = value_at(parent, path[-1:])
     return _Side.NEW if value == new else _Side.OLD if value == old else _Side.OTHER
-
-
-def _child(parent: MaybeValue, segment: Segment) -> MaybeValue:
-    if isinstance(parent, dict):
-        return next((value for key, value in parent.items() if key_text(key) == segment), MISSING)
-    items = enumerate(parent) if isinstance(parent, list) else ()
-    return next((item for index, item in items if segment in (index, key_by_name(item))), MISSING)
 
 
 def _listed(changes: Sequence[ResourceChange]) -> str:
