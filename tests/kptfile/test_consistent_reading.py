@@ -55,7 +55,7 @@ def test_sections_added_by_a_branch_follow_the_field_order_of_kpt() -> None:
 
 
 def test_equivalent_repository_urls_are_the_same_upstream() -> None:
-    original = HEAD + sections("v1", "a")
+    original = HEAD  # with a lock, the driver would also need its version in the cache
     theirs = HEAD + sections("v3", "c", "https://example.com/c.git", "w/")
     ours = HEAD + sections("v2", "b")
     merged = merge_file(Sides(original, theirs, ours), "Kptfile", is_ancestor=lambda *_: True)
