@@ -1,4 +1,19 @@
-"""Identify a pipeline function across versions: by name, by image, or by what it does."""
+"""Identify a pipeline function across versions: by name, by image, or by what it does.
+
+A team mirrors a function, and upstream upgrades it. It is still the same function:
+
+    >>> mirrored = {"image": "mirror.example/set-labels:v0.1", "configPath": "labels.yaml"}
+    >>> upgraded = {"image": "gcr.io/kpt-fn/set-labels", "tag": "v0.2", "configPath": "labels.yaml"}
+    >>> program_name(mirrored)
+    'set-labels'
+    >>> differs_only_in_version(mirrored, upgraded)
+    True
+
+The merge key keeps the registry, so a later pass has to match these two:
+
+    >>> key_by_image(upgraded).pairs
+    (('image', 'gcr.io/kpt-fn/set-labels'),)
+"""
 
 from __future__ import annotations
 
@@ -30,22 +45,23 @@ _VERSION: Final = fields_with_role("version")
 def choose_function_merge_key(
     kptfiles: Sides[MaybeValue], *, knows_variants: bool = True
 ) -> KeyOf | None:
-    """Return the merge key that fits all functions of the three Kptfiles, if any."""
+    """Return the merge key that fits all functions of the three Kptfiles, if any.
+
+    knows_variants: the names that Porch gives a PackageVariant's functions do not count as names.
+    """
     function_lists = [
         pipeline_functions(kptfile, section) for kptfile in kptfiles for section in SECTIONS
     ]
     functions = list(chain.from_iterable(function_lists))
-    if all(key_by_name(function) for function in functions):
-        return key_by_name if _is_unique_function_key(key_by_name, function_lists) else None
-    has_names = any(
-        key_by_name(f) and not (knows_variants and is_package_variant_function(f))
-        for f in functions
-    )
-    return (
-        key_by_image
-        if not has_names and _is_unique_function_key(key_by_image, function_lists)
-        else None
-    )
+    named = [function for function in functions if key_by_name(function)]
+    key_of: KeyOf
+    if len(named) == len(functions):
+        key_of = key_by_name
+    elif not named or (knows_variants and all(map(is_package_variant_function, named))):
+        key_of = key_by_image
+    else:  # a function that one side named could not be found by either key
+        return None
+    return key_of if _is_unique_function_key(key_of, function_lists) else None
 
 
 def _is_unique_function_key(key_of: KeyOf, function_lists: Iterable[list[Value]]) -> bool:
@@ -72,27 +88,29 @@ def key_by_name_or_image(function: Value) -> Keyed | None:
 
 
 def function_short_name(function: Value) -> str:
-    """Return a function's name, or else the final path component of its image or command."""
-    if not isinstance(function, dict):
-        return ""
+    """Return the `function` of a report: the name, else the last part of the image or command."""
     key = key_by_name_or_image(function)
     if key is None:
         return ""
-    kind, text = key.pairs[0]
-    if kind == "exec":
-        text = (text.split() or [""])[0]
-    return text if kind == "name" else text.rpartition("/")[2]
+    field, text = key.pairs[0]
+    if field == "name":
+        return text
+    if field == "exec":
+        text = next(iter(text.split()), "")  # without the arguments
+    return text.rpartition("/")[2]
 
 
-def program_name(function: Value) -> str:
-    """Return what a function runs: its command, or its image without registry and version."""
+def program_name(function: Value) -> str | None:
+    """Return what a function runs: its image without registry and version, else its command."""
     if not isinstance(function, dict):
-        return ""
-    return (
-        function_short_name({"image": function["image"]})
-        if "image" in function
-        else str(function.get("exec", ""))
-    )
+        return None
+    if "image" in function:
+        return _bare_image(function["image"]) or None
+    return str(function.get("exec", "")) or None
+
+
+def _bare_image(image: Value) -> str:
+    return function_short_name({"image": image})
 
 
 def unversioned_function(function: Value) -> Value:
@@ -100,7 +118,7 @@ def unversioned_function(function: Value) -> Value:
     if not isinstance(function, dict) or "image" not in function:
         return function
     fields = {key: value for key, value in function.items() if key not in _VERSION}
-    return {**fields, "image": program_name(function)}
+    return {**fields, "image": _bare_image(function["image"])}
 
 
 def unversioned_function_key(function: Value) -> Hashable:
@@ -124,18 +142,40 @@ def config_and_selector_key(function: Value) -> Hashable:
 
 
 def may_be_replacement(old: Value, new: Value, original: list[Value]) -> bool:
-    """Heuristic: return whether `new` may be a different step that took the place of `old`."""
-    if program_name(old).split()[:1] != program_name(new).split()[:1]:
+    """Heuristic: return whether `new` may be a different step that took the place of `old`.
+
+    An edit of `old` by the other side must then not be carried into it without a warning.
+
+    >>> old = {"image": "set-labels:v1", "configMap": {"team": "a"}}
+    >>> may_be_replacement(old, {"image": "set-labels:v2", "configMap": {"team": "b"}}, [old])
+    False
+    >>> may_be_replacement(old, {"image": "set-labels:v1", "configMap": {"tier": "b"}}, [old])
+    True
+    """
+    if _executable(old) != _executable(new):
         return True
-    if key_by_name(old) and key_by_name(new):
-        return key_by_name(old) != key_by_name(new)
+    old_name, new_name = key_by_name(old), key_by_name(new)
+    if old_name and new_name:
+        return old_name != new_name
+
     has_other_file = program_and_config_key(old) != program_and_config_key(new)
     if is_config_driven_function(old):
+        # A `search-replace` that writes another value is an edit; for another field, a new step.
         return has_other_file or _inline_selection(old) != _inline_selection(new)
+
     before, after = _inline_config(old), _inline_config(new)
-    if [*map(program_name, original)].count(program_name(old)) > 1:
+    is_repeated = [*map(program_name, original)].count(program_name(old)) > 1
+    if is_repeated:  # only its config distinguishes it from the other runs of the program
         return has_other_file or before != after
+
+    # The only `set-labels` is the same step, even with a new file, unless no key is left of it.
     return bool(before and after) and before.keys().isdisjoint(after)
+
+
+def _executable(function: Value) -> str | None:
+    """Return the program without the arguments of a command."""
+    words = (program_name(function) or "").split()
+    return words[0] if words else None
 
 
 def _inline_config(function: Value) -> dict[Value, Value]:
@@ -144,6 +184,7 @@ def _inline_config(function: Value) -> dict[Value, Value]:
 
 
 def _inline_selection(function: Value) -> Hashable:
+    """Return the config keys that select fields, such as `by-path` of `search-replace`."""
     selecting = (row["selecting"] for row in _config_driven_function_rules(function))
     return _select_fields(_inline_config(function), chain.from_iterable(selecting))
 
@@ -154,11 +195,8 @@ def is_config_driven_function(function: Value) -> bool:
 
 
 def _config_driven_function_rules(function: Value) -> list[profiles.Row]:
-    return [
-        r
-        for r in profiles.rows("pipeline_edits", "generic")
-        if r["image"] == program_name(function)
-    ]
+    program = program_name(function)
+    return [row for row in profiles.rows("pipeline_edits", "generic") if row["image"] == program]
 
 
 def _select_fields(value: MaybeValue, names: Iterable[str]) -> Hashable:
@@ -168,13 +206,14 @@ def _select_fields(value: MaybeValue, names: Iterable[str]) -> Hashable:
 
 
 def function_similarity(a: Value, b: Value) -> float:
-    """Score two functions by name, else by image, then by config."""
+    """Return how likely two functions are one step, from 0 to 1."""
     name_a, name_b = key_by_name(a), key_by_name(b)
     if name_a and name_b:
-        return 1.0 if name_a == name_b else 0.0
+        return float(name_a == name_b)
     image_a, image_b = key_by_image(a), key_by_image(b)
-    if image_a is None or image_b is None:
+    if image_a is None or image_b is None:  # malformed, so only the content is left to compare
         return similarity(a, b)
-    if image_a == image_b:
+    if image_a == image_b:  # always similar enough to match; the config ranks several candidates
         return SIMILAR_ITEM + (1 - SIMILAR_ITEM) * similarity(a, b)
-    return similarity(a, b) if function_short_name(a) == function_short_name(b) else 0.0
+    may_be_mirrored = function_short_name(a) == function_short_name(b)
+    return similarity(a, b) if may_be_mirrored else 0.0

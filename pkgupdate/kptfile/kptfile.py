@@ -29,7 +29,7 @@ from pkgupdate.document.nodes import Alias, Node, Scalar
 from pkgupdate.document.nodes import Mapping as MappingNode
 from pkgupdate.document.nodes import Sequence as ListNode
 from pkgupdate.document.parse import find_invalid_whitespace, too_large_error
-from pkgupdate.document.values import MaybeValue, Typed, Value
+from pkgupdate.document.values import MISSING, MaybeValue, Typed, Value
 from pkgupdate.errors import DocumentError, Location, PackageError
 from pkgupdate.field_paths import Path
 from pkgupdate.kptfile import KPTFILE
@@ -396,6 +396,11 @@ def git_section_fields(data: MaybeValue, section: str) -> dict[Value, Value]:
     fields = data.get(section) if isinstance(data, dict) else None
     git = fields.get("git") if isinstance(fields, dict) else None
     return git if isinstance(git, dict) else {}
+
+
+def kptfile_status(data: MaybeValue) -> MaybeValue:
+    """Return the raw `status`."""
+    return data.get("status", MISSING) if isinstance(data, dict) else MISSING
 
 
 def without_fields(data: Value, fields: Sequence[Path] = OWN_FIELDS) -> Value:

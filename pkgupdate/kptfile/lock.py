@@ -3,6 +3,13 @@
 `upstream.git`, `upstream.type` and `upstreamLock` form one atomic value, the pin: one side's commit
 with the other's ref was never fetched. The pin is decided first and copied into all three versions,
 so the field merge leaves it alone.
+
+    the two branches                                 the pin that wins
+    only one updated                                 that one's
+    updated to v2 and to v3, which descends from it  v3
+    updated a chart to 1.2.0 and to 1.10.0           1.10.0: without commits, the higher version
+    updated to diverged commits                      none, so it is a conflict
+    one also moved to another repository             none
 """
 
 from __future__ import annotations
@@ -20,6 +27,7 @@ from pkgupdate.kptfile.kptfile import (
     STATUS,
     Kptfile,
     LockSection,
+    kptfile_status,
     normalized_source,
     read_kptfile,
 )
@@ -61,7 +69,9 @@ def side_with_newer_lock(sides: Sides[Document], is_ancestor: IsAncestor) -> Win
         return side_with_higher_version(upstream.ref, local.ref)
     if is_ancestor(local.repo, local.commit, upstream.commit):
         return "upstream"
-    return "local" if is_ancestor(local.repo, upstream.commit, local.commit) else None
+    if is_ancestor(local.repo, upstream.commit, local.commit):
+        return "local"
+    return None
 
 
 def side_with_higher_version(upstream: str, local: str) -> Winner | None:
@@ -69,7 +79,9 @@ def side_with_higher_version(upstream: str, local: str) -> Winner | None:
     from pkgupdate.upstream.versions import higher_version
 
     higher = higher_version(upstream, local)
-    return None if higher is None else "local" if higher == local else "upstream"
+    if higher is None:  # they cannot be compared
+        return None
+    return "local" if higher == local else "upstream"
 
 
 def copy_pinned_upstream(target: Document, source: Document) -> str:
@@ -79,9 +91,10 @@ def copy_pinned_upstream(target: Document, source: Document) -> str:
     if wanted == _source_annotations(target) or not isinstance(target.root, Mapping):
         return text
     kptfile = read_kptfile(text.encode(), target.name)
-    return set_tracking(
-        kptfile, kptfile.tracking | dict.fromkeys(SOURCE_KEYS, "") | wanted
-    ).decode()
+    without_source = {
+        key: value for key, value in kptfile.tracking.items() if key not in SOURCE_KEYS
+    }
+    return set_tracking(kptfile, without_source | wanted).decode()
 
 
 def _source_annotations(document: Document) -> dict[str, str]:
@@ -94,9 +107,7 @@ def _source_annotations(document: Document) -> dict[str, str]:
 
 def copy_upstream_status(sides: Sides[Document]) -> Sides[Document]:
     """Copy `status` to the local side if only upstream changed it; the merge skips that field."""
-    status = sides.map(
-        lambda d: d.data.get(str(STATUS[0]), MISSING) if isinstance(d.data, dict) else MISSING
-    )
+    status = sides.map(lambda document: kptfile_status(document.data))
     outcome = decide_three_way(*status)
     if outcome is None or outcome.kind is not Kind.APPLIED:
         return sides
@@ -116,7 +127,8 @@ def lock_line_ranges(document: Document) -> list[tuple[int, int]]:
             continue
         start = document.text.count("\n", 0, entry.key.start)
         end = document.text.count("\n", 0, entry.value.end) + 1
-        if spans and not document.text.split("\n")[spans[-1][1] : start]:
+        is_adjacent = spans and start <= spans[-1][1]
+        if is_adjacent:
             spans[-1] = (spans[-1][0], end)
         else:
             spans.append((start, end))

@@ -1,6 +1,14 @@
 """Merge a Kptfile: its own fields, its status, and the upstream ref of a subpackage.
 
-`pipeline.py` merges the function lists.
+`pipeline.py` merges the function lists. Some fields describe this copy, not the package:
+
+    field                      in the updated package           in a subpackage
+    name, namespace            local                            merged
+    upstream, upstreamLock     local; the update sets them      merged, but local if both changed
+    inventory                  local                            local in a fork, merged in a branch
+    status                     local                            local if local changed it
+
+A local `status` still gets the conditions that upstream added, such as one for a readiness gate.
 """
 
 from __future__ import annotations
@@ -14,7 +22,13 @@ from pkgupdate.kptfile import RENDERED
 from pkgupdate.kptfile.absent_lists import absent_local_lists, merge_absent_lists
 from pkgupdate.kptfile.function_identity import choose_function_merge_key
 from pkgupdate.kptfile.functions import CONFIG_FIELDS, FUNCTION_LISTS, SECTIONS
-from pkgupdate.kptfile.kptfile import FOLLOWED, OWN_FIELDS, STATUS, git_section_fields
+from pkgupdate.kptfile.kptfile import (
+    FOLLOWED,
+    OWN_FIELDS,
+    STATUS,
+    git_section_fields,
+    kptfile_status,
+)
 from pkgupdate.kptfile.pipeline import FUNCTIONS, merge_function_list
 from pkgupdate.merge.decisions import Decision, Place, Rule
 from pkgupdate.merge.judge import Case, Restriction, Verdict, pick_winner
@@ -61,11 +75,11 @@ def kptfile_merge_decisions(
     data = sides.map(lambda document: MISSING if document is None else document.data)
     key_of = choose_function_merge_key(data, knows_variants=policy.refinements.pairs_items)
     diverged = None if is_root else _kept_upstream_ref(data, place, policy)
-    own = OWN_FIELDS if is_root else _locally_changed_status_paths(data)
-    if is_fork:
-        own = (*own, ("inventory",))
+    own = _own_fields(data, is_root=is_root, is_fork=is_fork)
+    if diverged is not None:  # the lock belongs to the ref
+        own += FOLLOWED
+    ignored = _ignored_paths(own, data, policy)
     absent = absent_local_lists(sides) if policy.refinements.empties_pipelines else []
-    ignored = _ignored_paths(own if diverged is None else (*own, *FOLLOWED), data, policy)
     walk = DocumentMerge(
         sides,
         place,
@@ -79,9 +93,21 @@ def kptfile_merge_decisions(
         walk.record.add_verdict(diverged)
     for gap in absent:
         merge_absent_lists(walk.record, gap, key_of)
-    return walk.merge_document_tree(
-        _KPTFILE if policy.refinements.matches_condition_types else _WITHOUT_TYPES
-    )
+    schema = _KPTFILE if policy.refinements.matches_condition_types else _WITHOUT_TYPES
+    return walk.merge_document_tree(schema)
+
+
+def _own_fields(kptfiles: Sides[MaybeValue], *, is_root: bool, is_fork: bool) -> tuple[Path, ...]:
+    """Return the fields that keep their local value."""
+    if is_root:
+        return OWN_FIELDS
+    own: list[Path] = []
+    status = kptfiles.map(kptfile_status)
+    if status.local != status.original:  # a tool wrote it for this copy
+        own.append(STATUS)
+    if is_fork:  # two forks must not prune each other's resources
+        own.append(("inventory",))
+    return tuple(own)
 
 
 def _kept_upstream_ref(data: Sides[MaybeValue], place: Place, policy: Policy) -> Verdict | None:
@@ -92,8 +118,12 @@ def _kept_upstream_ref(data: Sides[MaybeValue], place: Place, policy: Policy) ->
 
 def _config_paths(function: MaybeValue, key_of: KeyOf | None) -> frozenset[Path]:
     """Return the paths at which a function's config can be; none if it has no key."""
-    key = key_of(function) if key_of and not isinstance(function, Missing) else None
-    return frozenset((*path, key, f) for path in FUNCTION_LISTS for f in CONFIG_FIELDS if key)
+    if key_of is None or isinstance(function, Missing):
+        return frozenset()
+    key = key_of(function)
+    if key is None:
+        return frozenset()
+    return frozenset((*path, key, field) for path in FUNCTION_LISTS for field in CONFIG_FIELDS)
 
 
 def decide_upstream_ref(
@@ -110,18 +140,8 @@ def decide_upstream_ref(
     return pick_winner(outcome._replace(winner="local"), policy, case, at)
 
 
-def _locally_changed_status_paths(kptfiles: Sides[MaybeValue]) -> tuple[Path, ...]:
-    """Return the path of `status` if a tool changed it locally."""
-    original, _, local = kptfiles.map(_kptfile_status)
-    return () if original == local else (STATUS,)
-
-
-def _kptfile_status(kptfile: MaybeValue) -> MaybeValue:
-    return kptfile.get("status", MISSING) if isinstance(kptfile, dict) else MISSING
-
-
 def _status_conditions(kptfile: MaybeValue) -> list[Value]:
-    status = _kptfile_status(kptfile)
+    status = kptfile_status(kptfile)
     conditions = status.get("conditions") if isinstance(status, dict) else None
     return conditions if isinstance(conditions, list) else []
 
@@ -130,15 +150,14 @@ def _ignored_paths(
     own: tuple[Path, ...], kptfiles: Sides[MaybeValue], policy: Policy
 ) -> frozenset[Path]:
     """Return the paths to skip: `own`, except for status conditions that upstream added."""
+    outside_status = frozenset(own) - {STATUS}
+    if STATUS not in own or _upstream_adds_first_conditions(kptfiles):
+        return outside_status
     conditions = kptfiles.map(_status_conditions)
-    if _upstream_adds_first_conditions(kptfiles):
-        return frozenset(own) - {STATUS}
-    are_keyed = (
-        policy.refinements.matches_condition_types and conditions.upstream and conditions.local
-    )
-    if STATUS not in own or not are_keyed:
-        return frozenset(own)
-    return frozenset(own) - {STATUS} | _known_status_paths(kptfiles)
+    both_have_conditions = conditions.upstream and conditions.local
+    if both_have_conditions and policy.refinements.matches_condition_types:
+        return outside_status | _known_status_paths(kptfiles)
+    return frozenset(own)
 
 
 def _known_status_paths(kptfiles: Sides[MaybeValue]) -> set[Path]:
@@ -147,7 +166,7 @@ def _known_status_paths(kptfiles: Sides[MaybeValue]) -> set[Path]:
     known = {RENDERED} | _condition_types(conditions.original) | _condition_types(conditions.local)
     fields = {
         key_text(key)
-        for status in kptfiles.map(_kptfile_status)
+        for status in kptfiles.map(kptfile_status)
         if isinstance(status, dict)
         for key in status
     }
@@ -157,14 +176,12 @@ def _known_status_paths(kptfiles: Sides[MaybeValue]) -> set[Path]:
 
 def _upstream_adds_first_conditions(kptfiles: Sides[MaybeValue]) -> bool:
     """Return whether upstream alone has a status, and it holds only conditions of the package."""
-    original, upstream, local = kptfiles.map(_kptfile_status)
-    return (
-        original is MISSING
-        and local is MISSING
-        and isinstance(upstream, dict)
-        and list(upstream) == ["conditions"]
-        and RENDERED not in _condition_types(_status_conditions(kptfiles.upstream))
-    )
+    original, upstream, local = kptfiles.map(kptfile_status)
+    is_new = original is MISSING and local is MISSING
+    has_only_conditions = isinstance(upstream, dict) and list(upstream) == ["conditions"]
+    # `Rendered` is about upstream's own copy, and would be false of this one.
+    records_a_render = RENDERED in _condition_types(_status_conditions(kptfiles.upstream))
+    return is_new and has_only_conditions and not records_a_render
 
 
 def _condition_types(conditions: list[Value]) -> set[str]:

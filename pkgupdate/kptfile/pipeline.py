@@ -1,15 +1,31 @@
 """Merge one function list of a Kptfile's pipeline. docs/pipeline.md has an example per strategy.
 
 `choose_strategy` picks the first `PipelineStrategy` that applies, and `merge_functions` runs it.
+Here two unnamed steps have one image, so there is no merge key, and upstream edits the second:
+
+    >>> def labels(**config):
+    ...     return {"image": "set-labels:v1", "configMap": config}
+    >>> original = [labels(team="a"), labels(tier="1")]
+    >>> upstream = [labels(team="a"), labels(tier="2")]
+    >>> def strategy(local):
+    ...     lists = Sides(original, upstream, local)
+    ...     return choose_strategy(None, lists, Policy(), can_align=False)
+    >>> strategy(local=[labels(team="b"), labels(tier="1")]).value
+    'position'
+    >>> strategy(local=[labels(tier="1"), labels(team="a")]).value  # only moved
+    'align'
+    >>> strategy(local=[*original, labels(zone="x")]).value
+    'replace'
+
 The functions that Porch prepends for a PackageVariant affect no choice, and always stay.
 """
 
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Callable, Hashable
+from collections.abc import Callable, Hashable, Iterator
 from enum import StrEnum
-from itertools import permutations, product
+from itertools import permutations
 from typing import Final
 
 from pkgupdate.document.values import Value
@@ -37,7 +53,7 @@ from pkgupdate.kptfile.function_identity import (
 from pkgupdate.kptfile.functions import STEP_FIELDS, is_package_variant_function
 from pkgupdate.kptfile.replacement import replace_function_list
 from pkgupdate.matching.engine import Evidence, Pass
-from pkgupdate.merge.decisions import Rule
+from pkgupdate.merge.decisions import Decision, Rule
 from pkgupdate.merge.judge import Allowed, Restriction
 from pkgupdate.merge.match.item_names import KeyOf, key_by_name
 from pkgupdate.merge.match.lists import (
@@ -108,7 +124,10 @@ def merge_function_list(
 def choose_strategy(
     key_of: KeyOf | None, items: Items, policy: Policy, *, can_align: bool
 ) -> PipelineStrategy:
-    """Return the first strategy that applies to three function lists."""
+    """Return the first strategy that applies to three function lists.
+
+    can_align: the list must not be replaced, for example because it has a protected function.
+    """
     if key_of is not None:
         return PipelineStrategy.BY_NAME if key_of is key_by_name else PipelineStrategy.BY_IMAGE
     if policy.pipeline_fallback == "align":
@@ -117,15 +136,16 @@ def choose_strategy(
         shared = _without_local_variant_functions(items)
         if _keeps_function_order(shared):
             return PipelineStrategy.BY_POSITION
-        if (
-            can_align
-            or not ambiguous_programs(shared)
-            or local_only_moved_or_changed_images(shared)
-        ):
+        if can_align or not _alignment_may_misplace_an_edit(shared):
             return PipelineStrategy.ALIGN
     original, upstream, local = items
     both_changed = upstream != local and original not in (upstream, local)
     return PipelineStrategy.REPLACE if both_changed else PipelineStrategy.ALIGN
+
+
+def _alignment_may_misplace_an_edit(items: Items) -> bool:
+    """A new position, registry or version suits any step, so a wrong match loses nothing there."""
+    return bool(ambiguous_programs(items)) and not local_only_moved_or_changed_images(items)
 
 
 def merge_functions(
@@ -139,32 +159,32 @@ def merge_functions(
     items, record = sides.map(list_items), merge.record
     is_refined = merge.policy.refinements.pairs_items
     if strategy is PipelineStrategy.REPLACE:
-        replace_function_list(
-            record,
-            sides,
-            path,
-            matching,
-            _local_package_variant_functions(items) if is_refined else [],
-        )
+        kept = _local_package_variant_functions(items) if is_refined else []
+        replace_function_list(record, sides, path, matching, kept)
         return
     first = len(record.decisions)
     if is_refined:
-        matching = join_same_additions(
-            matching, items, by_image=strategy is PipelineStrategy.BY_IMAGE
-        )
+        by_image = strategy is PipelineStrategy.BY_IMAGE
+        matching = join_same_additions(matching, items, by_image=by_image)
         matching = separate_unrelated_additions(merge, matching, items, path)
         matching = _mark_replacements_as_guesses(merge, matching, items, path)
         report_functions_added_twice(record, matching, items, path)
         _discount_new_images_of_deleted_functions(merge, matching, items, path)
     merge.merge_items(sides, path, FUNCTIONS, matching, key_by_name_or_image, is_sequence=True)
-    names = dict(
-        zip(matching.segments, (_function_name(row, items) for row in matching.rows), strict=True)
-    )
-    for i, decision in enumerate(record.decisions[first:], first):
-        if len(decision.path) > len(path):
-            record.decisions[i] = decision._replace(
-                function=names.get(decision.path[len(path)], "")
-            )
+    record.decisions[first:] = _with_function_names(record.decisions[first:], matching, items, path)
+
+
+def _with_function_names(
+    decisions: list[Decision], matching: ListMatching, items: Items, path: Path
+) -> Iterator[Decision]:
+    """A path may have only a function's position, so reports also need its name."""
+    rows = matching.rows_by_segment()
+    for decision in decisions:
+        is_about_one_function = len(decision.path) > len(path)
+        if is_about_one_function and (row := rows.get(decision.path[len(path)])):
+            yield decision._replace(function=_function_name(row, items))
+        else:
+            yield decision
 
 
 def _local_package_variant_functions(items: Items) -> list[Value]:
@@ -209,79 +229,95 @@ def _may_be_reordered(before: list[Value], after: list[Value]) -> bool:
 
 def local_only_moved_or_changed_images(items: Items) -> bool:
     """Return whether local has exactly the original functions, whatever their order and version."""
-    return Counter(map(unversioned_function_key, items.local)) == Counter(
-        map(unversioned_function_key, items.original)
-    )
+    original, _, local = items.map(lambda side: Counter(map(unversioned_function_key, side)))
+    return local == original
 
 
 def match_functions(strategy: PipelineStrategy, sides: SlotSides, policy: Policy) -> ListMatching:
     """Return the functions that correspond. A replacement needs them for its report."""
     items, refinements = sides.map(list_items), policy.refinements
     if strategy is PipelineStrategy.BY_NAME and (named := match_by_key(items, key_by_name)):
-        return (
-            join_renamed_items(named, items, sides, ["name"])
-            if refinements.follows_contents
-            else named
-        )
-    if strategy is PipelineStrategy.BY_IMAGE and (found := match_by_key(items, key_by_image)):
-        return join_matching_rows(
-            found, items, IMAGE_PASSES[: 2 if refinements.splits_images else 1]
-        )
+        if refinements.follows_contents:
+            return join_renamed_items(named, items, sides, ["name"])
+        return named
+    if strategy is PipelineStrategy.BY_IMAGE and (by_image := match_by_key(items, key_by_image)):
+        # The second pass also matches edited steps, whose image must then be merged by its parts.
+        passes = IMAGE_PASSES if refinements.splits_images else IMAGE_PASSES[:1]
+        return join_matching_rows(by_image, items, passes)
     if strategy is PipelineStrategy.BY_POSITION:
         return _match_by_position(items)
-    by_config = refinements.pairs_items and policy.pipeline_fallback != "align"
-    shared = _without_local_variant_functions(items)
-    return align_functions(items, programs_identified_by_config(shared) if by_config else set())
+    if refinements.pairs_items and policy.pipeline_fallback != "align":
+        shared = _without_local_variant_functions(items)
+        return align_functions(items, programs_identified_by_config(shared))
+    return align_functions(items, set())
 
 
 def _match_by_position(items: Items) -> ListMatching:
     variants = _local_package_variant_functions(items)
-    shared = [k for k, function in enumerate(items.local) if function not in variants]
-    rows: list[Row] = [Sides(i, i, k) for i, k in enumerate(shared)]
-    rows += (Sides(None, None, k) for k in range(len(items.local)) if k not in shared)
+    shared = [index for index, function in enumerate(items.local) if function not in variants]
+    only_local = [index for index in range(len(items.local)) if index not in shared]
+    rows: list[Row] = [Sides(position, position, index) for position, index in enumerate(shared)]
+    rows += (Sides(None, None, index) for index in only_local)
     return ListMatching(rows, []).addressed_by_position()
 
 
 def _mark_replacements_as_guesses(
     merge: DocumentMerge, matching: ListMatching, items: Items, path: Path
 ) -> ListMatching:
-    """Mark a match as a guess if it may carry one side's edit into the other side's new step.
-
-    A new registry or version suits any step of that program, so it does not count as an edit.
-    """
-    evidence, key = dict(matching.evidence), unversioned_function_key
-    rows = zip(matching.segments, matching.rows, strict=True)
-    for (segment, row), (side, other) in product(rows, permutations((UPSTREAM, LOCAL))):
-        functions = [None if i is None else s[i] for s, i in zip(items, row, strict=True)]
-        old, new, edited = functions[0], functions[side], functions[other]
-        if old is None or new is None or not may_be_replacement(old, new, items.original):
-            continue
-        if edited is not None and key(edited) in (key(old), key(new)):
-            continue
-        if key_by_name(old) and not merge.policy.guesses:  # two steps cannot share a name
-            merge.treat_as_atomic((*path, segment))
-        else:
-            evidence[side, row[side]] = Evidence("function-replaced", "heuristic")
+    """Mark a match as a guess if it may carry one side's edit into the other side's new step."""
+    evidence = dict(matching.evidence)
+    for segment, row in matching.rows_by_segment().items():
+        versions = _versions(row, items)
+        for side, other_side in permutations((UPSTREAM, LOCAL)):
+            old, new = versions.original, versions[side]
+            if old is None or new is None or not may_be_replacement(old, new, items.original):
+                continue
+            if _has_no_edit_to_carry(versions[other_side], old, new):
+                continue
+            # Without guesses, the two would become separate steps, which cannot share a name.
+            if key_by_name(old) and not merge.policy.guesses:
+                merge.treat_as_atomic((*path, segment))
+            else:
+                evidence[side, row[side]] = Evidence("function-replaced", "heuristic")
     return matching._replace(evidence=evidence)
+
+
+def _has_no_edit_to_carry(function: Value | None, old: Value, new: Value) -> bool:
+    """A new registry or version suits any step of that program, so it does not count as an edit."""
+    if function is None:  # the deletion of the old step would delete the new one
+        return False
+    return unversioned_function_key(function) in map(unversioned_function_key, (old, new))
 
 
 def _discount_new_images_of_deleted_functions(
     merge: DocumentMerge, matching: ListMatching, items: Items, path: Path
 ) -> None:
     """Let a local deletion stand if upstream changed only the function's registry or version."""
-    for segment, (i, j, k) in zip(matching.segments, matching.rows, strict=True):
-        if i is None or j is None or k is not None:
-            continue
-        if differs_only_in_version(items.original[i], items.upstream[j]):
+    for segment, row in matching.rows_by_segment().items():
+        original, upstream, local = _versions(row, items)
+        if original is None or upstream is None or local is not None:
+            continue  # not a deletion by local alone
+        if differs_only_in_version(original, upstream):
             merge.discount_upstream_edit((*path, segment))
 
 
 def _function_name(row: Row, items: Items) -> str:
     """Return the short name of a row's function, preferring the local one."""
-    return function_short_name(
-        [side[i] for side, i in zip(items, row, strict=True) if i is not None][-1]
-    )
+    present = [function for function in _versions(row, items) if function is not None]
+    return function_short_name(present[-1])
+
+
+def _versions(row: Row, items: Items) -> Sides[Value | None]:
+    """Return the function of each side; None where a side lacks it."""
+    pairs = zip(items, row, strict=True)
+    return Sides(*(None if index is None else side[index] for side, index in pairs))
 
 
 def _key_if_has_image(key: Callable[[Value], Hashable]) -> Callable[[Value], Hashable | None]:
-    return lambda f: key(f) or None if isinstance(f, dict) and "image" in f else None
+    """Restrict a key to functions with an image: a command has no registry that could change."""
+
+    def key_of_image(function: Value) -> Hashable | None:
+        has_image = isinstance(function, dict) and "image" in function
+        return (key(function) or None) if has_image else None
+
+    return key_of_image

@@ -59,6 +59,14 @@ class ListMatching(NamedTuple):
     """Flags that one side deleted while the other changed their value."""
     respelled: tuple[SplitFlag, ...] = ()
 
+    def rows_by_segment(self) -> dict[Segment, Row]:
+        """Return the rows as a new dictionary, in their order."""
+        return dict(zip(self.segments, self.rows, strict=True))
+
+    def with_rows(self, rows: Mapping[Segment, Row]) -> ListMatching:
+        """Return the matching with other rows."""
+        return self._replace(rows=[*rows.values()], segments=[*rows])
+
     def one_side_replaced_backends(self, path: Path) -> bool:
         """Return whether one side replaced all backends of a list while the other added some."""
         old = [row for row in self.rows if row.original is not None]

@@ -141,4 +141,4 @@ def mutator_names(index: ReferenceIndex, kptfile: str) -> set[str]:
         mutators += pipeline_functions(manifest.value, "mutators")
     from pkgupdate.kptfile.function_identity import program_name
 
-    return {program_name(function) for function in mutators}
+    return {program_name(function) or "" for function in mutators}
