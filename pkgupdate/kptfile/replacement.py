@@ -5,7 +5,7 @@ and upstream's `a B`, in which `b` is edited:
 
     local    result    collision                   choosing `local` gives
     a b c    a B       c is lost                   a B c
-    A b      a B       A, the edit of a, is lost   A B
+    A b c    a B       the edit A and c are lost   A B c
     b        a B       a is restored               B
     b a c    a B       the order and c are lost    b a c
 """

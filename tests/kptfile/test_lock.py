@@ -1,0 +1,97 @@
+"""Which branch's `upstream` and `upstreamLock` win, and how they are copied."""
+
+import pytest
+
+from pkgupdate.document.document import Document
+from pkgupdate.kptfile.lock import (
+    copy_pinned_upstream,
+    copy_upstream_status,
+    lock_line_ranges,
+    pinned_upstream,
+    side_with_newer_lock,
+)
+from pkgupdate.merge.sides import Sides
+from tests.support.locked_kptfiles import HEAD, OLD, OURS, TAIL, THEIRS, chart, kptfile
+
+
+def newer(older: str, later: str) -> bool:
+    return older < later
+
+
+@pytest.mark.parametrize(
+    ("original", "theirs", "ours", "winner"),
+    [
+        (OLD, OLD, OLD, "local"),
+        (OLD, THEIRS, OLD, "upstream"),
+        (OLD, OLD, OURS, "local"),
+        (OLD, OURS, OURS, "local"),
+        (OLD, THEIRS, OURS, "upstream"),
+        (OLD, OURS, THEIRS, "local"),
+        (OLD, kptfile("v3", "c" * 40, repo="https://example.com/other"), OURS, None),
+        (OLD, HEAD, OURS, None),
+        (OLD, kptfile("v3", "b" * 40), OURS, None),
+        (HEAD, THEIRS, OURS, "upstream"),
+    ],
+)
+def test_later_lock_wins(original: str, theirs: str, ours: str, winner: str | None) -> None:
+    sides = Sides(Document(original), Document(theirs), Document(ours))
+    assert side_with_newer_lock(sides, lambda _, older, later: newer(older, later)) == winner
+
+
+def test_locks_of_unknown_order_collide() -> None:
+    sides = Sides(Document(OLD), Document(THEIRS), Document(OURS))
+    assert side_with_newer_lock(sides, lambda *_: False) is None
+
+
+@pytest.mark.parametrize(
+    "target",
+    [
+        OLD,
+        kptfile("v1", "a" * 40, extra="  updateStrategy: fast-forward\n"),
+        HEAD + TAIL,
+        HEAD + "upstream:\n  updateStrategy: fast-forward\n" + TAIL,
+    ],
+)
+def test_upstream_and_lock_come_from_the_same_branch(target: str) -> None:
+    source = kptfile("v3", "c" * 40, extra="  updateStrategy: resource-merge\n")
+    text = copy_pinned_upstream(Document(target), Document(source))
+    assert pinned_upstream(Document(text)) == pinned_upstream(Document(source))
+    if "updateStrategy" in target:
+        assert "fast-forward" in text and "resource-merge" not in text
+    gone = copy_pinned_upstream(Document(source), Document(HEAD + TAIL))
+    assert gone == HEAD + TAIL
+
+
+def test_line_spans_of_the_lock_sections_are_found() -> None:
+    assert lock_line_ranges(Document(OLD)) == [(4, 17)]
+    assert lock_line_ranges(Document(HEAD + "upstream: {}\n" + TAIL + "upstreamLock: {}\n")) == [
+        (4, 5),
+        (7, 8),
+    ]
+
+
+@pytest.mark.parametrize(
+    ("theirs", "ours", "winner"),
+    [("1.10.0", "1.2.0", "upstream"), ("1.2.0", "1.10.0", "local"), ("main", "1.2.0", None)],
+)
+def test_the_higher_version_of_a_chart_wins(theirs, ours, winner):
+    sides = Sides("1.0.0", theirs, ours).map(lambda version: Document(chart(version)))
+    assert side_with_newer_lock(sides, lambda *_: False) == winner
+
+
+def test_a_chart_is_pinned_by_its_annotations_alone():
+    own = "    pkgupdate.dev/where: prod\n"
+    old = chart("1.0.0") + "    pkgupdate.dev/digest: old\n" + own
+    text = copy_pinned_upstream(Document(old), Document(chart("2.0.0")))
+    assert text == chart("2.0.0") + own
+
+
+def test_a_pin_is_not_copied_into_a_file_that_is_no_map():
+    assert copy_pinned_upstream(Document("- a\n"), Document(chart("2.0.0"))) == "- a\n"
+    assert lock_line_ranges(Document("- a\n")) == []
+
+
+@pytest.mark.parametrize(("theirs", "ours", "result"), ["bab", "abb", "bcc"])
+def test_a_status_is_copied_only_if_the_other_branch_alone_changed_it(theirs, ours, result):
+    sides = Sides("a", theirs, ours).map(lambda x: Document(f"{HEAD}status: {{x: {x}}}\n"))
+    assert copy_upstream_status(sides).local.data["status"] == {"x": result}
