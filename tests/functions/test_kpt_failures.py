@@ -1,0 +1,65 @@
+"""A function that kpt could not start may be skipped or substituted. One that failed may not."""
+
+import pytest
+
+from pkgupdate.errors import PackageError
+from pkgupdate.functions.kpt_render import RenderSettings, run_pipelines
+from tests.support.function_runs import (
+    LABEL_STEP,
+    kptfile_with,
+    krm_resource,
+    render_error,
+    tree_of,
+)
+
+FILES = {
+    "Kptfile": kptfile_with(LABEL_STEP | {"image": "set-labels:latest"}),
+    "a.yaml": krm_resource("a"),
+}
+EXACT = RenderSettings(substitutes_versions=False)
+
+
+@pytest.fixture
+def kpt(tmp_path, monkeypatch):
+    """The only place on PATH for a program named kpt."""
+    monkeypatch.setenv("PATH", str(tmp_path))
+    return tmp_path / "kpt"
+
+
+def install(kpt, function_exit_code):
+    kpt.write_text(f"#!/bin/sh\necho '  Exit code: {function_exit_code}' >&2\nexit 1\n")
+    kpt.chmod(0o755)
+
+
+def failure(settings):
+    with pytest.raises(PackageError) as caught:
+        run_pipelines(tree_of(FILES), settings)
+    return caught.value
+
+
+def test_a_missing_kpt_is_named(kpt):
+    assert "kpt is not available" in failure(EXACT).why
+
+
+def test_a_container_that_does_not_start_is_substituted_if_allowed(kpt, processes):
+    install(kpt, 125)
+    assert failure(EXACT).code == "render-failed"
+    rendering = run_pipelines(tree_of(FILES), RenderSettings())
+    assert rendering.substituted == {"set-labels:latest": "v0.2.1"}
+
+
+def test_a_function_that_ran_and_failed_is_neither_skipped_nor_substituted(kpt, processes):
+    install(kpt, 1)
+    assert failure(RenderSettings(best_effort=True)).code == "function-failed"
+
+
+@pytest.mark.parametrize("step", [{"image": "kubeval:v0.3"}, {"exec": "./check"}])
+def test_an_unknown_function_needs_kpt(step):
+    error = render_error({"Kptfile": kptfile_with(step)})
+    assert error.why == "it is not built in, and kpt is not available"
+
+
+def test_a_built_in_version_that_declines_a_step_is_not_tried_again_as_a_substitute():
+    error = render_error({"Kptfile": kptfile_with(LABEL_STEP | {"timeout": "5s"})})
+    assert "unknown field 'timeout'" in error.why
+    assert "cannot replace it" not in error.why
