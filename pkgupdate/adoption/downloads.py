@@ -2,6 +2,14 @@
 
 Renovate raises the image of a copy and nothing else. With the image's release as the base, a
 permission that upstream added meanwhile would look as if the team had removed it.
+
+The copy has the image of 1.4:
+
+    the rest of the copy                  the base
+    equals 1.4                            1.4, after one download
+    equals 1.2                            1.2, though 1.3 may fit no better than 1.4
+    fits 1.3 as well as 1.4               1.3, because the earlier base hides no change,
+                                          but 1.4 if the two differ only in their versions
 """
 
 from __future__ import annotations
@@ -21,7 +29,7 @@ class CopiedRelease(NamedTuple):
     """The best release. untried: the next earlier one, if the search had to stop before it."""
 
     version: str
-    untried: str = ""
+    untried: str | None = None
 
 
 def find_copied_release(
@@ -39,7 +47,7 @@ def find_copied_release(
     if best.is_exact:
         return CopiedRelease(best.version)
     hints = [version for version in releases[:-1] if version in in_history]
-    trying = ""
+    trying: str | None = None
     try:
         for trying in reversed(hints):
             best.compare(trying, download(trying))
@@ -51,7 +59,7 @@ def find_copied_release(
             if number == MAX_EARLIER_RELEASES:
                 # The copy is no older than its first commit shows.
                 is_bounded = any(version in in_history for version in releases)
-                return CopiedRelease(best.version, "" if is_bounded else trying)
+                return CopiedRelease(best.version, None if is_bounded else trying)
             fits_as_well = best.compare(trying, download(trying))
             misses = 0 if fits_as_well else misses + 1
     except UpstreamError:

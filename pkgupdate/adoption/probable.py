@@ -1,6 +1,16 @@
 """Heuristic: find the copies among the manifests that no package or proposal accounts for.
 
 This judges what is left at the end, so it does not matter which step dropped a file.
+
+    >>> manifests = {
+    ...     "keda/rbac/role.yaml": Traits({("ClusterRole", "keda")}, ""),
+    ...     "keda/deployment.yaml": Traits({("Deployment", "keda")}, ""),
+    ...     "shop/deployment.yaml": Traits({("Deployment", "shop")}, ""),
+    ... }
+    >>> for path, reason in probable_copies(manifests, left=set(manifests)).items():
+    ...     print(f"{path}: {reason}")
+    keda/deployment.yaml: a ClusterRole beside a workload
+    keda/rbac/role.yaml: a ClusterRole beside a workload
 """
 
 from __future__ import annotations
@@ -27,10 +37,7 @@ def probable_copies(manifests: Mapping[str, Traits], left: Set[str]) -> dict[str
     """Return those of the files `left` that are probably copies, each with the reason."""
     components: dict[str, dict[str, Set[str]]] = defaultdict(dict)
     for path, traits in manifests.items():
-        folder = posixpath.dirname(path)
-        is_part = posixpath.basename(folder) in profiles.names("upstreams", "part_folder")
-        component = posixpath.dirname(folder) if is_part else folder
-        components[component][path] = {kind for kind, _ in traits.keys}
+        components[_component_folder(path)][path] = {kind for kind, _ in traits.keys}
     reasons: dict[str, str] = {}
     for kinds in components.values():
         reasons.update(_left_roles(kinds, left))
@@ -50,6 +57,13 @@ def group_by_add_on(paths: Iterable[str], manifests: Mapping[str, Traits]) -> li
         main_keys = frozenset(key for key in keys if is_workload(key[0]) or key[0] == CRD_KIND)
         groups[main_keys or keys] += files
     return list(groups.values())
+
+
+def _component_folder(path: str) -> str:
+    """A folder such as `rbac` or `crds` is a part of the add-on in the folder above."""
+    folder = posixpath.dirname(path)
+    is_part = posixpath.basename(folder) in profiles.names("upstreams", "part_folder")
+    return posixpath.dirname(folder) if is_part else folder
 
 
 def _left_roles(kinds: Mapping[str, Set[str]], left: Set[str]) -> Iterator[tuple[str, str]]:

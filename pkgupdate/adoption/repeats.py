@@ -1,4 +1,16 @@
-"""Heuristic: separate files that hold the same copy several times, as one for each cluster."""
+"""Heuristic: separate files that hold the same copy several times, as one for each cluster.
+
+    >>> def read(path):
+    ...     name = posixpath.basename(path)
+    ...     return f"apiVersion: v1\\nkind: Service\\nmetadata:\\n  name: {name}\\n"
+    >>> [sorted(copy) for copy in separate_copies({"eu/a", "eu/b", "us/a", "us/b"}, read)]
+    [['eu/a', 'eu/b'], ['us/a', 'us/b']]
+
+Folders with different resources are parts of one copy:
+
+    >>> [sorted(copy) for copy in separate_copies({"crds/a", "rbac/b"}, read)]
+    [['crds/a', 'rbac/b']]
+"""
 
 from __future__ import annotations
 
@@ -18,12 +30,16 @@ def separate_copies(files: Set[str], read: Callable[[str], str]) -> list[frozens
     def subfolder(path: str) -> str:
         return posixpath.dirname(path).removeprefix(top).lstrip("/").partition("/")[0]
 
-    for copy_of in (subfolder, str):
+    def file_itself(path: str) -> str:
+        return path
+
+    for copy_of in (subfolder, file_itself):
         groups: dict[str, set[str]] = defaultdict(set)
         for path in sorted(files):
             groups[copy_of(path)].add(path)
         first, *others = groups.values()
         if others and all(is_repeat(map(read, first), map(read, other)) for other in others):
+            # A region's folder may again hold one copy for each cluster.
             return [copy for group in groups.values() for copy in separate_copies(group, read)]
     return [frozenset(files)]
 

@@ -2,6 +2,11 @@
 
 READMEs link to prerequisites, examples and further reading. Beside a link to MetalLB's
 installation, a folder mostly holds the team's own IPAddressPool.
+
+    beside a link to MetalLB's installation, a file with    supports the link
+    an IPAddressPool                                        no
+    a ClusterRole, and a workload with a `metallb` image    yes
+    a ClusterRole, and a workload with another image        no
 """
 
 from __future__ import annotations
@@ -34,12 +39,12 @@ _INSTALLED_KINDS: Final = frozenset((_CRD, "ClusterRole", "ClusterRoleBinding"))
 def supporting_files(source: Source, texts: Mapping[str, str]) -> frozenset[str]:
     """Return the files that install the project of an address, or that its chart rendered."""
     if source.kind == "chart":
-        name = posixpath.basename(source.address.rpartition("@")[0])
-        charts = {path: rendered_chart([text], None) for path, text in texts.items()}
-        return frozenset(path for path, chart in charts.items() if chart and chart.name == name)
+        return _rendered_by_chart(source, texts)
     project = _project_words(source)
+    if not project:
+        return frozenset()
     files, kinds = set(), set()
-    for path, text in texts.items() if project else ():
+    for path, text in texts.items():
         keys = resource_keys_in_text(text)
         kinds |= {kind for kind, _ in keys}
         names = [*container_images([text]), *(name for kind, name in keys if kind == _CRD)]
@@ -47,6 +52,12 @@ def supporting_files(source: Source, texts: Mapping[str, str]) -> frozenset[str]
             files.add(path)
     is_installation = not kinds.isdisjoint(_INSTALLED_KINDS)
     return frozenset(files if is_installation else ())
+
+
+def _rendered_by_chart(source: Source, texts: Mapping[str, str]) -> frozenset[str]:
+    name = posixpath.basename(source.address.rpartition("@")[0])
+    charts = {path: rendered_chart([text], None) for path, text in texts.items()}
+    return frozenset(path for path, chart in charts.items() if chart and chart.name == name)
 
 
 def is_contradicted(source: Source, text: str) -> bool:
@@ -64,11 +75,11 @@ def is_contradicted(source: Source, text: str) -> bool:
 def is_supported_namesake(source: Source, path: str, text: str) -> bool:
     """Return whether a file with the name of a linked one can be taken for its copy."""
     if recognitions := recognize({path: text}):
-        return any(_names_project_of(each.upstream, source) for each in recognitions)
+        return any(_names_project_of(known.upstream, source) for known in recognitions)
     # A README often gives the address at which the team's own file is published.
     is_own_address = "/" in path and _without_suffixes(source).endswith(f"/{path}")
-    is_telling = bool(_telling_words(bare_file_name(path))) and not is_own_address
-    return is_telling or bool(supporting_files(source, {path: text}))
+    has_distinctive_name = bool(_distinctive_words(bare_file_name(path))) and not is_own_address
+    return has_distinctive_name or bool(supporting_files(source, {path: text}))
 
 
 def names_file(source: Source) -> bool:
@@ -100,9 +111,9 @@ def _project_words(source: Source) -> set[str]:
         *_, owner, _ = ("", "", *(urlsplit(source.address).hostname or "").split("."))
         name = bare_file_name(file_name(source))
     words = _words(name) - {"k8s", "kubernetes"}
-    if _telling_words(name):
+    if _distinctive_words(name):
         return words
-    return words | _telling_words(owner) if _telling_words(owner) else set()
+    return words | _distinctive_words(owner) if _distinctive_words(owner) else set()
 
 
 def _without_suffixes(source: Source) -> str:
@@ -119,5 +130,5 @@ def _words(text: str) -> set[str]:
     return set(re.findall(r"[a-z][a-z0-9]+", text.lower()))
 
 
-def _telling_words(text: str) -> set[str]:
+def _distinctive_words(text: str) -> set[str]:
     return _words(text).difference(profiles.names("upstreams", "common_word"))

@@ -1,4 +1,18 @@
-"""Heuristic: recognize by its path a file that may have the notes of a step."""
+"""Heuristic: recognize by its path a file that may have the notes of a step.
+
+The package in `charts/web` goes from 1.1 to 1.2:
+
+    >>> scope, step = NotesScope("charts/web", ["web"]), NotesStep((1, 1, 0), (1, 2, 0))
+    >>> paths = ["CHANGELOG.md", "charts/web/UPGRADING.md", "docs/releases/v1.2.md"]
+    >>> all(is_notes_file(path, scope, step) for path in paths)
+    True
+
+These are about another package, another version and another subject:
+
+    >>> paths = ["charts/db/CHANGELOG.md", "docs/releases/v0.9.md", "docs/ginkgo_upgrade.md"]
+    >>> any(is_notes_file(path, scope, step) for path in paths)
+    False
+"""
 
 from __future__ import annotations
 
@@ -71,17 +85,23 @@ def is_notes_file(path: str, scope: NotesScope, step: NotesStep) -> bool:
         return False
     owner = _owner(path)
     if owner is None:
-        is_of_step = step.relation_of(name) is Relation.IN_STEP
-        is_in_docs = says("docs_folder", path) and scope.has_notes_of(dirname(path))
-        return is_of_step and is_in_docs and not _has_other_subject(name, scope.names)
+        return _is_page_of_version(path, scope, step)
     if not scope.has_notes_of(owner):
         return False
     if is_guide(path) and _has_other_subject(name, scope.names):
         return False
     relation = file_relation(path, step)
-    if relation is Relation.NONE:
+    if relation is Relation.NONE:  # it covers all versions, unless its number is not understood
         return not NUMBERS.search(name)
     return relation is not Relation.OUTSIDE
+
+
+def _is_page_of_version(path: str, scope: NotesScope, step: NotesStep) -> bool:
+    """No word suggests notes in `docs/v1.2.md`, but the version does."""
+    name = basename(path)
+    is_of_step = step.relation_of(name) is Relation.IN_STEP
+    is_in_docs = says("docs_folder", path) and scope.has_notes_of(dirname(path))
+    return is_of_step and is_in_docs and not _has_other_subject(name, scope.names)
 
 
 def file_relation(path: str, step: NotesStep) -> Relation:
@@ -100,9 +120,11 @@ def file_relation(path: str, step: NotesStep) -> Relation:
 
 def reading_order(path: str) -> tuple[bool, bool, list[int], str]:
     """Sort the files of a long step: those of a patch last, and otherwise the newest first."""
-    found = NUMBERS.findall(path)
-    numbers = [int(number) for number in found[-1].split(".")] if found else []
-    return any(numbers[2:]), is_guide(path), [-number for number in numbers], path
+    versions = NUMBERS.findall(path)
+    numbers = [int(number) for number in versions[-1].split(".")] if versions else []
+    is_patch = any(numbers[2:])
+    newest_first = [-number for number in numbers]
+    return is_patch, is_guide(path), newest_first, path
 
 
 def _suggests_notes(name: str) -> bool:

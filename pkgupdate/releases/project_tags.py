@@ -1,8 +1,21 @@
-"""Heuristic: find the tags of a chart's or a program's versions in a repository."""
+"""Heuristic: find the tags of a chart's or a program's versions in a repository.
+
+One repository may have the same number for a program, its chart and a library:
+
+    >>> tags = ["v3.4.0", "hub-chart-3.4.0", "sdk/v3.4.0"]
+    >>> chart = Release(repos=(), version="3.4.0", name="hub")
+    >>> find_tag(chart, "acme/hub", tags)
+    'hub-chart-3.4.0'
+    >>> find_tag(chart._replace(is_program=True), "acme/hub", tags)
+    'v3.4.0'
+    >>> find_tag(chart, "acme/hub", ["v3.4.0"]) is None  # that is the program's
+    True
+"""
 
 from __future__ import annotations
 
 from collections.abc import Iterable
+from enum import IntEnum
 from functools import cmp_to_key
 from typing import Final
 
@@ -13,39 +26,51 @@ from pkgupdate.upstream.versions import Version, compare_versions, parse_version
 CHART_WORDS: Final = frozenset(("helm", "chart", "charts"))
 
 
+class _Fit(IntEnum):
+    """How surely a tag's prefix means a release."""
+
+    NONE = 0
+    POSSIBLE = 1
+    LIKELY = 2
+    CERTAIN = 3
+
+
 def holds_charts(repo: str) -> bool:
     """Return whether a repository is named like `helm-charts` or `vault-helm`."""
     return bool(CHART_WORDS & set(name_words(repo.rpartition("/")[2])))
 
 
-def find_tag(release: Release, repo: str, tags: Iterable[str]) -> str:
-    """Return the tag of a release; empty if the repository has none that is surely its own."""
+def find_tag(release: Release, repo: str, tags: Iterable[str]) -> str | None:
+    """Return the tag of a release, if the repository has one that is surely its own."""
     if release.tag:
-        return release.tag if release.tag in tags else ""
+        return release.tag if release.tag in tags else None
     wanted = parse_version(release.version)
     if wanted is None:
-        return ""
+        return None
     candidates = (parse_version(tag) for tag in tags if tag.endswith(wanted.number))
-    same = [version for version in candidates if version and version.text == wanted.text]
-    ranked = [(rank, v.tag) for v in same if (rank := _family_rank(v, release, repo))]
-    return max(ranked)[1] if ranked else ""
+    same_number = [version for version in candidates if version and version.text == wanted.text]
+    ranked = [(_fit(version, release, repo), version.tag) for version in same_number]
+    fit, tag = max(ranked, default=(_Fit.NONE, ""))
+    return None if fit is _Fit.NONE else tag
 
 
-def _family_rank(version: Version, release: Release, repo: str) -> int:
-    """Return how surely a tag's prefix means the release; 0 if it means something else."""
-    words = set(name_words(version.family))
-    own_words = words - CHART_WORDS
-    is_named = own_words == set(name_words(release.name)) - CHART_WORDS
+def _fit(version: Version, release: Release, repo: str) -> _Fit:
+    prefix = set(name_words(version.family))
+    says_chart = not prefix.isdisjoint(CHART_WORDS)
+    name_in_prefix = prefix - CHART_WORDS
+    has_own_name = name_in_prefix == set(name_words(release.name)) - CHART_WORDS
     if release.is_program:
         if release.tag_prefix and version.tag == release.tag_prefix + version.number:
-            return 3
-        return 2 if not words else int(is_named and words == own_words)
-    if words != own_words:  # `helm-chart-4.1.0`, `external-dns-helm-chart-1.19.0`
-        return 3 if is_named or not own_words else 0
-    if words:
-        return 2 if is_named else 0
+            return _Fit.CERTAIN
+        if not prefix:  # `v1.2.0`
+            return _Fit.LIKELY
+        return _Fit.POSSIBLE if has_own_name and not says_chart else _Fit.NONE
+    if says_chart:  # `helm-chart-4.1.0`, `external-dns-helm-chart-1.19.0`
+        return _Fit.CERTAIN if has_own_name or not name_in_prefix else _Fit.NONE
+    if prefix:  # `redis-1.2.0`, as chart-releaser tags
+        return _Fit.LIKELY if has_own_name else _Fit.NONE
     # In the program's repository, `v1.2.0` is the chart only if both have the same version.
-    return int(holds_charts(repo) or release.has_version_of_program)
+    return _Fit.POSSIBLE if holds_charts(repo) or release.has_version_of_program else _Fit.NONE
 
 
 def tags_of_step(old: str, new: str, tags: Iterable[str]) -> list[Version]:

@@ -1,9 +1,20 @@
-"""Heuristic: recognize a fact that upstream states twice, such as in its notes and in a guide."""
+"""Heuristic: recognize a fact that upstream states twice, such as in its notes and in a guide.
+
+    >>> short = BreakingItem("v2", "The metrics port of the controller moved to 8443.")
+    >>> full = BreakingItem("v2", "The metrics port of the controller moved to 8443, with TLS.")
+    >>> without_repetitions([short, full]) == [full]
+    True
+
+In the notes of two releases, the same words are two facts:
+
+    >>> len(without_repetitions([short, full._replace(version="v3")]))
+    2
+"""
 
 from __future__ import annotations
 
 from collections.abc import Sequence
-from typing import Final
+from typing import Final, NamedTuple
 
 from pkgupdate.releases.notes_step import version_numbers_in, without_links
 from pkgupdate.releases.project import BreakingItem
@@ -19,6 +30,17 @@ _WORD: Final = regex(r"\w+(?:[./-]\w+)*")
 _ENDING: Final = regex(r"(?<=[a-z]{3})(?:e[sd]?|s|ing)$")
 
 
+class _Fact(NamedTuple):
+    item: BreakingItem
+    words: frozenset[str]
+
+    def is_same(self, other: _Fact) -> bool:
+        """Return whether one has all words of the other, in the notes of one release."""
+        shorter, longer = sorted((self.words, other.words), key=len)
+        is_same_release = self.item.version == other.item.version
+        return is_same_release and len(shorter) >= _MIN_WORDS and shorter <= longer
+
+
 def sentences(text: str) -> list[str]:
     """Split a paragraph that is on one line."""
     return _SENTENCE_END.split(text)
@@ -26,23 +48,18 @@ def sentences(text: str) -> list[str]:
 
 def without_repetitions(items: Sequence[BreakingItem]) -> list[BreakingItem]:
     """Keep each fact once, in its fullest wording and at its first position."""
-    required = next((item for item in items if says("kubernetes_version", item.text)), None)
-    kept: list[tuple[BreakingItem, frozenset[str]]] = []
+    requirement = next((item for item in items if says("kubernetes_version", item.text)), None)
+    facts: list[_Fact] = []
     for item in items:
-        if required and item is not required and _only_repeats(item, required):
+        if requirement and item is not requirement and _only_repeats(item, requirement):
             continue
-        words = _stems(item.text)
-        for position, (earlier, earlier_words) in enumerate(kept):
-            if earlier.version != item.version or len(words & earlier_words) < _MIN_WORDS:
-                continue
-            if words <= earlier_words:
-                break
-            if earlier_words < words:
-                kept[position] = item, words
-                break
-        else:
-            kept.append((item, words))
-    return [item for item, _ in kept]
+        fact = _Fact(item, _stems(item.text))
+        position = next((i for i, earlier in enumerate(facts) if earlier.is_same(fact)), None)
+        if position is None:
+            facts.append(fact)
+        elif facts[position].words < fact.words:
+            facts[position] = fact
+    return [fact.item for fact in facts]
 
 
 def _only_repeats(item: BreakingItem, required: BreakingItem) -> bool:

@@ -71,5 +71,5 @@ def test_a_chart_is_not_mistaken_for_a_neighbour_or_its_program(repo, tag, is_ch
 
 def test_a_program_is_not_mistaken_for_its_chart():
     _, program = releases(f"{GITHUB}/o/hub")
-    assert find_tag(program, "o/hub", ["hub-chart-3.4.0", "sdk/v3.4.0"]) == ""
+    assert find_tag(program, "o/hub", ["hub-chart-3.4.0", "sdk/v3.4.0"]) is None
     assert find_tag(program, "o/hub", ["hub-3.4.0", "v3.4.0"]) == "v3.4.0"

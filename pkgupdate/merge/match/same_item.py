@@ -1,4 +1,15 @@
-"""Heuristics that decide whether a changed item is an edit of an old item or a different one."""
+"""Heuristics that decide whether a changed item is an edit of an old item or a different one.
+
+The other side's edits follow an edited item. They must not follow into a different one:
+
+    >>> old = {"alert": "DiskFull", "expr": "free < 10", "for": "5m"}
+    >>> is_still_same_item(old, {**old, "expr": "free < 5"})
+    True
+    >>> is_still_same_item(old, {**old, "alert": "NoSpace"})  # renamed, and nothing else
+    True
+    >>> is_still_same_item(old, {**old, "alert": "NodeDown", "expr": "up == 0"})
+    False
+"""
 
 from __future__ import annotations
 
@@ -41,10 +52,13 @@ def has_distinctive_fields(rest: dict[Value, Value]) -> bool:
     Numbers, booleans and a single enum-like word are not. An item with a version is identified by
     its name alone.
     """
+    if any(key_text(key) in profile("version") for key in rest):
+        return False
     strings = [*nested_strings(rest)]
-    return not any(key_text(key) in profile("version") for key in rest) and (
-        len(strings) > 1 or any(is_name or not _ONE_WORD.fullmatch(s) for s, is_name in strings)
-    )
+    if len(strings) != 1:
+        return bool(strings)
+    [(text, is_reference)] = strings
+    return is_reference or not _ONE_WORD.fullmatch(text)
 
 
 def nested_strings(value: Value, is_name: bool = False) -> Iterator[tuple[str, bool]]:
@@ -125,23 +139,35 @@ def is_still_same_item(
     if not isinstance(old, dict) or not isinstance(new, dict):
         return True
     before, after = _scalars_by_field(old), _scalars_by_field(new)
-    both = before.keys() & after.keys()
-    for field in both.intersection(profile("peer")):
-        if not _is_mostly_kept(before[field], after[field]) and _adds_network_peer(
-            old[field], new[field]
-        ):
-            return False
+    shared_fields = before.keys() & after.keys()
+
+    def is_kept(field: str) -> bool:
+        return _is_mostly_kept(before[field], after[field])
+
+    # A port that one side opened for the old peers must not be opened for new ones.
+    replaced_peers = (field for field in shared_fields & {*profile("peer")} if not is_kept(field))
+    if any(_adds_network_peer(old[field], new[field]) for field in replaced_peers):
+        return False
     if is_lone:
         return True
-    label = next(filter(both.__contains__, profile("label")), "")
-    labels = [field for field in (label, *profile("action")) if field in both]
-    for field in labels:
-        if not _is_mostly_kept(before[field], after[field]):
-            del before[field], after[field]
-            return bool(before) and before == after
-    kept = sum(_is_mostly_kept(before[field], after[field]) for field in both)
-    total = min(len(before), len(after))
-    return has_key or bool(labels) or (kept > 0 and (kept + 1 >= total or kept > MAJORITY * total))
+
+    labels = _label_fields(shared_fields)
+    changed_label = next((field for field in labels if not is_kept(field)), None)
+    if changed_label is not None:  # a rename, if there are other fields and none of them changed
+        del before[changed_label], after[changed_label]
+        return bool(before) and before == after
+    if has_key or labels:
+        return True
+
+    kept, total = sum(map(is_kept, shared_fields)), min(len(before), len(after))
+    lost_at_most_one = kept + 1 >= total
+    return kept > 0 and (lost_at_most_one or kept > MAJORITY * total)
+
+
+def _label_fields(fields: Set[str]) -> list[str]:
+    """Return the fields that name an item: the most usual label, and a workflow step's action."""
+    labels = [field for field in profile("label") if field in fields]
+    return [*labels[:1], *(field for field in profile("action") if field in fields)]
 
 
 def differ_by_extra_list_items(one: Value, other: Value) -> bool:
@@ -189,11 +215,9 @@ def _flatten_scalars(value: Value) -> list[Hashable]:
         return [
             (key_text(key), leaf) for key, item in value.items() for leaf in _flatten_scalars(item)
         ]
-    return (
-        [s for v in value for s in _flatten_scalars(v)]
-        if isinstance(value, list)
-        else [to_hashable(value)]
-    )
+    if isinstance(value, list):
+        return [scalar for item in value for scalar in _flatten_scalars(item)]
+    return [to_hashable(value)]
 
 
 def _is_mostly_kept(old: Set[Hashable], new: Set[Hashable]) -> bool:

@@ -1,4 +1,19 @@
-"""Heuristics that compare paths to find renamed files and directories."""
+"""Heuristics that compare paths to find renamed files and directories.
+
+They only propose pairs; the caller decides by the files' content.
+
+    >>> list(pairs_in_moved_folders(["dev/app.yaml"], ["envs/dev/app.yaml"]))
+    [('dev/app.yaml', 'envs/dev/app.yaml')]
+    >>> pairs_in_renamed_folders(["dev/app.yaml"], ["development/app.yaml", "prod/app.yaml"])
+    {('dev/app.yaml', 'development/app.yaml')}
+
+Files for two environments look alike, but one is not the other's new name:
+
+    >>> are_environment_variants("values-prod.yaml", "values-stage.yaml")
+    True
+    >>> are_environment_variants("values-prod.yaml", "values-production.yaml")
+    False
+"""
 
 from __future__ import annotations
 
@@ -31,11 +46,15 @@ def pairs_in_moved_folders(
     before: Collection[str], after: Collection[str]
 ) -> Iterator[tuple[str, str]]:
     """Propose paths that gained or lost leading directories: `dev/a` and `envs/dev/a`."""
-    for paths, others, is_reversed in ((before, after, False), (after, before, True)):
-        for path in others:
-            for end in path_suffixes(path):
-                if end in paths and end != path and "/" in end:
-                    yield (path, end) if is_reversed else (end, path)
+    for new in after:
+        yield from ((old, new) for old in _shorter_forms(new, before))
+    for old in before:
+        yield from ((old, new) for new in _shorter_forms(old, after))
+
+
+def _shorter_forms(path: str, others: Collection[str]) -> Iterator[str]:
+    """A file name alone says too little, so the two must share a directory too."""
+    return (end for end in path_suffixes(path) if end in others and end != path and "/" in end)
 
 
 def pairs_in_renamed_folders(before: Iterable[str], after: Iterable[str]) -> set[tuple[str, str]]:
@@ -87,15 +106,28 @@ def are_environment_variants(path: str, other: str, *versions: PackageVersion) -
     differing = [pair for pair in zip(names, others, strict=False) if pair[0] != pair[1]]
     if len(names) != len(others) or len(differing) != 1:
         return False
-    old, new = ({name} for name in differing[0])
-    if names[-1] != others[-1]:
-        old, new = ({*_WORD.findall(name.rpartition(".")[0])} for name in differing[0])
-        if old.isdisjoint(new):
+    [(name, other_name)] = differing
+    is_directory = names[-1] == others[-1]
+    if is_directory:
+        words, other_words = {name}, {other_name}
+    else:
+        words, other_words = _file_name_words(name), _file_name_words(other_name)
+        if words.isdisjoint(other_words):  # unrelated names, as in a real rename
             return False
-    own = [*product(old - new, new - old)]
-    if not own or any(_is_same_word(*pair) or _is_same_word(*pair[::-1]) for pair in own):
+    if not _replaces_a_word(words, other_words):
         return False
     return not versions or not _moved_with_directory(path, other, *versions)
+
+
+def _file_name_words(name: str) -> set[str]:
+    return set(_WORD.findall(name.rpartition(".")[0]))
+
+
+def _replaces_a_word(old: set[str], new: set[str]) -> bool:
+    """Adding a word, abbreviating one and fixing a typo all keep the meaning of a name."""
+    exchanged = [*product(old - new, new - old)]
+    is_respelled = any(_is_same_word(a, b) or _is_same_word(b, a) for a, b in exchanged)
+    return bool(exchanged) and not is_respelled
 
 
 def _moved_with_directory(
@@ -124,10 +156,16 @@ def _moved_with_directory(
 
 def _is_same_word(word: str, other: str) -> bool:
     """Return whether `other` abbreviates the word, drops one letter or swaps two."""
-    return word.startswith(other) or any(
-        other in (word[:i] + word[i + 1 :], word[:i] + word[i : i + 2][::-1] + word[i + 2 :])
-        for i in range(len(word) if len(word) >= MIN_TYPO_LENGTH and word.isalpha() else 0)
-    )
+    if word.startswith(other):
+        return True
+    can_have_typo = len(word) >= MIN_TYPO_LENGTH and word.isalpha()
+    return can_have_typo and other in _typos(word)
+
+
+def _typos(word: str) -> Iterator[str]:
+    for i in range(len(word)):
+        yield word[:i] + word[i + 1 :]
+        yield word[:i] + word[i : i + 2][::-1] + word[i + 2 :]
 
 
 def _abbreviations(name: str, others: Collection[str]) -> Iterator[str]:

@@ -1,4 +1,14 @@
-"""Heuristic: read a stage or a cluster from the names of a path's folders."""
+"""Heuristic: read a stage or a cluster from the names of a path's folders.
+
+    >>> stage_folder("clusters/eu-prod/web")
+    StageFolder(path='clusters/eu-prod', rank=0)
+    >>> stage_folder("clusters/pre-prod/web")
+    StageFolder(path='clusters/pre-prod', rank=1)
+    >>> stage_folder("prod/test-runner") is None  # two stages
+    True
+
+`profiles/deployment.toml` has the names of each stage.
+"""
 
 from __future__ import annotations
 
@@ -23,15 +33,22 @@ class StageFolder(NamedTuple):
 
 def stage_folder(path: str) -> StageFolder | None:
     """Return None if a path names no stage, or several."""
-    parts, folders = path.split("/"), []
-    for size, part in enumerate(parts, 1):
-        words = re.findall(
-            "[a-z]+", re.sub(r"\b(pre|non)\W", r"\1", part.lower().replace("_", "-"))
-        )
-        for rank, row in enumerate(reversed(profiles.rows("deployment", "stage"))):
-            if not set(words).isdisjoint(row["names"]):
-                folders.append(StageFolder("/".join(parts[:size]), rank))
-    return folders[0] if len({folder.rank for folder in folders}) == 1 else None
+    names = path.split("/")
+    stages = profiles.rows("deployment", "stage")
+    folders = [
+        StageFolder("/".join(names[:depth]), rank)
+        for depth, name in enumerate(names, 1)
+        for rank, stage in enumerate(reversed(stages))
+        if not _words(name).isdisjoint(stage["names"])
+    ]
+    names_one_stage = len({folder.rank for folder in folders}) == 1
+    return folders[0] if names_one_stage else None
+
+
+def _words(name: str) -> set[str]:
+    hyphenated = name.lower().replace("_", "-")
+    joined = re.sub(r"\b(pre|non)\W", r"\1", hyphenated)  # `pre-prod` is not `prod`
+    return set(re.findall("[a-z]+", joined))
 
 
 def is_production(path: str) -> bool:

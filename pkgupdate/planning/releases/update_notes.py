@@ -192,7 +192,8 @@ class UpdateNotes:
         changelogs = [document for document in included if document.path != CHART_CHANGES]
         try:
             with self._lookup.repository(tagged.repo) as upstream:
-                project = project._replace(old=find_tag(old, tagged.repo, upstream.refs().tags))
+                old_tag = find_tag(old, tagged.repo, upstream.refs().tags)
+                project = project._replace(old=old_tag or "")
                 if find_excerpts(changelogs, step):
                     return project, included
                 finder = finder_of_tags(upstream, project, new, step)

@@ -1,5 +1,8 @@
 """Heuristic: warn if upstream moved part of a tracked file into new files beside it.
 
+A team tracks `rules.yaml`. Upstream moves forty of its lines into a new `node-rules.yaml`, so an
+update would delete them from the copy. The warning names the new file, and how to track it.
+
 Lines are compared, not resources: a split may divide one resource, such as a PrometheusRule.
 """
 
@@ -43,20 +46,31 @@ def split_file_warnings(
         if len(removed) < MIN_LINES:
             continue
         new = next((file for file in after if file.local == old.local), None)
-        new = new or old._replace(commit=after[0].commit)
+        if new is None:  # upstream deleted the file; its successors are in the same folder
+            new = old._replace(commit=after[0].commit)
         with suppress(UpstreamError):  # such as offline: the update does not need these files
             siblings = selected_tree(upstream, _new_sibling_files(upstream, old, new))
-            texts = {path: distinct_lines(siblings, [path]) for path in siblings.entries}
-            if holders := [
-                path
-                for path, lines in texts.items()
-                if len(lines & removed) >= max(MIN_LINES, MIN_SHARE * len(lines))
-            ]:
-                names = printable(", ".join(holders))
-                message = f"upstream moved part of this file to {names}, which you do not track"
-                example = adopt(holders[0], join(dirname(new.path), holders[0]))
-                hint = f"To keep that content, copy those files, and add each as in `{example}`."
-                yield MergeWarning("possible-rename", old.local, "", (), message, hint)
+            successors = _files_that_took_over(siblings, removed)
+            if successors:
+                yield _split_warning(old.local, successors, dirname(new.path), adopt)
+
+
+def _files_that_took_over(siblings: Tree, removed: set[bytes]) -> list[str]:
+    def took_over(path: str) -> bool:
+        lines = distinct_lines(siblings, [path])
+        return len(lines & removed) >= max(MIN_LINES, MIN_SHARE * len(lines))
+
+    return list(filter(took_over, siblings.entries))
+
+
+def _split_warning(
+    file: str, successors: Sequence[str], upstream_folder: str, adopt: AdoptCommand
+) -> MergeWarning:
+    names = printable(", ".join(successors))
+    message = f"upstream moved part of this file to {names}, which you do not track"
+    example = adopt(successors[0], join(upstream_folder, successors[0]))
+    hint = f"To keep that content, copy those files, and add each as in `{example}`."
+    return MergeWarning("possible-rename", file, "", (), message, hint)
 
 
 def _new_sibling_files(
@@ -65,12 +79,10 @@ def _new_sibling_files(
     folder = dirname(new.path)
     if not upstream.content_id(new.commit, folder):
         return []
-    names = upstream.run_query("ls-tree", "-z", "--name-only", f"{new.commit}:{folder[1:]}").split(
-        "\0"
-    )
+    listing = upstream.run_query("ls-tree", "-z", "--name-only", f"{new.commit}:{folder[1:]}")
     return [
         SelectedFile(name, join(folder, name), new.commit)
-        for name in names
+        for name in listing.split("\0")
         if is_manifest(name) and name != basename(new.path)
         if not upstream.content_id(old.commit, join(dirname(old.path), name))
         if upstream.is_file(new.commit, join(folder, name))

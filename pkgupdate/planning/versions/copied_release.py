@@ -2,6 +2,12 @@
 
 In doubt it was not. A merge from the old lock repeats changes that the copy has, which is harmless.
 A lock that is too new makes upstream's changes look like local reverts, and they never arrive.
+
+The lock has 1.0, and release 1.1 adds a permission and raises the image:
+
+    the copy                              result
+    has the permission and the image      1.1
+    has only the image, raised by a bot   None
 """
 
 from __future__ import annotations
@@ -26,23 +32,27 @@ def find_copied_release(
     reader = FeatureReader(parses=True)
 
     def documents(tree: Tree) -> Documents:
-        texts = manifest_texts(tree).items()
-        return {p: reader.read_features(t.encode("utf-8", "surrogateescape")) for p, t in texts}
+        texts = manifest_texts(tree)
+        contents = {path: text.encode("utf-8", "surrogateescape") for path, text in texts.items()}
+        return {path: reader.read_features(content) for path, content in contents.items()}
 
-    ours, locked = documents(local), documents(base)
+    scorer = Scorer(documents(local))
+    locked = documents(base)
     versions = {release: documents(tree) for release, tree in releases.items()}
-    scorer = Scorer(ours)
-    compared = {r: scorer.compare_with_base(version, locked) for r, version in versions.items()}
+    compared = {
+        release: scorer.compare_with_base(versions[release], locked) for release in versions
+    }
 
     def distance(release: Version) -> tuple[float, ...]:
         # Unlike in adoption, a line that the copy lacks counts fully: the lock has the first claim.
-        with_versions = scorer.distance_to_version(versions[release], by_name=True)
-        return compared[release].extra_distance, *with_versions[:-1]
+        *lines, _comments = scorer.distance_to_version(versions[release], by_name=True)
+        return compared[release].extra_distance, *lines
 
     best = min(versions, key=distance, default=None)
     if best is None:
         return None
     lines = compared[best]
     has_only_new_versions = not (lines.differs_beyond_versions or lines.stale)
-    is_closer = lines.extra_distance < 0 or (best in labelled and has_only_new_versions)
-    return best if is_closer else None
+    is_closer = lines.extra_distance < 0
+    is_shown_by_label = best in labelled and has_only_new_versions
+    return best if is_closer or is_shown_by_label else None
