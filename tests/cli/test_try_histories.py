@@ -74,7 +74,8 @@ def test_an_internal_error_and_a_different_result_are_found(history):
     assert done.returncode == 1
     assert "internal error: tree " in done.stdout
     assert "different files: plan and apply" in done.stdout
-    assert done.stdout.endswith("{'different files': 1, 'internal error': 1}\n")
+    assert "`pkgupdate apply plan.json` changes nothing" in done.stdout
+    assert done.stdout.endswith("{'bad advice': 2, 'different files': 1, 'internal error': 1}\n")
 
 
 def test_a_command_without_a_recipe_fails(history):

@@ -147,7 +147,7 @@ def test_package_can_update_itself_through_kpt_render(shop: Shop) -> None:
 
 def test_results_name_the_collisions(shop: Shop, config: Path) -> None:
     results = evaluate(shop.root, "--fn-config", str(config))
-    seen = [found for found in results if found["severity"] == "warning"]
+    seen = [found for found in results if found["severity"] == "warning" and "file" in found]
     (replicas,) = [f for f in seen if f["file"]["path"] == "web.yaml"]
     assert replicas["resourceRef"] == {"apiVersion": "apps/v1", "kind": "Deployment", "name": "web"}
     assert replicas["field"] == {

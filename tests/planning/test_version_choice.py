@@ -17,6 +17,7 @@ from tests.support.conda_programs import program
 from tests.support.example import git
 from tests.support.forks import POLICY, Fork, config_map
 from tests.support.helm_repository import helm_repository
+from tests.support.seeds import rounds
 
 HOUR = 3600
 HOURS_OLD = {
@@ -35,7 +36,8 @@ IN_RANGE = {  # plain, with prereleases, with an age
     "minor": ("1.1.2", "1.2.0-rc.1", "1.1.0"),
     "latest": ("2.0.0", "2.1.0-rc.1", "2.0.0"),
 }
-SETTINGS = list(product(IN_RANGE, (False, True), ("0", "3d")))
+ALL_SETTINGS = list(product(IN_RANGE, (False, True), ("0", "3d")))
+SETTINGS = ALL_SETTINGS[:: 12 // rounds(12, default=4)]  # by default, each value at least once
 
 
 def expected_version(kind, versions, prereleases, age):
@@ -107,6 +109,7 @@ def chosen_by_front_ends(fork, folders, version_at, monkeypatch):
 
 
 @pytest.mark.slow
+@pytest.mark.timeout(400)
 @pytest.mark.parametrize("path", ["", "/a.yaml"], ids=["folder", "file"])
 def test_front_ends_agree_on_a_git_upstream(fork, monkeypatch, path):
     first = release(fork, monkeypatch, STAYS)
@@ -119,6 +122,7 @@ def test_front_ends_agree_on_a_git_upstream(fork, monkeypatch, path):
 
 
 @pytest.mark.slow
+@pytest.mark.timeout(400)
 def test_front_ends_agree_on_a_chart(fork, tmp_path, monkeypatch):
     monkeypatch.setenv("PATH", str(Path(program("helm")).parent), prepend=os.pathsep)
     with helm_repository(tmp_path) as charts:

@@ -31,9 +31,13 @@ _UNKNOWN_VALUE = re.compile(
     r"\b(?:TAG|VERSION|LABEL|FILE|FOLDER|DIR|PATH|REPO|URL|RESOURCE|NAME|CHART|COMMIT|CANDIDATE"
     r"|DIRECTORY|NEW|PLACE|ADDRESS|CODE|REPOSITORY_URL|EACH-COPY)\b"
 )
-_AFTER_MANUAL_STEP = re.compile(r"(?i)copy th|change the|use your mirror|move them|remove that")
+_AFTER_MANUAL_STEP = re.compile(
+    r"(?i)copy th|change the|use your mirror|move them|remove that|set \w+_TOKEN and"
+)
 _NOT_WRITTEN = re.compile(r'would change|"dryRun": true|stopped before')
-_NAMES_A_LOSS = re.compile(r"(?i)replaces? (?:your|all)|overwrites|delete|stash|your answers")
+_NAMES_A_LOSS = re.compile(
+    r"(?i)replaces? (?:your|all)|overwrites|delete|stash|your answers|reverts the replay"
+)
 _WRITERS = ("update", "undo", "render", "apply", "get", "protect", "unprotect")
 _MAY_LEAVE_THE_FILES = frozenset({"--list", "--help", "--abort", "--skip"})
 _REMOVED_WITH_EDITS = re.compile(r"(\S+): deleted upstream, changed locally; upstream wins")

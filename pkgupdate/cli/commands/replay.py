@@ -62,13 +62,14 @@ def replay(
             raise refused
         if not dry_run:
             apply_changes(onto, done.changes)
+    is_written = bool(done.changes) and not dry_run
     report = make_report(
         "replay",
         done.decisions,
         done.changes,
         notes=[*notes, *done.notes],
         warnings=done.warnings,
-        next_steps=next_steps({onto: done.changes}) if done.changes and not dry_run else (),
+        next_steps=next_steps({onto: done.changes}, undone="the replay") if is_written else (),
         dry_run=dry_run,
         standing="the package already has these changes.",
     )
