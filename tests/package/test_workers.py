@@ -160,7 +160,10 @@ def test_workers_give_the_same_result_for_random_packages(
 ) -> None:
     alone = merge(*package)
     with with_workers():
-        assert_same(merge(*package), alone)
+        shared = merge(*package)
+    # Processes share no file contents, so the number of reads depends on who reads first.
+    shared.stats.files_read = alone.stats.files_read
+    assert_same(shared, alone)
 
 
 @pytest.mark.parametrize("number", [2, 4])

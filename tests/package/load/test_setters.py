@@ -585,7 +585,7 @@ def test_render_after_an_update_changes_nothing(
     for i, upstream in enumerate(later):
         result = merge(original, upstream, local)
         before, after_it = setters[i : i + 2]
-        ours |= {name: after_it[name] for name in ours if before[name] != after_it[name]}
+        ours |= {name: after_it[name] for name in ours if ours[name] == before[name]}
         local = texts(local, result)
         assert local == written(versions[i + 1], ours, edit)
         assert {d.file for d in result.decisions if d.kind is Kind.COLLISION} <= {"values.yaml"}
