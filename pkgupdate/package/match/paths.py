@@ -7,7 +7,7 @@ They only propose pairs; the caller decides by the files' content.
     >>> pairs_in_renamed_folders(["dev/app.yaml"], ["development/app.yaml", "prod/app.yaml"])
     {('dev/app.yaml', 'development/app.yaml')}
 
-Files for two environments look alike, but one is not the other's new name:
+Files for two environments are similar, but one is not the other's new name:
 
     >>> are_environment_variants("values-prod.yaml", "values-stage.yaml")
     True

@@ -54,7 +54,7 @@ def untracked_files(
     """Examine two versions of the folder. sides: the tracked files, and the whole local folder.
 
     A new file is added if it alone defines a needed resource. An older file was left out on
-    purpose, so it is only named. adopt: returns the command that tracks a file.
+    purpose, so it is only reported. adopt: returns the command that tracks a file.
     """
     others = [name for name in new.entries if is_manifest(name) and name not in tracked]
     fresh = [name for name in others if name not in old.entries]
