@@ -93,6 +93,11 @@ def branches_on_origin(prefix: str) -> dict[str, str]:
     return {ref.removeprefix("refs/heads/"): commit for commit, ref in rows}
 
 
+def commit_time(commit: str) -> int:
+    """Return a commit's committer date as a Unix time."""
+    return int(_git("log", "-1", "--no-show-signature", "--format=%ct", commit, "--"))
+
+
 def head_commit() -> str:
     """Return the commit that is checked out."""
     return _git("rev-parse", "HEAD")

@@ -125,14 +125,14 @@ class Dashboard(NamedTuple):
             yield _Row(outcome, entry, since, is_due)
 
     def _explain_stuck_merge(self, url: str) -> Entry:
-        cause = "it is clean, but not merged"
+        cause, step = "it is clean, but not merged", "look at the pull request's checks"
         try:
             for request in self.host.open_requests():
                 if request.url == url:
                     return entry_for_stuck_merge(self.host.read_checks(request))
-        except PkgUpdateError as error:  # a token need not be allowed to read checks
-            cause += f"; {error.what}"
-        return Entry(Need.MERGE, cause, "look at the pull request's checks")
+        except PkgUpdateError as error:  # the hint names the permission that the token lacks
+            cause, step = f"{cause}; {error.what}", error.hint or step
+        return Entry(Need.MERGE, cause, step)
 
 
 def _find_issue(issues: Sequence[Issue], job_key: str) -> tuple[Issue | None, dict[str, int]]:

@@ -139,10 +139,8 @@ def entry_for_stuck_merge(checks: Checks) -> Entry:
     elif missing:
         cause, step = f"{name_checks(missing)} never started", start
     elif checks.running:
-        cause, step = (
-            f"{name_checks(checks.running)} did not finish",
-            "see whether a runner is online",
-        )
+        cause = f"{name_checks(checks.running)} did not finish"
+        step = "see whether a runner is online"
     elif not checks.started:
         cause, step = "no check has started", start
     else:

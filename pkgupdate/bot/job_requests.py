@@ -17,6 +17,7 @@ from pkgupdate.bot.description import describe, is_titled_like, verdict_of, with
 from pkgupdate.bot.grouping import RELEASE, has_one_branch
 from pkgupdate.bot.hosts.host import LABELS, Description, Host, PullRequest
 from pkgupdate.bot.merged_branches import delete_merged_branches
+from pkgupdate.bot.merging import CloneFacts
 from pkgupdate.bot.publish import Published, publish
 from pkgupdate.bot.reconcile import (
     RESOLVE_CONFLICT,
@@ -206,7 +207,8 @@ class JobRequests:
                         goals[branch.name] = Pause(f"the job failed: {error.what}")
             wanted.append(goals)
         requests = list(chain(*by_branch.values()))
-        results = publish(self._host, wanted, requests, self._push, self._checkout.has_ci)
+        clone = CloneFacts(self._checkout.has_ci, branches.commit_time)
+        results = publish(self._host, wanted, requests, self._push, clone)
         for group, goals, result in zip(groups, wanted, results, strict=True):
             self._report(group, goals, result)
         # Gitea closes a branch's pull request a while after its deletion, even a new one. So a

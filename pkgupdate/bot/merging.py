@@ -6,7 +6,7 @@ A host that requires no check merges at once, so there the bot waits for the che
     yes                         any                                   merge; the host waits
     no                          all passed                            merge
     no                          one failed, or runs                   wait for a later run
-    no                          a usual one has not started           wait
+    no                          a usual one has not started           wait, for six hours at most
     no                          none, and the repository has CI       wait
     no                          none, and the repository has no CI    merge
     no                          cannot be read                        wait
@@ -14,9 +14,10 @@ A host that requires no check merges at once, so there the bot waits for the che
 
 from __future__ import annotations
 
+import time
 from collections.abc import Callable, Sequence
 from functools import cache, cached_property
-from typing import Final
+from typing import Final, NamedTuple
 
 from pkgupdate.bot.hosts.host import Checks, Host, PullRequest
 from pkgupdate.errors import PkgUpdateError
@@ -24,15 +25,27 @@ from pkgupdate.util.listing import abbreviate_names
 
 _EARLIER_REQUESTS: Final = 5
 """A check that ran on each of this many merged pull requests is expected on ours too."""
+_SECONDS_TO_START: Final = 6 * 3600
+"""Such a check may never start: it was renamed, is for other paths, or runs after the merge."""
 _LISTED: Final = 4
 _NOT_STARTED: Final = "no check has started"
 
 
-class MergeGate:
-    """The rule for one repository. has_ci: whether its files configure checks of pull requests."""
+class CloneFacts(NamedTuple):
+    """What the rule needs from Git. The defaults make it wait.
 
-    def __init__(self, host: Host, has_ci: Callable[[], bool]) -> None:
-        self._host, self._has_ci = host, cache(has_ci)
+    has_ci: whether the files configure checks of pull requests. commit_time: a Unix time.
+    """
+
+    has_ci: Callable[[], bool] = lambda: True
+    commit_time: Callable[[str], float] = lambda _commit: time.time()
+
+
+class MergeGate:
+    """The rule for one repository."""
+
+    def __init__(self, host: Host, clone: CloneFacts) -> None:
+        self._host, self._has_ci, self._commit_time = host, cache(clone.has_ci), clone.commit_time
         self._requires_checks = cache(host.requires_checks)
 
     def why_to_wait(self, request: PullRequest, *, is_just_pushed: bool) -> str | None:
@@ -55,7 +68,8 @@ class MergeGate:
             return f"{name_checks(checks.running)} did not finish"
         if not checks.passed:
             return _NOT_STARTED if self._expects_checks() else None
-        if missing := sorted(self._usual_checks - set(checks.passed)):
+        may_still_start = time.time() - self._commit_time(request.commit) < _SECONDS_TO_START
+        if may_still_start and (missing := sorted(self._usual_checks - set(checks.passed))):
             return f"{name_checks(missing)} did not start"
         return None
 

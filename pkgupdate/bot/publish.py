@@ -8,7 +8,7 @@ from dataclasses import dataclass, field
 from typing import NamedTuple
 
 from pkgupdate.bot.hosts.host import AutoMergeLeftOff, Description, Host, PullRequest
-from pkgupdate.bot.merging import MergeGate
+from pkgupdate.bot.merging import CloneFacts, MergeGate
 from pkgupdate.bot.reconcile import Action, Reconciliation, Target, Verb, Wanted, reconcile
 from pkgupdate.bot.records import Status, key_of, read_record, with_record, without_record
 from pkgupdate.bot.states import UpdateState
@@ -76,13 +76,10 @@ def publish(
     wanted: Sequence[Wanted],
     requests: Iterable[PullRequest],
     push: Push,
-    has_ci: Callable[[], bool] = lambda: True,
+    clone: CloneFacts | None = None,
 ) -> list[Published]:
-    """Bring the open pull requests in line with the goals. One failure stops only its package.
-
-    has_ci: see `MergeGate`.
-    """
-    remote = _Remote(host, push, MergeGate(host, has_ci))
+    """Bring the open pull requests in line with the goals. One failure stops only its package."""
+    remote = _Remote(host, push, MergeGate(host, clone or CloneFacts()))
     open_requests = [request for request in requests if request.state == "open"]
     results, plans = [], []
     for goals in wanted:

@@ -13,6 +13,7 @@ from pkgupdate.bot.description import describe, shorten
 from pkgupdate.bot.hosts.connect import CONNECTORS, Repository
 from pkgupdate.bot.hosts.host import Description, Host, PullRequest
 from pkgupdate.bot.hosts.rate_limit import RateLimit
+from pkgupdate.bot.merging import CloneFacts
 from pkgupdate.bot.publish import Published, publish
 from pkgupdate.bot.reconcile import Drop, Goal, LeaveToPerson, Pause, Propose, Wanted
 from pkgupdate.bot.records import (
@@ -97,7 +98,8 @@ class _HostedRepository:
         requests = self._host.open_requests()
         planned = [self._plan(*update) for update in updates]
         wanted = [goals for goals, _ in planned]
-        results = publish(self._host, wanted, requests, self._push, self._has_ci)
+        clone = CloneFacts(self._has_ci, self._repository.commit_timestamp)
+        results = publish(self._host, wanted, requests, self._push, clone)
         return [
             _with_result(outcome, goals[outcome.branch], result)
             for (goals, outcome), result in zip(planned, results, strict=True)

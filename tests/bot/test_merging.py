@@ -1,17 +1,21 @@
 """Without required checks, no commit merges while a check has failed or is pending."""
 
+import json
 import random
 import subprocess
+import time
 
 import pytest
 
 from pkgupdate.bot.configured_ci import has_checks
-from pkgupdate.bot.hosts.host import Checks, Description
+from pkgupdate.bot.hosts.github import GitHub
+from pkgupdate.bot.hosts.host import Checks, Description, PullRequest
+from pkgupdate.bot.merging import CloneFacts
 from pkgupdate.bot.publish import publish
 from pkgupdate.bot.reconcile import Propose
 from pkgupdate.bot.records import Record
 from pkgupdate.onboarding.job_templates import render_template
-from tests.bot.hosts.free_plans import FreeGitHub, FreeGitLab, Request
+from tests.bot.hosts.free_plans import FreeGitHub, FreeGitLab, Request, github_run
 from tests.support.auto_merge import AUTO
 from tests.support.example import git
 from tests.support.forks import config_map
@@ -27,11 +31,12 @@ PLANS = {
 every_plan = pytest.mark.parametrize("plan", PLANS)
 
 
-def run_bot(server, commit, *, has_ci=True):
+def run_bot(server, commit, *, has_ci=True, hours_old=0):
     host, record = server.connect(), Record(versions=(commit,))
     text = Description("main", f"Update to {commit}", "Clean.")
     goal = Propose(commit, server.head != commit, text, record, True, "squash")
-    (result,) = publish(host, [{"up": goal}], host.open_requests(), server.push, lambda: has_ci)
+    clone = CloneFacts(lambda: has_ci, lambda _: time.time() - hours_old * 3600)
+    (result,) = publish(host, [{"up": goal}], host.open_requests(), server.push, clone)
     assert result.error is None
     return result
 
@@ -89,6 +94,43 @@ def test_a_check_that_only_some_earlier_pull_requests_had_is_not_awaited():
     server.requests.append(Request("docs", is_merged=True))
     server.checks |= {"docs": {"lint": "success"}, "c": {"lint": "success"}}
     assert [bool(run_bot(server, "c").merged) for _ in range(2)] == [False, True]
+
+
+@every_plan
+@pytest.mark.parametrize("state", ["success", "pending", "failed", None])
+def test_a_usual_check_that_never_starts_delays_a_green_commit_only_for_hours(plan, state):
+    server = with_earlier_request(PLANS[plan]())
+    run_bot(server, "c")
+    server.checks["c"] = {"lint": state} if state else {}
+    assert not run_bot(server, "c", hours_old=5).merged
+    assert bool(run_bot(server, "c", hours_old=7).merged) == (state == "success")
+
+
+@pytest.mark.parametrize("reads_check_runs", [True, False])
+@pytest.mark.parametrize(
+    ("other", "has_jobs", "is_green"),
+    [
+        (github_run("ci", "failure", suite=2), True, True),
+        (github_run("ci", "cancelled", suite=2), True, True),
+        (github_run("ci", "failure", suite=2, event="push"), True, False),
+        (github_run("ci", "cancelled", suite=2, workflow=2), True, False),
+        (github_run("e2e", None, suite=2, workflow=2), False, False),
+        (github_run("e2e", "startup_failure", suite=2, workflow=2), False, False),
+    ],
+)
+def test_on_github_the_newest_run_of_each_workflow_counts(
+    reads_check_runs, other, has_jobs, is_green
+):
+    workflows = [github_run("ci", "success"), other]
+    jobs = workflows if has_jobs else workflows[:1]
+    answer = json.dumps({"workflow_runs": workflows, "check_runs": jobs, "statuses": []})
+
+    def gh(command, _stdin):
+        path = " ".join(command)
+        return "/rules/" in path or ("check-runs" in path and not reads_check_runs), answer
+
+    checks = GitHub("h/o/r", gh).read_checks(PullRequest("1", commit="c"))
+    assert (not checks.failed and not checks.running) is is_green
 
 
 def test_a_passed_check_hides_no_failed_one_of_the_same_name():

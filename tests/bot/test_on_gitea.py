@@ -140,8 +140,10 @@ def test_without_a_required_check_the_bot_waits_and_then_deletes_its_branch(runn
     report(1, "pending", "e2e")
     assert waits_because(1, "the check `e2e` did not finish")
     report(1, "success", "e2e")
-    runner.job(AUTO)
-    assert gitea.is_merged_within(60, "config", 1)
+    assert "1 merged" in runner.job(AUTO)
+    # Forgejo would never carry out a merge that is scheduled after the last check.
+    events = [event["type"] for event in gitea.ask("config/issues/1/timeline")]
+    assert "merge_pull" in events and "pull_scheduled_merge" not in events
 
     git(runner.local, "switch", "-q", "main")
     git(runner.local, "pull", "-q", "origin", "main")
@@ -158,3 +160,12 @@ def test_without_any_ci_the_first_run_merges(runner, gitea):
     runner.publish("v1.0.1")
     runner.job(AUTO)
     assert gitea.is_merged_within(60, "config", 1)
+
+
+def test_a_merge_that_lacks_only_an_approval_is_scheduled(runner, gitea):
+    rule = {"enable_status_check": False, "required_approvals": 1}
+    gitea.ask("config/branch_protections/main", "PATCH", **rule)
+    runner.publish("v1.0.1")
+    assert "1 merging" in runner.job(AUTO)
+    events = [event["type"] for event in gitea.ask("config/issues/1/timeline")]
+    assert "pull_scheduled_merge" in events and not gitea.ask("config/pulls/1")["merged"]

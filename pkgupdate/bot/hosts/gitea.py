@@ -116,15 +116,20 @@ class Gitea:
 
     @expected_answer("enable auto-merge")
     def enable_auto_merge(self, request: PullRequest, commit: str, method: str) -> bool:
-        """Schedule the merge. Gitea carries it out in the background."""
+        """Merge now if no check is required, or else schedule the merge."""
         action, path = "enable auto-merge", f"/pulls/{request.id}"
         self._require_head(path, commit)
+        merge = partial(self._api.call, action, "POST", f"{path}/merge")
+        fields = {"Do": method, "head_commit_id": commit}
+        # Forgejo looks at a schedule only when a check ends or a review arrives. By now, all checks
+        # have ended, so a schedule helps only if the merge is refused for a missing approval.
+        if not self.requires_checks(request.base):
+            self._wait_for_conflict_check(path)
+            if merge(fields, accept=[HTTPStatus.METHOD_NOT_ALLOWED]) is not rest.REFUSED:
+                return True
         schedule = partial(
-            self._api.call,
-            action,
-            "POST",
-            f"{path}/merge",
-            {"Do": method, "head_commit_id": commit, "merge_when_checks_succeed": True},
+            merge,
+            fields | {"merge_when_checks_succeed": True},
             retry=[HTTPStatus.METHOD_NOT_ALLOWED],  # it is still checking for conflicts
             accept=[HTTPStatus.CONFLICT] if request.may_auto_merge else [],  # already scheduled
         )
@@ -137,6 +142,12 @@ class Gitea:
                     error.code, error.what, why=error.why, hint=error.hint
                 ) from error
         return bool(self._api.call(action, "GET", path)["merged"])
+
+    def _wait_for_conflict_check(self, path: str) -> None:
+        for delay in rest.RETRY_DELAYS:
+            if self._api.call("enable auto-merge", "GET", path)["mergeable"]:
+                return
+            time.sleep(delay)
 
     def _cancel_schedule(self, action: str, path: str) -> bool:
         """Return False if it has just ended, or is a person's that only an admin may cancel."""

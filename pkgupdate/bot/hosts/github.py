@@ -173,20 +173,26 @@ class GitHub:
         """Read check runs and statuses. A token that may not read check runs may read workflows."""
         commit = f"commits/{request.commit}"
         try:
-            states = _states_of_runs(self._listing(f"{commit}/check-runs?", "check_runs"))
+            check_runs = self._listing(f"{commit}/check-runs?", "check_runs")
         except PkgUpdateError:
             # Workflows have other names than their checks, so the required ones say nothing here.
             states, required = self._workflow_states(request), []
         else:
+            workflows = []
+            with suppress(PkgUpdateError):  # an app may read checks, but not Actions
+                workflows = self._workflow_runs(request)
+            states = _states_of_runs(check_runs, workflows)
             required = self._required_checks(request.base)
         statuses = self._listing(f"{commit}/status?", "statuses")
         states += [(status["context"], status["state"]) for status in statuses]
         return Checks.from_states(states, required)
 
+    def _workflow_runs(self, request: PullRequest) -> list[Any]:
+        return self._listing(f"actions/runs?head_sha={request.commit}&", "workflow_runs")
+
     def _workflow_states(self, request: PullRequest) -> list[tuple[str, str]]:
         """Of the check runs of apps, such a token sees only whether all have passed."""
-        runs = self._listing(f"actions/runs?head_sha={request.commit}&", "workflow_runs")
-        states = _states_of_runs(runs)
+        states = _states_of_runs([], self._workflow_runs(request))
         workflows = Checks.from_states(states)
         if request.state == "open" and not (workflows.failed or workflows.running):
             field = ("--json", "mergeStateStatus", "--jq", ".mergeStateStatus")
@@ -291,14 +297,21 @@ def _is_persons_stop(event: Mapping[str, str | None]) -> bool:
     return not reason or "manual" in reason or "dequeued" in reason
 
 
-def _states_of_runs(runs: Sequence[Mapping[str, Any]]) -> list[tuple[str, str]]:
-    """A run that a later one of its name cancelled says nothing. runs: the newest first."""
-    states: list[tuple[str, str]] = []
-    for run in runs:
-        is_repeated = any(name == run["name"] for name, _ in states)
-        if not (is_repeated and run["conclusion"] == "cancelled"):
-            states.append((run["name"], run["conclusion"] or run["status"]))
-    return states
+def _states_of_runs(check_runs: Sequence[Any], workflows: Sequence[Any]) -> list[tuple[str, str]]:
+    """Return each check's name and state. workflows: the commit's workflow runs, the newest first.
+
+    Editing or labelling a pull request can run a workflow again. The commit keeps the failed or
+    cancelled jobs of the earlier run, which no longer count.
+    """
+    newest = {(run["workflow_id"], run["event"]): run for run in reversed(workflows)}.values()
+    replaced = {run["check_suite_id"] for run in workflows if run not in newest}
+    jobs = [run for run in check_runs if run["check_suite"]["id"] not in replaced]
+    # A workflow has no check runs for the jobs that it has yet to start, or if its file is invalid.
+    suites = {job["check_suite"]["id"] for job in jobs}
+    unlisted = [
+        run for run in newest if not run["conclusion"] or run["check_suite_id"] not in suites
+    ]
+    return [(run["name"], run["conclusion"] or run["status"]) for run in (*jobs, *unlisted)]
 
 
 def _read_issue(data: Mapping[str, Any]) -> Issue:

@@ -13,6 +13,13 @@ FORBIDDEN = True, "gh: Resource not accessible by personal access token (HTTP 40
 UPGRADE = True, "gh: Upgrade to GitHub Pro or make this repository public. (HTTP 403)"
 
 
+def github_run(name, conclusion, suite=1, workflow=1, event="pull_request"):
+    """Has the fields of both a check run and a workflow run."""
+    state = {"name": name, "status": "queued", "conclusion": conclusion}
+    suite = {"check_suite": {"id": suite}, "check_suite_id": suite}
+    return state | suite | {"workflow_id": workflow, "event": event}
+
+
 @dataclass
 class Request:
     commit: str
@@ -96,7 +103,7 @@ class FreeGitHub(FreePlan):
         checks = self.checks.get(commit, {})
         states = {name: state.replace("failed", "failure") for name, state in checks.items()}
         runs = [
-            {"name": name, "status": "queued", "conclusion": None if s == "pending" else s}
+            github_run(name, None if s == "pending" else s)
             for name, s in states.items()
             if name == "lint"
         ]

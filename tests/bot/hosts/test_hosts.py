@@ -273,10 +273,11 @@ def test_gitlab_rebases_an_unchecked_request_if_history_must_be_linear(project, 
 @pytest.mark.parametrize("refusal", [403, 404])
 def test_gitea_does_not_renew_a_schedule_that_it_could_not_cancel(refusal):
     head = (200, gitea_request(3))
-    with api(head, (409, {}), (refusal, {}), head) as (url, seen):
+    branch = (200, {"enable_status_check": True, "status_check_contexts": ["ci"]})
+    with api(head, branch, (409, {}), (refusal, {}), head) as (url, seen):
         request = OPEN._replace(may_auto_merge=True)
         assert not Gitea(url, "o/r", "t").enable_auto_merge(request, "abc", "squash")
-    assert [call.split()[0] for call, _ in seen] == ["GET", "POST", "DELETE", "GET"]
+    assert [call.split()[0] for call, _ in seen] == ["GET", "GET", "POST", "DELETE", "GET"]
 
 
 @pytest.mark.parametrize("status", [301, 302, 307, 308])

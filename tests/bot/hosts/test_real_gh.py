@@ -10,6 +10,7 @@ from pkgupdate.bot.hosts.connect import CONNECTORS, Repository
 from pkgupdate.bot.hosts.host import Checks, Description
 from pkgupdate.bot.hosts.rate_limit import RateLimit
 from pkgupdate.upstream.hosts import Prerequisite
+from tests.bot.hosts.free_plans import github_run
 from tests.support.conda_programs import program
 from tests.support.example import git
 from tests.support.github_server import running_github
@@ -180,20 +181,20 @@ def test_the_dashboard_is_written_and_checks_are_read(host, stand_in):
 @pytest.mark.parametrize("host", JOBS, indirect=True, ids="-".join)
 def test_checks_are_read(host, stand_in):
     (request,) = host.open_requests()
-    run = {"name": "build", "status": "completed", "conclusion": "failure"}
+    run = github_run("build", "failure")
     rule = {
         "type": "required_status_checks",
         "parameters": {"required_status_checks": [{"context": "scan"}]},
     }
     stand_in.answers |= {
         "checks/list-for-ref": {"check_runs": [run]},
+        "actions/list-workflow-runs-for-repo": {"workflow_runs": [run]},
         "repos/get-branch-rules": [rule],
         "repos/get-combined-status-for-ref": {"statuses": [{"context": "ci", "state": "pending"}]},
     }
     states = {"build": "failure", "ci": "pending"}
     assert host.read_checks(request) == Checks.from_states(states.items(), ["scan"])
     stand_in.refused.add("checks/list-for-ref")
-    stand_in.answers["actions/list-workflow-runs-for-repo"] = {"workflow_runs": [run]}
     assert host.read_checks(request) == Checks.from_states(states.items(), [])
 
 
@@ -235,7 +236,7 @@ def test_the_stand_in_refuses_what_the_schemas_do_not_allow(stand_in):
 @pytest.mark.parametrize("host", [JOBS[0]], indirect=True, ids="-".join)
 def test_on_the_free_plan_no_check_is_required_and_gh_merges_without_auto_merge(host, stand_in):
     stand_in.refused |= {"repos/get-branch-rules", "checks/list-for-ref"}
-    run = {"name": "build", "status": "completed", "conclusion": "success"}
+    run = github_run("build", "success")
     stand_in.answers |= {
         "actions/list-workflow-runs-for-repo": {"workflow_runs": [run]},
         "repos/get-combined-status-for-ref": {"statuses": []},
