@@ -16,7 +16,7 @@ from tests.bot.sequences import REVIEW_LABEL, Seen, World, events
 from tests.support.example import git
 from tests.support.forks import POLICY
 from tests.support.gitea_server import running_gitea
-from tests.support.seeds import full_only
+from tests.support.seeds import full_only, rounds
 
 pytestmark = pytest.mark.slow
 SEEDS = (4, 7, 36, 127, 228)
@@ -242,7 +242,7 @@ def test_the_rule_holds_on_a_real_host(server, runner, tmp_path, monkeypatch, bo
 
     world = OnGitea(runner, gitea, name, start_bot, monkeypatch)
     world.mode, _, later_mode = bot.partition("-")
-    sequence = events(seed, 12)
+    sequence = events(seed, rounds(12, default=8))
     if later_mode:
         sequence.insert(len(sequence) // 2, ("change_mode", 0))
     world.play(sequence)

@@ -156,7 +156,7 @@ def combine(user, operation, local):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("seed", seeds(200, default=8))
+@pytest.mark.parametrize("seed", seeds(200, default=4))
 def test_commit_has_the_locked_version_and_the_edits_of_both_branches(
     fork, seed, tmp_path, monkeypatch
 ):

@@ -161,7 +161,8 @@ def test_workers_give_the_same_result_for_random_packages(
     alone = merge(*package)
     with with_workers():
         shared = merge(*package)
-    # Processes share no file contents, so the number of reads depends on who reads first.
+    # Processes share no file contents, so a worker and its parent may each read the same file.
+    assert shared.stats.files_read >= alone.stats.files_read
     shared.stats.files_read = alone.stats.files_read
     assert_same(shared, alone)
 

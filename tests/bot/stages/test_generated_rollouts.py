@@ -22,6 +22,7 @@ from pkgupdate.bot.runner import host_of_job
 from tests.bot.stages.team import AGE, Team, flux, overlay, pin
 from tests.support.copies import SOURCES, deployment
 from tests.support.gitea_server import running_gitea
+from tests.support.seeds import rounds
 from tests.support.upstream_repo import git
 
 pytestmark = [pytest.mark.slow, pytest.mark.timeout(900)]  # each runs the bot dozens of times
@@ -290,8 +291,8 @@ def test_no_follower_overtakes_its_leaders(server, new_team, seed):
     team.check()
     team.wait()
     team.check()
-    events = chance.choices(list(EVENTS), list(EVENTS.values()), k=8)
-    events += INCIDENTS[seed % 3 :: 3]
+    events = chance.choices(list(EVENTS), list(EVENTS.values()), k=rounds(8, default=3))
+    events += INCIDENTS[seed % 3 :: 3][: rounds(3, default=2)]
     chance.shuffle(events)
     for event in events:
         print("event:", event)

@@ -17,6 +17,7 @@ from pkgupdate.schema import ListRule, Schema
 from pkgupdate.schema.schema import Children
 from tests.merge.helpers import merge
 from tests.support.merge_settings import ATOMIC
+from tests.support.seeds import rounds
 
 SET = Schema(lambda: Children({"l": Schema(shape="list", list_rule=ListRule("set"))}))
 KEYED = Schema(
@@ -669,8 +670,9 @@ def test_work_is_linear_in_the_number_of_items(change, item, calls) -> None:
 
         return lambda: merge(text(""), text("u"), text("l"))
 
-    assert merging(5000)().decisions
-    assert calls(merging(2000)) < 2.3 * calls(merging(1000))
+    count = rounds(1000, default=400)
+    assert merging(rounds(5000, default=800))().decisions
+    assert calls(merging(2 * count)) < 2.3 * calls(merging(count))
 
 
 def item(**fields: int) -> Value:

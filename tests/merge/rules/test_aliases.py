@@ -6,6 +6,7 @@ import pytest
 import yaml
 
 from tests.merge.helpers import merge
+from tests.support.seeds import rounds
 
 BASE = """\
 names:
@@ -212,7 +213,7 @@ def ingress(hosts: dict[str, str], port: str = "port: 80", own: str = "") -> str
 def test_an_alias_follows_its_anchor_to_another_item(edit: tuple[str, str]) -> None:
     """Upstream adds, deletes and moves items, and names their anchors anew."""
     chance = random.Random(edit[0])
-    for _ in range(200):
+    for _ in range(rounds(200, default=50)):
         original, upstream = (
             dict(zip(chance.sample("uvwx", n), chance.sample(HOSTS, n), strict=True))
             for n in (chance.randint(1, 3), chance.randint(1, 3))
@@ -228,8 +229,8 @@ def test_a_local_item_survives_beside_repointed_aliases(is_upstream: bool) -> No
     """Unless all others were replaced, which is a collision."""
     chance = random.Random(1)
     own = "      - own.io\n"
-    clean = 0
-    for _ in range(200):
+    count, clean = rounds(200, default=50), 0
+    for _ in range(count):
         before, after = (
             dict(zip(chance.sample("uvwx", n), chance.sample(HOSTS, n), strict=True))
             for n in (chance.randint(1, 3), chance.randint(1, 3))
@@ -243,7 +244,7 @@ def test_a_local_item_survives_beside_repointed_aliases(is_upstream: bool) -> No
         found, wanted = (yaml.safe_load(text) for text in (merged.text, ingress(after, own=own)))
         assert sorted(found["tls"][0].pop("hosts")) == sorted(wanted["tls"][0].pop("hosts"))
         assert found == wanted
-    assert clean > 100
+    assert clean > count / 2
 
 
 def test_a_new_alias_follows_a_locally_renamed_item() -> None:
