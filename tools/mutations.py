@@ -63,10 +63,10 @@ TABLE: dict[tuple[str, str], tuple[tuple[str, str], ...]] = {
     ("merge/judge.py", JUDGE): (
         ('if kind is Kind.APPLIED and choice == "local":', "if False:"),
         ("if is_leaf or not policy.scope_below(*where):", "if is_leaf:"),
-        ("not in (Kind.APPLIED, Kind.COLLISION)", "not in (Kind.APPLIED,)"),
+        ("in (Kind.APPLIED, Kind.COLLISION)", "in (Kind.APPLIED,)"),
         ("on_conflict is OnConflict.UPSTREAM", "on_conflict is OnConflict.LOCAL"),
         ('winner == "local" and (is_deleted_locally or is_from_setters)', "False"),
-        ("(is_deletion and found.rule)", "False"),
+        ("Allowed.NOTHING or is_deletion", "Allowed.NOTHING"),
         ("if policy.protected and not is_leaf and", "if False and"),
     ),
     ("matching/thresholds.py", f"{MERGE} {MATCH}"): (

@@ -1,5 +1,24 @@
 """Apply the policy to a three-way outcome. Every `Decision` is constructed here.
 
+Upstream changed `replicas` from 1 to 2, and the team to 5. That collides, and the policy says who
+wins:
+
+    >>> from pkgupdate.merge.policy import Target
+    >>> from pkgupdate.merge.three_way import decide_three_way
+    >>> def judge(values, **settings):
+    ...     case = Case(Place("web.yaml"), ("replicas",), values=Sides(*values))
+    ...     verdict = pick_winner(decide_three_way(*values), Policy(**settings), case)
+    ...     print(verdict.kind, verdict.rule, verdict.result)
+    >>> judge((1, 2, 5))
+    collision edit-edit 2
+    >>> judge((1, 2, 5), on_conflict="local")
+    collision edit-edit 5
+
+A protected field keeps its value even if only upstream changed it:
+
+    >>> judge((1, 2, 1), protected=[Target("web.yaml", "replicas")])
+    withheld protected 1
+
 The first of these that applies picks the winner:
 
 1. the user's choice;
@@ -73,7 +92,9 @@ class Verdict(NamedTuple):
         """The winning value."""
         if isinstance(self.winner, FreeValue):
             return self.winner.value
-        return self.case.values.upstream if self.winner == "upstream" else self.case.values.local
+        if self.winner == "upstream":
+            return self.case.values.upstream
+        return self.case.values.local
 
     def decision(
         self,
@@ -85,6 +106,10 @@ class Verdict(NamedTuple):
     ) -> Decision:
         """Build the decision. `result` overrides the winning value."""
         place, path, subject, values, *_ = self.case
+        if result is None:
+            result = self.result
+        if self.rule is Rule.NEWER_VERSION:
+            note = "the higher version was taken"
         return Decision(
             self.kind,
             self.rule,
@@ -93,10 +118,10 @@ class Verdict(NamedTuple):
             place.resource,
             path,
             *values,
-            self.result if result is None else result,
+            result,
             edits,
             new_path,
-            "the higher version was taken" if self.rule is Rule.NEWER_VERSION else note,
+            note,
             ruling=self.ruling,
         )
 
@@ -126,11 +151,7 @@ ASKED: Final = Restriction(Allowed.ALL, is_asked=True)
 def pick_winner(
     outcome: Outcome, policy: Policy, case: Case, at: Restriction | None = None
 ) -> Verdict:
-    """Pick the winner of a case. `at` is the restriction, if the caller already knows it.
-
-    An upstream change to a locally deleted file or resource, or to a value that local setters
-    supply, is `withheld`: worth reporting, but with nothing to decide.
-    """
+    """Pick the winner of a case. `at` is the restriction, if the caller already knows it."""
     for decide in (_by_choice, _by_path_rule, _by_protection, _by_policy_rule, _by_newer_version):
         if verdict := decide(outcome, policy, case, at):
             return verdict
@@ -143,72 +164,105 @@ def _by_choice(
     choice = user_choice(policy, case)
     if choice is None:
         return None
-    winner = "local" if choice == "protect" else choice
-    return _verdict(outcome, case, _kind_after_choice(outcome.kind, winner), Rule.CHOICE, winner)
+    if choice == "protect":  # the caller adds the protection; this update keeps the local value
+        choice = "local"
+    return _verdict(outcome, case, _kind_after_choice(outcome.kind, choice), Rule.CHOICE, choice)
 
 
 def _by_path_rule(
     outcome: Outcome, policy: Policy, case: Case, at: Restriction | None
 ) -> Verdict | None:
     """Apply the policy rule that already matched on the way to this value."""
-    return _verdict_from_rule(outcome, policy, case, at.ruling) if at and at.ruling else None
+    if at is None or at.ruling is None:
+        return None
+    return _verdict_from_rule(outcome, policy, case, at.ruling)
 
 
 def _by_protection(
     outcome: Outcome, policy: Policy, case: Case, at: Restriction | None
 ) -> Verdict | None:
-    rule = _withholding_rule(outcome, policy, case, at)
-    return Verdict(case, Kind.WITHHELD, rule, "local") if rule else None
+    """Withhold upstream's change to a value that is protected or out of scope."""
+    upstream_changed_it = outcome.kind in (Kind.APPLIED, Kind.COLLISION)
+    if not upstream_changed_it:
+        return None
+    is_deletion = case.is_whole_object and isinstance(case.values.upstream, Missing)
+    restriction = at or restriction_at(policy, case.place, case.path, is_leaf=not is_deletion)
+    # Deleting a file or resource would delete a protected field in it too.
+    is_blocked = restriction.allowed is Allowed.NOTHING or is_deletion
+    if is_blocked and restriction.rule:
+        return Verdict(case, Kind.WITHHELD, restriction.rule, "local")
+    return None
 
 
 def _by_policy_rule(
     outcome: Outcome, policy: Policy, case: Case, at: Restriction | None
 ) -> Verdict | None:
-    ruling = None if at and at.is_asked else matching_policy_rule(outcome, policy, case)
-    return _verdict_from_rule(outcome, policy, case, ruling) if ruling else None
+    if at and at.is_asked:
+        return None
+    if ruling := matching_policy_rule(outcome, policy, case):
+        return _verdict_from_rule(outcome, policy, case, ruling)
+    return None
 
 
 def _by_newer_version(
     outcome: Outcome, policy: Policy, case: Case, _: Restriction | None
 ) -> Verdict | None:
-    newer = newer_side(outcome, policy, case)
-    return Verdict(case, Kind.COLLISION, Rule.NEWER_VERSION, newer) if newer else None
+    if newer := newer_side(outcome, policy, case):
+        return Verdict(case, Kind.COLLISION, Rule.NEWER_VERSION, newer)
+    return None
 
 
 def _by_default(outcome: Outcome, policy: Policy, case: Case) -> Verdict:
+    rule = outcome.rule
+    # The report should say why local won, although `on_conflict` does not ask for that.
     keeps_secret = policy.ends_collision(in_secret=case.is_secret) is not policy.on_conflict
-    rule = Rule.SECRET if keeps_secret and outcome.rule is Rule.EDIT_EDIT else outcome.rule
+    if keeps_secret and rule is Rule.EDIT_EDIT:
+        rule = Rule.SECRET
     return _verdict(outcome, case, outcome.kind, rule, default_winner(outcome, policy, case))
 
 
 def _verdict(
     outcome: Outcome, case: Case, kind: Kind, rule: Rule, winner: Winner | FreeValue
 ) -> Verdict:
+    """Two of upstream's changes are `withheld`: worth reporting, but with nothing to decide."""
+    # The team deleted a whole file or resource, so it does not want upstream's edits to it.
     is_deleted_locally = outcome.rule is Rule.EDIT_DELETE and case.is_whole_object
+    # Upstream changed a default that the team's setters replace anyway.
     is_from_setters = outcome.kind is Kind.KEPT and outcome.rule is Rule.DERIVED
-    is_withheld = winner == "local" and (is_deleted_locally or is_from_setters)
-    return Verdict(case, Kind.WITHHELD if is_withheld else kind, rule, winner)
+    if winner == "local" and (is_deleted_locally or is_from_setters):
+        kind = Kind.WITHHELD
+    return Verdict(case, kind, rule, winner)
 
 
 def pick_config_key_winner(outcome: Outcome, policy: Policy, case: Case) -> Verdict:
     """Judge a key of a config file. Protecting part of an inline table protects all of it."""
     is_table = isinstance(case.values.local, dict | list)
-    is_protected = is_table and policy.protects_inside(case.place, case.path, case.values)
-    return pick_winner(outcome, policy, case, PROTECTED if is_protected else None)
+    if is_table and policy.protects_inside(case.place, case.path, case.values):
+        return pick_winner(outcome, policy, case, PROTECTED)
+    return pick_winner(outcome, policy, case)
 
 
 def newer_side(outcome: Outcome, policy: Policy, case: Case) -> Winner | None:
     """Return the side with the higher version, if `prefer_newer` settles this collision."""
     if not policy.prefer_newer or outcome.kind is not Kind.COLLISION:
         return None
-    is_value = case.subject is Subject.VALUE and outcome.rule in _EDITS
-    is_hunk = case.subject is not Subject.VALUE and outcome.rule is Rule.TEXT and case.path
-    if case.is_secret or not case.is_comparable or not (is_value or is_hunk):
+    if case.is_secret:  # a password may look like a version
+        return None
+    if not case.is_comparable or not _is_edit_of_both_sides(outcome, case):
         return None
     from pkgupdate.merge.versions import compare_versions
 
     order = compare_versions(case.values.upstream, case.values.local, case.path)
-    return None if not order else "upstream" if order > 0 else "local"
+    if not order:  # they are equal, or not versions
+        return None
+    return "upstream" if order > 0 else "local"
+
+
+def _is_edit_of_both_sides(outcome: Outcome, case: Case) -> bool:
+    """Return whether both sides edited a value or the same lines; not an entire file."""
+    if case.subject is Subject.VALUE:
+        return outcome.rule in _EDITS
+    return outcome.rule is Rule.TEXT and bool(case.path)
 
 
 def matching_policy_rule(outcome: Outcome, policy: Policy, case: Case) -> Ruling | None:
@@ -217,13 +271,22 @@ def matching_policy_rule(outcome: Outcome, policy: Policy, case: Case) -> Ruling
         return None
     from pkgupdate.merge.policy_rules import Asked
 
-    found = policy.ruling(Asked(case.place, case.path, case.values, outcome.rule.value))
-    is_kept = outcome.kind is Kind.KEPT
-    return None if is_kept and found and found.then is not Then.UPSTREAM else found
+    ruling = policy.ruling(Asked(case.place, case.path, case.values, outcome.rule.value))
+    # If only the team changed a value, there is nothing to withhold or ask. A rule may revert it.
+    if outcome.kind is Kind.KEPT and ruling and ruling.then is not Then.UPSTREAM:
+        return None
+    return ruling
 
 
 def _verdict_from_rule(outcome: Outcome, policy: Policy, case: Case, ruling: Ruling) -> Verdict:
-    """Return the verdict that a policy rule dictates."""
+    """Return the verdict that a policy rule dictates.
+
+    the rule's action   if the sides collide   otherwise   winner
+    fail, ask           collision              collision   as without the rule, until decided
+    upstream            collision              applied     upstream
+    local               collision              withheld    local
+    withhold, skip      withheld               withheld    local
+    """
     collides = outcome.kind is Kind.COLLISION
     if ruling.is_open:
         winner = default_winner(outcome, policy, case)
@@ -269,28 +332,19 @@ def restriction_at(
 
 def can_replace_whole(policy: Policy, place: Place) -> bool:
     """Return whether an unedited file or resource may be replaced without merging its fields."""
-    return (
-        not (policy.is_detailed(*place[:2]) or policy.rules)
-        and restriction_at(policy, place, ()).allowed is not Allowed.PART
-    )
-
-
-def _withholding_rule(
-    outcome: Outcome, policy: Policy, case: Case, at: Restriction | None
-) -> Rule | None:
-    """Return the rule that blocks upstream's change. One protected field blocks a deletion."""
-    if outcome.kind not in (Kind.APPLIED, Kind.COLLISION):
-        return None
-    is_deletion = case.is_whole_object and isinstance(case.values.upstream, Missing)
-    found = at or restriction_at(policy, case.place, case.path, is_leaf=not is_deletion)
-    return found.rule if found.allowed is Allowed.NOTHING or (is_deletion and found.rule) else None
+    # A detailed report and a policy rule both need a decision for each field.
+    if policy.is_detailed(place.file, place.resource) or policy.rules:
+        return False
+    return restriction_at(policy, place, ()).allowed is not Allowed.PART
 
 
 def _kind_after_choice(kind: Kind, choice: Choice) -> Kind:
-    """Return the kind of a one-sided change after the user's choice."""
+    """A choice can reverse a change of one side. A collision stays one, whoever wins."""
     if kind is Kind.APPLIED and choice == "local":
         return Kind.WITHHELD
-    return Kind.APPLIED if kind is Kind.KEPT and choice == "upstream" else kind
+    if kind is Kind.KEPT and choice == "upstream":
+        return Kind.APPLIED
+    return kind
 
 
 def default_winner(outcome: Outcome, policy: Policy, case: Case) -> Winner:
@@ -298,12 +352,17 @@ def default_winner(outcome: Outcome, policy: Policy, case: Case) -> Winner:
     if outcome.kind is not Kind.COLLISION:
         return outcome.winner
     on_conflict = policy.ends_collision(in_secret=case.is_secret)
+    if on_conflict is OnConflict.UPSTREAM:
+        return "upstream"
     if on_conflict is not OnConflict.RULES:
-        return "upstream" if on_conflict is OnConflict.UPSTREAM else "local"
+        return "local"
+    # Under `--kpt-compat`, upstream wins even if one side deleted the value.
     if case.subject is Subject.VALUE and not policy.refinements.spares_edits:
         return "upstream"
-    is_templated = not policy.kpt_compat and has_local_template_tag(*case.values)
-    return "local" if is_templated else outcome.winner
+    # A literal in place of `{{ .Values.replicas }}` would disconnect the team's own tool.
+    if not policy.kpt_compat and has_local_template_tag(*case.values):
+        return "local"
+    return outcome.winner
 
 
 def user_choice(policy: Policy, case: Case) -> Choice | None:

@@ -1,12 +1,31 @@
 """Recurse through three versions of a document, producing decisions with edits to the local one.
 
-`rules.shapes` chooses how each node is split, and `rules.values` decides atomic values.
+    >>> from pkgupdate.document.document import Document
+    >>> def merge(*texts):
+    ...     documents = Sides(*map(Document, texts))
+    ...     for d in merge_documents(documents, Place("f"), Schema(is_known=False), Policy()):
+    ...         print(d.kind, *d.path, key_text(d.result))
+
+Maps are merged by field. The texts are the original, upstream's and the local one:
+
+    >>> merge("{tag: 1, size: 1}", "{tag: 2, size: 1}", "{tag: 1, size: 5}")
+    applied tag 2
+    kept size 5
+
+Only a value that both sides changed collides:
+
+    >>> merge("db: {tag: 1}", "db: {tag: 2, tls: required}", "db: {tag: 3}")
+    collision db tag 2
+    applied db tls required
+
+`merge_value` visits a node. `rules.shapes` chooses how it is split: by field, by item, or not at
+all. `rules.values` decides the values that are not split.
 """
 
 from __future__ import annotations
 
 import sys
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from copy import copy
 from dataclasses import replace
@@ -18,10 +37,11 @@ from pkgupdate.document.values import (
     MISSING,
     MaybeValue,
     Missing,
+    Value,
     key_text,
 )
-from pkgupdate.document.write.edits import Reorder, SetValue
-from pkgupdate.field_paths import Keyed, Path
+from pkgupdate.document.write.edits import Edit, Reorder, SetValue
+from pkgupdate.field_paths import Keyed, Path, Segment
 from pkgupdate.merge.comments.attachment import entries_with_changed_comments
 from pkgupdate.merge.comments.by_node import (
     merge_comments,
@@ -148,10 +168,9 @@ class DocumentMerge:
         anchors = documents.map(_anchor_names)
         self._upstream_anchors = anchors.upstream
         self._new_anchors = anchors.upstream - anchors.original
-        # Equal values can still differ in their comments and aliases.
-        self._visits_unchanged = bool(self._commented or self._new_anchors) or any(
-            d.tree.aliases for d in self.record.present
-        )
+        has_aliases = any(document.tree.aliases for document in record.present)
+        # Equal values can still differ in their comments, anchors and aliases.
+        self._visits_unchanged = bool(self._commented or self._new_anchors or has_aliases)
         self._moved_values: Sides[dict[int, Slot]] | None = None
         if documents.local and documents.local.tree.aliases:
             from pkgupdate.merge.rules.aliases import swapped_anchor_values
@@ -163,9 +182,11 @@ class DocumentMerge:
         """Merge from the root down."""
         before = list(self.record.decisions)
         with _raised_recursion_limit():
-            found = self._merge_root(schema)
+            decisions = self._merge_root(schema)
             if not any(document.tree.aliases for document in self.record.present):
-                return found
+                return decisions
+            # An edit at an anchor also changes its aliases. If it must not, merge again with
+            # those aliases expanded.
             from pkgupdate.merge.rules.aliases import expand_unsafe_aliases
 
             def merge_document(documents: Sides[Document | None]) -> list[Decision]:
@@ -174,14 +195,16 @@ class DocumentMerge:
                 walk.record.decisions += before
                 return walk._merge_root(schema)
 
-            return expand_unsafe_aliases(self._documents, self.record.place, merge_document, found)
+            place = self.record.place
+            return expand_unsafe_aliases(self._documents, place, merge_document, decisions)
 
     def _merge_root(self, schema: Schema) -> list[Decision]:
-        if self.merge_value(self._documents.map(root_slot), (), schema) and self._commented:
+        survives = self.merge_value(self._documents.map(root_slot), (), schema)
+        if survives and self._commented:
             merge_document_comments(self.record, self._documents)
         self.record.decisions[:] = map(self._guesses.attach_followed_match, self.record.decisions)
-        found = self.record.final_decisions()
-        return [self._context.substitution.substitute_in_edits(decision) for decision in found]
+        decisions = self.record.final_decisions()
+        return list(map(self._context.substitution.substitute_in_edits, decisions))
 
     def merge_value(
         self,
@@ -193,18 +216,13 @@ class DocumentMerge:
         """Merge one value. Return False if the local value is deleted."""
         if path in self._ignored:
             return True
-        entries = sides
-        if self._moved_values and isinstance(sides.local, Slot):
-            node_id = id(sides.local.node)
-            moved = (
-                values.get(node_id, slot)
-                for values, slot in zip(self._moved_values, sides, strict=True)
-            )
-            sides = Sides(*moved)
+        entries = sides  # comments stay with the entry, even if its value moved
+        if self._moved_values:
+            sides = _with_moved_values(sides, self._moved_values)
         if self._has_schema_comments:
             schema = schema_from_comment(sides) or schema
         node = Node(self._context, sides, sides.map(slot_value), path, schema, insertion_point)
-        first = len(self.record.decisions)
+        first = len(self.record.decisions)  # this node's decisions start here
         shape = Shape("atomic") if path in self._guesses.atomic else choose_merge_shape(node)
         survives = self._merge_with_strategy(node, shape)
         if shape.is_open:
@@ -227,95 +245,92 @@ class DocumentMerge:
 
     def _merge_with_strategy(self, node: Node, shape: Shape) -> bool:
         _, sides, _, path, schema, _ = node
-        if shape.by == "atomic":
-            return self._merge_atomic(node, shape.collision)
-        if shape.by == "remnant" and path and isinstance(path[-1], Keyed):
-            self._ignored |= {(*path, key) for key, _ in path[-1].pairs}
-        if shape.by in ("fields", "remnant"):
-            self._merge_fields(sides, path, schema)
-        elif shape.by == "custom":
-            self._list_merges[path](self, sides, path)
-        elif shape.by == "restore":
-            maps.recreate_deleted_collection(node, shape.matching)
-        elif shape.matching is not None:
-            first = len(self.record.decisions)
-            self.merge_items(sides, path, schema, shape.matching)
-            report_near_duplicates(node, shape.matching, first)
+        match shape.by:
+            case "atomic":
+                return self._merge_atomic(node, shape.collision)
+            case "fields":
+                self._merge_fields(sides, path, schema)
+            case "remnant":
+                self._keep_merge_keys(path)
+                self._merge_fields(sides, path, schema)
+            case "custom":
+                self._list_merges[path](self, sides, path)
+            case "restore":
+                maps.recreate_deleted_collection(node, shape.matching)
+            case _ if shape.matching is not None:
+                first = len(self.record.decisions)
+                self.merge_items(sides, path, schema, shape.matching)
+                report_near_duplicates(node, shape.matching, first)
         return True
+
+    def _keep_merge_keys(self, path: Path) -> None:
+        """What remains of an item that upstream deleted still needs its name."""
+        if path and isinstance(path[-1], Keyed):
+            self._ignored |= {(*path, key) for key, _ in path[-1].pairs}
 
     def _merge_atomic(self, node: Node, collision: Rule) -> bool:
         """Decide one value, splitting it only if the policy withholds part of it."""
         proposal = propose_outcome(node, collision)
+        # Two texts can be combined by line, but not where `treat_as_atomic` forbids it.
         if proposal.combined and node.path in self._guesses.atomic:
             proposal = Proposal(decide_three_way(*node.values))
-        if (outcome := proposal.outcome) is None:
+        outcome = proposal.outcome
+        if outcome is None:  # neither side changed it
             return True
         restriction = partial_policy.restriction_of_node(node)
+        # Upstream adds, replaces or deletes a whole map or list, of which a part is protected.
         if restriction.allowed is Allowed.PART and partial_policy.upstream_would_win(node, outcome):
             if partial_policy.deletes_withheld_field(node, outcome):
                 self._merge_fields(node.sides, node.path, node.schema)
                 return True
             if partial_policy.apply_unprotected_part(node, outcome):
                 return True
-            restriction = ASKED
+            restriction = ASKED  # this value has none of the protected parts
         return record_value_decision(node, proposal, restriction)
 
     def _copy_flow_text(self, first: int, sides: SlotSides) -> None:
-        """Copy upstream's flow collection, with its comments, if all its changes were applied."""
+        """Copy upstream's `[a, b]` or `{a: b}` as one text, if all its changes were applied.
+
+        The team did not edit it, so it should get upstream's line breaks and comments too.
+        """
         _, upstream, local = sides
         assert isinstance(upstream, Slot) and isinstance(local, Slot) and local.collection
         edits = (SetValue(local.collection, local.position, upstream.as_edit_content()),)
-        taken = []
-        for d in self.record.decisions[first:]:
-            if d.kind is Kind.KEPT and d.rule is Rule.COMMENT and d.original == d.local:
-                d = d._replace(kind=Kind.APPLIED, result=d.upstream)
-            if d.kind is not Kind.APPLIED or d.result != d.upstream:
+        copied = []
+        for decision in map(_with_upstream_comment, self.record.decisions[first:]):
+            is_as_upstream = decision.kind is Kind.APPLIED and decision.result == decision.upstream
+            if not is_as_upstream:  # such as a protected item
                 return
-            taken.append(d._replace(edits=edits, note=""))
-        self.record.decisions[first:] = taken
+            copied.append(decision._replace(edits=edits, note=""))
+        self.record.decisions[first:] = copied
 
     def _note_renamed_anchor(self, sides: SlotSides, path: Path) -> None:
         """Report that upstream renamed an anchor. The local name stays, as aliases use it."""
-        names = Sides(*("" if isinstance(slot, Missing) else slot.node.anchor for slot in sides))
-        if (
-            all(names)
-            and names.upstream != names.original == names.local
-            and names.local not in self._upstream_anchors
-        ):
+        names = sides.map(_anchor_name)
+        is_renamed_upstream = all(names) and names.upstream != names.original == names.local
+        # If upstream still has the name, it moved that anchor; `rules.aliases` follows it.
+        if is_renamed_upstream and names.local not in self._upstream_anchors:
             note = f"the anchor stays &{names.local}; upstream renamed it to &{names.upstream}"
             self.record.add_note(path, Rule.UPSTREAM_ONLY, note)
 
     def _merge_fields(self, sides: SlotSides, path: Path, schema: Schema) -> None:
         """Merge a map field by field; a field that only one side has is added or deleted whole."""
-        renamed = (
-            renamed_keys(sides, schema, path, self._guesses)
-            if self._refinements.follows_contents
-            else []
-        )
+        renamed = []
+        if self._refinements.follows_contents:
+            renamed = renamed_keys(sides, schema, path, self._guesses)
         for names in renamed:
             merge_renamed_key(self.record, sides, path, names)
         fields = Fields(sides, appends=not self._refinements.keeps_neighbours, renamed=renamed)
         original, upstream, local = fields.data
-
-        def outcome_alone(key: str) -> Outcome | None:
-            slots = fields.slots_by_side(key)
-            values = slots.map(slot_value)
-            node = Node(self._context, slots, values, (*path, key), schema.field(key), None)
-            return propose_outcome(node, Rule.EDIT_EDIT).outcome
-
-        decided = merge_exclusive_fields(
-            self.record, fields, path, schema, outcome_alone, self._options.as_fetched
-        )
+        decided = self._merge_exclusive_fields(fields, path, schema)
         keys = fields.keys
-        for key in (key for key in keys if key in decided and self._commented):
-            place = (*path, key_text(key))
-            merge_comments(self.record, self._commented, fields.slots_by_side(key), place)
         if last := maps.fields_merged_last(schema.type_name):
             keys.sort(key=lambda key: key in local and key in last)
         for key in keys:
-            if not self._visits_unchanged and (
+            is_unchanged = (
                 original.get(key, MISSING) == upstream.get(key, MISSING) == local.get(key, MISSING)
-            ):
+            )
+            if is_unchanged and not self._visits_unchanged:
                 continue
             if key in decided:
                 continue
@@ -327,6 +342,26 @@ class DocumentMerge:
         for key in fields.requoted:
             note = "upstream changed the quoting of this key; the local quoting is kept"
             self.record.add_note((*path, key_text(key)), Rule.UPSTREAM_ONLY, note)
+
+    def _merge_exclusive_fields(
+        self, fields: Fields, path: Path, schema: Schema
+    ) -> Collection[Value]:
+        """Decide fields such as `value` and `valueFrom` together, and return their keys."""
+
+        def outcome_alone(key: str) -> Outcome | None:
+            slots = fields.slots_by_side(key)
+            values = slots.map(slot_value)
+            node = Node(self._context, slots, values, (*path, key), schema.field(key), None)
+            return propose_outcome(node, Rule.EDIT_EDIT).outcome
+
+        decided = merge_exclusive_fields(
+            self.record, fields, path, schema, outcome_alone, self._options.as_fetched
+        )
+        if decided and self._commented:  # `merge_value` will not visit them
+            for key in (key for key in fields.keys if key in decided):
+                place = (*path, key_text(key))
+                merge_comments(self.record, self._commented, fields.slots_by_side(key), place)
+        return decided
 
     def merge_items(
         self,
@@ -347,18 +382,13 @@ class DocumentMerge:
         assert isinstance(local, Slot)
         items = sides.map(list_items)
         matching = self._guesses.review_item_matches(matching, items, path)
-        self._record_match_evidence(sides, path, matching)
-        places = row_order_by_side(matching.rows)
-        merged, verdict = self._merge_order(matching, places, path, is_sequence)
-        after = insertion_points(places, merged)
+        self._record_match_evidence(path, matching)
+        orders = row_order_by_side(matching.rows)
+        merged_order, verdict = self._merge_order(matching, orders, path, is_sequence)
+        predecessors = insertion_points(orders, merged_order)  # of the rows that local lacks
         self.record.lists[path] = items
         if self.record.is_restricted:
-            names = items.map(
-                lambda side: (
-                    (name_of and keys_of_all_items(side, name_of))
-                    or item_policy_selectors(side, schema)
-                )
-            )
+            names = items.map(partial(_names_for_policy, schema, name_of))
             self.record.register_item_names(path, matching.rows, matching.segments, names)
         rows = dict(zip(matching.segments, matching.rows, strict=True))
         for place, note in self._regrouped.record_moved_entries(path, items, rows):
@@ -370,22 +400,20 @@ class DocumentMerge:
             if not self._visits_unchanged and values.original == values.upstream == values.local:
                 continue
             insertion_point = None
-            if number in after:
-                neighbour = after[number]
-                point = matching.insertion_index(row, matching.local_index(neighbour))
-                if not self._refinements.keeps_neighbours:
-                    point = len(items.local) - 1
-                insertion_point = InsertionPoint(slot_collection(local), point, None)
+            if number in predecessors:
+                index = matching.insertion_index(row, matching.local_index(predecessors[number]))
+                if not self._refinements.keeps_neighbours:  # kpt appends
+                    index = len(items.local) - 1
+                insertion_point = InsertionPoint(slot_collection(local), index, None)
             item_schema = _resolve_nested_schema(self._schemas, schema.items(), values)
-            if not self.merge_value(slots, (*path, segment), item_schema, insertion_point):
+            survives = self.merge_value(slots, (*path, segment), item_schema, insertion_point)
+            if not survives:
                 deleted.add(number)
+        # The order is recorded last, because its edit must not name a deleted item.
         if verdict is not None:
-            order = tuple(
-                matching.local_index(number) for number in merged if number not in deleted
-            )
-            moved = any(a > b for a, b in pairwise(order))
-            edits = (Reorder(slot_collection(local), order),) if moved else ()
-            self.record.add_verdict(verdict, edits, result=matching.format_row_names(merged))
+            remaining = (number for number in merged_order if number not in deleted)
+            edits = _reordering_edits(local, tuple(map(matching.local_index, remaining)))
+            self.record.add_verdict(verdict, edits, result=matching.format_row_names(merged_order))
 
     def _item_versions(
         self, sides: SlotSides, path: Path, matching: ListMatching, row: Row
@@ -394,21 +422,23 @@ class DocumentMerge:
         slots = row_slots(sides, row)
         if path in self._unedited_upstream:
             slots = slots._replace(original=slots.upstream)
+        # `--port=80` on one side is `--port` and `80` on the other; both items go the same way.
         for flag in matching.respelled:
-            last = next(
-                (d for d in reversed(self.record.decisions) if d.subject is Subject.VALUE), None
-            )
-            slots = flag.choose_original(
-                row, slots, last is not None and last.result == last.upstream
-            )
+            slots = flag.choose_original(row, slots, self._did_upstream_win_last_value())
+        # A side split or joined items, so some entries of this one were in another one before.
         regrouped = self._regrouped.add_original_version(path[:-1], slots)
-        if regrouped is not slots and not self._guesses.follows_moved_entry(
-            slots.map(slot_value), path
-        ):
+        has_moved_entries = regrouped is not slots
+        if has_moved_entries and not self._guesses.follows_moved_entry(slots.map(slot_value), path):
             self._context.contested[path] = "the other side may have moved it to this item"
         return regrouped
 
-    def _record_match_evidence(self, sides: SlotSides, path: Path, matching: ListMatching) -> None:
+    def _did_upstream_win_last_value(self) -> bool:
+        for decision in reversed(self.record.decisions):
+            if decision.subject is Subject.VALUE:
+                return bool(decision.result == decision.upstream)
+        return False
+
+    def _record_match_evidence(self, path: Path, matching: ListMatching) -> None:
         """Record the evidence from matching, for the report and for the value rules."""
         if matching.has_repeats:
             note = "merge keys repeat in this list, so its items were merged by position"
@@ -418,27 +448,67 @@ class DocumentMerge:
             self._context.contested[*path, segment] = "the other side changed its value"
 
     def _merge_order(
-        self, matching: ListMatching, places: Sides[list[int]], path: Path, is_sequence: bool
+        self, matching: ListMatching, orders: Sides[list[int]], path: Path, is_sequence: bool
     ) -> tuple[Sequence[int], Verdict | None]:
-        """Return the local rows in their final order, and a verdict if a side reordered them."""
+        """Return the local rows in their final order, and a verdict if a side reordered them.
+
+        original   upstream   local   result
+        a b c      b a c      a b c   b a c, applied
+        a b c      a b c      a c b   a c b, kept
+        a b c      b a c      a c b   a c b, a collision
+        """
         if not self._refinements.orders_items:
-            return places.local, None
-        found = common_orders(places)
-        outcome = decide_three_way(*found.common)
-        if is_sequence and (misplaced := misplaced_additions(places)):
-            found, outcome = misplaced, forced_collision(Rule.ORDER, "local")
+            return orders.local, None
+        compared = common_orders(orders)
+        outcome = decide_three_way(*compared.common)
+        if is_sequence and (misplaced := misplaced_additions(orders)):
+            compared, outcome = misplaced, forced_collision(Rule.ORDER, "local")
         if outcome is None:
-            return places.local, None
-        if outcome.kind is Kind.COLLISION:
+            return orders.local, None
+        if outcome.kind is Kind.COLLISION:  # unlike for a value, local wins by default
             outcome = outcome._replace(winner="local")
         if outcome.kind is not Kind.AGREED:
             outcome = outcome._replace(rule=Rule.ORDER)
-        names = places.map(matching.format_row_names)
-        verdict = self.record.pick_winner(
-            outcome, self.record.make_case(path, names, Subject.ORDER)
-        )
-        merged = found.entries_in_upstream_order() if verdict.winner == "upstream" else places.local
-        return merged, verdict
+        case = self.record.make_case(path, orders.map(matching.format_row_names), Subject.ORDER)
+        verdict = self.record.pick_winner(outcome, case)
+        if verdict.winner == "upstream":
+            return compared.entries_in_upstream_order(), verdict
+        return orders.local, verdict
+
+
+def _with_moved_values(sides: SlotSides, moved: Sides[dict[int, Slot]]) -> SlotSides:
+    """If a side swapped an anchor with one of its aliases, merge the value at the local anchor."""
+    if isinstance(sides.local, Missing):
+        return sides
+    node_id = id(sides.local.node)
+    return Sides(*(slots.get(node_id, slot) for slots, slot in zip(moved, sides, strict=True)))
+
+
+def _with_upstream_comment(decision: Decision) -> Decision:
+    """Take upstream's side for a comment that the team did not write, but that was to stay."""
+    is_kept_comment = decision.kind is Kind.KEPT and decision.rule is Rule.COMMENT
+    if is_kept_comment and decision.original == decision.local:
+        return decision._replace(kind=Kind.APPLIED, result=decision.upstream)
+    return decision
+
+
+def _names_for_policy(
+    schema: Schema, name_of: KeyOf | None, items: list[Value]
+) -> Sequence[Segment]:
+    """Return the name by which a policy selects each item."""
+    if name_of and (names := keys_of_all_items(items, name_of)):
+        return names
+    return item_policy_selectors(items, schema)
+
+
+def _reordering_edits(local: Slot, indexes: tuple[int, ...]) -> tuple[Edit, ...]:
+    if all(earlier <= later for earlier, later in pairwise(indexes)):
+        return ()
+    return (Reorder(slot_collection(local), indexes),)
+
+
+def _anchor_name(slot: Slot | Missing) -> str | None:
+    return None if isinstance(slot, Missing) else slot.node.anchor
 
 
 def _anchor_names(document: Document | None) -> frozenset[str]:
@@ -447,7 +517,9 @@ def _anchor_names(document: Document | None) -> frozenset[str]:
 
 def _resolve_nested_schema(schemas: SchemaSet, schema: Schema, values: Sides[MaybeValue]) -> Schema:
     """Look up the schema of a nested resource by its `apiVersion` and `kind`."""
-    for value in (values.local, values.upstream) if schema.is_resource else ():
+    if not schema.is_resource:
+        return schema
+    for value in (values.local, values.upstream):
         if isinstance(value, dict):
             api_version, kind = (key_text(value.get(k, "")) for k in ("apiVersion", "kind"))
             return schemas.resolve(schema, api_version, kind)

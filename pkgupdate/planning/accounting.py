@@ -1,7 +1,17 @@
-"""Make the decisions of an update true of the files that it writes.
+"""Compare the planned files with the disk, and correct the decisions that explain each difference.
 
-A merge's decisions describe its own input and output. Changed rules and rendering edit the same
-files before and after it, so those files are compared with the disk once they are final.
+A merge's decisions describe its own input and output. But changed `customize` rules edit the files
+before the merge, and `--render` edits them after it. The image on disk is `web:1`:
+
+    the merge said          the planned file has   the report says
+    applied: web:2          web:2                  the same
+    applied: web:2          mirror/web:2           applied: mirror/web:2; a note names the cause
+    applied: web:2          web:1                  nothing, since the file does not change
+    collision, web:2 wins   web:1                  collision, with the result web:1, and that note
+    kept: web:1             mirror/web:1           applied: mirror/web:1, by the rule `rendered`
+    nothing                 mirror/web:1           the same, or by `customized` if a rule did it
+
+Files that only a merge changed are not compared.
 """
 
 from __future__ import annotations
@@ -44,7 +54,7 @@ def account_for_changes(plan: Plan, local: Tree, log: MergeLog, rewritten: Colle
 
     rewritten: the files that something other than a merge has changed.
     """
-    files = _with_move_partners(rewritten, plan.decisions)
+    files = _with_other_ends_of_moves(rewritten, plan.decisions)
     written, merged, by_rules = (
         [change for change in changes if change.path in files]
         for changes in (plan.changes, log.merged, log.by_rules)
@@ -53,23 +63,24 @@ def account_for_changes(plan: Plan, local: Tree, log: MergeLog, rewritten: Colle
         written, MergedChanges(merged, local, changed_tree(local, written)), by_rules
     )
     for package in plan.packages:
-        checked = (
-            comparison.corrected(decision, package.directory)
-            if path_in(package.directory, decision.file) in files
-            else decision
-            for decision in package.decisions
-        )
-        package.decisions = [decision for decision in checked if decision]
+        true_decisions = []
+        for decision in package.decisions:
+            if path_in(package.directory, decision.file) not in files:
+                true_decisions.append(decision)
+            elif corrected := comparison.corrected(decision, package.directory):
+                true_decisions.append(corrected)
+        package.decisions = true_decisions
     plan.packages[0].decisions += comparison.missing_decisions()
 
 
-def _with_move_partners(files: Collection[str], decisions: Iterable[Decision]) -> set[str]:
+def _with_other_ends_of_moves(files: Collection[str], decisions: Iterable[Decision]) -> set[str]:
     """Without the other end of a move, a resource would seem to be added or deleted."""
     moves = [{d.file, d.new_path} for d in decisions if d.new_path]
-    partners = set(files)
-    while linked := [move for move in moves if len(move & partners) == 1 < len(move)]:
-        partners.update(*linked)
-    return partners
+    compared = set(files)
+    # The other end may be an end of a further move.
+    while half_compared := [move for move in moves if move & compared and move - compared]:
+        compared.update(*half_compared)
+    return compared
 
 
 class MergedChanges:
@@ -96,11 +107,15 @@ class MergedChanges:
     def with_real_id(self, decision: Decision) -> Decision:
         """Return a decision with the id that the report gives its resource."""
         resource = self._ids.get((decision.file, decision.resource))
-        return decision._replace(resource=resource) if resource else decision
+        return decision._replace(resource=resource or decision.resource)
 
 
 class _Comparison:
-    """What an update changes in some files, beside what its merges changed in them."""
+    """What an update changes in some files, beside what its merges changed in them.
+
+    _added: what the files change but the merges did not. _undone: the reverse.
+    _explained: the ids of the actual differences that a decision describes.
+    """
 
     def __init__(
         self,
@@ -122,39 +137,41 @@ class _Comparison:
         placed = self._corrected(self._merged.with_real_id(relative_to_root(decision, directory)))
         if placed is None:
             return None
-        merged_id = "" if placed.resource == decision.resource else decision.resource
+        merged_id = ""
+        if placed.resource != decision.resource:  # an answer must still reach the merge's decision
+            merged_id = decision.resource
         return placed._replace(file=decision.file, new_path=decision.new_path, merged_id=merged_id)
 
     def _corrected(self, decision: Decision) -> Decision | None:
-        if decision.check or decision.result == decision.original == decision.local == MISSING:
-            return decision  # it describes something that is in neither version
+        is_in_neither_version = decision.result == decision.original == decision.local == MISSING
+        if decision.check or is_in_neither_version:  # the files cannot contradict it
+            return decision
         location = Location.of(decision, decision.result)
-        by_merge = [*self._actual.within(location), *self._actual.around(location)]
-        by_merge = [difference for difference in by_merge if difference in self._by_merges]
+        actual = [*self._actual.within(location), *self._actual.around(location)]
+        by_merge = [difference for difference in actual if difference in self._by_merges]
         is_intact = not (self._added.touches(location) or self._undone.touches(location))
-        if is_intact or decision.new_path:
+        is_move = bool(decision.new_path)  # it stays true, whatever happens to the content
+        if is_intact or is_move:
             self._explain(by_merge)
             return decision
-        stays = MISSING not in (decision.local, decision.result) and not self._actual.at(location)
-        if decision.is_whole and stays:
+        exists_before_and_after = MISSING not in (decision.local, decision.result)
+        if decision.is_whole and exists_before_and_after and not self._actual.at(location):
             # The report lists the fields of a replaced resource as the files have them.
             self._explain(by_merge)
-            return decision if by_merge or decision.kind is not Kind.APPLIED else None
+            is_all_undone = decision.kind is Kind.APPLIED and not by_merge
+            return None if is_all_undone else decision
         return self._with_real_result(decision, location)
 
-    def _with_real_result(self, decision: Decision, location: Location) -> Decision | None:
+    def _with_real_result(self, merged: Decision, location: Location) -> Decision | None:
         """A collision and upstream's changes stay in the report, with what became of them."""
-        merged, here = decision, self._actual.at(location)
-        if here and decision.kind in (Kind.APPLIED, Kind.COLLISION):
-            self._explain(here)
-            real = here[0]
-            original = real.before if decision.kind is Kind.APPLIED else decision.original
-            decision = decision._replace(original=original, local=real.before, result=real.after)
-            if decision.kind is Kind.APPLIED and decision.is_whole and real.after is MISSING:
-                decision = decision._replace(upstream=MISSING)  # or it would count as replaced
-        elif decision.kind is Kind.COLLISION or (decision.kind is Kind.WITHHELD and not here):
-            decision = self._with_values_of_files(decision)
-        else:
+        actual = self._actual.at(location)
+        is_still_withheld = merged.kind is Kind.WITHHELD and not actual
+        if actual and merged.kind in (Kind.APPLIED, Kind.COLLISION):
+            self._explain(actual)
+            decision = _with_values_of_difference(merged, actual[0])
+        elif merged.kind is Kind.COLLISION or is_still_withheld:
+            decision = self._with_values_of_files(merged)
+        else:  # if the value changes, `missing_decisions` reports that
             return None
         if decision.kind is Kind.COLLISION:
             decision = decision._replace(side_results=_side_results(merged, decision.result))
@@ -165,12 +182,15 @@ class _Comparison:
         self._explained.update(map(id, differences))
 
     def _cause(self, location: Location) -> Rule:
-        is_by_rules = self._by_rules.touches(location) or is_policy_file(location.file)
-        return Rule.CUSTOMIZED if is_by_rules else Rule.RENDERED
+        stores_rules = is_policy_file(location.file)  # `--remember` writes them there
+        if stores_rules or self._by_rules.touches(location):
+            return Rule.CUSTOMIZED
+        return Rule.RENDERED
 
     def _is_upstream_rename(self, difference: Difference) -> bool:
         """With a new namespace too, a renamed resource is compared as one deleted and one added."""
-        if difference.before is not MISSING or not difference.place.is_whole:
+        is_added_resource = difference.before is MISSING and difference.place.is_whole
+        if not is_added_resource:
             return False
         added = parse_resource_id(difference.place.resource)
         renames = (d for d in self._by_merges if d.place.path == ("metadata", "name"))
@@ -182,7 +202,7 @@ class _Comparison:
 
     def _with_values_of_files(self, decision: Decision) -> Decision:
         change = self._written.get(decision.file)
-        if change is None:
+        if change is None:  # the file stays as it is
             return decision._replace(result=decision.local)
         renamed = {str(old): str(new) for new, old in renamed_identities([change])}
         final_id = renamed.get(decision.resource, decision.resource)
@@ -198,10 +218,22 @@ class _Comparison:
                 continue
             # Upstream's own removal of a waiver is the only deletion in a policy file.
             is_waiver = is_policy_file(difference.place.file) and difference.after is MISSING
-            if is_waiver or difference in self._by_merges or self._is_upstream_rename(difference):
+            is_from_upstream = is_waiver or difference in self._by_merges
+            if is_from_upstream or self._is_upstream_rename(difference):
                 yield difference.place
             else:
                 yield difference.place._replace(rule=self._cause(location_of(difference)))
+
+
+def _with_values_of_difference(decision: Decision, actual: Difference) -> Decision:
+    decision = decision._replace(local=actual.before, result=actual.after)
+    if decision.kind is Kind.COLLISION:
+        return decision
+    # In an applied change, the original is what the team had.
+    decision = decision._replace(original=actual.before)
+    if decision.is_whole and actual.after is MISSING:
+        return decision._replace(upstream=MISSING)  # or it would count as replaced
+    return decision
 
 
 def _side_results(merged: Decision, written: MaybeValue) -> tuple[MaybeValue, MaybeValue]:
@@ -229,9 +261,10 @@ def _value_in(
 ) -> MaybeValue:
     """Read the value that a decision is about, or return the default if it has no address."""
     has_address = not any(isinstance(segment, Foreign) for segment in decision.path)
-    if file and has_address and decision.subject is Subject.VALUE:
-        for part in Stream(decode_lenient(file.content)).parts:
-            if str(document_identity(part)) == resource:
-                with suppress(DocumentError):
-                    return value_at(part.document.data, decision.path, in_scalar=default)
+    if not (file and has_address and decision.subject is Subject.VALUE):
+        return default
+    for part in Stream(decode_lenient(file.content)).parts:
+        if str(document_identity(part)) == resource:
+            with suppress(DocumentError):
+                return value_at(part.document.data, decision.path, in_scalar=default)
     return default

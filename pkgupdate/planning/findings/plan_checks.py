@@ -1,4 +1,13 @@
-"""Check the planned files as a whole, and the builds that use them."""
+"""Check the planned files as a whole, and the builds that use them.
+
+The merge's own checks see one package. These see the whole update, and the repository around it:
+
+    the update                                       what is added
+    adds a pipeline step that has not run            the warning `render-pending`
+    removes a CRD's field that other folders set     a warning or a note that names them
+    changes a field that is not routine              a reason for a review
+    renames a resource that an overlay patches       the warning `build-failed`
+"""
 
 from __future__ import annotations
 
@@ -96,8 +105,9 @@ def _check_version_labels(plan: Plan, workspace: Workspace, log: MergeLog) -> No
 def _try_pipelines(
     plan: Plan, workspace: Workspace, originals: Mapping[str, Tree], settings: PackageSettings
 ) -> None:
-    if settings.render:
+    if settings.render:  # the pipelines have really run
         return
+    # A search suffices: it only spares packages without a pipeline the imports.
     if any("mutators" in decode_lenient(workspace.read(p)) for p in workspace if is_kptfile(p)):
         from pkgupdate.planning.rendering.unrendered import advise_choose_first, trial_findings
 
@@ -160,6 +170,7 @@ def _is_own_change(plan: Plan) -> bool:
 def _set_reasons(plan: Plan, reasons: Sequence[MergeWarning]) -> None:
     if _is_own_change(plan):
         reasons = [reason for reason in reasons if reason.check != ReasonName.NOT_ROUTINE]
+    # A field with a collision or a warning needs no second entry as "not routine".
     if any(reason.check == ReasonName.NOT_ROUTINE for reason in reasons):
         from pkgupdate.package.checks.routine.reasons import is_reported_by
 
@@ -189,17 +200,25 @@ def _add_builds(
 
     steps = (*plan.record.version_steps(), *plan.packages[0].program_steps)
     planned = PlannedFiles(tree, plan.changes, originals, plan.warnings, steps, progress)
-    if report := check_builds(planned):
-        for package in plan.packages:
-            below = ((w, w.below(package.directory)) for w in package.warnings)
-            package.warnings = [w for w, placed in below if placed in report.warnings]
-        plan.packages[0].warnings += [w for w in report.warnings if w not in planned.warnings]
-        plan.notes += report.notes
-        if any(warning.check == "schema-violation" for warning in report.warnings):
-            plan.notes = [note for note in plan.notes if note.name is not Note.CRD_USERS]
-        of_builds = report.review_reasons
-        _set_reasons(plan, with_findings_of_builds(plan.review_reasons, of_builds, report.inputs))
-        plan.found = replace(plan.found, builds=tuple(report.builds))
-        plan.found = replace(plan.found, undeployed_images=report.undeployed_images)
-        plan.found = replace(plan.found, objects=as_kustomized(plan.found.objects))
+    report = check_builds(planned)
+    if not report:
+        return None
+    # A build sees the overlays' patches, so it may clear a warning about the files, or add one.
+    for package in plan.packages:
+        package.warnings = [
+            w for w in package.warnings if w.below(package.directory) in report.warnings
+        ]
+    plan.packages[0].warnings += [w for w in report.warnings if w not in planned.warnings]
+    plan.notes += report.notes
+    # The note only lists the users of a changed CRD; a warning says which of them break.
+    if any(warning.check == "schema-violation" for warning in report.warnings):
+        plan.notes = [note for note in plan.notes if note.name is not Note.CRD_USERS]
+    of_builds = report.review_reasons
+    _set_reasons(plan, with_findings_of_builds(plan.review_reasons, of_builds, report.inputs))
+    plan.found = replace(
+        plan.found,
+        builds=tuple(report.builds),
+        undeployed_images=report.undeployed_images,
+        objects=as_kustomized(plan.found.objects),
+    )
     return report

@@ -1,4 +1,14 @@
-"""Decide what an update does to the policy files."""
+"""Decide what an update does to the policy files.
+
+A policy belongs to the team, so upstream must not weaken it:
+
+    the update would                          the result
+    remove an entry from `protect`            the policy file stays as it is; `withheld`
+    drop a waiver that upstream had shipped   the waiver is removed from the local file; a note
+    infer a rule, with `--remember`           the rule is added to the file
+
+`policy_guard.py` defines what weakens a policy.
+"""
 
 from __future__ import annotations
 
@@ -62,9 +72,10 @@ def _remove_dropped_waivers(plan: Plan, local: Tree) -> None:
     for package in plan.packages:
         settings = package.upstream_settings
         path = path_in(package.directory, settings.path)
-        is_accepted = plan.verdict_rules.waives(ReasonName.UPSTREAM_POLICY, file=path)
         if not settings.dropped or path not in workspace:
             continue
+        # The team has adopted this file's waivers, unless that consent came from upstream too.
+        is_accepted = plan.verdict_rules.waives(ReasonName.UPSTREAM_POLICY, file=path)
         if is_accepted and not settings.waives_itself:
             continue
         workspace.rewrite_file(path, without_settings(workspace.read(path), path, settings.dropped))
