@@ -162,9 +162,8 @@ def test_the_dashboard_is_written_and_checks_are_read(host, stand_in):
     stand_in.answers |= {
         "issues/list-for-repo": [issue | {"pull_request": {}}, issue],
         "issues/create": issue,
-        "checks/list-for-ref": {
-            "check_runs": [{"name": "lint", "status": "completed", "conclusion": "failure"}]
-        },
+        "checks/list-for-ref": {"check_runs": [github_run("lint", "failure")]},
+        "actions/list-workflow-runs-for-repo": {"workflow_runs": [github_run("CI", "failure")]},
         "repos/get-combined-status-for-ref": {"statuses": [{"context": "ci", "state": "pending"}]},
         "repos/get-branch": {"protection": {"required_status_checks": {"contexts": ["ci"]}}},
         "repos/get-branch-rules": [{"type": "required_status_checks", "parameters": rule}],
