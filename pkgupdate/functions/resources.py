@@ -19,11 +19,12 @@ from pkgupdate.package.model.identity import Identity, parse_identity
 from pkgupdate.package.model.krmignore import Ignore
 from pkgupdate.package.model.sources import ancestors
 from pkgupdate.package.tree import FileKind, FileState, MemoryTree, Overlay, Tree
-from pkgupdate.patch.json_values import Map, json_equal
+from pkgupdate.patch.json_values import Data, Map, json_equal
 from pkgupdate.patch.writeback import update_document_text
 from pkgupdate.schema import SchemaSet
 from pkgupdate.util.text_cache import TextCache
 
+_ABSENT: Final = object()
 _SCHEMAS: Final = SchemaSet()
 _STREAMS: Final[TextCache[Stream]] = TextCache(capacity=4_000_000)
 """An update renders several versions, which share most of their files."""
@@ -182,6 +183,25 @@ def _grouped(
 def file_resources(stream: Stream, path: str) -> list[FileResource]:
     """Return the documents of a file that are not empty."""
     return [FileResource(path, i, p.document) for i, p in enumerate(stream.parts) if not p.is_empty]
+
+
+def written_over(current: Data, before: Data, after: Data) -> Data:
+    """Return `current` with the values that a render changed from `before` to `after`.
+
+    >>> written_over({"a": "local", "b": "local"}, {"a": 1, "b": 1}, {"a": 1, "b": 2})
+    {'a': 'local', 'b': 2}
+    """
+    values = current, before, after
+    if json_equal(before, after):
+        return current
+    if all(isinstance(value, dict) for value in values):
+        keys = dict.fromkeys([*current, *after])
+        fields = {key: written_over(*(v.get(key, _ABSENT) for v in values)) for key in keys}
+        return {key: value for key, value in fields.items() if value is not _ABSENT}
+    are_lists = all(isinstance(value, list) for value in values)
+    if are_lists and len(current) == len(before) == len(after):
+        return [written_over(*items) for items in zip(*values, strict=True)]
+    return after
 
 
 def replace_files(tree: Tree, files: Mapping[str, bytes | None]) -> Tree:

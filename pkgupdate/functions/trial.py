@@ -8,7 +8,7 @@ from functools import cached_property
 
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.functions.rendering import Rendering, render
-from pkgupdate.functions.resources import FileResource, Resources
+from pkgupdate.functions.resources import FileResource, Resources, written_over
 from pkgupdate.functions.selection import is_selected, map_at_path
 from pkgupdate.functions.steps import PipelineStep, read_items, steps_in_order
 from pkgupdate.kptfile import KPTFILE, PACKAGE_CONTEXT, RENDERED, is_kptfile
@@ -50,12 +50,13 @@ class Trial:
             new = [step for step in steps if (step.kptfile, step.entry) not in entries]
             new += (step for step in steps if step.config_file in self._changes)
             # Without a step, or in another order, a different one may have the last word.
-            has_other_steps = new or entries != [(step.kptfile, step.entry) for step in steps]
+            has_other_steps = bool(new) or entries != [(step.kptfile, step.entry) for step in steps]
             paths = self._after.entries.keys() if has_other_steps else self._changes.keys()
             run = try_steps(steps, self._after, paths, self._mirrors)
             pending = run.changed_paths
             untried = [s.name for s in run.skipped if s in new or self._selects_a_change(s)]
         except PkgUpdateError:
+            has_other_steps = False
             pending, untried = set(), ["the pipeline"] if self._changes else []
         if not (pending or untried):
             return [], []
@@ -67,6 +68,8 @@ class Trial:
         if is_rendered or (is_strict and is_rendered is None):
             # The update is not why these need a render, but it may have added a second cause.
             unrelated = self._pending_before - (self._changes.keys() if is_strict else set())
+            if has_other_steps:  # a step that repeats itself would hide the work of a new one
+                unrelated -= self._changed_by_every_render
             return sorted(pending - unrelated), list(dict.fromkeys(untried))
         if not pending or self._pending_before:
             return [], []
@@ -74,14 +77,19 @@ class Trial:
         has_new_function = {step.name for step in steps} - {step.name for step in old_steps}
         return [] if has_new_function else sorted(pending & self._changes.keys()), []
 
+    @property
+    def may_repeat_steps(self) -> bool:
+        """Whether a render of the files as they are may apply a step to its own output."""
+        return bool(self._run_before.skipped or self._changed_by_every_render)
+
     def _is_rendered(self) -> bool | None:
         """Return whether the copy holds the functions' output; None if nothing shows it.
 
         Heuristic: a file is rendered if the functions change upstream's version of it, but not the
         local one. Most must be, since one may have a hand edit or the output of a skipped function.
         """
-        pending = self._pending_before
-        rendered = (self._pending_in_original() & self._before.entries.keys()) - pending
+        pending = self._pending_before - self._changed_by_every_render
+        rendered = (self._run_on_original.changed_paths & self._before.entries.keys()) - pending
         if rendered:
             return True if len(rendered) >= len(pending) else None
         if self._has_render_record():
@@ -145,11 +153,31 @@ class Trial:
         }
         return MemoryTree(files)
 
-    def _pending_in_original(self) -> set[str]:
+    @cached_property
+    def _run_on_original(self) -> Rendering:
         with suppress(PkgUpdateError):
-            run = render(self._original, self._before, best_effort=True, mirrors=self._mirrors)
-            return run.changed_paths
-        return set()
+            return render(self._original, self._before, best_effort=True, mirrors=self._mirrors)
+        return Rendering()
+
+    @cached_property
+    def _changed_by_every_render(self) -> set[str]:
+        """The files that have the functions' output, but which a render changes again.
+
+        A replacement turns `example-web` into `edge-01-web`, and that into `edge-01-01-web`.
+        """
+        changed = {item.origin for item in self._run_before.outputs if item.is_changed}
+        inputs = (item for item in self._run_before.inputs if item.position in changed)
+        local = {(item.path, item.identity): item.read() for item in inputs}
+        if not local:
+            return set()
+        fetched = {item.position: item for item in self._run_on_original.inputs}
+        paths = set()
+        for output in self._run_on_original.outputs:
+            data = local.get((output.path, output.identity))
+            if data and output.is_changed and output.origin:
+                if written_over(data, fetched[output.origin].read(), output.read()) == data:
+                    paths.add(output.path)
+        return paths
 
     def _selects_a_change(self, step: PipelineStep) -> bool:
         def selected(tree: Tree) -> Iterator[Map]:

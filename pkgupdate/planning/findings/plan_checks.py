@@ -109,12 +109,9 @@ def _try_pipelines(
         return
     # A search suffices: it only spares packages without a pipeline the imports.
     if any("mutators" in decode_lenient(workspace.read(p)) for p in workspace if is_kptfile(p)):
-        from pkgupdate.planning.rendering.unrendered import advise_choose_first, trial_findings
+        from pkgupdate.planning.rendering.unrendered import report_pending_render
 
-        warnings, notes = trial_findings(workspace, originals, plan.warnings, settings)
-        plan.packages[0].warnings += warnings
-        plan.notes += notes
-        advise_choose_first(plan, workspace.on_disk)
+        report_pending_render(plan, workspace, originals, settings)
 
 
 def _check_changes(

@@ -158,7 +158,7 @@ class Losses:
         if change.before is MISSING and not self._as_upstream_rendered_it.at(location):
             return False  # it is new, and only the map around it is the team's
         if change.after is not MISSING:
-            return change in self._as_upstream_renders_it
+            return change in self._as_upstream_renders_it or self._reverts_inside(change)
         if self._as_upstream_rendered_it.lacks(location):
             return self._as_upstream_renders_it.lacks(location)
         # Upstream may remove what a step has worked on, but a successor should get the same work.
@@ -168,6 +168,17 @@ class Losses:
             successor in self._as_upstream_renders_it or self._lacks_own_field(successor, location)
             for successor in successors
         )
+
+    def _reverts_inside(self, change: Difference) -> bool:
+        """A second local step can hide a lost setting: `north-web-eu` becomes `example-web-eu`."""
+        old, new = (
+            [difference.after for difference in version.at(location_of(change))]
+            for version in (self._as_upstream_rendered_it, self._as_upstream_renders_it)
+        )
+        match (change.before, change.after, new):
+            case (str(before), str(after), [str(default)]) if old == new and default:
+                return default in after and default not in before
+        return False
 
     def _lacks_own_field(self, successor: Difference, removed: Location) -> bool:
         """One of the team's steps can miss the successor of an item while another reaches it."""

@@ -27,21 +27,20 @@ from pkgupdate.document.write.apply import apply_edits
 from pkgupdate.errors import DocumentError, PackageError
 from pkgupdate.functions.kpt_render import RenderSettings, run_pipelines
 from pkgupdate.functions.rendering import Rendering
-from pkgupdate.functions.resources import FileResource, Position, Resources
+from pkgupdate.functions.resources import FileResource, Position, Resources, written_over
 from pkgupdate.functions.steps import steps_in_order
 from pkgupdate.kptfile import is_kptfile
-from pkgupdate.merge.decisions import Place, collect_edits
+from pkgupdate.merge.decisions import Kind, Place, collect_edits
 from pkgupdate.merge.policy import OnConflict, Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.walk import merge_documents
 from pkgupdate.package.load.document_text import normalize_document_text
 from pkgupdate.package.tree import Tree
-from pkgupdate.patch.json_values import Data, json_equal
+from pkgupdate.patch.json_values import json_equal
 from pkgupdate.planning.rendering.rendered_version import Output, RenderedVersion
 from pkgupdate.schema import SchemaSet
 
 _EDITS_STAY: Final = Policy(on_conflict=OnConflict.LOCAL)
-_ABSENT: Final = object()
 
 
 class RenderedOnce(NamedTuple):
@@ -65,14 +64,16 @@ def render_once(
     """
     if not steps_in_order(files):
         return RenderedOnce(files, Rendering())
-    first, run = _new_results(files, version, render)
+    unrendered, kept_outputs = _unrendered(files, version.outputs)
+    first, run = _new_results(files, unrendered, render)
     if not first:
         return RenderedOnce(files, run)
     once = first.applied_to(files)
     if not may_repeat:
         return RenderedOnce(once.edited_tree(), run)
     try:
-        second, _ = _new_results(once.edited_tree(), version, render)
+        unrendered, _ = _unrendered(once.edited_tree(), kept_outputs)
+        second, _ = _new_results(once.edited_tree(), unrendered, render)
     except PackageError:  # a script fails on its own output, as `pop` does
         return RenderedOnce(files, run, [*first.changed.values(), *first.added])
     origins = {item.position: item.origin for item in once.items}
@@ -86,7 +87,7 @@ def render_once(
 
 def without_output(files: Tree, version: RenderedVersion) -> Tree:
     """Return the files with the version's own values where they have the pipeline's."""
-    return _unrendered(files, version).edited_tree() if version.outputs else files
+    return _unrendered(files, version.outputs)[0].edited_tree() if version.outputs else files
 
 
 @dataclass(slots=True)
@@ -115,10 +116,9 @@ class _Results:
 
 
 def _new_results(
-    files: Tree, version: RenderedVersion, render: RenderSettings
+    files: Tree, unrendered: Resources, render: RenderSettings
 ) -> tuple[_Results, Rendering]:
     """Render the files without their output, and compare that with what they have."""
-    unrendered = _unrendered(files, version)
     run = run_pipelines(unrendered.edited_tree(), render)
     in_files = {item.position: item.origin for item in unrendered.items}
     current = Resources(files).items
@@ -145,47 +145,43 @@ def _with_new_values(
     """Return a copy of the item with what the pipeline wrote; None if it has all of that."""
     data = rendered.read()
     if source:
-        data = _written_over(item.read(), source.read(), data)
+        data = written_over(item.read(), source.read(), data)
     is_moved = source is not None and source.path != rendered.path
     result = replace(item, path=rendered.path if is_moved else item.path)
     result.write(data)
     return result if result.is_changed or result.path != item.path else None
 
 
-def _written_over(current: Data, before: Data, after: Data) -> Data:
-    """Output stays where no step writes now, as in a resource that the team has renamed."""
-    values = current, before, after
-    if json_equal(before, after):
-        return current
-    if all(isinstance(value, dict) for value in values):
-        keys = dict.fromkeys([*current, *after])
-        fields = {key: _written_over(*(v.get(key, _ABSENT) for v in values)) for key in keys}
-        return {key: value for key, value in fields.items() if value is not _ABSENT}
-    if all(isinstance(value, list) and len(value) == len(after) for value in values[::-1]):
-        return [_written_over(*items) for items in zip(*values, strict=True)]
-    return after
+def _unrendered(files: Tree, outputs: Sequence[Output]) -> tuple[Resources, list[Output]]:
+    """Undo each output. An item's `origin` is its position in the files.
 
-
-def _unrendered(files: Tree, version: RenderedVersion) -> Resources:
-    """Undo each output of the version. An item's `origin` is its position in the files."""
+    Also returns the outputs as the files have them. If the team has edited a container that a step
+    appends, the step appends a second one, and that is not output which the files had.
+    """
     resources = Resources(files)
     finder = _Finder(resources.items)
-    restored, generated = [], []
-    for output, item in finder.take_each(version.outputs):
+    restored, generated, kept = [], [], []
+    for output, item in finder.take_each(outputs):
         source, rendered = output
         if item and source and rendered:
-            _undo_output(item, source.document, rendered.document)
+            edited = replace(item)
+            if not _undo_output(item, source.document, rendered.document):
+                output = Output(item, edited)
         elif item and rendered and json_equal(item.read(), rendered.read()):
             generated.append(item)
         elif source and not (item or rendered) and resources.can_add_to(source.path):
             restored.append(replace(source, origin=None))
-    return resources.with_documents(restored, generated) if restored or generated else resources
+        kept.append(output)
+    if restored or generated:
+        resources = resources.with_documents(restored, generated)
+    return resources, kept
 
 
-def _undo_output(item: FileResource, source: Document, rendered: Document) -> None:
+def _undo_output(item: FileResource, source: Document, rendered: Document) -> bool:
+    """Return whether all of the output was undone."""
     if normalize_document_text(item.document.text) == normalize_document_text(rendered.text):
         item.set_text(source.text)
-        return
+        return True
     data = item.read()
     schema = SchemaSet().for_resource(str(data.get("apiVersion")), str(data.get("kind")))
     # What cannot be undone counts as an edit, on which the steps are tried twice.
@@ -193,6 +189,8 @@ def _undo_output(item: FileResource, source: Document, rendered: Document) -> No
         sides: Sides[Document | None] = Sides(rendered, source, item.document)
         decisions = merge_documents(sides, Place(item.path), schema, _EDITS_STAY)
         item.set_text(apply_edits(item.document, collect_edits(decisions)))
+        return not any(decision.kind is Kind.COLLISION for decision in decisions)
+    return False
 
 
 class _Finder:

@@ -1,15 +1,30 @@
-"""Report what an update without `--render` leaves for the package's functions to do."""
+"""Report what an update without `--render` leaves for the package's functions to do.
+
+`Trial` runs the built-in functions on a copy of the result. If the local copy is rendered:
+
+    the update brings                           the plan gets
+    a resource that set-annotations changes     the warning `render-pending` for its file
+    a resource that a script selects            a note that the script did not run
+
+The hint of each `render-pending` warning, including those from the merge, depends on the pipeline:
+
+    situation                                   advice
+    every step was tried, and is idempotent     `render`
+    a step may change its own output            `update --render`
+    upstream won a collision on a setting       `choose` first, then one of the above
+"""
 
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
-from contextlib import suppress
+from typing import Final
 
 from pkgupdate.advice import PKG, command
 from pkgupdate.errors import PackageError
 from pkgupdate.functions.steps import steps_in_order
 from pkgupdate.functions.trial import Trial
 from pkgupdate.kptfile import is_kptfile
+from pkgupdate.merge.decisions import Decision
 from pkgupdate.merge.warnings import MergeWarning, apply_warning_rules
 from pkgupdate.package.tree import Tree
 from pkgupdate.planning.package_plan import Plan
@@ -18,45 +33,67 @@ from pkgupdate.planning.update_options import PackageSettings
 from pkgupdate.secrets.printable import printable
 from pkgupdate.verdict.notes import NamedNote, Note
 
+_CHECK: Final = "render-pending"
+_PENDING: Final = "the package's functions have not yet run on upstream's changes"
+_CHOOSE_FIRST: Final = (
+    "Upstream's value replaced a setting of yours. "
+    f"To keep yours, first run `{command('choose', PKG)}`."
+)
+_THEN_RENDER: Final = (
+    f"Then run `{command('render', PKG)}`, which writes the setting to the resources."
+)
+_RENDER_ONCE: Final = (
+    f"Commit this update, and run `{command('update', PKG, '--render')}`. "
+    "Unlike `render`, it runs no step on that step's own output."
+)
 
-def trial_findings(
-    workspace: Workspace,
-    originals: Mapping[str, Tree],
-    known: Sequence[MergeWarning],
-    settings: PackageSettings,
-) -> tuple[list[MergeWarning], list[NamedNote]]:
-    """Return a warning for each file that a render would change, and a note on skipped steps."""
-    before, after = workspace.on_disk, workspace.tree("")
-    trial = Trial(originals, before, after, workspace.changes(), settings.function_mirrors)
+
+def report_pending_render(
+    plan: Plan, workspace: Workspace, originals: Mapping[str, Tree], settings: PackageSettings
+) -> None:
+    """Add the warnings and the note to the plan. originals: the merge bases, by directory."""
+    local, result = workspace.on_disk, workspace.tree("")
+    trial = Trial(originals, local, result, workspace.changes(), settings.function_mirrors)
     paths, untried = trial.leftovers(is_strict=settings.is_strict)
-    reported = {warning.file for warning in known if warning.check == "render-pending"}
-    message = "the package's functions have not yet run on upstream's changes; use --render"
-    warnings = (
-        MergeWarning("render-pending", p, "", (), message) for p in paths if p not in reported
-    )
-    text = printable(f"{', '.join(untried)} did not run on upstream's changes; use --render")
-    notes = [NamedNote(Note.FUNCTION_SKIPPED, text)] if untried else []
-    return apply_warning_rules(warnings, settings.policy), notes
+
+    reported = {warning.file for warning in plan.warnings if warning.check == _CHECK}
+    unreported = (path for path in paths if path not in reported)
+    warnings = (MergeWarning(_CHECK, path, "", (), _PENDING) for path in unreported)
+    plan.packages[0].warnings += apply_warning_rules(warnings, settings.policy)
+    if untried:
+        # The KRM function gets this note too, and has no `--render`.
+        text = f"{', '.join(untried)} did not run on upstream's changes; `update --render` runs it"
+        plan.notes.append(NamedNote(Note.FUNCTION_SKIPPED, printable(text)))
+
+    if any(warning.check == _CHECK for warning in plan.warnings):
+        _correct_hints(plan, local, trial)
 
 
-def advise_choose_first(plan: Plan, local: Tree) -> None:
-    """If upstream won a collision on a setting, a render would spread its value everywhere."""
-    replaced = [collision for collision in plan.collisions if collision.result != collision.local]
-    if not replaced:
+def _correct_hints(plan: Plan, local: Tree, trial: Trial) -> None:
+    """Replace the usual advice to run `render`, where that would do harm."""
+    # A render would spread upstream's value to every resource that has the local one.
+    lost_setting = _upstream_won_setting(plan.collisions, local)
+    if lost_setting and trial.may_repeat_steps:
+        hint = f"{_CHOOSE_FIRST} {_RENDER_ONCE}"
+    elif lost_setting:
+        hint = f"{_CHOOSE_FIRST} {_THEN_RENDER}"
+    elif trial.may_repeat_steps:
+        hint = _RENDER_ONCE
+    else:
         return
-    configs: set[str] = set()
-    with suppress(PackageError):  # an invalid pipeline renders nothing
-        configs = {step.config_file for step in steps_in_order(local)}
-    in_pipeline = any(is_kptfile(c.file) and c.path[:1] == ("pipeline",) for c in replaced)
-    if not in_pipeline and configs.isdisjoint(collision.file for collision in replaced):
-        return
-    hint = (
-        f"Upstream's value replaced a setting of yours. To keep yours, first run "
-        f"`{command('choose', PKG)}`. Then run `{command('render', PKG)}`, "
-        "which writes the setting to the resources."
-    )
     for package in plan.packages:
-        package.warnings = [
-            warning._replace(hint=hint) if warning.check == "render-pending" else warning
-            for warning in package.warnings
-        ]
+        for index, warning in enumerate(package.warnings):
+            if warning.check == _CHECK:
+                package.warnings[index] = warning._replace(hint=hint)
+
+
+def _upstream_won_setting(collisions: Sequence[Decision], local: Tree) -> bool:
+    """Return whether a local value was replaced in a pipeline or in a step's config file."""
+    replaced = [collision for collision in collisions if collision.result != collision.local]
+    if any(is_kptfile(c.file) and c.path[:1] == ("pipeline",) for c in replaced):
+        return True
+    try:
+        config_files = {step.config_file for step in steps_in_order(local)}
+    except PackageError:  # an invalid pipeline renders nothing
+        return False
+    return any(collision.file in config_files for collision in replaced)

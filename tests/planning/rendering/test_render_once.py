@@ -1,6 +1,7 @@
 """In an update, each step of a pipeline acts once on each value, and none is forgotten."""
 
 import random
+import re
 from copy import deepcopy
 from importlib.util import find_spec
 
@@ -8,7 +9,8 @@ import pytest
 import yaml
 
 from tests.support.command_fixtures import isolated_home, run
-from tests.support.rendered_copies import EACH_DEPLOYED, Release, documents
+from tests.support.rendered_copies import EACH_DEPLOYED, Release, commit, differing_files, documents
+from tests.support.report_audit import read_folder
 from tests.support.seeds import seeds
 
 __all__ = ["isolated_home", "run"]
@@ -158,6 +160,13 @@ def test_a_step_does_not_run_again_on_an_image_with_a_tag_of_ours(update):
     assert (image(done, "jobs"), done.losses) == ("mirror/jobs:7", [])
 
 
+def test_a_step_does_not_append_a_container_again_after_we_edited_it(update):
+    done = update(["sidecar"], replace=(b"log:1", b"log:5"))
+    containers = spec(done, "jobs")["template"]["spec"]["containers"]
+    assert [container["image"] for container in containers] == ["jobs:1", "log:5"]
+    assert ["on every run" in warning["message"] for warning in done.losses] == [True]
+
+
 def test_a_value_that_a_step_computes_follows_an_edit(update):
     done = update(["mirror"], ["mirror", "surge"], replace=(b"replicas: 1", b"replicas: 3"))
     assert (spec(done, "jobs")["minReadySeconds"], image(done, "jobs")) == ("30", "mirror/jobs:1")
@@ -189,3 +198,35 @@ def test_a_script_that_fails_on_its_output_in_a_resource_of_ours_leaves_the_merg
 def test_a_copy_that_is_up_to_date_stays_as_it_is(update, step):
     done = update([step], tag="v1.0.0")
     assert (done.after, done.report["warnings"]) == (done.before, [])
+
+
+def test_a_second_step_on_the_same_value_does_not_hide_a_lost_setting(tmp_path, run):
+    web = deployment("example-web", "web:1")
+    suffix = {"suffix": EACH_DEPLOYED + '  r["metadata"]["name"] += "-eu"'}
+    old, new = package(["names", "notes"], web=web), package(["notes"], web=web)
+    release = Release(tmp_path, run, old, new, scripts=suffix)
+    done = release.update(release.deployed, "--render")
+    assert documents(done.after["web.yaml"])[0]["metadata"]["name"] == "example-web-eu"
+    assert [warning["path"] for warning in done.losses] == ["metadata.name"]
+
+
+@pytest.mark.parametrize(
+    ("new_steps", "added", "pending"),
+    [
+        (["names"], ["cache"], ["cache.yaml"]),
+        (["names", "notes"], [], ["Kptfile", "names.yaml", "package-context.yaml", "web.yaml"]),
+    ],
+)
+def test_a_plain_update_advises_a_render_that_repeats_no_step(
+    tmp_path, run, new_steps, added, pending
+):
+    old = {"web": deployment("example-web", "web:1")}
+    new = old | {name: deployment(f"example-{name}", "db:1") for name in added}
+    release = Release(tmp_path, run, package(["names"], **old), package(new_steps, **new))
+    plain = release.update(release.deployed)
+    warnings = [w for w in plain.report["warnings"] if w["check"] == "render-pending"]
+    assert [warning["file"] for warning in warnings] == pending
+    assert all(re.search(r"`pkgupdate update \S+ --render`", w["hint"]) for w in warnings)
+    commit(plain.folder.parent)
+    assert run("update", plain.folder, "--render").code == 0
+    assert differing_files(read_folder(plain.folder), release.fresh) == []
