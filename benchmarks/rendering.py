@@ -3,8 +3,13 @@
     python benchmarks/rendering.py [--resources 100] [--runs 3]
     python benchmarks/rendering.py --real REPOSITORY DIRECTORY OLD NEW [--runs 3]
 
-The copy is rendered, and the team has a step of its own and has edited a resource, so the update
-can reuse no render. The output is the ratio of median CPU times. It fails above `MAX_RATIO`.
+The copy is rendered and committed. The team has a step of its own and has edited a resource, so the
+update can reuse no render. Both commands start from a duplicate of that copy, with empty caches:
+
+    pkgupdate render shop                              the old version, rendered again
+    pkgupdate update shop@NEW --render --no-build      includes the fetch from a local repository
+
+The output is the ratio of median CPU times, including child processes. It fails above `MAX_RATIO`.
 """
 
 from __future__ import annotations

@@ -174,9 +174,10 @@ class Trial:
         paths = set()
         for output in self._run_on_original.outputs:
             data = local.get((output.path, output.identity))
-            if data and output.is_changed and output.origin:
-                if written_over(data, fetched[output.origin].read(), output.read()) == data:
-                    paths.add(output.path)
+            if not (data and output.is_changed and output.origin):
+                continue
+            if written_over(data, fetched[output.origin].read(), output.read()) == data:
+                paths.add(output.path)
         return paths
 
     def _selects_a_change(self, step: PipelineStep) -> bool:
