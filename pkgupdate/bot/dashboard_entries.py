@@ -123,7 +123,7 @@ def _entry_for_decline(outcome: Outcome) -> Entry:
 def _entry_without_update(outcome: Outcome) -> Entry:
     if outcome.hint:
         return Entry(Need.UPSTREAM, outcome.held_back, outcome.hint)
-    choice = None if outcome.depth else outcome.choice  # a follower can take an earlier commit
+    choice = None if outcome.depth else outcome.choice  # a later stage can take an older commit
     if choice and choice.is_waiting and choice.target.kind == "branch":
         step = "this branch changes too often for the minimum age: follow a tag, or lower the age"
         return Entry(Need.QUIET_BRANCH, outcome.held_back, step)

@@ -20,9 +20,9 @@ def _package(outcome: Outcome) -> Hashable:
 
 
 def _stage(outcome: Outcome) -> Hashable:
-    """A follower has more stages before it than its leader, so the two never meet.
+    """A later stage has more stages before it than an earlier one, so the two never meet.
 
-    Production stays apart from other followers, such as `qa` after `dev`.
+    Production stays apart from other later stages, such as `qa` after `dev`.
     """
     return outcome.depth, bool(outcome.depth) and is_production(outcome.folder)
 
@@ -85,6 +85,6 @@ def missing_members(updated: Sequence[Outcome], outcomes: Sequence[Outcome]) -> 
         was_level = position == (addon, _stage(first), first.version)
         # A part that staging lacks goes straight to upstream's newest version.
         moves_apart = outcome.depth and outcome.report and outcome.folder not in with_release
-        return was_level and bool(outcome.waits_for_leaders or moves_apart)
+        return was_level and bool(outcome.waits_for_earlier_stage or moves_apart)
 
     return [o for o in outcomes if _package(o) not in present and is_missing(o)]

@@ -132,7 +132,7 @@ class JobRequests:
         for outcome in outcomes:
             try:
                 # Without its record, only this finds the pull request of a stopped package.
-                has_stopped = mode == RELEASE and (outcome.waits_for_leaders or outcome.error)
+                has_stopped = mode == RELEASE and (outcome.waits_for_earlier_stage or outcome.error)
                 if outcome.is_proposed or has_stopped:
                     assignment.read_requests(outcome)
             except PkgUpdateError as error:
@@ -355,7 +355,7 @@ class JobRequests:
     def _goal_without_update(self, branch: UpdateBranch, versions: Set[str]) -> Goal:
         outcomes = branch.outcomes
         owner = self._remote(branch.name).owner
-        waiting = next((outcome for outcome in outcomes if outcome.waits_for_leaders), None)
+        waiting = next((outcome for outcome in outcomes if outcome.waits_for_earlier_stage), None)
         if waiting and owner is Owner.REVIEWER:  # they may not know that staging went back
             return Pause(_why_paused(waiting))
         if owner is not Owner.BOT:
@@ -405,7 +405,7 @@ class JobRequests:
 def _why_paused(outcome: Outcome) -> str:
     why = f"{outcome.folder}: {outcome.state}: {outcome.reason or outcome.held_back}"
     # To be sure of the revert, every run with level stages would have to fetch their history.
-    if outcome.waits_for_leaders:
+    if outcome.waits_for_earlier_stage:
         return f"do not merge, since the earlier stage may have reverted this version; {why}"
     return why
 

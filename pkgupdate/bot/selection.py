@@ -24,9 +24,9 @@ from pkgupdate.planning.repositories import Repositories, for_each_upstream
 from pkgupdate.planning.versions.addons import addon_of
 from pkgupdate.planning.versions.answers import VersionChoice
 from pkgupdate.planning.versions.choice import VersionRequest, choose_version, has_edited_ref
-from pkgupdate.planning.versions.leaders import copied_source, stages_of
 from pkgupdate.planning.versions.locks import abandoned_family_note
 from pkgupdate.planning.versions.routes import route_of
+from pkgupdate.planning.versions.stages import copied_source, stages_of
 from pkgupdate.planning.versions.version_range import KPTFILE_REF
 from pkgupdate.report.report import FORM_UNKNOWN
 from pkgupdate.upstream.address import normalize_directory
@@ -59,7 +59,7 @@ class Selection:
         fetch_history: Callable[[], object] | None = None,
     ) -> None:
         self._may_step = may_step
-        self._stages_of_leaders: dict[str, str] = {}
+        self._stage_names: dict[str, str] = {}
         self._refs: dict[str, str] = {}
         paths = []
         for path, ref in map(split_at_ref_separator, wanted):
@@ -151,7 +151,7 @@ class Selection:
         for_each_upstream(groups, partial(self._choose_in_upstream, repositories))
         for outcome in outcomes:
             if not outcome.stage and (package := self._statuses[outcome.folder].package):
-                outcome.stage = self._stages_of_leaders.get(package.site.address, "")
+                outcome.stage = self._stage_names.get(package.site.address, "")
         return outcomes
 
     def _choose_in_upstream(
@@ -173,9 +173,9 @@ class Selection:
         assert status.package
         package = status.followed.for_update(status.package, status.settings, repositories)
         outcome.depth = 0
-        if leaders := package.leaders:
-            outcome.stage, outcome.depth = leaders.stage, leaders.depth
-            self._stages_of_leaders |= {leader.address: leader.stage for leader in leaders.packages}
+        if earlier := package.earlier_stages:
+            outcome.stage, outcome.depth = earlier.stage, earlier.depth
+            self._stage_names |= {copy.address: copy.stage for copy in earlier.packages}
         status.examine_copy(repositories)
         package = package._replace(copy=status.copy)
         is_named = outcome.folder in self._refs
@@ -188,8 +188,8 @@ class Selection:
         outcome.choice, outcome.held_back = choice, choice.held_back
         is_at_target = bool(package.lock and choice.target.commit.startswith(package.lock.commit))
         outcome.is_moving = not is_at_target
-        # A follower may wait for weeks, which must not delay its new values or `customize` rules.
-        keeps_own_work = leaders and choice.waiting and choice.ref == package.follows.ref
+        # A later stage may wait for weeks. That must not delay its new values or `customize` rules.
+        keeps_own_work = earlier and choice.waiting and choice.ref == package.follows.ref
         if choice.is_waiting and not choice.waiting and (mismatch := status.mismatch):
             outcome.hold_back(mismatch.problem, mismatch.remedy)
         elif choice.is_waiting and not keeps_own_work:

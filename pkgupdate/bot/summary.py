@@ -81,8 +81,8 @@ class Outcome:
         return self.is_wanted and self.is_moving
 
     @property
-    def waits_for_leaders(self) -> bool:
-        """Whether it is a follower, and none of the newer versions is ready for it."""
+    def waits_for_earlier_stage(self) -> bool:
+        """Whether it is in a later stage, and none of the newer versions is ready for it."""
         return bool(self.depth and self.choice and self.choice.is_waiting)
 
     def hold_back(self, why: str, hint: str = "") -> None:

@@ -96,7 +96,7 @@ class Deployed(NamedTuple):
         return self._replace(resources={}) == other._replace(resources={}) and not any(changes)
 
 
-@lru_cache(maxsize=1024)  # each follower compares the same versions of its leaders
+@lru_cache(maxsize=1024)  # all copies in a later stage compare the same versions
 def _changes(name: SourceName, old: str | None, new: str | None) -> list[ResourceChange]:
     before, after = (None if text is None else parsed_resource(text) for text in (old, new))
     if before and after:

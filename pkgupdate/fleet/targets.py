@@ -23,7 +23,7 @@ from pkgupdate.planning.update_options import UpdateRequest
 from pkgupdate.planning.versions.answers import AS_LOCKED, Arrival, VersionChoice
 from pkgupdate.planning.versions.choice import Followed, VersionRequest, choose_version
 from pkgupdate.planning.versions.copy_state import disagrees_with_lock, examine_copy
-from pkgupdate.planning.versions.leaders import Stages
+from pkgupdate.planning.versions.stages import Stages
 from pkgupdate.settings.config import VersionSettings, load_config
 from pkgupdate.settings.policy_file import SettingsFile, followed_paths, parse_policy
 from pkgupdate.upstream.address import normalize_directory

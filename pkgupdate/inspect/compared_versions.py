@@ -156,7 +156,7 @@ def _choose_target(
         state = examine_copy(request.package, package.lock, repositories, request)
         package = package._replace(copy=state)
     if request.package:
-        package = package.with_leaders(request.package, settings.versions, repositories)
+        package = package.with_earlier_stages(request.package, settings.versions, repositories)
     upstream, wanted = repositories.open(package.follows.repo), VersionRequest(request.ref)
     choice = choose_version(upstream, package, settings.versions, wanted)
     if choice.is_named and choice.is_waiting:

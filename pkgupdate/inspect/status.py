@@ -297,11 +297,13 @@ class _StatusCollector:
         if self._in_range:
             request = VersionRequest(default_range=LATEST, names_excluded=True)
             assert status.package
-            package = package.with_leaders(status.package, status.settings, self._repositories)
+            package = package.with_earlier_stages(
+                status.package, status.settings, self._repositories
+            )
             status.choice = choose_version(upstream, package, status.settings, request)
             status.newest = status.choice.target
             status.is_fixed &= not has_edited_ref(upstream, package)
-            # A follower takes the versions of its leaders, and a strict package has its own steps.
+            # A later stage takes the earlier one's versions, and a strict package has its steps.
             if not (status.choice.promotions or status.choice.after_step):
                 skipped = skipped_minor_versions(upstream, lock.ref, status.newest.ref)
                 status.next_minor = next(iter(skipped), "")
@@ -355,7 +357,7 @@ class _StatusCollector:
             fetched = status.followed.lock or lock
             status.commits_behind = versions.versions_between(fetched.ref, status.newest.ref)
             if status.commits_behind is None and status.choice and status.choice.promotion:
-                status.commits_behind = 1  # only its leaders show that the version exists
+                status.commits_behind = 1  # only an earlier stage shows that the version exists
             status.newest = None if status.commits_behind is None else status.newest
             return
         try:

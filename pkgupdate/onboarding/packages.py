@@ -146,7 +146,7 @@ def _choose(
                 copy, package.followed.lock, repositories, UpdateRequest(root=root)
             )
             followed = package.followed._replace(copy=state)
-            followed = followed.with_leaders(copy, settings, repositories)
+            followed = followed.with_earlier_stages(copy, settings, repositories)
             package.choice = choose_version(upstream, followed, settings, request)
             package.obstacle = _obstacle(upstream, package.kptfile, package.choice.target)
         except PkgUpdateError as error:

@@ -19,8 +19,8 @@ from pkgupdate.package.model.stage_folders import StageFolder, is_production, st
 from pkgupdate.package.tree import DiskTree, FileKind, FileState, Tree, read_file_state
 from pkgupdate.planning.tracking.package import LocalPackage, Package
 from pkgupdate.planning.update_options import RunOptions
-from pkgupdate.planning.versions.leaders import Stages, copied_source
 from pkgupdate.planning.versions.routes import route_of
+from pkgupdate.planning.versions.stages import Stages, copied_source
 from pkgupdate.secrets.printable import printable
 from pkgupdate.settings.config import VersionSettings, load_config
 from pkgupdate.settings.field_reader import settings_text
@@ -119,7 +119,7 @@ def _unordered_copies(packages: Iterable[TrackedPackage]) -> Iterator[list[Track
         with suppress(PkgUpdateError):  # `check` reports it
             upstream = package.followed.follows
             source = copied_source(upstream)
-            # As for leaders, stages may take different files of one upstream under one name.
+            # As with `follows`, stages may take different files of one upstream under one name.
             if stage := stage_folder(package.folder):
                 name = posixpath.dirname(stage.path), package.folder.removeprefix(stage.path)
                 source = namesakes.setdefault((normalized_source(upstream)[0], name), source)
@@ -132,10 +132,10 @@ def _unordered_copies(packages: Iterable[TrackedPackage]) -> Iterator[list[Track
             # A cluster that was copied with its Kptfile is not new to `setup`.
             later = (p for p in group if p.is_new or is_production(p.folder))
             added = [package for package in later if package.folder not in decided]
-            leaders = [p for p in group if not (p.is_new or is_production(p.folder))]
-            leaders.sort(key=lambda package: stage_folder(package.folder) is None)
+            earlier = [p for p in group if not (p.is_new or is_production(p.folder))]
+            earlier.sort(key=lambda package: stage_folder(package.folder) is None)
             may_follow = any(is_production(p.folder) or not stage_folder(p.folder) for p in added)
-            copies = [*leaders, *added] if may_follow else []
+            copies = [*earlier, *added] if may_follow else []
         if len(copies) > 1:
             yield copies
 
@@ -172,8 +172,8 @@ def _advice(copies: Sequence[TrackedPackage]) -> str:
     root = Path(last.folder)
     # A folder would also lead to the other packages in it.
     own_file = first.files[:1] if first.folder == root.parent.as_posix() else []
-    leader = posixpath.join(first.folder, *own_file)
-    path = posixpath.relpath(leader, package_folder(root))
+    followed = posixpath.join(first.folder, *own_file)
+    path = posixpath.relpath(followed, package_folder(root))
     names = abbreviate_names([package.folder for package in copies], most=3)
     policy = package_path(root, _policy_name(last.tree))
     header = " and ".join(f"`{line}`" for line in NEW_POLICY.split("\n")[:2])

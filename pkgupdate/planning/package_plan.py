@@ -52,7 +52,7 @@ class PackagePlan:
     remembered: the `customize` rules to add to its policy file.
     has_new_rules: changed `customize` rules edited local files before the merge.
     program_steps: that of a chart's `appVersion`, if the verdict is strict.
-    promotion: what its leaders deployed, which the result is compared with.
+    promotion: what earlier stages deployed, which the result is compared with.
     """
 
     record: PackageRecord

@@ -156,11 +156,11 @@ class NestedPackages:
         elif kptfile.lock is not None and on_disk is None:
             self._merge_subpackages(directory, (*around, _ParentPackage(follows, follows.ref)))
         else:
-            leader = next(
+            parent = next(
                 (outer for outer in reversed(around) if outer.subpackage_gets_new_ref(follows)),
                 None,
             )
-            ref, strategy = (leader.new_ref, self._strategy) if leader else (None, None)
+            ref, strategy = (parent.new_ref, self._strategy) if parent else (None, None)
             self._merge_package(directory, ref, strategy, around)
 
     def _note_skipped(

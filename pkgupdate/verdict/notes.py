@@ -31,10 +31,10 @@ class Note(Enum):
 
     # Stages
     SHARED_BASE = "shared-base", _INFORMATION
-    IN_LEADER = "in-leader", _INFORMATION
+    IN_EARLIER_STAGE = "in-leader", _INFORMATION
     STAGE_HAS_OWN_VALUE = "stage-has-own-value", _INFORMATION
-    NOT_IN_LEADER = "not-in-leader", ReasonName.SKIPPED_STAGE
-    NO_LEADER = "no-leader", ReasonName.SKIPPED_STAGE
+    NOT_IN_EARLIER_STAGE = "not-in-leader", ReasonName.SKIPPED_STAGE
+    NO_EARLIER_STAGE = "no-leader", ReasonName.SKIPPED_STAGE
 
     # Whether the copy is what its lock says
     LOCK_IS_OUTDATED = "lock-is-outdated", _INFORMATION  # only where nothing is updated

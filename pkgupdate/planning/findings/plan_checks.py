@@ -69,7 +69,7 @@ def check_users(
     check_builds: CheckBuilds,
     progress: Callable[[str], None],
 ) -> None:
-    """Add the findings of the builds that use the package, its leaders, and pins beside it."""
+    """Add the findings of the builds that use the package, earlier stages, and pins beside it."""
     builds = None
     if plan.changes_content:
         builds = _add_builds(plan, tree, originals, check_builds, progress)
@@ -79,11 +79,11 @@ def check_users(
 
         changes = plan.changes if plan.changes_content else []
         plan.notes += neighbour_notes(package, step, changes, builds, plan.notes)
-    # Only now is it known what a follower would deploy, which its leaders must have deployed too.
+    # Only now is it known what a later stage would deploy, which earlier ones must have deployed.
     if package and any(own.promotion and own.promotion.runs for own in plan.packages):
-        from pkgupdate.planning.findings.leader_doubts import compare_with_leaders
+        from pkgupdate.planning.findings.stage_comparison import compare_with_earlier_stages
 
-        compare_with_leaders(plan, tree, package, builds)
+        compare_with_earlier_stages(plan, tree, package, builds)
 
 
 def lfs_notes(changes: list[FileChange]) -> Iterator[NamedNote]:

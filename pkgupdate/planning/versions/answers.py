@@ -15,7 +15,7 @@ if TYPE_CHECKING:
     from pkgupdate.settings.config import StageBuilds
 
 NOT_COMPARED: Final = NamedNote(
-    Note.NOT_IN_LEADER, "the result was not compared with what the earlier stage deploys"
+    Note.NOT_IN_EARLIER_STAGE, "the result was not compared with what the earlier stage deploys"
 )
 _UNKNOWN_AGE: Final = "the release age is unknown, because the source does not date its versions"
 
@@ -66,8 +66,8 @@ class Arrival(NamedTuple):
     time: int
 
 
-class LeaderChange(NamedTuple):
-    """A change to what a leader deploys, up to a commit. is_update: that one changed the lock."""
+class StageChange(NamedTuple):
+    """A change to what a stage deploys, up to a commit. is_update: that one changed the lock."""
 
     before: Deployed
     after: Deployed
@@ -75,23 +75,23 @@ class LeaderChange(NamedTuple):
     is_update: bool
 
 
-class LeaderRun(NamedTuple):
-    """What a leader deployed at the end of its time with a version.
+class StageRun(NamedTuple):
+    """What a copy in an earlier stage deployed at the end of its time with a version.
 
-    changes: all since it left the follower's version. later: what it has deployed since.
-    deployed: None for the leader of a leader, of which only a rollback matters.
-    has_same_files: it takes the follower's upstream files, and no Helm values select among them.
+    changes: all since it left the later stage's version. later: what it has deployed since.
+    deployed: None for a stage that is only followed indirectly, of which only a rollback matters.
+    has_same_files: it takes the later stage's upstream files, and no Helm values select them.
     """
 
     address: str
     deployed: Deployed | None
-    changes: tuple[LeaderChange, ...]
+    changes: tuple[StageChange, ...]
     later: tuple[Deployed, ...]
     has_same_files: bool = False
 
 
 class Promotion(NamedTuple):
-    """What a follower's leaders did with a version. digest: that of the download they took.
+    """What the earlier stages did with a version. digest: that of the download they took.
 
     runs: if there are any, the note holds only once a plan has compared its result with them.
     """
@@ -99,7 +99,7 @@ class Promotion(NamedTuple):
     ref: str
     note: NamedNote
     digest: str = ""
-    runs: tuple[LeaderRun, ...] = ()
+    runs: tuple[StageRun, ...] = ()
     builds: StageBuilds | None = None
     """How those were built."""
 
@@ -129,13 +129,13 @@ class VersionChoice(NamedTuple):
     copy: CopyState = AS_LOCKED
     promotions: tuple[Promotion, ...] = ()
     remedy: str = ""
-    """What a person must do, if a follower would otherwise be `waiting` forever."""
+    """What a person must do, if a later stage would otherwise be `waiting` forever."""
     newest: str = ""
     """Upstream's highest version, whatever holds it back."""
 
     @property
     def promotion(self) -> Promotion | None:
-        """That of the target, if the package is a follower and moves."""
+        """That of the target, if the package has `follows` and moves."""
         return next((p for p in self.promotions if p.ref == self.target.ref), None)
 
     @property
@@ -165,10 +165,14 @@ class VersionChoice(NamedTuple):
         return notes
 
     def notes_of_walk(self, plan_at_once: Callable[[], Iterable[NamedNote]]) -> list[NamedNote]:
-        """Return the `notes` for a walk. Only its whole update can be compared with the leaders."""
+        """Return the `notes` for a walk. Only its whole update can be compared with a stage."""
         if not (self.promotion and self.promotion.runs):
             return self.notes
-        judged = [n for n in plan_at_once() if n.name in (Note.IN_LEADER, Note.NOT_IN_LEADER)]
+        judged = [
+            n
+            for n in plan_at_once()
+            if n.name in (Note.IN_EARLIER_STAGE, Note.NOT_IN_EARLIER_STAGE)
+        ]
         return [*(note for note in self.notes if note != NOT_COMPARED), *judged]
 
     def of_patch(self) -> VersionChoice | None:
@@ -183,8 +187,8 @@ class VersionChoice(NamedTuple):
             promotions=self.promotions,
         )
 
-    def require_leaders_download(self, digest: str) -> None:
-        """Raise `digest-changed` if the leaders took other content under the same version."""
+    def require_earlier_stages_download(self, digest: str) -> None:
+        """Raise `digest-changed` if an earlier stage took other content under the same version."""
         if self.promotion and self.promotion.digest not in ("", digest):
             raise UpstreamError(
                 "digest-changed",

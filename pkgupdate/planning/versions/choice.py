@@ -44,10 +44,10 @@ from pkgupdate.upstream.versions import LATEST, higher_version, is_constraint, p
 if TYPE_CHECKING:
     from pkgupdate.planning.repositories import Repositories
     from pkgupdate.planning.tracking.package import Package
-    from pkgupdate.planning.versions.leader_versions import Leaders
-    from pkgupdate.planning.versions.leaders import Stages
-    from pkgupdate.planning.versions.promotion import LeaderReleases
+    from pkgupdate.planning.versions.promotion import StageReleases
     from pkgupdate.planning.versions.routes import Route
+    from pkgupdate.planning.versions.stage_versions import EarlierStages
+    from pkgupdate.planning.versions.stages import Stages
     from pkgupdate.upstream.repository import Upstream
 
 
@@ -57,7 +57,7 @@ class Followed(NamedTuple):
     is_adopted: annotations track it, and not the Kptfile's `upstream` section.
     has_one_ref: one field is both ref and lock, so only the locked commit reveals an edit.
     paths: what it takes from a Git upstream. copy: the answer of `examine_copy`.
-    leaders: None unless its policy has `follows`. is_judged: see `LeaderReleases`.
+    earlier_stages: None unless its policy has `follows`. is_judged: see `StageReleases`.
     route: known if it follows nothing, although other packages of its repository do.
     """
 
@@ -67,7 +67,7 @@ class Followed(NamedTuple):
     has_one_ref: bool = False
     paths: tuple[str, ...] = ()
     copy: CopyState = AS_LOCKED
-    leaders: Leaders | None = None
+    earlier_stages: EarlierStages | None = None
     is_judged: bool = False
     route: Route | None = None
 
@@ -83,7 +83,7 @@ class Followed(NamedTuple):
             kptfile.require_upstream(), lock, is_adopted, has_one_ref, upstream_paths(kptfile)
         )
 
-    def with_leaders(
+    def with_earlier_stages(
         self, copy: Package, settings: VersionSettings, repositories: Repositories
     ) -> Followed:
         """Apply the setting `follows`. Raises PolicyError `bad-follows`."""
@@ -98,18 +98,18 @@ class Followed(NamedTuple):
         repositories: Repositories,
         stages: Stages | None = None,
     ) -> Followed:
-        """Like `with_leaders`, but the choice also gets what the verdict needs of the stages.
+        """Like `with_earlier_stages`, but the choice also gets what the verdict needs of them.
 
         stages: those of a repository that has no work tree.
         """
         if not (settings.follows or copy.has_other_policies):
             return self
-        from pkgupdate.planning.versions.leaders import find_leaders, stages_of
+        from pkgupdate.planning.versions.stages import find_earlier_stages, stages_of
 
         stages = stages or stages_of(copy, repositories)
         if settings.follows:
-            leaders = find_leaders(copy, settings.follows, stages)
-            return self._replace(leaders=leaders, is_judged=True)
+            earlier = find_earlier_stages(copy, settings.follows, stages)
+            return self._replace(earlier_stages=earlier, is_judged=True)
         if not (stages and stages.followed_places):
             return self
         from pkgupdate.planning.versions.routes import route_of
@@ -195,11 +195,15 @@ def _choose_update(
     upstream: Upstream, package: Followed, settings: VersionSettings, request: VersionRequest
 ) -> VersionChoice:
     releases = None
-    if package.leaders and package.lock:
-        from pkgupdate.planning.versions.promotion import LeaderReleases
+    if package.earlier_stages and package.lock:
+        from pkgupdate.planning.versions.promotion import StageReleases
 
-        releases = LeaderReleases(
-            upstream, package.leaders, package.lock, settings.builds, is_judged=package.is_judged
+        releases = StageReleases(
+            upstream,
+            package.earlier_stages,
+            package.lock,
+            settings.builds,
+            is_judged=package.is_judged,
         )
         if is_constraint(request.ref or LATEST):
             upstream = releases.listing_upstream()
@@ -250,9 +254,9 @@ def _choose_among(
     request: VersionRequest,
     choice: VersionChoice,
     allowed: list[ResolvedRef],
-    releases: LeaderReleases | None,
+    releases: StageReleases | None,
 ) -> VersionChoice:
-    """Apply the leaders, the steps and the minimum age. allowed: the highest first."""
+    """Apply earlier stages, the steps and the minimum age. allowed: the highest first."""
     lock, highest = package.lock, allowed[0]
     assert lock
     age = enforced_minimum_age(upstream, lock, settings)
@@ -263,8 +267,8 @@ def _choose_among(
     if releases and choice.is_named and has_edited_ref(upstream, package):
         is_moving_ref = False
     is_named = choice.is_named and not (is_moving_ref and request.ref is None)
-    has_leaders = package.leaders and package.leaders.packages
-    if releases and has_leaders and not (is_named or highest.commit.startswith(lock.commit)):
+    has_earlier_copy = package.earlier_stages and package.earlier_stages.packages
+    if releases and has_earlier_copy and not (is_named or highest.commit.startswith(lock.commit)):
         choice = choice._replace(is_named=False)
         candidates, dates = releases.select(allowed, is_moving_ref=is_moving_ref), releases
         if candidates and may_step and not is_moving_ref:

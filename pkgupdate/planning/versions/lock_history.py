@@ -22,7 +22,7 @@ if TYPE_CHECKING:
     from pkgupdate.builds.deployed import Deployed, Deployment
     from pkgupdate.settings.config import StageBuilds
 
-# Every follower reads all Kptfiles of the stage before it.
+# Every copy in a later stage reads all Kptfiles of the stage before it.
 read_shared_kptfile = lru_cache(maxsize=1024)(read_kptfile)
 
 
@@ -203,7 +203,7 @@ class Period:
             return SequenceMatcher(None, *folders).ratio()
 
         # The Kptfiles of all stages may be equal, so Git would pair them arbitrarily. In doubt the
-        # package counts as new, which only makes its followers wait longer.
+        # package counts as new, which only makes later stages wait longer.
         best = max(map(similarity, sources), default=0)
         closest = [source for source in sources if similarity(source) == best]
         return closest[0] if len(closest) == 1 else None

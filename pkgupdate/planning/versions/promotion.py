@@ -13,7 +13,7 @@ from collections.abc import Sequence
 from typing import TYPE_CHECKING, NamedTuple
 
 from pkgupdate.advice import PKG, command
-from pkgupdate.planning.versions.answers import Arrival, LeaderRun, Promotion, VersionChoice
+from pkgupdate.planning.versions.answers import Arrival, Promotion, StageRun, VersionChoice
 from pkgupdate.planning.versions.release_age import ReleaseDates, Restart, format_time
 from pkgupdate.planning.versions.steps import minor_steps
 from pkgupdate.planning.versions.version_range import minor_version
@@ -26,19 +26,19 @@ from pkgupdate.verdict.notes import NamedNote, Note
 
 if TYPE_CHECKING:
     from pkgupdate.kptfile.kptfile import LockSection
-    from pkgupdate.planning.versions.leader_versions import Leaders
     from pkgupdate.planning.versions.lock_history import Period
+    from pkgupdate.planning.versions.stage_versions import EarlierStages
     from pkgupdate.settings.config import StageBuilds
     from pkgupdate.upstream.repository import Upstream
 
 
-class LeaderReleases(ReleaseDates):
+class StageReleases(ReleaseDates):
     """The versions after a follower's `lock` that its leaders have had, with their dates."""
 
     def __init__(
         self,
         upstream: Upstream,
-        leaders: Leaders,
+        leaders: EarlierStages,
         lock: LockSection,
         builds: StageBuilds,
         *,
@@ -133,7 +133,7 @@ class LeaderReleases(ReleaseDates):
 
         if not self._leaders:
             return promotion(
-                Note.NO_LEADER,
+                Note.NO_EARLIER_STAGE,
                 f"{abbreviate_names(self._places)} has no package of this upstream, so it has not "
                 f"run {version.ref}; to accept that, set `follows: []` for this package",
             )
@@ -141,27 +141,27 @@ class LeaderReleases(ReleaseDates):
         # A downgrade is not on the list, which starts at the follower's lock.
         periods = kept or self._had.present_periods(version)
         if not periods:
-            return promotion(Note.NOT_IN_LEADER, self._why_not_run(version))
+            return promotion(Note.NOT_IN_EARLIER_STAGE, self._why_not_run(version))
         digest, stages = periods[0].locked.digest, self._stages
         if not all(period.arrival for period in periods):
             text = f"this shallow clone does not show when {stages} took {version.ref}"
-            return promotion(Note.NOT_IN_LEADER, text)._replace(digest=digest)
+            return promotion(Note.NOT_IN_EARLIER_STAGE, text)._replace(digest=digest)
         if not self._is_judged:
-            return promotion(Note.NOT_IN_LEADER, f"what {stages} deploys was not examined")
+            return promotion(Note.NOT_IN_EARLIER_STAGE, f"what {stages} deploys was not examined")
         runs = self._had.runs(version, self._builds) if kept else ()
         stays = [_Stay.of(period, self._builds) for period in periods]
         if unknown := next(filter(None, map(_why_unknown, runs)), ""):
-            return promotion(Note.NOT_IN_LEADER, unknown)._replace(digest=digest)
+            return promotion(Note.NOT_IN_EARLIER_STAGE, unknown)._replace(digest=digest)
         reverting = (p for p in self._indirect if self._had.has_reverted(p, version))
         shortest = min(stays, key=lambda stay: stay.seconds)
-        name, text = Note.NOT_IN_LEADER, f"in {stages} {shortest.dates}"
+        name, text = Note.NOT_IN_EARLIER_STAGE, f"in {stages} {shortest.dates}"
         if age and shortest.seconds < age:
             stay = shortest.describe(stages)
             text = f"{version.ref} {stay}, which is less than the minimum release age"
         elif leader := next(reverting, None):
             text = f"{version.ref} is {text}, but {leader.address} has reverted it"
         else:
-            name = Note.IN_LEADER
+            name = Note.IN_EARLIER_STAGE
         return promotion(name, text)._replace(digest=digest, runs=runs, builds=self._builds)
 
     def _why_not_run(self, version: ResolvedRef) -> str:
@@ -258,7 +258,7 @@ def _date(arrival: Arrival) -> str:
     return format_time(arrival.time).split()[0]
 
 
-def _why_unknown(run: LeaderRun) -> str:
+def _why_unknown(run: StageRun) -> str:
     """A build that was broken only in between has ended the unbroken time, and is not needed."""
     compared = (side for change in run.changes for side in (change.after, change.before))
     problem = next(filter(None, (d.problem for d in (*run.later[-1:], *compared))), "")

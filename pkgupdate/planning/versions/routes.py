@@ -13,7 +13,7 @@ from pkgupdate.verdict.notes import NamedNote, Note
 
 if TYPE_CHECKING:
     from pkgupdate.planning.tracking.package import Package
-    from pkgupdate.planning.versions.leaders import Stages
+    from pkgupdate.planning.versions.stages import Stages
     from pkgupdate.upstream.refs import ResolvedRef
 
 
@@ -21,7 +21,7 @@ class Route(NamedTuple):
     """Where an update goes. Without `after` and `direct`, it reaches no known later stage.
 
     after: the stages that have it first.
-    direct: the folders and deployers of production, or of any follower, that get it at once.
+    direct: the folders and deployers of production, or of any later stage, that get it at once.
     shared_by: the clusters that it changes together, if it belongs to none of them.
     skips_stage: the repository declares an order, and no policy exempts the package.
     """
@@ -48,15 +48,15 @@ class Route(NamedTuple):
             f"this package {self.text}; give each stage its own copy with `follows`, "
             "or accept that with `follows: []` in the package's policy"
         )
-        return Promotion(version.ref, NamedNote(Note.NO_LEADER, printable(text)))
+        return Promotion(version.ref, NamedNote(Note.NO_EARLIER_STAGE, printable(text)))
 
 
 def route_of(package: Package, stages: Stages) -> Route:
     """Raises PolicyError `bad-follows`. The package's users are those of the last commit."""
     site = package.site
-    if leaders := stages.leaders_of(package):
-        after = tuple(dict.fromkeys(leader.stage for leader in leaders.packages))
-        return Route(after) if after else Route(direct=(leaders.stage,))
+    if earlier := stages.earlier_stages_of(package):
+        after = tuple(dict.fromkeys(copy.stage for copy in earlier.packages))
+        return Route(after) if after else Route(direct=(earlier.stage,))
     overlays, deployers = stages.users_of(package)
     own_stage = stages.later_stage_of(site.address)
     reached = (stages.later_stage_of(path) for path in (*overlays, *deployers))

@@ -44,7 +44,9 @@ def render_summary(report: Report) -> str:
 
 
 def _stage_lines(report: Report) -> Iterator[str]:
-    notes = (note for note in report.notes if note.name in (Note.IN_LEADER, Note.SHARED_BASE))
+    notes = (
+        note for note in report.notes if note.name in (Note.IN_EARLIER_STAGE, Note.SHARED_BASE)
+    )
     return (escape_prose(as_sentence(note)) for note in notes)
 
 

@@ -96,7 +96,7 @@ class Team:
         assert old in text
         return self.copies.commit({path: text.replace(old, new)})
 
-    def doubt(self, package="prod/gate", ref="latest", *options):
+    def objection(self, package="prod/gate", ref="latest", *options):
         """Return why an update has not passed the earlier stage; empty if it has."""
         words = ("update", f"{package}@{ref}", "--dry-run", "--format=json", *options)
         report = json.loads(self.copies.ok(*words))

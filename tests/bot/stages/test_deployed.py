@@ -47,12 +47,12 @@ def team(new_team):
 def test_a_rollback_needs_a_review_and_a_retry_waits_again(team, means):
     team.copies.commit(ROLLBACKS[means])
     team.wait(10)
-    assert OLD_IMAGE in team.doubt()
+    assert OLD_IMAGE in team.objection()
     team.git("revert", "--no-edit", "HEAD")
     team.wait(2)
     assert RESTARTED in team.offered()
     team.wait(1)
-    assert not team.doubt()
+    assert not team.objection()
 
 
 @pytest.mark.parametrize("source", SOURCES)
@@ -61,7 +61,7 @@ def test_an_image_that_was_kept_in_stagings_own_pull_request(team):
     team.git("reset", "--soft", "HEAD~2")
     team.copies.commit({})
     team.wait()
-    assert OLD_IMAGE in team.doubt()
+    assert OLD_IMAGE in team.objection()
 
 
 def test_a_version_without_images_that_was_undone_in_its_own_pull_request(new_team):
@@ -73,13 +73,13 @@ def test_a_version_without_images_that_was_undone_in_its_own_pull_request(new_te
     team.copies.update(STAGING, "1.0.2", "--minimum-release-age=0")
     team.edit(MANIFEST, "l1.0.2", "l1.0.1")
     team.wait()
-    assert "is not deployed: in ConfigMap `rules`, `data.level` changes" in team.doubt()
+    assert "is not deployed: in ConfigMap `rules`, `data.level` changes" in team.objection()
 
 
 def test_a_package_that_the_overlay_has_dropped_is_not_deployed(team):
     team.copies.commit({"staging/a.yaml": settings(1), OVERLAY: overlay("a.yaml")})
     team.wait()
-    assert "nothing that is deployed has the image `gate:v1.0.1`" in team.doubt()
+    assert "nothing that is deployed has the image `gate:v1.0.1`" in team.objection()
 
 
 def test_one_cluster_of_staging_that_goes_back_is_enough(team):
@@ -90,7 +90,7 @@ def test_one_cluster_of_staging_that_goes_back_is_enough(team):
         }
     )
     team.wait()
-    assert OLD_IMAGE in team.doubt()
+    assert OLD_IMAGE in team.objection()
 
 
 @pytest.mark.parametrize("name", ["mirror.example.com/gate", "mirror.example.com/edge"])
@@ -101,7 +101,7 @@ def test_staging_may_pull_the_image_from_a_mirror(team, name):
     )
     team.take(STAGING, "1.0.1")
     team.wait()
-    assert not team.doubt()
+    assert not team.objection()
 
 
 def git_repository(**spec):
@@ -131,7 +131,7 @@ STOPS = {
 
 @pytest.mark.parametrize("means", STOPS)
 def test_the_wait_starts_when_staging_applies_the_version(team, means):
-    path, text, doubt = STOPS[means]
+    path, text, objection = STOPS[means]
     team.git("reset", "--hard", team.start)
     team.copies.commit(
         {
@@ -145,12 +145,12 @@ def test_the_wait_starts_when_staging_applies_the_version(team, means):
     team.take(STAGING, "1.0.1")
     team.copies.commit({path: text})
     team.wait()
-    assert doubt in team.doubt()
+    assert objection in team.objection()
     team.git("revert", "--no-edit", "HEAD")
     team.wait(2)
     assert RESTARTED in team.offered()
     team.wait(1)
-    assert not team.doubt()
+    assert not team.objection()
 
 
 @pytest.mark.parametrize("path", [OVERLAY, CLUSTER])
@@ -163,11 +163,11 @@ def test_a_package_that_staging_left_out_before_its_update(team, path):
     team.copies.commit({path: overlay()})
     team.take(STAGING, "1.0.1")
     team.wait()
-    assert "lists neither the package nor its deployer" in team.doubt()
+    assert "lists neither the package nor its deployer" in team.objection()
     team.copies.commit({path: listing})
     assert RESTARTED in team.offered()
     team.wait()
-    assert not team.doubt()
+    assert not team.objection()
 
 
 def test_stages_that_both_leave_a_package_out_are_judged_by_their_files(team):
@@ -175,7 +175,7 @@ def test_stages_that_both_leave_a_package_out_are_judged_by_their_files(team):
     team.copies.commit({OVERLAY: overlay(), "prod/kustomization.yaml": overlay()})
     team.take(STAGING, "1.0.1")
     team.wait()
-    assert not team.doubt()
+    assert not team.objection()
 
 
 def test_an_update_during_a_suspension_counts_once_that_ends(team):
@@ -183,10 +183,10 @@ def test_an_update_during_a_suspension_counts_once_that_ends(team):
     team.copies.commit({APPS: flux("staging", suspend=True)})
     team.take(STAGING, "1.0.1")
     team.wait()
-    assert "is suspended" in team.doubt()
+    assert "is suspended" in team.objection()
     team.copies.commit({APPS: flux("staging")})
     team.wait()
-    assert not team.doubt()
+    assert not team.objection()
 
 
 def test_a_pin_of_one_mirrored_image_is_not_hidden_by_another_with_the_new_tag(team):
@@ -201,7 +201,7 @@ def test_a_pin_of_one_mirrored_image_is_not_hidden_by_another_with_the_new_tag(t
     team.copies.commit({OVERLAY: overlay("gate/gate.yaml", namePrefix="s-", images=mirrors)})
     team.take(STAGING, "1.0.2")
     team.wait()
-    assert "the image was set to `gate:v1.0.0`, not `gate:v1.0.2`" in team.doubt()
+    assert "the image was set to `gate:v1.0.0`, not `gate:v1.0.2`" in team.objection()
 
 
 @pytest.mark.parametrize("place", ["file", "overlay", "same commit"])
@@ -216,16 +216,16 @@ def test_a_fix_is_shown_until_production_has_it(team, place):
         team.copies.commit({})
     commit = team.git("rev-parse", "--short=12", "HEAD")
     team.wait()
-    assert f"({commit}), and this package lacks it: {FIX}" in team.doubt()
+    assert f"({commit}), and this package lacks it: {FIX}" in team.objection()
     team.edit(f"{PROD}/gate.yaml", "replicas: 1", "replicas: 3")
-    assert not team.doubt()
+    assert not team.objection()
 
 
 def test_a_value_that_production_sets_for_itself_is_only_a_note(team):
     team.edit(f"{PROD}/gate.yaml", "replicas: 1", "replicas: 15")
     team.edit(MANIFEST, "replicas: 1", "replicas: 3")
     team.wait()
-    assert not team.doubt()
+    assert not team.objection()
     shown = team.copies.output("update", f"{PROD}@latest", "--dry-run")
     assert f"for which this package has its own: {FIX}" in shown and "Copy it" not in shown
 
@@ -242,15 +242,15 @@ def test_a_stage_with_a_chart_is_judged_by_its_base_once_that_is_waived(team):
     team.copies.commit({OVERLAY: overlay("apps", helmCharts=charts)})
     team.take(STAGING, "1.0.1")
     team.wait()
-    assert "needs Helm or a plugin" in team.doubt()
+    assert "needs Helm or a plugin" in team.objection()
     setup = ("setup", "--dry-run", "--host=gitea", "--install-from=https://example.com/p.whl")
     assert f"cannot determine what {STAGING} deploys" in team.copies.output(*setup)
     waiver = "warnings: [{check: not-checked/build, then: ignore}]"
     team.policy("", "verdict: strict", "minimumReleaseAge: 3d", waiver)
-    assert not team.doubt()
+    assert not team.objection()
     assert "cannot determine" not in team.copies.output(*setup)
     write_base(images=pin("1.0.0"))
-    assert OLD_IMAGE in team.doubt()
+    assert OLD_IMAGE in team.objection()
 
 
 def test_a_commit_that_adds_unrelated_files_is_not_listed_whole(team, monkeypatch):
@@ -260,7 +260,7 @@ def test_a_commit_that_adds_unrelated_files_is_not_listed_whole(team, monkeypatc
     monkeypatch.setattr(
         TeamRepository, "list_files", lambda own, id: listed.add(id) or list_files(own, id)
     )
-    assert not team.doubt()
+    assert not team.objection()
     assert listed and listed.isdisjoint(added[:-1])
 
 
@@ -275,7 +275,7 @@ def test_a_blobless_clone_fetches_unrelated_files_at_once(team, tmp_path, monkey
     )
     git(clone, "sparse-checkout", "set", "staging", "prod")
     monkeypatch.chdir(clone)
-    assert not team.doubt()
+    assert not team.objection()
     assert len(list(clone.glob(".git/objects/pack/*.pack"))) < 15
 
 
@@ -284,7 +284,7 @@ def test_a_fix_of_a_version_that_production_skips_still_counts(team):
     team.release("1.0.2")
     team.take(STAGING, "1.0.2")
     team.wait()
-    assert FIX in team.doubt()
+    assert FIX in team.objection()
 
 
 def test_what_staging_always_had_or_only_rewrote_is_no_fix(new_team):
@@ -294,7 +294,7 @@ def test_what_staging_always_had_or_only_rewrote_is_no_fix(new_team):
     team.take(STAGING, "1.0.1")
     team.wait()
     team.edit(MANIFEST, "replicas: 3", "replicas:   3 # for the load test")
-    assert not team.doubt()
+    assert not team.objection()
 
 
 def test_a_fix_shows_no_secret(team):
@@ -306,8 +306,8 @@ def test_a_fix_shows_no_secret(team):
     team.take(STAGING, "1.0.2")
     team.edit(MANIFEST, "invented1", "invented2")
     team.wait()
-    doubt = team.doubt()
-    assert "Secret `s`" in doubt and "invented" not in doubt
+    objection = team.objection()
+    assert "Secret `s`" in objection and "invented" not in objection
 
 
 def test_a_version_that_staging_left_early_says_how_long_it_ran(team):
@@ -315,24 +315,24 @@ def test_a_version_that_staging_left_early_says_how_long_it_ran(team):
     team.wait(1)
     team.take(STAGING, "1.1.0")
     team.wait(10)
-    assert f"v1.0.1 ran in {STAGING} for only 1d before v1.1.0" in team.doubt(PROD, "~1.0")
+    assert f"v1.0.1 ran in {STAGING} for only 1d before v1.1.0" in team.objection(PROD, "~1.0")
 
 
 def test_a_rollback_from_a_later_version_undoes_the_earlier_ones(team):
     team.release("1.1.0")
     team.take(STAGING, "1.1.0")
-    assert not team.doubt(PROD, "~1.0")
+    assert not team.objection(PROD, "~1.0")
     team.copies.commit(ROLLBACKS["overlay"])
-    assert OLD_IMAGE in team.doubt(PROD, "~1.0")
+    assert OLD_IMAGE in team.objection(PROD, "~1.0")
 
 
 def test_a_rollback_two_stages_back_needs_a_review(team):
     team.add("dev/gate", "1.0.1")
     team.policy("staging", "follows: ../dev")
     team.wait()
-    assert not team.doubt()
+    assert not team.objection()
     team.edit("dev/gate/gate.yaml", "gate:v1.0.1", "gate:v1.0.0")
-    assert f"in dev/gate, {OLD_IMAGE}" in team.doubt()
+    assert f"in dev/gate, {OLD_IMAGE}" in team.objection()
 
 
 @pytest.mark.parametrize("event", ["pull", "rename"])
@@ -351,7 +351,7 @@ def test_an_unrelated_event_changes_nothing(team, event, is_retried):
         team.git("mv", STAGING, "staging/edge")
         team.edit(OVERLAY, "gate/gate.yaml", "edge/gate.yaml")
     assert team.offered() == before
-    assert is_retried or not team.doubt()
+    assert is_retried or not team.objection()
 
 
 def test_a_merge_of_a_branch_is_no_pull(team):
@@ -364,22 +364,24 @@ def test_an_unknown_build_needs_a_review(team, monkeypatch):
     team.wait()
     team.edit(OVERLAY, "gate/gate.yaml", 'gate/gate.yaml", "missing.yaml')
     team.wait()
-    assert f"cannot determine what {STAGING} deployed: the build of staging fails" in team.doubt()
+    assert (
+        f"cannot determine what {STAGING} deployed: the build of staging fails" in team.objection()
+    )
     team.git("revert", "--no-edit", "HEAD")
     assert RESTARTED in team.offered()
     team.wait()
     monkeypatch.setenv("PKGUPDATE_BUILD", "false")
-    assert "`build` is off" in team.doubt()
+    assert "`build` is off" in team.objection()
 
 
 def test_a_walk_is_compared_as_a_whole(team):
     team.release("1.0.2")
     team.take(STAGING, "1.0.2")
     team.wait()
-    assert not team.doubt(PROD, "latest", "--walk")
+    assert not team.objection(PROD, "latest", "--walk")
     team.edit(MANIFEST, "replicas: 1", "replicas: 3")
     team.wait()
-    assert FIX in team.doubt(PROD, "latest", "--walk")
+    assert FIX in team.objection(PROD, "latest", "--walk")
 
 
 @pytest.fixture
@@ -404,7 +406,7 @@ def test_a_fleet_sees_a_rollback(team, preview_fleet):
     assert OLD_IMAGE in packages[PROD] and "gone back to v1.0.0" in packages[STAGING]
 
 
-def test_the_doubt_comes_first_in_the_pull_request(team):
+def test_the_objection_comes_first_in_the_pull_request(team):
     team.edit(f"{PROD}/gate.yaml", "replicas: 1", "replicas: 5")
     team.release("1.0.2", replicas=2)
     team.take(STAGING, "1.0.2")
@@ -417,7 +419,7 @@ def test_the_doubt_comes_first_in_the_pull_request(team):
     assert "the image was set to `gate:v1.0.0`" in first and "replicas" in second
 
 
-def test_a_leader_is_read_once_and_built_only_for_a_change(team, monkeypatch):
+def test_an_earlier_stage_is_read_once_and_built_only_for_a_change(team, monkeypatch):
     logs, read_log = [], TeamRepository.first_parent_log
     monkeypatch.setattr(
         TeamRepository, "first_parent_log", lambda *args: logs.append(args) or read_log(*args)

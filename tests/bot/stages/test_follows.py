@@ -1,4 +1,4 @@
-"""A follower takes only the versions that its leaders have had for long enough."""
+"""A later stage takes only the versions that earlier ones have had for long enough."""
 
 import json
 import shutil
@@ -58,7 +58,7 @@ def test_a_revert_in_staging_withdraws_auto_merge(team):
     assert "may have reverted" in notice and "Do not rely on the report" in notice
 
 
-def test_a_leader_on_an_earlier_minor_version_may_be_abandoned(team):
+def test_a_stage_on_an_earlier_minor_version_may_be_abandoned(team):
     team.release("1.1.0", "1.1.1")
     team.take(PROD, "1.1.0")
     assert not any(PROD in update for update in team.run_bot())
@@ -98,7 +98,7 @@ def test_a_patch_that_staging_replaced_quickly_is_skipped(team):
     assert "v1.0.1 is skipped" in team.offered()
 
 
-def test_every_leader_and_every_earlier_stage_comes_first(team):
+def test_every_copy_in_every_earlier_stage_comes_first(team):
     for package in ("dev/gate", "staging/us/edge"):
         team.add(package)
     team.policy("staging", "follows: [../dev]")
@@ -142,7 +142,7 @@ def test_a_package_that_staging_lacks_needs_a_review_unless_it_opts_out(team):
     assert team.run_bot()[f"{PROD}@1.0.1"].may_auto_merge
 
 
-def test_a_waiting_follower_still_gets_its_own_new_rules(team):
+def test_a_waiting_stage_still_gets_its_own_new_rules(team):
     team.policy(PROD, "customize: {labels: {team: blue}}")
     assert f"{PROD}@1.0.0" in team.run_bot()
 
@@ -289,7 +289,7 @@ def test_two_stages_cannot_follow_each_other(team):
     assert f"{PROD} → {STAGING} → {PROD}" in team.copies.output("update", PROD)
 
 
-def test_an_unreadable_leader_stops_its_follower(team):
+def test_an_unreadable_copy_stops_the_later_stage(team):
     team.copies.commit({f"{STAGING}/Kptfile": "["})
     assert f"{STAGING}/Kptfile" in team.copies.output("update", f"{PROD}@latest")
     assert not team.git("status", "--short")
@@ -367,7 +367,7 @@ def test_a_revert_two_stages_back_asks_for_a_review(new_team):
     assert not request.may_auto_merge and "dev/gate has reverted it" in request.body
 
 
-def test_a_leader_at_a_commit_needs_a_person(new_team):
+def test_an_earlier_stage_at_a_commit_needs_a_person(new_team):
     team = new_team("staging/gate", "prod/gate")
     team.release("1.0.1")
     commit = team.copies.upstream.commit({"deploy/gate.yaml": deployment("1.0.1", "--fix")})

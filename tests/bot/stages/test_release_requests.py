@@ -51,7 +51,7 @@ def test_each_stage_gets_one_pull_request(new_team):
     assert len(team.host.calls) == calls
 
 
-def test_a_new_follower_leaves_the_pull_request_of_its_leader(team):
+def test_a_new_later_stage_leaves_the_pull_request_of_the_earlier_one(team):
     assert list(team.run_bot()) == [BOTH]
     team.policy("us", "follows: ../eu")
     assert list(team.run_bot()) == [f"{EU}@1.0.1"]
@@ -226,7 +226,7 @@ def test_an_operator_waits_for_a_part_that_staging_lacks(new_team, has_package):
     assert not request.may_auto_merge and "`prod/crds` does not get this release" in request.body
 
 
-def test_production_shares_no_pull_request_with_another_follower(new_team):
+def test_production_shares_no_pull_request_with_another_later_stage(new_team):
     team = new_team("staging/gate", "qa/gate", "prod/gate")
     team.policy("qa", "follows: ../staging")
     team.release("1.0.1")

@@ -21,21 +21,21 @@ def test_a_shared_base_bypasses_a_declared_order_until_a_policy_accepts_that(new
     team = new_team("staging/gate", "prod/gate", BASE)
     team.copies.commit(USERS[users])
     team.release("1.0.1")
-    assert SHARED in team.doubt(BASE) and not team.doubt("staging/gate")
+    assert SHARED in team.objection(BASE) and not team.objection("staging/gate")
     summary = team.copies.output(*SETUP, "--dry-run")
     assert f"{BASE} {SHARED}" in summary and "its updates need a review" in summary
     team.mode = "each"
     assert not team.run_bot()[f"{BASE}@1.0.1"].may_auto_merge
     assert f"Not staged:\n\n- `{BASE}` {SHARED}" in team.dashboard
     team.policy(BASE, "follows: []")
-    assert not team.doubt(BASE) and SHARED not in team.copies.output(*SETUP, "--dry-run")
+    assert not team.objection(BASE) and SHARED not in team.copies.output(*SETUP, "--dry-run")
 
 
 def test_without_an_order_a_shared_base_is_only_named(new_team):
     team = new_team(BASE)
     team.copies.commit(USERS["overlays"])
     team.release("1.0.1")
-    assert not team.doubt(BASE)
+    assert not team.objection(BASE)
     summary = team.copies.output(*SETUP, "--dry-run")
     assert SHARED in summary and "its updates need a review" not in summary
     command = summary.partition(SHARED)[2].split("`")[1]
@@ -47,7 +47,7 @@ def test_a_cluster_that_was_copied_with_its_kptfile_needs_a_review_until_setup_r
     shutil.copytree("prod/gate", "prod-eu/gate")
     team.copies.commit({})
     team.release("1.0.1")
-    assert "reaches prod-eu directly" in team.doubt("prod-eu/gate")
+    assert "reaches prod-eu directly" in team.objection("prod-eu/gate")
     for options in (["--dry-run"], []):
         summary = team.copies.output(*SETUP, *options)
         assert "prod-eu follows staging" in summary and "directly" not in summary
@@ -58,7 +58,7 @@ def test_stagings_copy_bypasses_the_order_if_production_includes_it(new_team):
     team = new_team("staging/gate", "prod/gate")
     team.copies.commit({"prod/kustomization.yaml": overlay("../staging/gate/gate.yaml")})
     team.release("1.0.1")
-    assert "reaches prod directly" in team.doubt("staging/gate")
+    assert "reaches prod directly" in team.objection("staging/gate")
 
 
 @pytest.mark.parametrize("package", ["prod-canary/gate", "tools/gate"])
@@ -66,4 +66,4 @@ def test_a_first_stage_or_a_package_outside_the_stages_bypasses_nothing(new_team
     team = new_team("prod-canary/gate", "prod-eu/gate", "tools/gate")
     team.policy("prod-eu", "follows: ../prod-canary")
     team.release("1.0.1")
-    assert not team.doubt(package)
+    assert not team.objection(package)

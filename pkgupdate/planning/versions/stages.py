@@ -19,8 +19,8 @@ from pkgupdate.planning.repositories import Repositories
 from pkgupdate.planning.tracking.package import Package
 from pkgupdate.planning.update_options import RunOptions
 from pkgupdate.planning.versions.branch_history import BranchHistory
-from pkgupdate.planning.versions.leader_versions import Leader, Leaders
 from pkgupdate.planning.versions.lock_history import Period, read_locked, read_shared_kptfile
+from pkgupdate.planning.versions.stage_versions import EarlierCopy, EarlierStages
 from pkgupdate.secrets.printable import printable
 from pkgupdate.settings.config import StageBuilds
 from pkgupdate.settings.policy_file import (
@@ -34,9 +34,9 @@ from pkgupdate.upstream.remote import repository_name, same_repo
 from pkgupdate.util.package_site import PackageSite, plain_name, site_among, site_of_kptfile
 
 
-def find_leaders(
+def find_earlier_stages(
     package: Package, follows: Sequence[FollowedPath], stages: Stages | None
-) -> Leaders | None:
+) -> EarlierStages | None:
     """Return None if a package follows nothing. Raises PolicyError `bad-follows`.
 
     follows: the package's setting, if it is known. stages: None outside a repository.
@@ -44,7 +44,7 @@ def find_leaders(
     if follows and stages is None:
         why = "`follows` needs a Git repository, whose history has the versions of a stage"
         raise _error(why, follows[0].where, "run the command in a clone")
-    return stages.leaders_of(package) if stages else None
+    return stages.earlier_stages_of(package) if stages else None
 
 
 def stages_of(package: Package, repositories: Repositories) -> Stages | None:
@@ -79,7 +79,7 @@ class Stages:
         self._repository, self._planned = package.repository, planned
         self.head, self._path_for_command = package.repository.head, package.path_for_command
         self._history = BranchHistory(self._repository, run)
-        self._groups: dict[Hashable, Leaders] = {}
+        self._groups: dict[Hashable, EarlierStages] = {}
         self._depths: dict[Hashable, tuple[int, set[PackageSite]]] = {}
         self._places, self._exists = cache(self._read_places), cache(self._is_in_repository)
         self._candidates, self._present = cache(self._find_candidates), cache(self._read_present)
@@ -96,7 +96,7 @@ class Stages:
     def _read(self, path: str) -> bytes | None:
         return self._planned.get(path) or self._history.read(path)
 
-    def leaders_of(self, package: Package) -> Leaders | None:
+    def earlier_stages_of(self, package: Package) -> EarlierStages | None:
         """Return None if a package follows nothing. Raises PolicyError `bad-follows`."""
         site, places = package.site, tuple(self._places(package.site))
         if not places:
@@ -111,12 +111,12 @@ class Stages:
         if key not in self._groups:
             depth, reached = self._stages_before(site, source, ())
 
-            def leader(own: PackageSite) -> Leader:
+            def leader(own: PackageSite) -> EarlierCopy:
                 name = stage_name(own.address, site.address)
-                return Leader(own.address, name, self._present(own))
+                return EarlierCopy(own.address, name, self._present(own))
 
             indirect = [*map(leader, sorted(reached.difference(sites)))]
-            self._groups[key] = Leaders([*map(leader, sites)], places, stage, depth, indirect)
+            self._groups[key] = EarlierStages([*map(leader, sites)], places, stage, depth, indirect)
         return self._groups[key]
 
     def users_of(self, package: Package) -> tuple[list[str], list[str]]:

@@ -10,7 +10,7 @@ from dataclasses import dataclass
 from functools import cache, cached_property, partial
 from typing import TYPE_CHECKING, NamedTuple
 
-from pkgupdate.planning.versions.answers import LeaderChange, LeaderRun
+from pkgupdate.planning.versions.answers import StageChange, StageRun
 from pkgupdate.planning.versions.copy_state import is_chart
 from pkgupdate.planning.versions.locks import is_downgrade
 from pkgupdate.planning.versions.version_range import minor_version
@@ -24,7 +24,7 @@ if TYPE_CHECKING:
     from pkgupdate.upstream.repository import Upstream
 
 
-class Leader(NamedTuple):
+class EarlierCopy(NamedTuple):
     """stage: its stage's name. present: None if it has no committed lock."""
 
     address: str
@@ -37,7 +37,7 @@ class Leader(NamedTuple):
 
 
 @dataclass(eq=False)
-class Leaders:
+class EarlierStages:
     """What some packages follow.
 
     places: the paths of `follows`, from the top of the repository.
@@ -45,30 +45,30 @@ class Leaders:
     indirect: the leaders of their leaders, and so on.
     """
 
-    packages: Sequence[Leader]
+    packages: Sequence[EarlierCopy]
     places: Sequence[str]
     stage: str
     depth: int
-    indirect: Sequence[Leader]
+    indirect: Sequence[EarlierCopy]
 
     def __post_init__(self) -> None:
-        self.versions_after = cache(partial(LeaderVersions, self))
+        self.versions_after = cache(partial(StageVersions, self))
 
 
-class LeaderVersions:
+class StageVersions:
     """The followers that have the same leaders and the same lock share one of these."""
 
-    def __init__(self, leaders: Leaders, upstream: Upstream, lock: LockSection) -> None:
+    def __init__(self, leaders: EarlierStages, upstream: Upstream, lock: LockSection) -> None:
         self._leaders, self._upstream, self._lock = leaders, upstream, lock
         self.periods, self.runs = cache(self._find_periods), cache(self._find_runs)
         self.lacking, self.is_below = cache(self._find_lacking), cache(self._is_below)
 
     @cached_property
-    def kept(self) -> dict[Leader, list[Period]]:
+    def kept(self) -> dict[EarlierCopy, list[Period]]:
         """Each leader's periods after the follower's version, the newest first."""
         return {leader: list(self._kept_periods(leader)) for leader in self._leaders.packages}
 
-    def _kept_periods(self, leader: Leader) -> Iterator[Period]:
+    def _kept_periods(self, leader: EarlierCopy) -> Iterator[Period]:
         lowest: LockSection | None = None
         for period in leader.periods():
             lock = period.lock
@@ -79,7 +79,7 @@ class LeaderVersions:
                 lowest = lock
                 yield period
 
-    def _period(self, leader: Leader, version: ResolvedRef) -> Period | None:
+    def _period(self, leader: EarlierCopy, version: ResolvedRef) -> Period | None:
         return next((p for p in self.kept[leader] if self.is_same(version, p.lock)), None)
 
     def _find_periods(self, version: ResolvedRef) -> list[Period]:
@@ -88,7 +88,7 @@ class LeaderVersions:
         has_one_digest = len({period.locked.digest for period in periods}) == 1
         return periods if len(periods) == len(self.kept) and has_one_digest else []
 
-    def _find_lacking(self, version: ResolvedRef) -> list[Leader]:
+    def _find_lacking(self, version: ResolvedRef) -> list[EarlierCopy]:
         return [leader for leader in self.kept if not self._period(leader, version)]
 
     def present_periods(self, version: ResolvedRef) -> list[Period]:
@@ -110,7 +110,7 @@ class LeaderVersions:
         """Return whether any of the leaders has reverted a version."""
         return any(self.has_reverted(leader, version) for leader in self.kept)
 
-    def has_reverted(self, leader: Leader, version: ResolvedRef) -> bool:
+    def has_reverted(self, leader: EarlierCopy, version: ResolvedRef) -> bool:
         """Return whether a leader has gone back since it last had a version."""
         later: list[LockSection] = []
         for period in leader.periods():
@@ -119,21 +119,21 @@ class LeaderVersions:
             later.append(period.lock)
         return False
 
-    def _find_runs(self, version: ResolvedRef, builds: StageBuilds) -> tuple[LeaderRun, ...]:
+    def _find_runs(self, version: ResolvedRef, builds: StageBuilds) -> tuple[StageRun, ...]:
         """Build the leaders. The arrivals of the version must be known."""
         pairs = zip(self.kept, self.periods(version), strict=True)
         runs = [self._run(leader, period, builds) for leader, period in pairs]
         for leader in self._leaders.indirect:
             if leader.present and version_order(version, leader.present.lock) <= 0:
-                runs.append(LeaderRun(leader.address, None, (), (leader.present.last(builds),)))
+                runs.append(StageRun(leader.address, None, (), (leader.present.last(builds),)))
         return tuple(runs)
 
-    def _run(self, leader: Leader, period: Period, builds: StageBuilds) -> LeaderRun:
+    def _run(self, leader: EarlierCopy, period: Period, builds: StageBuilds) -> StageRun:
         kept = self.kept[leader]
         changes = (c for own in kept[kept.index(period) :] for c in _changes(own, builds))
         later = (state for own in period.later_ones() for state in own.states(builds))
         is_same_path = period.lock.directory == self._lock.directory
-        return LeaderRun(
+        return StageRun(
             leader.address,
             period.states(builds)[-1].deployed,
             tuple(changes),
@@ -161,17 +161,17 @@ class LeaderVersions:
         return is_downgrade(self._upstream, self.version(lock), other)
 
 
-def _changes(period: Period, builds: StageBuilds) -> Iterator[LeaderChange]:
+def _changes(period: Period, builds: StageBuilds) -> Iterator[StageChange]:
     if period.arrival is None:
         from pkgupdate.builds.deployed import Deployed
 
         unknown = Deployed(problem="this shallow clone lacks a part of its history")
-        yield LeaderChange(unknown, unknown, "", is_update=False)
+        yield StageChange(unknown, unknown, "", is_update=False)
         return
     states = period.states(builds)
     first, last = states[0], states[-1]
     if period.earlier:
         before = period.earlier.last(builds)
-        yield LeaderChange(before, first.deployed, first.since.commit, is_update=True)
+        yield StageChange(before, first.deployed, first.since.commit, is_update=True)
     # Only the net change counts, so a rollback and its retry leave nothing to copy.
-    yield LeaderChange(first.deployed, last.deployed, last.since.commit, is_update=False)
+    yield StageChange(first.deployed, last.deployed, last.since.commit, is_update=False)

@@ -1,8 +1,8 @@
-"""Compare the CPU time for some followers and leaders with that for ten times as many.
+"""Compare the CPU time for some copies in production and staging with that for ten times as many.
 
-    python benchmarks/followers.py [--runs 5] [--followers 6] [--leaders 4]
+    python benchmarks/many_stage_copies.py [--runs 5] [--later 6] [--earlier 4]
 
-Every leader has taken a release that no follower has. Each copy is deployed by an overlay.
+Staging has taken a release that production lacks. Each copy is deployed by an overlay.
 """
 
 from __future__ import annotations
@@ -22,7 +22,7 @@ _POLICY = "apiVersion: pkgupdate.dev/v1alpha1\nkind: UpdatePolicy\nminimumReleas
 _PROGRAM = str(Path(sys.executable).with_name("pkgupdate"))
 
 
-def make_team(folder: Path, followers: int, leaders: int) -> Path:
+def make_team(folder: Path, later: int, earlier: int) -> Path:
     """Make a repository in which only production is behind."""
     folder.mkdir()
     upstream, team = Repo(folder / "up"), Repo(folder / "team")
@@ -30,8 +30,8 @@ def make_team(folder: Path, followers: int, leaders: int) -> Path:
         upstream.commit({"deploy/gate.yaml": deployment(version[1:])}, version)
         words = ["get", f"file://{upstream.path}/.git/deploy@{version}", version]
         timed([_PROGRAM, *words], folder, caches(folder), Series())
-    staging = [f"staging/c{number}" for number in range(leaders)]
-    clusters = [*staging, *(f"prod/c{number}" for number in range(followers))]
+    staging = [f"staging/c{number}" for number in range(earlier)]
+    clusters = [*staging, *(f"prod/c{number}" for number in range(later))]
     for cluster in clusters:
         shutil.copytree(folder / "v1.0.0", team.path / cluster / "gate")
     overlays = {f"{c}/kustomization.yaml": "resources: [gate/gate.yaml]\n" for c in clusters}
@@ -45,13 +45,13 @@ def make_team(folder: Path, followers: int, leaders: int) -> Path:
 def main() -> None:
     """Print the ratio of the medians, for each command."""
     parser = argparse.ArgumentParser(description=__doc__.partition("\n")[0])
-    for name, default in (("runs", 5), ("followers", 6), ("leaders", 4)):
+    for name, default in (("runs", 5), ("later", 6), ("earlier", 4)):
         parser.add_argument(f"--{name}", type=int, default=default)
     options = parser.parse_args()
     with tempfile.TemporaryDirectory() as name:
         folder = Path(name)
         few, many = (
-            make_team(folder / str(factor), options.followers * factor, options.leaders * factor)
+            make_team(folder / str(factor), options.later * factor, options.earlier * factor)
             for factor in (1, 10)
         )
         for command in ("outdated", "bot"):

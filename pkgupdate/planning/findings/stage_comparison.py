@@ -33,7 +33,7 @@ from pkgupdate.package.tree import Tree, translated_tree
 from pkgupdate.planning.package_plan import Plan
 from pkgupdate.planning.tracking.package import Package
 from pkgupdate.planning.trees import changed_tree
-from pkgupdate.planning.versions.answers import NOT_COMPARED, LeaderRun
+from pkgupdate.planning.versions.answers import NOT_COMPARED, StageRun
 from pkgupdate.references.fields import value_at_path
 from pkgupdate.references.image_ref import ImageRef, base_name
 from pkgupdate.secrets.documents import hide_secrets, secret_locations
@@ -54,7 +54,9 @@ class _Side(Enum):
     OTHER = auto()
 
 
-def compare_with_leaders(plan: Plan, tree: Tree, root: Package, builds: BuildReport | None) -> None:
+def compare_with_earlier_stages(
+    plan: Plan, tree: Tree, root: Package, builds: BuildReport | None
+) -> None:
     """Replace each follower's note `NOT_COMPARED` with the result. tree: the files before."""
     folder, trees = root.site.folder, (tree, changed_tree(tree, plan.changes))
     stored = [translated_tree(own, root.site) for own in trees]
@@ -74,7 +76,7 @@ def compare_with_leaders(plan: Plan, tree: Tree, root: Package, builds: BuildRep
         old, new = (side.deployed(settings, Builder()) for side in sides)
         if old.problem or new.problem:  # that is a reason of its own, which a policy can waive
             old, new = (side.files() for side in sides)
-        update = _FollowerUpdate(old, new, sides[1].use, package.has_new_rules)
+        update = _LaterStageUpdate(old, new, sides[1].use, package.has_new_rules)
         doubts = _doubts(promotion.runs, update)
         name = printable(directory)
         plan.notes = [note for note in plan.notes if note != NOT_COMPARED.in_package(name)]
@@ -82,16 +84,16 @@ def compare_with_leaders(plan: Plan, tree: Tree, root: Package, builds: BuildRep
         plan.notes += (note.in_package(name) for note in notes)
 
 
-def _doubts(runs: Iterable[LeaderRun], update: _FollowerUpdate) -> list[NamedNote]:
+def _doubts(runs: Iterable[StageRun], update: _LaterStageUpdate) -> list[NamedNote]:
     addresses = defaultdict(list)
     for run in runs:
         if doubt := update.undone_in(run) or update.lacking_from(run):
             addresses[doubt].append(run.address)
     texts = (f"in {abbreviate_names(own)}, {doubt}" for doubt, own in addresses.items())
-    return [NamedNote(Note.NOT_IN_LEADER, printable(text)) for text in texts]
+    return [NamedNote(Note.NOT_IN_EARLIER_STAGE, printable(text)) for text in texts]
 
 
-def _own_value_notes(runs: Iterable[LeaderRun], update: _FollowerUpdate) -> Iterator[NamedNote]:
+def _own_value_notes(runs: Iterable[StageRun], update: _LaterStageUpdate) -> Iterator[NamedNote]:
     for run in runs:
         changes = [c for _, c, own in update.changes_in(run) if own == {_Side.OTHER}]
         if changes:
@@ -99,14 +101,14 @@ def _own_value_notes(runs: Iterable[LeaderRun], update: _FollowerUpdate) -> Iter
             yield NamedNote(Note.STAGE_HAS_OWN_VALUE, printable(f"{text}: {_listed(changes)}"))
 
 
-class _FollowerUpdate:
+class _LaterStageUpdate:
     def __init__(self, before: Deployed, after: Deployed, use: Use, has_new_rules: bool) -> None:
         self._use = use
         self._before, self._after, self._has_new_rules = before, after, has_new_rules
         self._old_images, self._images = _images(before), _images(after)
         self._new_images = sorted(self._images - self._old_images)
 
-    def undone_in(self, run: LeaderRun) -> str:
+    def undone_in(self, run: StageRun) -> str:
         """Name a part of the update that the leader did not deploy, or has undone since."""
         for deployed in filter(None, (run.deployed, *run.later)):
             running = self._running_in(deployed)
@@ -131,7 +133,7 @@ class _FollowerUpdate:
         ]
         return f"this part of the update is not deployed: {_listed(untried)}" if untried else ""
 
-    def changes_in(self, run: LeaderRun) -> Iterator[tuple[str, ResourceChange, set[_Side]]]:
+    def changes_in(self, run: StageRun) -> Iterator[tuple[str, ResourceChange, set[_Side]]]:
         """Yield what a leader changed with or after its update: the commit, and our sides of it."""
         if run.deployed is None or self._before == self._after:  # then only the lock moves
             return
@@ -144,7 +146,7 @@ class _FollowerUpdate:
                 if (is_missed or not step.is_update) and _Side.NEW in _sides(change, run.deployed):
                     yield step.commit[:12], change, own
 
-    def lacking_from(self, run: LeaderRun) -> str:
+    def lacking_from(self, run: StageRun) -> str:
         """Describe the changes, such as a fix, of which we still have the leader's old value."""
         missed = [(commit, c) for commit, c, own in self.changes_in(run) if _Side.OLD in own]
         if not missed:
@@ -188,7 +190,7 @@ class _FollowerUpdate:
         return _is_among(image, namesakes or renamed)
 
 
-def _is_comparable(change: ResourceChange, run: LeaderRun) -> bool:
+def _is_comparable(change: ResourceChange, run: StageRun) -> bool:
     """With other files or Helm values, one release adds and removes different things."""
     is_edit = bool(change.difference.path) and change.difference.action is Action.CHANGED
     return run.has_same_files or is_edit
