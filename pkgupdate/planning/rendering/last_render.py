@@ -1,4 +1,18 @@
-"""Finish an update with `--render`: render the team's edits, and check the final files."""
+"""Finish an update with `--render`: render the local edits, and check the final files.
+
+The merges have written the output for upstream's values (`rendered_merge.py`). `render` runs the
+merged pipeline on the rest, and then the validators:
+
+    the merged files                                    result
+    equal one fresh render                              no mutator runs again
+    have a local ConfigMap that a step labels           it gets the label
+    have a local Deployment that each run changes       it stays, with a warning
+    fail in a script that failed on them before too     all stay, with a warning for the Kptfile
+    fail in any other way                               the update fails
+
+`check` comes when the files are final. It repeats the checks of each merge, because a step may have
+caused or fixed a problem, and asks `render_losses.py` what local work is undone.
+"""
 
 from __future__ import annotations
 
@@ -32,13 +46,13 @@ from pkgupdate.planning.rendering.rendered_merge import (
     render_local,
 )
 from pkgupdate.planning.rendering.rendered_version import RenderedVersion
-from pkgupdate.planning.tracking.own_view import view_without_upstream
+from pkgupdate.planning.tracking.own_view import OwnView, view_without_upstream
 from pkgupdate.planning.tracking.package import Package
 from pkgupdate.planning.trees import Workspace, changed_paths, changed_tree, changes_between
 from pkgupdate.planning.update_options import PackageSettings
 
 MAX_COMMITS: Final = 10
-"""How far back the settings are searched that wrote a value."""
+"""How many commits are searched for the settings that wrote a value."""
 _UNSAFE: Final = (
     "a step changes this resource again on every run, and may have run on your edit already; "
     "it was merged, but not rendered"
@@ -62,7 +76,7 @@ class LastRender:
         self._plan, self._local, self._root, self._log = plan, local, root, log
         self._render, self._policy = settings.render, settings.policy
         self._merged = self._own_files(plan.changes)
-        # What changed `customize` rules do is the team's own wish.
+        # What changed `customize` rules do was asked for, and so is no loss.
         self._before = self._own_files(log.by_rules)
 
     def render(self) -> list[FileChange]:
@@ -71,8 +85,9 @@ class LastRender:
         self._warn([_unsafe_warning(resource) for resource in unsafe])
         validation = run_validators(tree, self._render)
         self._warn(validation.warnings)
+
+        # The report presents all renders of this update as one.
         changes = changes_between(self._merged, tree)
-        view = view_without_upstream(self._root.with_files(self._folder(self._plan.changes)))
         run = replace(
             run,
             changes=[*self._log.caught_up, *changes],
@@ -80,8 +95,9 @@ class LastRender:
             substituted=run.substituted | validation.substituted,
         )
         self._plan.notes += run.notes
-        self._plan.is_rendered, self._plan.skipped_functions = bool(run.ran), run.left_out
-        return view.changes_in_folder(changes)
+        self._plan.is_rendered = bool(run.ran)
+        self._plan.skipped_functions = run.left_out
+        return self._view(self._plan.changes).changes_in_folder(changes)
 
     def check(self, folder: Path | None) -> None:
         """Make the warnings true of the planned files. folder: the root's, if it is on disk."""
@@ -89,19 +105,20 @@ class LastRender:
         for package in self._plan.packages:
             if merge := self._log.rendered.get(package.directory):
                 self._repeat_checks(package, merge, result)
-        if self._plan.is_rendered and not self._plan.skipped_functions:
+        has_run_every_step = self._plan.is_rendered and not self._plan.skipped_functions
+        if has_run_every_step:
             for package in self._plan.packages:
                 package.warnings = [w for w in package.warnings if w.check != "render-pending"]
-        if not self._plan.changes_content:
-            return
-        merged, decisions = self._log.merged, self._plan.decisions
-        history = partial(_history, folder)
-        losses = Losses(self._merge, result, merged, decisions, self._render, history)
-        self._warn(list(losses.warnings(self._policy)))
+        if self._plan.changes_content:  # Kptfiles have no output to lose
+            merged, decisions = self._log.merged, self._plan.decisions
+            history = partial(_history, folder)
+            losses = Losses(self._merge, result, merged, decisions, self._render, history)
+            self._warn(list(losses.warnings(self._policy)))
 
     def _rendered_files(self) -> RenderedOnce:
         files = self._merged
-        if not self._log.sides:  # every package is up to date
+        is_up_to_date = not self._log.sides
+        if is_up_to_date:  # no original was fetched, so every value counts as an edit
             return render_once(files, RenderedVersion(files), self._render)
         merge = self._merge
         if merge.fresh and merge.is_fresh(self._with_merged_kptfile(files)):
@@ -110,9 +127,10 @@ class LastRender:
         try:
             return render_once(files, merge.upstream, self._render, may_repeat=may_repeat)
         except PackageError as error:
-            # If it renders upstream's files and failed on ours before, it may meet its own output.
-            fails_on_edits = merge.local.fails and bool(merge.upstream.run.ran)
-            if not (fails_on_edits and error.code in FUNCTION_FAILURES):
+            # A script that renders upstream's files, but failed on the local ones before the update
+            # too, may only be meeting its own output in a local resource.
+            fails_only_on_edits = merge.local.fails and bool(merge.upstream.run.ran)
+            if not (fails_only_on_edits and error.code in FUNCTION_FAILURES):
                 raise
             cause = " ".join(f"{error.what}: {error.why}".split())
             message = f"your edits were merged, but not rendered, because {cause}"
@@ -121,18 +139,17 @@ class LastRender:
 
     def _with_merged_kptfile(self, files: Tree) -> Tree:
         """Leave out the new lock, which was written after the merge."""
-        merged = (c for c in (*self._log.caught_up, *self._log.merged) if c.path == KPTFILE)
-        before = FileChange(KPTFILE, None, read_file_state(self._before, KPTFILE))
-        return changed_tree(files, [before, *merged])
+        reset = FileChange(KPTFILE, None, read_file_state(self._before, KPTFILE))
+        changes = (*self._log.caught_up, *self._log.merged)
+        return changed_tree(files, [reset, *(c for c in changes if c.path == KPTFILE)])
 
     @cached_property
     def _merge(self) -> RenderedMerge:
-        """The versions of all packages together. A merge has them if it saw every file."""
+        """The versions of all packages together."""
         root = self._log.rendered.get("")
-        if root and len(self._log.sides) == 1:
-            unseen = changed_paths(root.fetched.local, self._before)
-            if all(map(is_kptfile, unseen)):
-                return root
+        if root and self._covers_all_files(root):
+            return root
+        # A subpackage was merged on its own, without the pipelines of the packages around it.
         original, upstream = Workspace(self._before), Workspace(self._before)
         for directory, sides in self._log.sides.items():
             _replace_package(original, directory, sides.local, sides.original)
@@ -142,41 +159,50 @@ class LastRender:
         rendered = RenderedVersion.render_if_possible(fetched.upstream, self._render, self._merged)
         return RenderedMerge(fetched, local._replace(files=self._before), rendered, None)
 
+    def _covers_all_files(self, merge: RenderedMerge) -> bool:
+        is_only_merge = len(self._log.sides) == 1
+        unseen = changed_paths(merge.fetched.local, self._before)
+        return is_only_merge and all(map(is_kptfile, unseen))
+
     def _repeat_checks(self, package: PackagePlan, merge: RenderedMerge, planned: Tree) -> None:
         """A merge has checked its own input and output, but a render may have changed both."""
         sides, on_disk = merge.sides, merge.fetched.local
-        before, merged, result = (
-            Workspace(tree).tree(package.directory)
-            for tree in (self._before, self._merged, planned)
-        )
-        left_out = before.entries.keys() - on_disk.entries.keys()
-        merged, result = (FilteredTree(t, lambda p: p not in left_out) for t in (merged, result))
+        before = Workspace(self._before).tree(package.directory)
+        not_merged = before.entries.keys() - on_disk.entries.keys()  # such as a subpackage's
         policy = policy_for_subdirectory(self._policy, package.directory)
+
+        def package_files(tree: Tree) -> Tree:
+            folder = Workspace(tree).tree(package.directory)
+            return FilteredTree(folder, lambda path: path not in not_merged)
 
         def check_change(old: Tree, new: Tree) -> list[MergeWarning]:
             return check_result(Sides(old, new, old), new, policy)
 
+        # Only a difference between the two lists is the render's doing.
+        merged, result = package_files(self._merged), package_files(planned)
         outdated, current = [], []
-        if changed_paths(merged, result):
+        if changed_paths(merged, result):  # the last render changed the merge's output
             outdated += check_result(sides, merged, policy)
             current += check_result(sides, result, policy)
-        if changed_paths(on_disk, sides.local):
+        if changed_paths(on_disk, sides.local):  # the first render changed the merge's input
             outdated += check_change(sides.local, merged)
             current += check_change(on_disk, result)
-        settled = set(outdated) - set(current)
-        package.warnings = [warning for warning in package.warnings if warning not in settled]
-        new = (warning for warning in dict.fromkeys(current) if warning not in outdated)
+
+        fixed = set(outdated) - set(current)
+        package.warnings = [warning for warning in package.warnings if warning not in fixed]
+        caused = (warning for warning in dict.fromkeys(current) if warning not in outdated)
         reported = set(self._plan.warnings)  # a parent's checks may have seen the same files
-        package.warnings += (w for w in new if w.below(package.directory) not in reported)
+        package.warnings += (w for w in caused if w.below(package.directory) not in reported)
 
     def _warn(self, warnings: Sequence[MergeWarning]) -> None:
         self._plan.packages[0].warnings += apply_warning_rules(warnings, self._policy)
 
-    def _folder(self, changes: Sequence[FileChange]) -> Tree:
-        return changed_tree(self._local, changes)
+    def _view(self, changes: Sequence[FileChange]) -> OwnView:
+        return view_without_upstream(self._root.with_files(changed_tree(self._local, changes)))
 
     def _own_files(self, changes: Sequence[FileChange]) -> Tree:
-        view = view_without_upstream(self._root.with_files(self._folder(changes)))
+        """Return what the package owns of its folder after some changes."""
+        view = self._view(changes)
         return view.with_function_configs(view.tree)
 
 
@@ -195,6 +221,6 @@ def _history(folder: Path | None) -> Iterator[Tree]:
     if folder is None:
         return
     checkout = Checkout(folder)
-    with suppress(PkgUpdateError):  # without a history, a doubtful value gets a warning
+    with suppress(PkgUpdateError):  # without a history, a value that may be an edit warns
         for commit in checkout.commits_changing([""])[:MAX_COMMITS]:
             yield changed_tree(checkout.files, checkout.changes_to_restore(commit))

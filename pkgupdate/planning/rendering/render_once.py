@@ -1,23 +1,24 @@
 """Render files that already hold a pipeline's output, so that no step acts on a value twice.
 
 The output is taken out, the pipeline runs, and only its new results are written. For a step that
-puts `mirror/` before every image, and a version that has `web:1`:
+puts `mirror/` before every image, and an upstream version that has `web:1`:
 
-    the files have      the step sees    result
-    mirror/web:1        web:1            mirror/web:1
-    web:1               web:1            mirror/web:1
-    mirror/web:2        web:2            mirror/web:2
-    mirror/own:1        mirror/own:1     unchanged, and unsafe: a resource that the team added
+    the files have   why                       the step sees   result
+    mirror/web:1     it is rendered            web:1           mirror/web:1
+    web:1            it was never rendered     web:1           mirror/web:1
+    mirror/web:2     a local tag               web:2           mirror/web:2
+    mirror/fork:1    a local image             mirror/fork:1   unchanged, and unsafe
+    own:1            a resource added locally  own:1           unchanged, and unsafe
 
-Nothing shows whether the step has run on the last value. It is safe to run a step on such a value
-only if a second run would change nothing more.
+Nothing shows whether the step has run on the last two values. So the pipeline runs a second time,
+and a resource is rendered only if that changes nothing more. A step that sets an annotation passes
+this test, and so reaches every resource.
 """
 
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Collection, Hashable, Iterator, Sequence
-from contextlib import suppress
+from collections.abc import Hashable, Iterator, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Final, NamedTuple
 
@@ -57,37 +58,39 @@ class RenderedOnce(NamedTuple):
 def render_once(
     files: Tree, version: RenderedVersion, render: RenderSettings, *, may_repeat: bool = True
 ) -> RenderedOnce:
-    """Render files that consist of a rendered version and the team's edits.
+    """Render files that consist of a rendered version and local edits.
 
-    may_repeat: the edits may hold the output of a step that is not idempotent.
+    may_repeat: the edits may hold the output of a step that is not idempotent. If they cannot,
+        there is no second run.
     Raises the errors of `run_pipelines`.
     """
     if not steps_in_order(files):
         return RenderedOnce(files, Rendering())
-    unrendered, kept_outputs = _unrendered(files, version.outputs)
-    first, run = _new_results(files, unrendered, render)
+    unrendered = _Unrendered(files, version.outputs)
+    first, run = _new_results(unrendered, render)
     if not first:
         return RenderedOnce(files, run)
     once = first.applied_to(files)
+    rendered = once.edited_tree()
     if not may_repeat:
-        return RenderedOnce(once.edited_tree(), run)
+        return RenderedOnce(rendered, run)
+
     try:
-        unrendered, _ = _unrendered(once.edited_tree(), kept_outputs)
-        second, _ = _new_results(once.edited_tree(), unrendered, render)
-    except PackageError:  # a script fails on its own output, as `pop` does
+        second, _ = _new_results(_Unrendered(rendered, unrendered.undone), render)
+    except PackageError:
+        # A script fails on its own output, as `pop` does. It does not say on which resource.
         return RenderedOnce(files, run, [*first.changed.values(), *first.added])
-    origins = {item.position: item.origin for item in once.items}
-    changed_again = {origins[position] for position in second.changed}
-    unsafe = [first.changed.pop(p) for p in list(first.changed) if p in changed_again]
-    if second.added or None in changed_again:
-        unsafe, first.added = [*unsafe, *first.added], []
-    safe = first.applied_to(files) if unsafe else once
-    return RenderedOnce(safe.edited_tree(), run, unsafe)
+    unsafe = _remove_repeated_results(first, second, once)
+    if unsafe:
+        rendered = first.applied_to(files).edited_tree()
+    return RenderedOnce(rendered, run, unsafe)
 
 
 def without_output(files: Tree, version: RenderedVersion) -> Tree:
     """Return the files with the version's own values where they have the pipeline's."""
-    return _unrendered(files, version.outputs)[0].edited_tree() if version.outputs else files
+    if not version.outputs:
+        return files
+    return _Unrendered(files, version.outputs).resources.edited_tree()
 
 
 @dataclass(slots=True)
@@ -107,134 +110,180 @@ class _Results:
         removed = [item for item in resources.items if item.position in self.removed]
         for item in resources.items:
             result = self.changed.get(item.position)
-            if result and result.path == item.path:
+            if result is None:
+                continue
+            if result.path == item.path:
                 item.set_text(result.document.text)
-            elif result:
+            else:  # a script moved it to a different file
                 added.append(result)
                 removed.append(item)
-        return resources.with_documents(added, removed) if added or removed else resources
+        if added or removed:
+            return resources.with_documents(added, removed)
+        return resources
 
 
-def _new_results(
-    files: Tree, unrendered: Resources, render: RenderSettings
-) -> tuple[_Results, Rendering]:
+def _remove_repeated_results(
+    first: _Results, second: _Results, once: Resources
+) -> list[FileResource]:
+    """Take out of `first` what the second run changed again, and return those resources.
+
+    once: the resources after the first run. Their origins are the positions before it.
+    """
+    origins = {item.position: item.origin for item in once.items}
+    changed_again = {origins[position] for position in second.changed}
+    positions = [position for position in first.changed if position in changed_again]
+    repeated = [first.changed.pop(position) for position in positions]
+    # A script that copies each resource also copies the copies. A generated resource has no origin.
+    generates_again = bool(second.added) or None in changed_again
+    if generates_again:
+        repeated += first.added
+        first.added = []
+    return repeated
+
+
+class _Unrendered:
+    """The files with a version's outputs undone: the input of the pipeline.
+
+    resources: an item's `origin` is its position in the files.
+    undone: the outputs, for a second run to undo again.
+    """
+
+    def __init__(self, files: Tree, outputs: Sequence[Output]) -> None:
+        self.files = files
+        self.resources = Resources(files)
+        self.undone: list[Output] = []
+        restored, generated = [], []
+        for output, item in _Finder(self.resources.items).take_each(outputs):
+            match output.source, output.rendered, item:
+                case FileResource() as source, FileResource() as rendered, FileResource() as local:
+                    output = _undo_change(local, source, rendered)
+                case None, FileResource() as rendered, FileResource() as local:
+                    # The pipeline generated it. With a local edit, it counts as a local resource.
+                    if json_equal(local.read(), rendered.read()):
+                        generated.append(local)
+                case FileResource() as source, None, None:
+                    # The pipeline removed it, and a step may need it as input.
+                    if self.resources.can_add_to(source.path):
+                        restored.append(replace(source, origin=None))
+            self.undone.append(output)
+        if restored or generated:
+            self.resources = self.resources.with_documents(restored, generated)
+
+
+def _undo_change(item: FileResource, source: FileResource, rendered: FileResource) -> Output:
+    """Revert in the item what a pipeline changed, and return what was reverted."""
+    local_text = normalize_document_text(item.document.text)
+    is_unedited = local_text == normalize_document_text(rendered.document.text)
+    if is_unedited:
+        item.set_text(source.document.text)
+        return Output(source, rendered)
+
+    # Reverting is a merge in which "upstream" goes from the rendered resource to its source.
+    edited, data = replace(item), item.read()
+    schema = SchemaSet().for_resource(str(data.get("apiVersion")), str(data.get("kind")))
+    sides: Sides[Document | None] = Sides(rendered.document, source.document, item.document)
+    try:
+        decisions = merge_documents(sides, Place(item.path), schema, _EDITS_STAY)
+        item.set_text(apply_edits(item.document, collect_edits(decisions)))
+    except DocumentError:  # the whole resource then counts as an edit
+        return Output(item, edited)
+    if any(decision.kind is Kind.COLLISION for decision in decisions):
+        # An edited output stays, such as a sidecar with a local tag. The step then appends a second
+        # sidecar, and the second run must not hide that by reverting it.
+        return Output(item, edited)
+    return Output(source, rendered)
+
+
+def _new_results(unrendered: _Unrendered, render: RenderSettings) -> tuple[_Results, Rendering]:
     """Render the files without their output, and compare that with what they have."""
-    run = run_pipelines(unrendered.edited_tree(), render)
-    in_files = {item.position: item.origin for item in unrendered.items}
-    current = Resources(files).items
-    by_position = {item.position: item for item in current}
-    taken_out = by_position.keys() - in_files.values()
-    generated = _Finder([item for item in current if item.position in taken_out])
+    run = run_pipelines(unrendered.resources.edited_tree(), render)
+    in_files = {item.position: item for item in Resources(unrendered.files).items}
+    local_by_input = {
+        item.position: in_files[item.origin] for item in unrendered.resources.items if item.origin
+    }
+    inputs = {item.position for item in local_by_input.values()}
+    generated = _Finder([item for item in in_files.values() if item.position not in inputs])
+
     results = _Results()
-    for source, rendered in RenderedVersion(files, run).outputs:
-        position = in_files[source.position] if source else None
-        item = by_position[position] if position else generated.take(rendered)
-        if item and rendered:
-            if result := _with_new_values(item, source, rendered):
-                results.changed[item.position] = result
+    for source, rendered in RenderedVersion(unrendered.files, run).outputs:
+        local = local_by_input.get(source.position) if source else None
+        local = local or generated.take(rendered)
+        if local and rendered:
+            result = _with_new_values(local, source, rendered)
+            if result.is_changed or result.path != local.path:
+                results.changed[local.position] = result
         elif rendered:
             results.added.append(rendered)
-        elif item:
-            results.removed.append(item.position)
+        elif local:
+            results.removed.append(local.position)
     return results, run
 
 
 def _with_new_values(
-    item: FileResource, source: FileResource | None, rendered: FileResource
-) -> FileResource | None:
-    """Return a copy of the item with what the pipeline wrote; None if it has all of that."""
-    data = rendered.read()
-    if source:
-        data = written_over(item.read(), source.read(), data)
-    is_moved = source is not None and source.path != rendered.path
-    result = replace(item, path=rendered.path if is_moved else item.path)
-    result.write(data)
-    return result if result.is_changed or result.path != item.path else None
-
-
-def _unrendered(files: Tree, outputs: Sequence[Output]) -> tuple[Resources, list[Output]]:
-    """Undo each output. An item's `origin` is its position in the files.
-
-    Also returns the outputs as the files have them. If the team has edited a container that a step
-    appends, the step appends a second one, and that is not output which the files had.
-    """
-    resources = Resources(files)
-    finder = _Finder(resources.items)
-    restored, generated, kept = [], [], []
-    for output, item in finder.take_each(outputs):
-        source, rendered = output
-        if item and source and rendered:
-            edited = replace(item)
-            if not _undo_output(item, source.document, rendered.document):
-                output = Output(item, edited)
-        elif item and rendered and json_equal(item.read(), rendered.read()):
-            generated.append(item)
-        elif source and not (item or rendered) and resources.can_add_to(source.path):
-            restored.append(replace(source, origin=None))
-        kept.append(output)
-    if restored or generated:
-        resources = resources.with_documents(restored, generated)
-    return resources, kept
-
-
-def _undo_output(item: FileResource, source: Document, rendered: Document) -> bool:
-    """Return whether all of the output was undone."""
-    if normalize_document_text(item.document.text) == normalize_document_text(rendered.text):
-        item.set_text(source.text)
-        return True
-    data = item.read()
-    schema = SchemaSet().for_resource(str(data.get("apiVersion")), str(data.get("kind")))
-    # What cannot be undone counts as an edit, on which the steps are tried twice.
-    with suppress(DocumentError):
-        sides: Sides[Document | None] = Sides(rendered, source, item.document)
-        decisions = merge_documents(sides, Place(item.path), schema, _EDITS_STAY)
-        item.set_text(apply_edits(item.document, collect_edits(decisions)))
-        return not any(decision.kind is Kind.COLLISION for decision in decisions)
-    return False
+    local: FileResource, source: FileResource | None, rendered: FileResource
+) -> FileResource:
+    """Return a copy of the local resource with what the pipeline wrote."""
+    result = replace(local)
+    if source is None:
+        result.write(rendered.read())
+        return result
+    if source.path != rendered.path:
+        result.path = rendered.path
+    # Old output stays where no step writes now, as in a resource that was renamed locally.
+    result.write(written_over(local.read(), source.read(), rendered.read()))
+    return result
 
 
 class _Finder:
-    """Finds a version's resources in the team's files, each only once."""
+    """Finds a version's resources in the local files, each only once.
+
+    A local resource matches by its name or by the name in its merge comment. A match in the same
+    file wins. A match in a different file counts only if it is the only one.
+    """
 
     def __init__(self, items: Sequence[FileResource]) -> None:
         self._taken: set[Position] = set()
-        self._by_key: dict[Hashable, list[FileResource]] = defaultdict(list)
+        self._by_name: dict[Hashable, list[FileResource]] = defaultdict(list)
         for item in items:
-            for key in {_name(item), _fetched_name(item)}:
-                self._by_key[key].append(item)
+            for name in {_name(item), _fetched_name(item)}:
+                self._by_name[name].append(item)
 
     def take(self, wanted: FileResource | None) -> FileResource | None:
-        """Return the resource with this name in the same file, else the only one in any file."""
-        return wanted and (self._in_file(wanted) or self._in_any_file(wanted))
+        """Return the match of one resource, if there is one."""
+        if wanted is None:
+            return None
+        return self._take_from_same_file(wanted) or self._take_from_any_file(wanted)
 
     def take_each(self, outputs: Sequence[Output]) -> Iterator[tuple[Output, FileResource | None]]:
         """Find each output by its rendered name, else by the name that it was fetched with."""
-        items: list[FileResource | None] = [None] * len(outputs)
-        for look_up in (self._in_file, self._in_any_file):
+        matches: list[FileResource | None] = [None] * len(outputs)
+        for take in (self._take_from_same_file, self._take_from_any_file):
             for index, (source, rendered) in enumerate(outputs):
-                for wanted in filter(None, (rendered, source)):
-                    items[index] = items[index] or look_up(wanted)
-        return zip(outputs, items, strict=True)
+                for wanted in (rendered, source):
+                    if wanted and matches[index] is None:
+                        matches[index] = take(wanted)
+        return zip(outputs, matches, strict=True)
 
-    def _in_file(self, wanted: FileResource) -> FileResource | None:
-        in_file = [item for item in self._namesakes(wanted) if item.path == wanted.path]
-        # A copy of a resource has its merge comment too.
-        in_file.sort(key=lambda item: item.identity != wanted.identity)
-        return self._take_first(in_file)
+    def _take_from_same_file(self, wanted: FileResource) -> FileResource | None:
+        candidates = [item for item in self._candidates(wanted) if item.path == wanted.path]
+        if not candidates:
+            return None
+        # A local copy of a resource has its merge comment too, so the one with the name wins.
+        return self._take(min(candidates, key=lambda item: item.identity != wanted.identity))
 
-    def _in_any_file(self, wanted: FileResource) -> FileResource | None:
-        namesakes = self._namesakes(wanted)
-        return self._take_first(namesakes) if len(namesakes) == 1 else None
+    def _take_from_any_file(self, wanted: FileResource) -> FileResource | None:
+        candidates = self._candidates(wanted)
+        if len(candidates) != 1:
+            return None
+        return self._take(candidates[0])
 
-    def _namesakes(self, wanted: FileResource) -> Collection[FileResource]:
-        items = self._by_key.get(_name(wanted), ())
+    def _candidates(self, wanted: FileResource) -> list[FileResource]:
+        items = self._by_name.get(_name(wanted), ())
         return [item for item in items if item.position not in self._taken]
 
-    def _take_first(self, items: Collection[FileResource]) -> FileResource | None:
-        first = next(iter(items), None)
-        if first:
-            self._taken.add(first.position)
-        return first
+    def _take(self, item: FileResource) -> FileResource:
+        self._taken.add(item.position)
+        return item
 
 
 def _name(item: FileResource) -> Hashable:

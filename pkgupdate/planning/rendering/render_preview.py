@@ -1,8 +1,20 @@
-"""Foresee whether the last render of an update changes a package that is up to date."""
+"""Foresee whether the last render of an update changes a package that is up to date.
+
+Such a package is normally not fetched. But only its original shows whether a value that a step
+overwrites is a hand edit, so under `--render` it is merged if `changes_data` is true:
+
+    the package                                       changes_data
+    has no mutators, nor has any package around it    False, without a render
+    is rendered, and its steps are idempotent         False
+    lacks a step's output, or has an edit of it       True
+    differs from a render only in its Kptfile         False
+    has a script that fails                           True
+    needs a function that cannot start                False: the last render reports that
+"""
 
 from __future__ import annotations
 
-from collections.abc import Container, Iterable
+from collections.abc import Container, Iterable, Iterator
 
 from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.errors import PackageError
@@ -26,31 +38,34 @@ class RenderPreview:
         self._input: dict[str, FileEntry] = {}
         self._output: list[FileChange] = []
 
+    def changes_data(self, directory: str) -> bool:
+        """Return whether rendering adds, changes or removes data in a package's folder."""
+        if not self._has_mutators(self._kptfiles_that_reach(directory)):
+            return False
+        try:
+            output = self._output_in(directory)
+        except PackageError as error:
+            # Only the original shows whether a script fails on its own output.
+            return error.code in FUNCTION_FAILURES
+        content = [change for change in output if not is_kptfile(change.path)]
+        return any(difference.changes_data for difference in diff_changes(content))
+
     def _output_in(self, directory: str) -> list[FileChange]:
         local = self._workspace.tree("")
         entries = dict(local.entries)
         paths = entries.keys() | self._input.keys()
         changed = (path for path in paths if entries.get(path) != self._input.get(path))
-        if any(_may_affect(path, directory, paths) for path in changed):
+        is_outdated = any(_may_affect(path, directory, paths) for path in changed)
+        if is_outdated:
             self._output = run_pipelines(local, self._settings).changes
             self._input = entries
         return [change for change in self._output if is_below(change.path, directory)]
 
-    def changes_data(self, directory: str) -> bool:
-        """Return whether rendering adds, changes or removes data in a package's folder."""
-        kptfiles = (p for p in self._workspace if is_kptfile(p) and is_below(p, directory))
-        if not (self._has_pipeline_above(directory) or self._has_mutators(kptfiles)):
-            return False
-        try:
-            output = [c for c in self._output_in(directory) if not is_kptfile(c.path)]
-        except PackageError as error:
-            # Only the original shows whether a script fails on its own output.
-            return error.code in FUNCTION_FAILURES
-        return any(difference.changes_data for difference in diff_changes(output))
-
-    def _has_pipeline_above(self, directory: str) -> bool:
-        folders = (*ancestors(directory), "") if directory else ()
-        return self._has_mutators(path_in(folder, KPTFILE) for folder in folders)
+    def _kptfiles_that_reach(self, directory: str) -> Iterator[str]:
+        """Yield the Kptfiles around a package, its own, and those of its subpackages."""
+        if directory:
+            yield from (path_in(folder, KPTFILE) for folder in (*ancestors(directory), ""))
+        yield from (p for p in self._workspace if is_kptfile(p) and is_below(p, directory))
 
     def _has_mutators(self, kptfiles: Iterable[str]) -> bool:
         texts = (self._workspace.read(path) for path in kptfiles if path in self._workspace)
@@ -60,4 +75,5 @@ class RenderPreview:
 def _may_affect(path: str, directory: str, paths: Container[str]) -> bool:
     """Return whether a file belongs to a package, to one in it or to one around it."""
     owner = owning_package_directory(path, paths)
-    return is_below(path, directory) or is_below(f"{directory}/", owner)
+    is_in_outer_package = is_below(f"{directory}/", owner)
+    return is_below(path, directory) or is_in_outer_package

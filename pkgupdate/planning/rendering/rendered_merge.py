@@ -9,7 +9,14 @@ For the trees O (original), U (upstream) and L (local):
     result = merge(O', U', L')
 
 Settings are the pipeline, its function configs and the sources of its replacements. The result has
-the right value wherever the pipeline wrote one. `last_render.py` renders the team's edits.
+the right value wherever the pipeline wrote one. `last_render.py` renders the local edits.
+
+For example, a step sets the namespace, and the local setting is `prod`. Upstream ships `example`,
+and adds the ConfigMap `dns` in `kube-system`, which it excludes from the step:
+
+                O          O'      L       U            U'           result
+    web         example    prod    prod    example      prod         prod
+    dns         -          -       -       kube-system  kube-system  kube-system
 """
 
 from __future__ import annotations
@@ -59,8 +66,10 @@ class LocalRender(NamedTuple):
 class RenderedMerge:
     """The trees of one package's merge.
 
-    fetched: as they were given.
-    fresh: the new version with the team's settings and edits, rendered; None if that fails.
+    fetched: O, U and L.
+    local: O' and L'.
+    upstream: U'.
+    fresh: the new version with the local settings and edits, rendered; None if that fails.
     """
 
     fetched: Sides[Tree]
@@ -74,29 +83,34 @@ class RenderedMerge:
         original = self.local.original
         # Upstream's text replaces an unedited resource, and must not take its comment away.
         no_longer_renamed = {fetched: fetched for fetched in original.renames.values()}
-        upstream = with_merge_comments(
-            self.upstream.tree, no_longer_renamed | {**self.upstream.renames}
-        )
+        names = {**no_longer_renamed, **self.upstream.renames}
+        upstream = with_merge_comments(self.upstream.tree, names)
         return Sides(original.named_tree, upstream, self.local.files)
 
     def without_added_comments(self, change: FileChange) -> FileChange:
-        """Take the merge comments of `sides` out again, for a team that has turned them off."""
+        """Take the merge comments of `sides` out again, for a user who has turned them off."""
+        if change.after is None:
+            return change
+        text = decode(change.after.content)
+        if text is None or MERGE_MARK not in text:
+            return change
         fetched = (read_file_state(tree, change.path) for tree in self.fetched)
         had_comments = any(state and MERGE_MARK.encode() in state.content for state in fetched)
-        text = decode(change.after.content) if change.after else None
-        if had_comments or not (change.after and text and MERGE_MARK in text):
+        if had_comments:
             return change
         check_write(change.path, change.after)
-        content = encode_like_previous(
-            change.after.content, strip_merge_comment(text, count=0).encode()
-        )
+        stripped = strip_merge_comment(text, count=0).encode()
+        content = encode_like_previous(change.after.content, stripped)
         return change._replace(after=FileState.whole(change.after.kind, content))
 
-    def doubts(self) -> Iterator[str]:
+    def unrecognized_output(self) -> Iterator[str]:
         """Say why some output of the local pipeline may have been taken for edits."""
-        if self.local.fails and not self.local.original.run.ran:
+        old_run, new_run = self.local.original.run, self.upstream.run
+        if self.local.fails and not old_run.ran:
             yield "the local pipeline fails, so its earlier output counts as local edits"
-        for name in sorted({*self.local.original.run.left_out} - {*self.upstream.run.left_out}):
+        # A step that is still skipped has its own note.
+        skipped_and_removed = set(old_run.left_out) - set(new_run.left_out)
+        for name in sorted(skipped_and_removed):
             yield f"{name} cannot run on this machine, so its earlier output may remain"
 
     def is_fresh(self, result: Tree) -> bool:
@@ -106,19 +120,19 @@ class RenderedMerge:
         return _have_same_data(self.fresh.tree, result, changed_paths(self.fresh.tree, result))
 
     def may_repeat_steps(self, result: Tree) -> bool:
-        """Return whether the merged pipeline may act again on its output in the team's edits.
+        """Return whether the merged pipeline may act again on its output in the local edits.
 
-        A new step has no output yet. The others have shown what they do to the local files.
+        A new step has no output yet, and an unchanged one has shown what it does to the local
+        files. That leaves the steps that upstream changed or removed.
         """
         if self.local.may_repeat:
             return True
-        old_steps, steps = steps_in_order(self.local.files), steps_in_order(result)
-        entries = [(step.kptfile, step.entry) for step in steps]
+        old_steps = steps_in_order(self.local.files)
+        merged_entries = [(step.kptfile, step.entry) for step in steps_in_order(result)]
         changed_files = set(changed_paths(self.local.files, result))
-        return any(
-            (step.kptfile, step.entry) not in entries or step.config_file in changed_files
-            for step in old_steps
-        )
+        changes_entry = any((step.kptfile, step.entry) not in merged_entries for step in old_steps)
+        changes_config = any(step.config_file in changed_files for step in old_steps)
+        return changes_entry or changes_config
 
 
 def render_sides(
@@ -126,21 +140,28 @@ def render_sides(
 ) -> RenderedMerge:
     """Render the three trees. Raises what `run_pipelines` and the strategy raise."""
     local = render_local(sides.original, sides.local, render)
-    edited = without_output(local.files, local.original)
-    unchecked = replace(settings.policy, warning_rules=rules_enabling_only())
-    merged = merge(
-        sides._replace(local=edited), settings._replace(policy=unchecked, merge_comments=False)
-    )
-    unrendered = changed_tree(edited, merged.changes)
+    unrendered = _merge_without_output(sides, local, merge, settings)
     try:
         fresh = RenderedVersion.render(unrendered, render)
     except PackageError as error:
-        # A script that already failed on the team's files may only be meeting its own output.
+        # A script that already failed on the local files may only be meeting its own output.
         if not (local.fails and error.code in FUNCTION_FAILURES):
             raise
         fresh = None
-    upstream = RenderedVersion.render(sides.upstream, render, fresh.tree if fresh else unrendered)
+    merged_settings = fresh.tree if fresh else unrendered
+    upstream = RenderedVersion.render(sides.upstream, render, merged_settings)
     return RenderedMerge(sides, local, upstream, fresh)
+
+
+def _merge_without_output(
+    sides: Sides[Tree], local: LocalRender, merge: Strategy, settings: MergeSettings
+) -> Tree:
+    """Return the new version with the local settings and edits. The user never sees this merge."""
+    edited = without_output(local.files, local.original)
+    without_checks = replace(settings.policy, warning_rules=rules_enabling_only())
+    settings = settings._replace(policy=without_checks, merge_comments=False)
+    merged = merge(sides._replace(local=edited), settings)
+    return changed_tree(edited, merged.changes)
 
 
 def render_local(fetched: Tree, files: Tree, render: RenderSettings) -> LocalRender:
@@ -154,7 +175,8 @@ def render_local(fetched: Tree, files: Tree, render: RenderSettings) -> LocalRen
             raise
         # The update may be what repairs the pipeline.
         return LocalRender(original, files, may_repeat=True, fails=True)
-    if once.tree is not files:  # a step may have written to the config of a later one
+    lacked_output = once.tree is not files
+    if lacked_output:  # a step may have written to the config of a later one
         original = RenderedVersion.render_if_possible(fetched, render, once.tree)
     return LocalRender(original, once.tree, may_repeat=bool(once.unsafe))
 
@@ -170,9 +192,8 @@ def _may_read_lock(files: Tree) -> bool:
 def _was_never_rendered(files: Tree, original: RenderedVersion) -> bool:
     """Return whether a file that the pipeline changes is as fetched, and none has its output."""
     to_render = (change.path for change in original.run.changes if change.before)
-    if not any(_have_same_data(original.source, files, [path]) for path in to_render):
-        return False
-    return not changed_paths(files, without_output(files, original))
+    has_file_as_fetched = any(_have_same_data(original.source, files, [p]) for p in to_render)
+    return has_file_as_fetched and not changed_paths(files, without_output(files, original))
 
 
 def _have_same_data(one: Tree, other: Tree, paths: Iterable[str]) -> bool:

@@ -1,4 +1,4 @@
-"""An upstream version beside what a pipeline makes of it, resource by resource.
+r"""An upstream version beside what a pipeline makes of it, resource by resource.
 
 A resource is the same resource under any name that a pipeline gives it. A render records where each
 output came from, and a merge comment carries that to the merge and to every comparison:
@@ -6,6 +6,24 @@ output came from, and a merge comment carries that to the merge and to every com
     as fetched                rendered
     metadata:                 metadata: # kpt-merge: /example-web
       name: example-web         name: north-web
+
+A new namespace is a new name too:
+
+    >>> from pkgupdate.package.tree import MemoryTree
+    >>> kptfile = b'''{apiVersion: kpt.dev/v1, kind: Kptfile, metadata: {name: shop}, pipeline:
+    ...   {mutators: [{image: "set-namespace:v0.4.1", configMap: {namespace: prod}}]}}'''
+    >>> web = b"apiVersion: v1\nkind: Service\nmetadata:\n  name: web\n  namespace: example\n"
+    >>> files = MemoryTree({"Kptfile": kptfile, "web.yaml": web})
+    >>> version = RenderedVersion.render(files, RenderSettings())
+    >>> print(version.named_tree.read("web.yaml").decode(), end="")
+    apiVersion: v1
+    kind: Service
+    metadata: # kpt-merge: example/web
+      name: web
+      namespace: prod
+
+Metadata in flow style has no place for the comment. The merge then matches such a resource by its
+content, and warns.
 """
 
 from __future__ import annotations
@@ -40,7 +58,8 @@ class RenderedVersion:
     """A version as it was fetched, and after a render. Without a `run`, both are the same."""
 
     def __init__(self, source: Tree, run: Rendering | None = None) -> None:
-        self.source, self.run = source, run or Rendering()
+        self.source = source
+        self.run = run or Rendering()
 
     @classmethod
     def render(
@@ -67,23 +86,28 @@ class RenderedVersion:
     @cached_property
     def outputs(self) -> Sequence[Output]:
         """The resources that the pipeline changed, generated or removed."""
-        unused = {item.position: item for item in self.run.inputs}
+        unmatched = {item.origin: item for item in self.run.inputs}
         outputs = []
         for rendered in self.run.outputs:
-            source = unused.pop(rendered.origin, None) if rendered.origin else None
+            source = unmatched.pop(rendered.origin, None)
             if source is None or source.document.text != rendered.document.text:
                 outputs.append(Output(source, rendered))
-        return [*outputs, *(Output(source, None) for source in unused.values())]
+        removed = (Output(source, None) for source in unmatched.values())
+        return [*outputs, *removed]
 
     @cached_property
     def renames(self) -> Mapping[Identity, Identity]:
         """The identity as fetched of each renamed resource, by its rendered identity."""
-        candidates = defaultdict(set)
+        old_names: dict[Identity, set[Identity]] = defaultdict(set)
         for source, rendered in self.outputs:
-            if source and rendered and (old := source.identity) and (new := rendered.identity):
-                candidates[new].add(old)
-        unambiguous = ((new, olds.pop()) for new, olds in candidates.items() if len(olds) == 1)
-        return {new: old for new, old in unambiguous if new != old and new.kind == old.kind}
+            if source and source.identity and rendered and rendered.identity:
+                old_names[rendered.identity].add(source.identity)
+        renames = {}
+        for new, (old, *others) in old_names.items():
+            # Resources in different folders can get one name. A merge comment cannot hold a kind.
+            if not others and new != old and new.kind == old.kind:
+                renames[new] = old
+        return renames
 
     @cached_property
     def named_tree(self) -> Tree:
@@ -93,16 +117,20 @@ class RenderedVersion:
 
 def with_merge_comments(tree: Tree, names: Mapping[Identity, Identity]) -> Tree:
     """Give the resources in `names` a merge comment with their other name, if they have none."""
+    if not names:
+        return tree
     kinds = {identity.kind.encode() for identity in names}
     files = {}
-    for path, entry in tree.entries.items() if names else ():
+    for path, entry in tree.entries.items():
         if not entry.kind.is_file or file_type(path) is not Route.RESOURCES:
-            continue
+            continue  # a README may quote a resource
         content = tree.read(path)
-        if any(kind in content for kind in kinds):
-            stream = Stream(decode_lenient(content), name=path)
-            if texts := dict(_commented_documents(stream, names)):
-                files[path] = replace_documents(stream, texts)
+        if not any(kind in content for kind in kinds):
+            continue  # spares parsing it
+        stream = Stream(decode_lenient(content), name=path)
+        texts = dict(_commented_documents(stream, names))
+        if texts:
+            files[path] = replace_documents(stream, texts)
     return replace_files(tree, files)
 
 
