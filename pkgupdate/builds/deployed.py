@@ -1,4 +1,23 @@
-"""Find what one version of a repository deploys of a package: its built resources, or its files."""
+"""Find what one version of a repository deploys of a package: its built resources, or its files.
+
+    the repository has                                    the package deploys
+    no kustomization that uses it                         the documents in its files
+    an overlay, or an overlay of an overlay               its resources in the outermost build
+    an overlay for each of two clusters                   each resource twice, once for each build
+    a Flux or Argo CD resource that is suspended          the same, with a `pause`
+    an overlay that fails to build, or that needs Helm    nothing known: a `problem`
+    one that needs Helm, and `not-checked/build` waived   its resources in that overlay's bases
+
+Two results are compared by value:
+
+    >>> def deploying(data):
+    ...     return Deployed({("ConfigMap", "app"): [f"kind: ConfigMap\\ndata: {data}\\n"]})
+    >>> deploying("{a: x}").is_same_as(deploying("{a: 'x'}  # a comment"))
+    True
+    >>> (change,) = deploying("{a: x}").changes_to(deploying("{a: z}"), [("ConfigMap", "app")])
+    >>> change.difference[:3]
+    (('data', 'a'), 'x', 'z')
+"""
 
 from __future__ import annotations
 
@@ -74,13 +93,14 @@ class Deployed(NamedTuple):
     """
 
     resources: Mapping[SourceName, Sequence[str]] = {}
-    problem: str = ""
-    pause: str = ""
+    problem: str | None = None
+    pause: str | None = None
     missing_use: Use = Use.NONE
 
     def changes_to(self, later: Deployed, names: Iterable[SourceName]) -> Iterator[ResourceChange]:
         """Yield each difference by value in some resources."""
         for name in sorted(names):
+            # Builds with equal texts cancel out. The others are matched in order.
             before, after = (Counter(side.resources.get(name, ())) for side in (self, later))
             for old, new in zip_longest((before - after).elements(), (after - before).elements()):
                 yield from _changes(name, old, new)
@@ -93,7 +113,8 @@ class Deployed(NamedTuple):
     def is_same_as(self, other: Deployed) -> bool:
         """Comments and formatting deploy nothing."""
         changes = self.changes_to(other, {*self.resources, *other.resources})
-        return self._replace(resources={}) == other._replace(resources={}) and not any(changes)
+        has_same_status = self._replace(resources={}) == other._replace(resources={})
+        return has_same_status and not any(changes)
 
 
 @lru_cache(maxsize=1024)  # all copies in a later stage compare the same versions
@@ -141,6 +162,7 @@ class Deployment:
     @property
     def overlays(self) -> list[str]:
         """The folders of the outermost kustomizations that use the package from outside it."""
+        # A name with `#` is a build that a deployer's patches define, and not a folder.
         outside = [t for t in self._targets.all if t.is_outside and "#" not in t.folder]
         return [target.folder for target in _outermost(outside)]
 
@@ -154,23 +176,27 @@ class Deployment:
 
     @property
     def _missing_use(self) -> Use:
-        if (use := self.use) is Use.UNLISTED_DEPLOYER:
+        """What is missing because a kustomization does not list the package, or its deployer."""
+        use = self.use
+        if use is Use.UNLISTED_DEPLOYER:
             return Use.DEPLOYER
-        is_left_out = use is Use.NONE and not self._is_listed(self.owner.site.address)
-        return Use.OVERLAY if is_left_out else Use.NONE
+        if use is Use.NONE and not self._is_listed(self.owner.site.address):
+            return Use.OVERLAY
+        return Use.NONE
 
     def _is_listed(self, file: str) -> bool:
-        """Without a kustomization, Flux and Argo CD apply all files of a folder."""
+        """Return whether the nearest kustomization above a file includes it."""
         for folder in (*ancestors(file), ""):
             inputs = find_build_inputs(folder, self._users.after)
             if inputs.folders:
                 return file in inputs.files
-        return True
+        return True  # without a kustomization, Flux and Argo CD apply all files of a folder
 
     @cached_property
     def inputs(self) -> set[str]:
         """The files outside the package that decide what it deploys, also the missing ones."""
         paths = {*self.deployer_files, *(f for d in self._deployers for f in d.source_files)}
+        # A new or edited kustomization above a deployer may stop listing it.
         folders = {folder for file in self.deployer_files for folder in (*ancestors(file), "")}
         paths.update(path for folder in folders for path in kustomization_paths(folder))
         for inputs in (target.after for target in self._targets.all):
@@ -181,7 +207,7 @@ class Deployment:
 
     def deployed(self, builds: StageBuilds, builder: Builder) -> Deployed:
         """Build the package."""
-        pause = next((deployer.pause for deployer in self._deployers if deployer.pause), "")
+        pause = next((deployer.pause for deployer in self._deployers if deployer.pause), None)
         built = self._built(self._builds, builds, builder)
         return built._replace(pause=pause, missing_use=self._missing_use)
 
@@ -193,8 +219,9 @@ class Deployment:
         if not builder.command:
             return Deployed(problem="neither kustomize nor kubectl is on PATH")
         parts = [self._built_or_inner(target, builds, builder) for target in targets]
-        if unknown := next((part for part in parts if part.problem), None):
-            return unknown
+        for part in parts:
+            if part.problem:  # one unknown cluster makes the whole result unknown
+                return part
         resources = (part.resources.items() for part in parts)
         return _by_name((name, text) for name, texts in chain(*resources) for text in texts)
 
@@ -229,6 +256,7 @@ class Deployment:
     def _own_resources(
         self, built: Iterable[Manifest], inputs: BuildInputs
     ) -> Iterator[tuple[SourceName, str]]:
+        """Yield the resources of a build that come from the package, by their names in it."""
         sources = Layers([source_resources(inputs)])
         own_files = filter(self._unchanged.is_in_package, inputs.non_resource_files)
         kustomizations = self._documents(filter(is_kustomization, own_files))
@@ -236,6 +264,7 @@ class Deployment:
         names = [str(name) for m in kustomizations for name in field_values(m.data, *generators)]
         for resource in built:
             if resource.file == GENERATED:
+                # An overlay may add a prefix or a suffix to the name of the package's generator.
                 fitting = (name for name in names if name in name_without_hash(resource))
                 if name := max(fitting, key=len, default=""):
                     yield (resource.kind, name), resource.text
@@ -251,6 +280,7 @@ class Deployment:
 
 
 def _outermost(targets: Sequence[Target]) -> list[Target]:
+    """Leave out the builds that a different one includes."""
     bases = {base for target in targets for base in target.after.folders - {target.folder}}
     return [target for target in targets if target.folder not in bases]
 

@@ -168,11 +168,8 @@ class VersionChoice(NamedTuple):
         """Return the `notes` for a walk. Only its whole update can be compared with a stage."""
         if not (self.promotion and self.promotion.runs):
             return self.notes
-        judged = [
-            n
-            for n in plan_at_once()
-            if n.name in (Note.IN_EARLIER_STAGE, Note.NOT_IN_EARLIER_STAGE)
-        ]
+        results = Note.IN_EARLIER_STAGE, Note.NOT_IN_EARLIER_STAGE
+        judged = [note for note in plan_at_once() if note.name in results]
         return [*(note for note in self.notes if note != NOT_COMPARED), *judged]
 
     def of_patch(self) -> VersionChoice | None:

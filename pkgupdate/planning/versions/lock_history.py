@@ -1,4 +1,17 @@
-"""Read which versions a package has had on the current branch, and what it deployed of each."""
+"""Read which versions a package has had on the current branch, and what it deployed of each.
+
+The commits fall into a *period* for each version, and those into a *state* for each build result:
+
+    commit    it                                     period    state
+    A         updates the package to v1              v1        first
+    B         updates it to v2                       v2        first
+    C         edits a comment, or moves its folder   v2        first
+    D         raises a limit in its overlay          v2        second
+    E         edits an unrelated file                v2        second
+
+The `arrival` of v2 is B, and its `restart` is D. The history is read from the newest commit back,
+and only as far as a caller asks.
+"""
 
 from __future__ import annotations
 
@@ -40,7 +53,7 @@ class Locked(NamedTuple):
 
 
 def read_locked(history: BranchHistory, site: PackageSite, revision: str) -> Locked | None:
-    """Return None if a commit has no readable lock there."""
+    """Return None if a commit has no readable lock there. revision: empty before the first."""
 
     def read_file(name: str) -> bytes:
         return history.read(site.path(name), revision) or b""
@@ -111,6 +124,7 @@ class Period:
         return self._arrival_of(*commits[0], not_before=0) if is_known else None
 
     def _arrival_of(self, commit: Commit, site: PackageSite, not_before: int) -> Arrival:
+        # Git has no date for a fast-forward, so the host is asked when it merged the commit.
         arrival = Arrival(site.address, self.lock.ref, commit.id, commit.time)
         merge_time = self._history.run.merge_time
         merged = merge_time(arrival) if merge_time else 0
@@ -131,31 +145,35 @@ class Period:
         from pkgupdate.builds.deployed import Deployed, Use
         from pkgupdate.builds.kustomize import Builder
 
-        history, commits = self._history, self._start.commits
         builder = Builder()
         # An overlay that uses the package only at the end was edited to do so in between.
         final_inputs = self._last_deployment.inputs
         states: list[State] = []
+        # What deployed the package before the update, or with it.
         usual_use = self.earlier._last_deployment.use if self.earlier else Use.NONE
         owner, inputs, clock = None, final_inputs, 0
-        for commit, site in commits:
+        for commit, site in self._start.commits:
             clock = max(clock, commit.time)  # no commit has reached the branch before its parent
             if owner and not self._touches(commit, owner, inputs):
                 continue
-            files = history.files(commit.id)
+            files = self._history.files(commit.id)
             owner = files.ownership(site)
             deployment = files.deployment(owner)
             inputs = final_inputs | deployment.inputs
-            usual_use = usual_use if states else max(usual_use, deployment.use)
+            if not states:
+                usual_use = max(usual_use, deployment.use)
             # Its files are not what runs after the last overlay or deployer has dropped it.
             is_dropped = deployment.use < usual_use
             deployed = Deployed() if is_dropped else deployment.deployed(builds, builder)
-            if not states or not deployed.is_same_as(states[-1].deployed):
-                not_before = max(clock, states[-1].since.time) if states else 0
+            if not states:
+                states.append(State(deployed, self._arrival_of(commit, site, not_before=0)))
+            elif not deployed.is_same_as(states[-1].deployed):
+                not_before = max(clock, states[-1].since.time)
                 states.append(State(deployed, self._arrival_of(commit, site, not_before)))
         return states
 
     def _touches(self, commit: Commit, owner: Ownership, inputs: set[str]) -> bool:
+        """Return whether a commit may have changed what the package deploys."""
         if any(path in inputs or owner.owns_path(path) for path in commit.changes):
             return True
         return self._history.adds_possible_user(commit)
@@ -169,12 +187,16 @@ class Period:
     def _last_deployment(self) -> Deployment:
         """Needs no history before the period's end."""
         history = self._history
-        last = self.later._start.commits[0][0].parent if self.later else history.repository.head
+        last = history.repository.head
+        if self.later:
+            next_update, _ = self.later._start.commits[0]
+            last = next_update.parent
         files = history.files(last)
         return files.deployment(files.ownership(self.locked.site))
 
     @cached_property
     def _start(self) -> _Start:
+        """Go back to the commit that brought the version."""
         locked, commits = self.locked, list[tuple[Commit, PackageSite]]()
         kptfile = locked.site.path(KPTFILE)
         while commit := self._history.commit(self._end + len(commits)):
@@ -184,14 +206,16 @@ class Period:
             before = self._before(commit, locked)
             if before is None or before.release != locked.release:
                 earlier = before and Period(self._history, before, self._end + len(commits), self)
-                return _Start(commits[::-1], True, earlier)
+                return _Start(commits[::-1], is_known=True, earlier=earlier)
+            # The commit edited or moved the Kptfile, but kept the version.
             locked, kptfile = before, before.site.path(KPTFILE)
-        return _Start(commits[::-1], False)
+        return _Start(commits[::-1], is_known=False)
 
     def _before(self, commit: Commit, after: Locked) -> Locked | None:
         """Find the package in a commit's parent, also if the commit moves it."""
         history = self._history
         if before := read_locked(history, after.site, commit.parent):
+            # With a different upstream it is a new package, whose versions cannot be compared.
             return before if same_repo(before.lock.repo, after.lock.repo) else None
         removed = (path for path, change in commit.changes.items() if change.status == "D")
         sites = filter(None, map(site_of_kptfile, removed))
@@ -202,8 +226,8 @@ class Period:
             folders = source.site.address.split("/"), after.site.address.split("/")
             return SequenceMatcher(None, *folders).ratio()
 
-        # The Kptfiles of all stages may be equal, so Git would pair them arbitrarily. In doubt the
-        # package counts as new, which only makes later stages wait longer.
+        # The Kptfiles of all stages may be equal, so Git would match them arbitrarily. With a tie,
+        # the package counts as new, which only makes later stages wait longer.
         best = max(map(similarity, sources), default=0)
         closest = [source for source in sources if similarity(source) == best]
         return closest[0] if len(closest) == 1 else None

@@ -1,4 +1,16 @@
-"""Find the packages that must have had a version before a package with `follows` takes it."""
+"""Find the packages that must have had a version before a package with `follows` takes it.
+
+`prod/pkgupdate.policy` has `follows: ../staging`, and `prod/gate` is a copy of `acme/gate/deploy`:
+
+    package in staging    its upstream           `prod/gate` waits for it
+    staging/gate          acme/gate/deploy       yes
+    staging/eu/proxy      acme/gate/deploy       yes: the same source, under any name
+    staging/gate          acme/gate/deploy-ha    yes: the same repository and the same name
+    staging/crds          acme/gate/crds         no: one repository may have many add-ons
+    staging/gate          other/gate/deploy      no
+
+If staging follows `dev` in turn, `dev/gate` is an indirect copy, and production's depth is 2.
+"""
 
 from __future__ import annotations
 
@@ -61,7 +73,11 @@ def stages_of(package: Package, repositories: Repositories) -> Stages | None:
 
 
 def stage_name(address: str, other: str) -> str:
-    """Return `prod` for `apps/gate/prod/eu` beside `apps/gate/staging`."""
+    """Return the first folder in which an address differs from that of a copy in another stage.
+
+    >>> stage_name("apps/gate/prod/eu", "apps/gate/staging")
+    'prod'
+    """
     shared = posixpath.commonpath([address, other])
     return address.removeprefix(shared).strip("/").partition("/")[0] or address or "."
 
@@ -103,21 +119,23 @@ class Stages:
             return None
         upstream = package.kptfile.require_upstream()
         source = _Source(upstream.repo, copied_source(upstream))
-        sites = tuple(dict.fromkeys(s for p in places for s in self._leaders(site, p, source)))
+        copies = (copy for place in places for copy in self._copies_in(place, site, source))
+        sites = tuple(dict.fromkeys(copies))
         stage = stage_name(site.address, places[0])
+        # Packages with equal keys share the result, and so read the history only once.
         # The names of the stages depend on where the paths part.
         partings = tuple(posixpath.commonpath([site.address, place]) for place in places)
         key = (sites, places, partings, stage, source)
         if key not in self._groups:
             depth, reached = self._stages_before(site, source, ())
-
-            def leader(own: PackageSite) -> EarlierCopy:
-                name = stage_name(own.address, site.address)
-                return EarlierCopy(own.address, name, self._present(own))
-
-            indirect = [*map(leader, sorted(reached.difference(sites)))]
-            self._groups[key] = EarlierStages([*map(leader, sites)], places, stage, depth, indirect)
+            direct = [self._earlier_copy(own, site) for own in sites]
+            indirect = [self._earlier_copy(own, site) for own in sorted(reached.difference(sites))]
+            self._groups[key] = EarlierStages(direct, places, stage, depth, indirect)
         return self._groups[key]
+
+    def _earlier_copy(self, site: PackageSite, later: PackageSite) -> EarlierCopy:
+        stage = stage_name(site.address, later.address)
+        return EarlierCopy(site.address, stage, self._present(site))
 
     def users_of(self, package: Package) -> tuple[list[str], list[str]]:
         """Return the overlays that use a package in the last commit, and its deployers' files."""
@@ -126,14 +144,14 @@ class Stages:
         deployment = self._history.files(self.head).deployment(package.ownership)
         return deployment.overlays, deployment.deployer_files
 
-    def build_problem(self, package: Package, builds: StageBuilds) -> str:
-        """Return why it is unknown what a package deploys in the last commit; else nothing."""
+    def build_problem(self, package: Package, builds: StageBuilds) -> str | None:
+        """Return why it is unknown what a package deploys in the last commit."""
         from pkgupdate.builds.kustomize import Builder
 
         builder = Builder()
         # The job installs kustomize, whether or not this machine has it.
         if not (self.head and builds.is_on and builder.command):
-            return ""
+            return None
         deployment = self._history.files(self.head).deployment(package.ownership)
         return deployment.deployed(builds, builder).problem
 
@@ -145,8 +163,9 @@ class Stages:
     def followed_places(self) -> list[str]:
         """The paths that any policy follows. Without one, the repository declares no order."""
         places: list[str] = []
-        for path in filter(lambda path: plain_name(path) in POLICY_FILES, self._paths):
-            if b"follows" in (content := self._read(path) or b""):
+        for path in (path for path in self._paths if plain_name(path) in POLICY_FILES):
+            content = self._read(path)
+            if content and b"follows" in content:  # spares parsing the others
                 with suppress(PkgUpdateError):  # the packages that it applies to report it
                     places += map(_place, parse_policy(content, path).follows or ())
         return places
@@ -155,19 +174,21 @@ class Stages:
         """Return whether a package has `follows: []`."""
         return self._setting(site) == ()
 
-    def later_stage_of(self, path: str) -> str:
-        """Return the folder of the follower or of production that a path is in; else nothing."""
+    def later_stage_of(self, path: str) -> str | None:
+        """Return the folder around a path that has `follows`, or else production's name."""
+        own_folder = dirname(path) if path in self._paths else path
         with suppress(PkgUpdateError):  # the packages that the policy applies to report it
-            if follows := self._setting(
-                PackageSite(dirname(path) if path in self._paths else path)
-            ):
+            if follows := self._setting(PackageSite(own_folder)):
                 return dirname(follows[0].where.file) or "."
         # A canary may have production's name, and still be the first stage.
         is_followed = any(_is_in(path, place) for place in self.followed_places)
         folder = stage_folder(path)
-        return folder.path if folder and folder.is_production and not is_followed else ""
+        if folder and folder.is_production and not is_followed:
+            return folder.path
+        return None
 
     def _read_setting(self, site: PackageSite) -> tuple[FollowedPath, ...] | None:
+        """Return None if no policy sets `follows`, and an empty tuple for `follows: []`."""
         policies = policy_files_in_repository(site, self._read)
         return followed_paths(policies) if any(p.follows is not None for p in policies) else None
 
@@ -175,7 +196,8 @@ class Stages:
         """Return the paths that a package or folder follows, and where a policy says so."""
         places = {}
         for followed in self._setting(site) or ():
-            place, (text, where) = _place(followed), followed
+            place = _place(followed)
+            text, where = followed
             where = where._replace(file=self._path_for_command(where.file))
             hint = "give a folder or package of this repository, relative to this file"
             if f"{place}/".startswith("../") or posixpath.isabs(place):
@@ -193,72 +215,79 @@ class Stages:
         return locked and Period(self._history, locked)
 
     def _stages_before(
-        self, site: PackageSite, source: _Source, followers: tuple[PackageSite, ...]
+        self, site: PackageSite, source: _Source, later: tuple[PackageSite, ...]
     ) -> tuple[int, set[PackageSite]]:
-        """Count them, also those that lack the upstream, and return their packages."""
-        if (site, source) not in self._depths:
-            chain, depth, reached = (*followers, site), 0, set[PackageSite]()
-            for place, where in self._places(site).items():
-                leaders = list(self._leaders(site, place, source))
-                for leader in leaders or [site_among(place, self._paths)]:
-                    if leader in chain:
-                        raise _cycle_error([*chain[chain.index(leader) :], leader], where)
-                    own_depth, earlier = self._stages_before(leader, source, chain)
-                    depth = max(depth, own_depth + 1)
-                    reached |= earlier
-                reached.update(leaders)
-            self._depths[site, source] = depth, reached
-        return self._depths[site, source]
+        """Return the number of stages before a package, and their copies of its upstream.
 
-    def _leaders(self, follower: PackageSite, place: str, source: _Source) -> Iterator[PackageSite]:
-        """Yield the packages of the same upstream at a path.
-
-        One repository may have many add-ons, so the path in it must be the same too, unless the
-        local name is. Staging may take `install.yaml`, and production `ha/install.yaml`.
+        later: the packages through which the search came here.
         """
-        address = f"/{follower.address}"
-        for site, ending, is_copy, error in self._candidates(place, source):
-            if is_copy or address.endswith(ending):
-                if error:
-                    raise error
-                yield site
+        if (site, source) in self._depths:
+            return self._depths[site, source]
+        chain, depth, reached = (*later, site), 0, set[PackageSite]()
+        for place, where in self._places(site).items():
+            copies = list(self._copies_in(place, site, source))
+            reached.update(copies)
+            # A stage without a copy counts too, and may follow one that has a copy.
+            for earlier in copies or [site_among(place, self._paths)]:
+                if earlier in chain:
+                    raise _cycle_error([*chain[chain.index(earlier) :], earlier], where)
+                earlier_depth, indirect = self._stages_before(earlier, source, chain)
+                depth = max(depth, earlier_depth + 1)
+                reached |= indirect
+        self._depths[site, source] = depth, reached
+        return depth, reached
+
+    def _copies_in(self, place: str, later: PackageSite, source: _Source) -> Iterator[PackageSite]:
+        """Yield the packages at a followed path for which the package `later` waits."""
+        for candidate in self._candidates(place, source):
+            # Staging may take `install.yaml`, and production `ha/install.yaml`.
+            has_same_name = f"/{later.address}".endswith(candidate.ending)
+            if candidate.is_copy or has_same_name:
+                if candidate.error:  # to pass over it would let the update skip that stage
+                    raise candidate.error
+                yield candidate.site
 
     def _find_candidates(self, place: str, source: _Source) -> list[_Candidate]:
-        candidates = []
-        for site in self._sites:
-            is_inside = _is_in(site.address, place)
-            # The first package in a folder has that as its address, but people name its file.
-            content = None
-            if is_inside or site.folder == dirname(place):
-                content = self._read(site.path(KPTFILE))
-            if content is None:  # it may be deleted, but still in the index
-                continue
-            ending = site.address.removeprefix(place) if place else f"/{site.address}"
-            try:
-                kptfile = read_shared_kptfile(content, site.path(KPTFILE))
-                upstream = kptfile.upstream
-                if not (upstream and same_repo(upstream.repo, source.repo)):
-                    continue
-            except PkgUpdateError as error:
-                may_be_copy = repository_name(source.repo).encode() in content
-                if is_inside or may_be_copy:
-                    candidates.append(_Candidate(site, ending, may_be_copy, error))
-                continue
-            if is_inside:
-                candidates.append(_Candidate(site, ending, copied_source(upstream) == source.key))
-            elif posixpath.basename(place) in kptfile.listed_files:
-                candidates.append(_Candidate(site, ending, True))
-        return candidates
+        return list(filter(None, (self._candidate(site, place, source) for site in self._sites)))
+
+    def _candidate(self, site: PackageSite, place: str, source: _Source) -> _Candidate | None:
+        is_inside = _is_in(site.address, place)
+        # The first package in a folder has that as its address, but people name its file.
+        may_own_followed_file = site.folder == dirname(place)
+        if not (is_inside or may_own_followed_file):
+            return None
+        content = self._read(site.path(KPTFILE))
+        if content is None:  # it may be deleted, but still in the index
+            return None
+        ending = site.address.removeprefix(place) if place else f"/{site.address}"
+        try:
+            kptfile = read_shared_kptfile(content, site.path(KPTFILE))
+            upstream = kptfile.upstream
+            if not (upstream and same_repo(upstream.repo, source.repo)):
+                return None
+        except PkgUpdateError as error:
+            may_be_copy = repository_name(source.repo).encode() in content
+            if is_inside or may_be_copy:
+                return _Candidate(site, ending, may_be_copy, error)
+            return None
+        if is_inside:
+            return _Candidate(site, ending, is_copy=copied_source(upstream) == source.key)
+        if posixpath.basename(place) in kptfile.listed_files:
+            return _Candidate(site, ending, is_copy=True)
+        return None
 
 
 class _Source(NamedTuple):
+    """An upstream. key: see `copied_source`."""
+
     repo: str
     key: Hashable
 
 
 class _Candidate(NamedTuple):
-    """A package that leads all copies of a source, or else those whose address has this ending.
+    """A package at a followed path that may come from the same repository.
 
+    ending: its address below that path. is_copy: it has the same source.
     error: why its Kptfile cannot be read.
     """
 
@@ -269,6 +298,7 @@ class _Candidate(NamedTuple):
 
 
 def _place(followed: FollowedPath) -> str:
+    """Return the path from the top of the repository, which itself is the empty path."""
     text, where = followed
     place = posixpath.normpath(posixpath.join(dirname(where.file), text))
     return "" if place == "." else place
