@@ -85,12 +85,12 @@ class RenderedVersion:
 
     @cached_property
     def outputs(self) -> Sequence[Output]:
-        """The resources that the pipeline changed, generated or removed."""
+        """The resources that the pipeline changed, moved, generated or removed."""
         unmatched = {item.origin: item for item in self.run.inputs}
         outputs = []
         for rendered in self.run.outputs:
             source = unmatched.pop(rendered.origin, None)
-            if source is None or source.document.text != rendered.document.text:
+            if source is None or _is_changed_or_moved(source, rendered):
                 outputs.append(Output(source, rendered))
         removed = (Output(source, None) for source in unmatched.values())
         return [*outputs, *removed]
@@ -113,6 +113,10 @@ class RenderedVersion:
     def named_tree(self) -> Tree:
         """The rendered files, in which a renamed resource says what it was called."""
         return with_merge_comments(self.tree, self.renames)
+
+
+def _is_changed_or_moved(source: FileResource, rendered: FileResource) -> bool:
+    return source.document.text != rendered.document.text or source.path != rendered.path
 
 
 def with_merge_comments(tree: Tree, names: Mapping[Identity, Identity]) -> Tree:
