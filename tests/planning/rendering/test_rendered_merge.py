@@ -564,3 +564,62 @@ data["store"]["text"] = "{greeting} " + data["place"]["city"]"""
     local = rendered(version("Cedar", "Hello"))
     result, findings = update(version("Alder", "Hello"), version("Alder", "Welcome"), local)
     assert (parsed(result)["store.yaml"]["data"], findings) == ({"text": "Welcome Cedar"}, [])
+
+
+def with_size(setting, value, comment=" # kpt-set: ${cup}"):
+    step = SETTERS | {"configMap": {"cup": setting}}
+    files = texts({"Kptfile": kptfile(step), "a.yaml": config_map("a")})
+    files["a.yaml"] = files["a.yaml"].replace("data: {}", f"data:\n  cup: {value}{comment}")
+    return MemoryTree({path: text.encode() for path, text in files.items()})
+
+
+@pytest.mark.parametrize(
+    ("value", "upstream", "findings"),
+    [
+        pytest.param("large", with_size("small", "small", ""), ["render-differs"], id="no setter"),
+        pytest.param("large", with_size("small", "unset"), [], id="output"),
+        pytest.param("huge", with_size("small", "small"), ["render-differs"], id="hand edit"),
+        pytest.param("small", with_size("small", "small"), [], id="as shipped"),
+        pytest.param("large", with_size("tiny", "tiny"), ["edit-edit"], id="collision explains it"),
+    ],
+)
+def test_a_change_is_judged_by_where_the_old_value_came_from(value, upstream, findings):
+    assert update(with_size("small", "small"), upstream, with_size("large", value))[1] == findings
+
+
+LIMIT_WEB = """
+for r in ctx.resource_list["items"]:
+  for c in r["template"]["spec"]["containers"] if "template" in r else []:
+    if c["name"] == "web":
+      c["tty"] = True"""
+MARK_ALL = LIMIT_WEB.replace('c["name"] == "web"', "True").replace("tty", "stdin")
+
+
+@pytest.mark.usefixtures("processes")
+@pytest.mark.skipif(not find_spec("starlark_go"), reason="needs the extra `starlark`")
+@pytest.mark.parametrize(
+    ("sources", "names", "warns"),
+    [
+        pytest.param([LIMIT_WEB], ["log"], False, id="removed"),
+        pytest.param([LIMIT_WEB], ["log", "app"], True, id="successor"),
+        pytest.param([LIMIT_WEB, MARK_ALL], ["log", "app"], True, id="one of two steps misses it"),
+        pytest.param([MARK_ALL], ["log", "app"], False, id="the step reaches it"),
+    ],
+)
+def test_a_local_step_should_reach_the_successor_of_an_item(sources, names, warns):
+    def version(names, *mutators):
+        spec = {"containers": [{"name": name, "image": f"{name}:1"} for name in names]}
+        pod = {"apiVersion": "v1", "kind": "PodTemplate", "metadata": {"name": "shop"}}
+        pod["template"] = {"spec": spec}
+        return tree({"Kptfile": kptfile(*mutators), "pod.yaml": pod})
+
+    steps = [{"image": "starlark:v0.5.0", "configMap": {"source": source}} for source in sources]
+    local = rendered(version(["log", "web"], *steps))
+    _, findings = update(version(["log", "web"]), version(names), local)
+    assert findings == ["render-differs"] * warns
+
+
+def test_a_pipeline_that_only_the_update_breaks_is_an_error():
+    broken = APPENDING | {"copy.yaml": replacements("nowhere", "data.city")}
+    with pytest.raises(PackageError, match="apply-replacements"):
+        update(tree(APPENDING), tree(broken), rendered(tree(APPENDING)))

@@ -74,3 +74,9 @@ def test_a_resource_in_a_different_file_matches_only_if_it_is_the_only_one():
     assert sizes(without_output(moved, version)) == {("b.yaml", "a"): "s"}
     twice = package(GROW, b=sized("a", "s+"), c=sized("a", "s+"))
     assert sizes(without_output(twice, version)) == sizes(twice)
+
+
+def test_a_resource_that_was_renamed_by_hand_matches_by_its_merge_comment():
+    version = RenderedVersion.render(package(GROW, a=sized("a")), RENDER)
+    renamed = yaml.safe_dump(sized("b", "s+")).replace("metadata:", "metadata: # kpt-merge: /a")
+    assert sizes(without_output(package(GROW, a=renamed), version)) == {("a.yaml", "b"): "s"}
