@@ -623,3 +623,33 @@ def test_a_pipeline_that_only_the_update_breaks_is_an_error():
     broken = APPENDING | {"copy.yaml": replacements("nowhere", "data.city")}
     with pytest.raises(PackageError, match="apply-replacements"):
         update(tree(APPENDING), tree(broken), rendered(tree(APPENDING)))
+
+
+ON_FRONT = NOTES | {"selectors": [{"labels": {"tier": "front"}}]}
+FRONT = {"labels": {"tier": "front"}}
+
+
+@pytest.mark.parametrize(
+    ("upstream", "findings"),
+    [
+        pytest.param(
+            {"a.yaml": config_map("a", FRONT | {"annotations": {"team": "blue"}}, soup="leek")},
+            [],
+            id="a new key in the map that the step added",
+        ),
+        pytest.param(
+            {"a.yaml": config_map("a", {"labels": {"tier": "back"}}, soup="leek")},
+            ["render-differs"],
+            id="the step no longer selects it",
+        ),
+        pytest.param(
+            {"b.yaml": config_map("b", FRONT, hours="9 to 5", days="all")},
+            [],
+            id="the step reaches the resource that replaces it",
+        ),
+    ],
+)
+def test_a_field_that_a_local_step_adds_warns_only_if_it_is_lost(upstream, findings):
+    original = {"Kptfile": kptfile(), "a.yaml": config_map("a", FRONT, soup="leek")}
+    local = rendered(tree(original | {"Kptfile": kptfile(ON_FRONT)}))
+    assert update(tree(original), tree({"Kptfile": kptfile()} | upstream), local)[1] == findings

@@ -46,7 +46,9 @@ def sizes(tree):
     }
 
 
-@pytest.mark.parametrize("source", [GROW, MOVE, REMOVE, COPY], ids="grow move remove copy".split())
+@pytest.mark.parametrize(
+    "source", [GROW, MOVE, REMOVE, COPY], ids=["grow", "move", "remove", "copy"]
+)
 def test_files_get_the_output_once_whether_or_not_they_had_it(source):
     version = RenderedVersion.render(package(source, a=sized("a")), RENDER)
     assert sizes(version.tree) != sizes(version.source)
