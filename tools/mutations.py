@@ -227,14 +227,14 @@ TABLE: dict[tuple[str, str], tuple[tuple[str, str], ...]] = {
         ("check_upstream_paths(frozenset(base.files))", "pass"),
     ),
     ("sources/content.py", "tests/sources/test_content.py"): (
-        ("size := size + len(data)", "len(data)"),
+        ("size += len(data)", "size = len(data)"),
     ),
     ("patch/strategic_merge.py", "tests/patch/test_strategic.py"): (
         ("if field.merge or deletions", "if field.merge"),
     ),
     ("git/line_merge.py", "tests/git/test_driver_line_merge.py"): (
         ("<= ours | theirs", "<= ours + theirs"),
-        ("_count_duplicates(result) <= ours | theirs", "not _count_duplicates(result)"),
+        ("count_duplicates(result) <= ours | theirs", "not count_duplicates(result)"),
     ),
     ("upstream/failures.py", SERVERS): (
         ("if failure.timed_out:", "if False:"),
@@ -245,11 +245,8 @@ TABLE: dict[tuple[str, str], tuple[tuple[str, str], ...]] = {
             '        "git-failed",\n        "x{99}",',
         ),
     ),
-    ("builds/check.py", CONFINED): (
-        (
-            "(needed.after if needed.is_new else needed.before).is_unrestricted",
-            "needed.after.is_unrestricted",
-        ),
+    ("builds/targets.py", CONFINED): (
+        ("(self.after if self.is_new else self.before).is_unr", "self.after.is_unr"),
     ),
     ("sources/helm_effects.py", "tests/sources/test_helm_effects.py"): (
         ("in (_altered_value, _empty_value)", "in (_altered_value,)"),
@@ -267,8 +264,8 @@ TABLE: dict[tuple[str, str], tuple[tuple[str, str], ...]] = {
         ('**dict.fromkeys(("SSL_CERT_FILE", "SSL_CERT_DIR"), os.devnull),', ""),
     ),
     ("planning/versions/choice.py", VERSIONS): (
-        ("(upstream, patches, seconds)", "(upstream, patches, 0)"),
-        ("(upstream, candidates, seconds)", "(upstream, candidates, 0)"),
+        ("(dates, patches, seconds)", "(dates, patches, 0)"),
+        ("(dates, candidates, seconds)", "(dates, candidates, 0)"),
     ),
     ("planning/record.py", VERDICT): (("sorted(union(steps), key", "sorted(last(steps), key"),),
     ("onboarding/jobs.py", SETUP): (("own or unread or path in existing", "own or unread"),),

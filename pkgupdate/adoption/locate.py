@@ -1,4 +1,16 @@
-"""Heuristic: find the folder or file of a repository that a copy came from."""
+"""Heuristic: find the folder or file of a repository that a copy came from.
+
+The user names only a repository. The copy is compared with the manifests of a few commits, and
+`origins.py` chooses the files that cover it best:
+
+    the copy resembles                                     the path
+    deploy/install.yaml                                    /deploy/install.yaml
+    deploy/rbac.yaml and deploy/web.yaml                   /deploy
+    those two, and one small file resembles test/pod.yaml  /deploy, if that fits 90% as well
+    only vendor/lib/install.yaml                           none: that is someone else's copy
+
+For a well-known add-on, the paths of `profiles/upstreams.toml` are tried first.
+"""
 
 from __future__ import annotations
 
@@ -57,8 +69,11 @@ class PathMatch(NamedTuple):
             names = groups.setdefault(f"/{file.name.rpartition('/')[0]}", [])
             names += (name for name in file.local if name not in names)
         names = [name for group in groups.values() for name in group]
-        is_clear = 1 < len(groups) <= MAX_FOLDERS and len(names) == len(set(names))
-        return groups if is_clear and "/" not in groups else {}
+        has_few_folders = 1 < len(groups) <= MAX_FOLDERS and "/" not in groups
+        joins_folders = len(set(names)) < len(names)
+        if has_few_folders and not joins_folders:
+            return groups
+        return {}
 
 
 class PathSearch:
@@ -99,21 +114,24 @@ class PathSearch:
         for path in (f"/{pattern}" for pattern in patterns if "*" not in pattern):
             if not any(upstream.content_id(commit, path) for commit in sample):
                 changes = reversed(upstream.commit_times_for_path(path))
-                commits += islice((each for each in changes if upstream.content_id(each, path)), 1)
+                with_path = (commit for commit in changes if upstream.content_id(commit, path))
+                commits += islice(with_path, 1)
         return commits
 
-    def chart_folder(self, commits: Iterable[str]) -> str:
-        """Return the only folder with a vendored chart's name; empty if there is none.
+    def chart_folder(self, commits: Iterable[str]) -> str | None:
+        """Return the only folder with a vendored chart's name, if there is one.
 
         By its resources, a chart with large CRDs would match the project's plain manifests.
         """
         name = chart_field(self._contents, "name")
-        for commit in commits if name else ():
+        if not name:
+            return None
+        for commit in commits:
             paths = (f"/{file}" for file in self._upstream.tree(commit, "/"))
             namesakes = [path for path in paths if path.endswith(f"/{name}/Chart.yaml")]
             if len(namesakes) == 1:
                 return namesakes[0].removesuffix("/Chart.yaml")
-        return ""
+        return None
 
     def best_matching_paths(self, commits: Iterable[str], *, is_file: bool) -> list[PathMatch]:
         """Rank the paths of the commit that fits best. is_file: the copy is a single file."""
@@ -136,15 +154,20 @@ class PathSearch:
 
         # A variant at the repository's root is a file too, and does not stand for the whole root.
         variants = sorted(self._rank_paths(versions, is_file=True), key=rank)
-        if not variants or (variants[0].path == "/" and not variants[0].local_files_by_folder()):
+        if not variants:
+            return []
+        is_scattered = variants[0].path == "/" and not variants[0].local_files_by_folder()
+        if is_scattered:
             return []
         lines = sum(d.masked.total() for documents in self._local.values() for d in documents)
         if variants[0].fit >= GOOD_VARIANT * lines:
             return variants
         anywhere = self.best_matching_paths(commits, is_file=is_file)
         # Pieces from all over the repository cover any copy well, but cannot be followed.
-        rival = anywhere[0].fit if anywhere and anywhere[0].path != "/" else 0
-        return [] if rival and variants[0].fit < NEARLY * rival else variants
+        has_rival = anywhere and anywhere[0].path != "/"
+        if has_rival and variants[0].fit < NEARLY * anywhere[0].fit:
+            return []
+        return variants
 
     def _rank_paths(
         self, versions: Iterable[dict[str, list[Features]]], is_file: bool
@@ -181,12 +204,14 @@ class PathSearch:
                 covers[folder] = cover
         return max(covers.values(), key=coverage_score, default=copied)
 
-    def better_matching_sibling(self, commit: str, path: str) -> str:
-        """Return a file beside `path` that fits the copy better; empty if there is none."""
+    def better_matching_sibling(self, commit: str, path: str) -> str | None:
+        """Return a file beside `path` that fits the copy better, if there is one."""
         folder, _, name = path.rpartition("/")
         version = self._related_manifests(commit, folder or "/", is_flat=True)
-        copied = [each.name for each in find_copied_files(self._local, version)]
-        return f"{folder}/{copied[0]}" if copied and name not in copied else ""
+        copied = [file.name for file in find_copied_files(self._local, version)]
+        if not copied or name in copied:
+            return None
+        return f"{folder}/{copied[0]}"
 
     def _related_manifests(
         self, commit: str, folder: str, *, is_flat: bool = False, patterns: Sequence[str] = ()
@@ -196,7 +221,9 @@ class PathSearch:
         for name, oid in read_revision(self._upstream, commit, folder).blobs.items():
             # The table may name a file with any suffix, such as CoreDNS's `coredns.yaml.sed`.
             may_be_copied = is_manifest(name) or name in patterns
-            if not may_be_copied or not name.isprintable() or (is_flat and "/" in name):
+            if not may_be_copied or not name.isprintable():
+                continue
+            if is_flat and "/" in name:
                 continue
             if patterns and variant_rank(name, patterns) is None:
                 continue
@@ -226,4 +253,6 @@ def _copied_path(copied: list[CopiedFile], *, is_file: bool) -> str:
     """Name one copied file, or the folder of several. A copy of the root keeps following it."""
     folder = common_folder(copied)
     is_single = len(copied) == 1 and (is_file or folder)
-    return f"/{copied[0].name}" if is_single else f"/{folder.rstrip('/')}"
+    if is_single:
+        return f"/{copied[0].name}"
+    return f"/{folder.rstrip('/')}"

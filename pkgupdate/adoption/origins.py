@@ -1,4 +1,21 @@
-"""Heuristic: determine which files of an upstream folder a copy was made from."""
+"""Heuristic: determine which files of an upstream folder a copy was made from.
+
+    >>> from pkgupdate.adoption.features import FeatureReader
+    >>> def pods(*names):
+    ...     texts = (f"apiVersion: v1\\nkind: Pod\\nmetadata:\\n  name: {n}\\n" for n in names)
+    ...     return FeatureReader().read_features("---\\n".join(texts).encode())
+    >>> upstream = {"one.yaml": pods("web"), "ha.yaml": pods("web", "lb"), "db.yaml": pods("db")}
+    >>> def sources(*names):
+    ...     return [file.name for file in find_copied_files({"all.yaml": pods(*names)}, upstream)]
+
+A file scores the lines that the copy has, less half of those that it lacks. So the smaller of two
+variants wins, unless the copy has the rest too. Further files cover what is left:
+
+    >>> sources("web")
+    ['one.yaml']
+    >>> sources("web", "lb", "db", "our-own")
+    ['ha.yaml', 'db.yaml']
+"""
 
 from __future__ import annotations
 
@@ -42,7 +59,7 @@ class _LocalDocument(NamedTuple):
     features: Features
 
 
-class _Pair(NamedTuple):
+class _Match(NamedTuple):
     """A local document, and how many lines it shares with one of upstream's."""
 
     local: _LocalDocument
@@ -63,21 +80,21 @@ class _LocalIndex:
                 self._by_key[features.key].append(_LocalDocument(file, features))
                 self._by_file[bare_file_name(file), kind].append(_LocalDocument(file, features))
 
-    def closest_pairs(self, name: str, documents: Iterable[Features]) -> list[_Pair]:
+    def closest_matches(self, name: str, documents: Iterable[Features]) -> list[_Match]:
         """Return the closest local document for each document of the upstream file `name`."""
         stem = bare_file_name(name)
-        closest: dict[_LocalDocument, _Pair] = {}
+        closest: dict[_LocalDocument, _Match] = {}
         for theirs in documents:
             kind, _ = theirs.key
             namesakes = self._by_key.get(theirs.key, []) if all(theirs.key) else []
-            pairs = [
-                _Pair(ours, (ours.features.masked & theirs.masked).total())
+            matches = [
+                _Match(ours, (ours.features.masked & theirs.masked).total())
                 for ours in namesakes or self._by_file.get((stem, kind), [])
                 if ours not in closest
             ]
-            if not pairs:
+            if not matches:
                 continue
-            best = max(pairs, key=lambda p: (p.shared, bare_file_name(p.local.file) == stem))
+            best = max(matches, key=lambda m: (m.shared, bare_file_name(m.local.file) == stem))
             if namesakes or best.shared >= MIN_SHARED_LINES * best.local.features.masked.total():
                 closest[best.local] = best
         return list(closest.values())
@@ -89,9 +106,9 @@ def find_copied_files(local: Documents, version: Documents) -> list[CopiedFile]:
     A resource is covered once, which excludes kustomize patches and upstream's variants of a file.
     """
     index = _LocalIndex(local)
-    pairs = {name: index.closest_pairs(name, documents) for name, documents in version.items()}
-    pairs = {name: file_pairs for name, file_pairs in pairs.items() if file_pairs}
-    home = _best_folder(pairs, version)
+    matches = {name: index.closest_matches(name, documents) for name, documents in version.items()}
+    matches = {name: of_file for name, of_file in matches.items() if of_file}
+    home = _best_folder(matches, version)
     copied: list[CopiedFile] = []
     covered_keys: set[Key] = set()
     covered: set[_LocalDocument] = set()
@@ -102,48 +119,51 @@ def find_copied_files(local: Documents, version: Documents) -> list[CopiedFile]:
         is_repeat = document.features.key in covered_keys and not has_same_name
         return document not in covered and not is_repeat
 
-    queue = [(-inf, name) for name in sorted(pairs)]
+    queue = [(-inf, name) for name in sorted(matches)]
     while queue:  # a fit only falls, so only the first file needs to be scored again
         earlier_rank, name = heappop(queue)
-        free = [pair for pair in pairs[name] if is_free(pair.local, name)]
-        file = _score_copied_file(name, version[name], free) if free else None
+        free = [match for match in matches[name] if is_free(match.local, name)]
+        if not free:  # better files have covered all that it has
+            continue
+        file = _score_copied_file(name, version[name], free)
         if file is None:
             continue
         rank = -file.fit
         if posixpath.dirname(name) == home:
             rank -= SAME_FOLDER_BONUS
-        if rank > earlier_rank:
+        if rank > earlier_rank:  # it fits worse than before, so another file may be the best now
             heappush(queue, (rank, name))
             continue
         copied.append(file)
-        for pair in free:
-            covered.add(pair.local)
-            if all(pair.local.features.key):
-                covered_keys.add(pair.local.features.key)
+        for match in free:
+            covered.add(match.local)
+            if all(match.local.features.key):
+                covered_keys.add(match.local.features.key)
     return copied
 
 
-def _best_folder(pairs: Mapping[str, Sequence[_Pair]], version: Documents) -> str | None:
+def _best_folder(matches: Mapping[str, Sequence[_Match]], version: Documents) -> str | None:
     """Return the upstream folder whose own files explain most lines of the copy."""
     shared: dict[str, dict[_LocalDocument, int]] = defaultdict(dict)
-    for name in sorted(pairs):
-        if _score_copied_file(name, version[name], pairs[name]):
+    for name in sorted(matches):
+        if _score_copied_file(name, version[name], matches[name]):
             lines = shared[posixpath.dirname(name)]
-            for pair in pairs[name]:
-                lines[pair.local] = max(lines.get(pair.local, 0), pair.shared)
+            for match in matches[name]:
+                lines[match.local] = max(lines.get(match.local, 0), match.shared)
     totals = sorted((sum(lines.values()), folder) for folder, lines in shared.items())
-    if not totals or (len(totals) > 1 and totals[-1][0] == totals[-2][0]):
+    is_tie = len(totals) > 1 and totals[-1][0] == totals[-2][0]
+    if not totals or is_tie:
         return None
     _, folder = totals[-1]
     return folder
 
 
 def _score_copied_file(
-    name: str, documents: Iterable[Features], pairs: Sequence[_Pair]
+    name: str, documents: Iterable[Features], matches: Sequence[_Match]
 ) -> CopiedFile | None:
     shared_by_file: dict[str, int] = defaultdict(int)
-    for pair in pairs:
-        shared_by_file[pair.local.file] += pair.shared
+    for match in matches:
+        shared_by_file[match.local.file] += match.shared
     shared = sum(shared_by_file.values())
     total = sum(document.masked.total() for document in documents)
     is_same_name = bare_file_name(name) in map(bare_file_name, shared_by_file)

@@ -24,7 +24,7 @@ def releases_referenced_by_copy(
     refs, numbers = upstream.refs(), image_versions(contents)
     is_release = ref in refs.tags and parse_version(ref)
     family_tag = ref if is_release else tag_named_by_images(refs, path, numbers)
-    versions = package_versions(refs, path, family_tag)
+    versions = package_versions(refs, path, family_tag or "")
     return [version for version in versions if version.tag == ref or version.number in numbers]
 
 

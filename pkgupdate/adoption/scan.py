@@ -1,7 +1,19 @@
 """Heuristic: find untracked manifests, and their upstream.
 
+    >>> def scan(files):
+    ...     result = Scan(files, files, lambda path: files.get(path, ""), lambda _: {}).run()
+    ...     print([(p.path, p.source.address) for p in result.proposals], result.unknown)
+    >>> pod = "kind: Pod\\nmetadata:\\n  name: web\\n"
+    >>> scan({"shop/web.yaml": pod, "shop/get.sh": "curl -o web.yaml https://shop.example/a.yaml"})
+    [('shop/web.yaml', 'https://shop.example/a.yaml')] []
+
+Without evidence, the folder is listed as unknown:
+
+    >>> scan({"shop/web.yaml": pod, "shop/README.md": "See https://shop.example/docs."})
+    [] ['shop']
+
 An address that the repository ties to a file wins over a well-known add-on's traces. Any other
-address comes after those, and counts only if the content supports it.
+address comes after those, and counts only if the content supports it; `run` has the order.
 The scan only reads local files. `adopt` then verifies each proposal against the content.
 """
 
@@ -151,14 +163,18 @@ class Scan:
             for proposal in proposals:
                 unclaimed -= self._below[proposal.path]
         proposals = list(self._with_charts(proposals))
+        proposals.sort(key=lambda proposal: proposal.path)
         # The patches beside a download are the team's own, so they need no upstream.
         left = unclaimed.difference(*(self._below[self._component_of(p)] for p in proposals))
-        with_copy = {posixpath.dirname(p.path) for p in proposals if p.path in self._manifests}
-        unknown = {posixpath.dirname(path) for path in left} - {*self._packages, *with_copy}
-        outermost = [f for f in unknown if unknown.isdisjoint(ancestors(f))]
-        proposals.sort(key=lambda proposal: proposal.path)
+        unknown = self._unknown_folders(left, proposals)
         charts = self._rendered_charts(left & self._deployed)
-        return ScanResult(proposals, sorted(outermost), charts, unclaimed, self._traits(proposals))
+        return ScanResult(proposals, unknown, charts, unclaimed, self._traits(proposals))
+
+    def _unknown_folders(self, manifests: Set[str], proposals: Sequence[Proposal]) -> list[str]:
+        """List the outermost folders of these manifests, except those that hold a known copy."""
+        with_copy = {posixpath.dirname(p.path) for p in proposals if p.path in self._manifests}
+        unknown = {posixpath.dirname(path) for path in manifests} - {*self._packages, *with_copy}
+        return sorted(folder for folder in unknown if unknown.isdisjoint(ancestors(folder)))
 
     def _traits(self, proposals: Sequence[Proposal]) -> dict[str, Traits]:
         origins = {file: p.evidence[0].text for p in (*proposals, *self._known) for file in p.files}
@@ -179,10 +195,12 @@ class Scan:
 
     def _with_charts(self, proposals: Sequence[Proposal]) -> Iterator[Proposal]:
         """Add the vendored charts. Their CRDs must not be updated apart from their templates."""
-        doubt = "these CRDs are in a chart; if you copied all of it, adopt the chart instead"
+        caveat = "these CRDs are in a chart; if you copied all of it, adopt the chart instead"
         for proposal in proposals:
-            is_crds = any(is_below(f"{proposal.path}/", f"{chart}/crds") for chart in self._charts)
-            yield proposal._replace(doubts=(*proposal.doubts, doubt)) if is_crds else proposal
+            if any(is_below(f"{proposal.path}/", f"{chart}/crds") for chart in self._charts):
+                yield proposal._replace(doubts=(*proposal.doubts, caveat))
+            else:
+                yield proposal
         claimed = {file for proposal in proposals for file in self._covered_by(proposal)}
         for chart in vendored_charts(self._candidates, self._read, self._own_addresses):
             is_proposed = any(is_below(f"{chart.path}/", p.path) and not p.files for p in proposals)
@@ -222,7 +240,9 @@ class Scan:
         """Return the folder of the script or README if that is about the proposal alone."""
         folder = posixpath.dirname(proposal.evidence[0].place)
         is_text = proposal.evidence[0].place.rpartition(":")[0] in self._commands
-        return folder if is_text and folder and is_below(proposal.path, folder) else proposal.path
+        if is_text and folder and is_below(proposal.path, folder):
+            return folder
+        return proposal.path
 
     def _is_in_chart(self, path: str) -> bool:
         """A chart's README and scripts are not ours."""
@@ -234,7 +254,8 @@ class Scan:
         for chart in self._charts.intersection(ancestors(path)):
             first, _, rest = path.removeprefix(f"{chart}/").partition("/")
             is_crd = first == "crds" and "CustomResourceDefinition" in self._read(path)
-            if (first in own_folders and not is_crd) or not rest:
+            is_beside_chart_yaml = not rest
+            if is_beside_chart_yaml or (first in own_folders and not is_crd):
                 return True
         return False
 
@@ -349,13 +370,14 @@ class Scan:
             return frozenset()
         return frozenset(files)
 
-    def _namesake(self, folder: str, source: Source) -> str:
-        """Find a linked file that was saved or moved by hand; empty if there is none."""
+    def _namesake(self, folder: str, source: Source) -> str | None:
+        """Find a linked file that was saved or moved by hand."""
         name = file_name(source)
         paths = [path for path in self._below[folder] if posixpath.basename(path) == name]
         paths = [path for path in paths if posixpath.dirname(path) == folder] or paths
-        is_one = len(paths) == 1 and not is_contradicted(source, self._read(paths[0]))
-        return paths[0] if is_one else ""
+        if len(paths) != 1 or is_contradicted(source, self._read(paths[0])):
+            return None
+        return paths[0]
 
     def _chart_dependencies(self, folder: str) -> dict[str, str]:
         """Read a Chart.yaml that only pins a chart's version, so that Renovate can raise it."""
@@ -405,23 +427,33 @@ class Scan:
         return source._replace(options=tuple(options))
 
     def _with_version(self, proposal: Proposal) -> Proposal:
-        """Take a version that the command lacks from the images, or from a chart's label."""
+        """Supply a version that the script has only as a variable."""
+        address = self._latest_release(proposal) or self._labelled_chart(proposal)
+        if address is None:
+            return proposal
+        return proposal._replace(source=proposal.source._replace(address=address))
+
+    def _latest_release(self, proposal: Proposal) -> str | None:
+        """Given `latest`, `adopt` looks for the release that the images name."""
         release = f"/releases/download/{UNKNOWN_VERSION}/"
-        is_open = release in proposal.evidence[0].text
-        if is_open and container_images(map(self._read, proposal.files)):
-            # Given `latest`, `adopt` looks for the release that the images name.
-            address = proposal.source.address.replace(release, "/releases/latest/download/")
-            if UNKNOWN_VERSION not in address:
-                return proposal._replace(source=proposal.source._replace(address=address))
+        if release not in proposal.evidence[0].text:
+            return None
+        if not container_images(map(self._read, proposal.files)):
+            return None
+        address = proposal.source.address.replace(release, "/releases/latest/download/")
+        if UNKNOWN_VERSION in address:  # the file's name has the version too
+            return None
+        return address
+
+    def _labelled_chart(self, proposal: Proposal) -> str | None:
         chart, _, version = proposal.source.address.rpartition("@")
         if proposal.source.kind != "chart" or version != UNKNOWN_VERSION:
-            return proposal
+            return None
         label = re.compile(rf"chart: *[\"']?{re.escape(posixpath.basename(chart))}-(v?\d[\w.+-]*)")
         versions = {v for p in self._covered_by(proposal) for v in label.findall(self._read(p))}
         if len(versions) != 1:
-            return proposal
-        address = f"{chart}@{versions.pop().replace('_', '+')}"
-        return proposal._replace(source=proposal.source._replace(address=address))
+            return None
+        return f"{chart}@{versions.pop().replace('_', '+')}"  # a label cannot have a `+`
 
     def _from_headers(self, left: Set[str]) -> Iterator[Proposal]:
         for path in sorted(left):
@@ -460,7 +492,9 @@ class Scan:
             added[commit_and_message].add(path)
         for (commit, message), files in added.items():
             path = _common_path(files)
-            for command in read_commands(message) if path else ():
+            if not path:  # a commit that adds files all over the repository imports no one copy
+                continue
+            for command in read_commands(message):
                 sources = sources_in(command, self._chart_repositories)
                 source = next((s for s in sources if self._supporting(s, command, files)), None)
                 if source:

@@ -1,4 +1,24 @@
-"""Heuristic: measure the distance between a copy and a version of its upstream."""
+"""Heuristic: measure the distance between a copy and a version of its upstream.
+
+    >>> from pkgupdate.adoption.features import FeatureReader
+    >>> def pod(*lines):
+    ...     text = "\\n".join(["apiVersion: v1", "kind: Pod", "metadata:", "  name: web", *lines])
+    ...     return {"web.yaml": FeatureReader().read_features(text.encode())}
+    >>> def closest(copy, **versions):
+    ...     distance = Scorer(copy).distance_to_version
+    ...     return min(versions, key=lambda name: distance(versions[name], by_name=True))
+
+Teams often raise an image by hand, so the other lines count first:
+
+    >>> v1, v2 = pod("image: web:1", "tty: true"), pod("image: web:2", "tty: true", "stdin: true")
+    >>> closest(pod("image: web:2", "tty: true"), v1=v1, v2=v2)
+    'v1'
+
+Images and version numbers only break a tie, and comments break the next one:
+
+    >>> closest(pod("image: web:3", "tty: true"), v1=v1, v3=pod("image: web:3", "tty: true"))
+    'v3'
+"""
 
 from __future__ import annotations
 
@@ -76,7 +96,8 @@ class Scorer:
     def matches_by_name(self, version: Documents) -> bool:
         """Return whether enough resources have the same kind and name on both sides."""
         ours, theirs = _resource_keys(self._local), _resource_keys(version)
-        return len(ours & theirs) >= MIN_MATCHED_SHARE * min(len(ours), len(theirs)) > 0
+        fewest = min(len(ours), len(theirs))
+        return fewest > 0 and len(ours & theirs) >= MIN_MATCHED_SHARE * fewest
 
     def has_same_resources(self, version: Documents) -> bool:
         """Return whether kinds and names match, and those resources are mostly upstream's.
@@ -86,9 +107,13 @@ class Scorer:
         ours, theirs = _resource_keys(self._local), _resource_keys(version)
         kinds = Counter(kind for kind, _ in ours) & Counter(kind for kind, _ in theirs)
         shared = ours & theirs
-        matched = {p: [d for d in each if d.key in shared] for p, each in self._local.items()}
-        has_names = len(shared) >= MIN_SAME_NAMES * kinds.total() > 0
-        return has_names and Scorer(matched).matched_line_share(version) >= MIN_SAME_LINES
+        if not kinds or len(shared) < MIN_SAME_NAMES * kinds.total():
+            return False
+        matched = {
+            path: [document for document in documents if document.key in shared]
+            for path, documents in self._local.items()
+        }
+        return Scorer(matched).matched_line_share(version) >= MIN_SAME_LINES
 
     def distance_to_version(self, version: Documents, *, by_name: bool) -> tuple[float, ...]:
         """Return the distance with versions masked, then unmasked, then in comments.
@@ -196,7 +221,8 @@ def copied_files(local: Documents, versions: Iterable[Documents]) -> list[str]:
     for path in sorted(sorted(local), key=similarity, reverse=True):
         held = keys & {document.key for document in local[path]}
         is_patch = _IMAGE in lines and all(map(_is_workload_patch, local[path]))
-        if (held and not is_patch) or not chosen:
+        is_main_file = not chosen
+        if is_main_file or (held and not is_patch):
             chosen.append(path)
             keys -= held
     return chosen

@@ -1,11 +1,29 @@
 """Heuristic: recognize a copy of a well-known add-on by its images and resources.
 
 The add-ons are the rows of `profiles/upstreams.toml`. Nothing here contacts a host.
+
+    >>> def manifest(kind, name, image):
+    ...     head = f"apiVersion: apps/v1\\nkind: {kind}\\nmetadata:\\n  name: {name}\\n"
+    ...     return f"{head}spec:\\n  containers:\\n  - image: {image}\\n"
+    >>> def add_ons(text):
+    ...     return [(r.upstream.name, r.version, r.is_sure) for r in recognize({"a.yaml": text})]
+
+Two traces are needed: here an image, from any registry, and a resource of the table.
+
+    >>> image = "mirror.example/metrics-server/metrics-server:v0.7.1"
+    >>> add_ons(manifest("Deployment", "metrics-server", image))
+    [('metrics-server', '0.7.1', True)]
+
+A workload that only has the add-on's name in its own is a weaker trace, and an image alone is none:
+
+    >>> add_ons(manifest("Deployment", "our-metrics-server", image))
+    [('metrics-server', '0.7.1', False)]
+    >>> add_ons(manifest("CronJob", "report", image))
+    []
 """
 
 from __future__ import annotations
 
-import re
 from collections.abc import Collection, Iterable, Mapping
 from dataclasses import dataclass, field
 from fnmatch import fnmatchcase
@@ -24,6 +42,12 @@ from pkgupdate.util.regex import regex
 _CRD: Final = "CustomResourceDefinition/"
 _NUMBER: Final = regex(r":v?(\d+\.\d+\.\d+(?:-(?:alpha|beta|rc)[\w.]*)?)")
 _VERSION_LABEL: Final = regex(r"app\.kubernetes\.io/version: *[\"']?v?(\d+\.\d+\.\d+)")
+_CHART_LABEL: Final = regex(
+    r"(?m)^ +(?:helm\.sh/)?chart: *[\"']?([\w.-]+?)-(v?\d+\.\d+\.\d[\w.+-]*)"
+)
+_RELEASE_LABEL: Final = regex(
+    r"(?m)^ +(?:app\.kubernetes\.io/instance|release): *[\"']?(\w[\w.-]*)"
+)
 
 
 class KnownUpstream(NamedTuple):
@@ -55,19 +79,21 @@ class KnownUpstream(NamedTuple):
     def is_download(self, version: str) -> bool:
         """Return whether a release's manifests are downloads, and no files of the repository."""
         since = self.assets_since
-        return bool(self.assets) and not (since and higher_version(version, since) == since)
+        predates_downloads = since and higher_version(version, since) == since
+        return bool(self.assets) and not predates_downloads
 
     def addresses(self, version: str) -> list[str]:
         """Return what to adopt from: the repository, or each variant of a release's download."""
         if not self.is_download(version):
             return [f"{self.source}.git"]
         release = f"{self.source}/releases/download/{self.tags}{version}"
-        return [
-            f"{asset}@{version}"
-            if "://" in asset
-            else f"{release}/{asset.replace(VERSION, version)}"
-            for asset in self.assets
-        ]
+
+        def address(asset: str) -> str:
+            if "://" in asset:  # it is not on the release's page
+                return f"{asset}@{version}"
+            return f"{release}/{asset.replace(VERSION, version)}"
+
+        return list(map(address, self.assets))
 
 
 @cache
@@ -105,12 +131,14 @@ class Recognition:
     @property
     def published_marks(self) -> str:
         """Which of Helm's marks upstream's own manifests have in the release that was copied."""
-        end = self.upstream.labelled_before
-        if end and self.version not in ("", end) and higher_version(self.version, end) == end:
+        version, end = self.version, self.upstream.labelled_before
+        if end and version not in ("", end) and higher_version(version, end) == end:
             return "labels"
         last = self.upstream.rendered_before
-        is_later = last and self.version and higher_version(self.version, last) != last
-        return "" if is_later else self.upstream.rendered
+        no_longer_renders = last and version and higher_version(version, last) != last
+        if no_longer_renders:
+            return ""
+        return self.upstream.rendered
 
     def add(self, part: Recognition) -> None:
         """Add the traces in another part of the same copy."""
@@ -155,10 +183,10 @@ def recognize(texts: Mapping[str, str]) -> list[Recognition]:
         resources, images = {"/".join(key) for key in keys}, container_images([text])
         for recognition in traces.values():
             _add_traces(recognition, path, resources, images)
-    found = [each for each in traces.values() if each.is_sure or each.namesakes]
-    for recognition in found:
+    add_ons = [trace for trace in traces.values() if trace.is_sure or trace.namesakes]
+    for recognition in add_ons:
         recognition.versions = _versions(recognition, [texts[path] for path in recognition.files])
-    return [each for each in found if not any(_bundles(other, each) for other in found)]
+    return [inner for inner in add_ons if not any(_bundles(outer, inner) for outer in add_ons)]
 
 
 def _bundles(outer: Recognition, inner: Recognition) -> bool:
@@ -173,18 +201,18 @@ def _add_traces(recognition: Recognition, path: str, resources: set[str], images
     own_images = set(filter(upstream.has_image, images))
     if not own_resources and not own_images:
         return
-    workloads = {each for each in resources if is_workload(each.partition("/")[0])}
+    workloads = {key for key in resources if is_workload(key.partition("/")[0])}
     if not images:  # a workload without an image is a patch
         own_resources -= workloads
-    namesakes = {each for each in workloads if own_images and upstream.name in each}
+    namesakes = {key for key in workloads if own_images and upstream.name in key}
     if own_images and workloads and not namesakes and not own_resources:
         # The workload was renamed, but its ServiceAccount or ClusterRole was not.
         typical = {resource.partition("/")[2] for resource in upstream.resources}
-        namesakes = {each for each in resources if each.partition("/")[2] in typical}
-    is_related = any(upstream.name in each or each in own_resources for each in workloads)
+        namesakes = {key for key in resources if key.partition("/")[2] in typical}
+    is_related = any(upstream.name in key or key in own_resources for key in workloads)
     if workloads and not is_related:
         # The file installs another program, as OpenEBS's does beside the snapshot CRDs.
-        own_resources = {each for each in own_resources if not each.startswith(_CRD)}
+        own_resources = {key for key in own_resources if not key.startswith(_CRD)}
     if own_resources or namesakes:
         recognition.files.add(path)
         recognition.resources |= own_resources
@@ -219,23 +247,24 @@ class RenderedChart(NamedTuple):
 
 def rendered_chart(texts: Iterable[str], recognition: Recognition | None) -> RenderedChart | None:
     """Return the chart that files were rendered from, unless upstream publishes them like that."""
-    text, published = "\n".join(texts), recognition.published_marks if recognition else ""
-    label = re.search(
-        r"(?m)^ +(?:helm\.sh/)?chart: *[\"']?([\w.-]+?)-(v?\d+\.\d+\.\d[\w.+-]*)", text
-    )
-    instance = re.search(
-        r"(?m)^ +(?:app\.kubernetes\.io/instance|release): *[\"']?(\w[\w.-]*)", text
-    )
+    text = "\n".join(texts)
+    published = recognition.published_marks if recognition else None
+    instance = _RELEASE_LABEL.search(text)
     release = instance[1] if instance else ""
+
+    label = _CHART_LABEL.search(text)
     if label and published != "labels":
         return RenderedChart(label[1], label[2].replace("_", "+"), release)
-    # Helm writes the comment above every resource. One that is left over shows no rendering.
+
+    # Helm writes a comment above every resource. One that is left over shows no rendering.
     comments = source_comments(text)
-    name = next((comment.chart for comment in comments if comment.chart), "")
+    name = next((comment.chart for comment in comments if comment.chart), None)
     if name and not published and 2 * len(comments) >= len(resource_keys_in_text(text)):
         return RenderedChart(name, "", release)
-    only_in_chart = recognition.upstream.chart_resources if recognition else ()
-    keys = {"/".join(key) for key in resource_keys_in_text(text)} if only_in_chart else set()
-    if recognition and not keys.isdisjoint(only_in_chart):
-        return RenderedChart(recognition.upstream.chart.rpartition("/")[2], "", release)
+
+    # Without any of Helm's marks, a resource that only the chart has still shows the origin.
+    if recognition and recognition.upstream.chart_resources:
+        keys = {"/".join(key) for key in resource_keys_in_text(text)}
+        if not keys.isdisjoint(recognition.upstream.chart_resources):
+            return RenderedChart(recognition.upstream.chart.rpartition("/")[2], "", release)
     return None

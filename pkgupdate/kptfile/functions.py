@@ -1,4 +1,17 @@
-"""The steps of a Kptfile's pipeline, and the one table of their fields."""
+"""The steps of a Kptfile's pipeline, and the one table of their fields.
+
+Other modules ask for a role, so that a new field of kpt needs only a row here:
+
+    >>> fields_with_role("selection")
+    ('selectors', 'exclude', 'when')
+
+An empty field counts as absent, and an unknown one may do anything:
+
+    >>> is_restricted({"image": "set-labels", "selectors": []})
+    False
+    >>> is_restricted({"image": "set-labels", "onlyOnTuesdays": "true"})
+    True
+"""
 
 from __future__ import annotations
 
@@ -89,13 +102,17 @@ def pipeline_functions(kptfile: MaybeValue | None, section: str) -> list[Value]:
 
 def matches_config_ref(resource: MaybeValue, reference: Mapping[str, str]) -> bool:
     """Return whether a resource matches every field of a `configRef`."""
-    if not isinstance(resource, dict) or not isinstance(metadata := resource.get("metadata"), dict):
+    if not isinstance(resource, dict):
         return False
-    return all(
-        key_text((metadata if key in ("name", "namespace") else resource).get(key, "")) == wanted
-        for key, wanted in reference.items()
-        if wanted
-    )
+    metadata = resource.get("metadata")
+    if not isinstance(metadata, dict):
+        return False
+
+    def field(key: str) -> str:
+        parent = metadata if key in ("name", "namespace") else resource
+        return key_text(parent.get(key, ""))
+
+    return all(field(key) == wanted for key, wanted in reference.items() if wanted)
 
 
 def owning_package_directory(path: str, paths: Container[str]) -> str:

@@ -1,17 +1,19 @@
 """Read a package's name, upstream and lock from its Kptfile.
 
-    metadata:                      upstreamLock:
-      name: …                        type: git
-    upstream:                        git:
-      type: git                        repo: …
-      git:                             directory: …
-        repo: …                        ref: …
-        directory: …                   commit: …
-        ref: …
-      updateStrategy: …
+    >>> git = "{repo: 'https://example.org/shop', directory: /web, ref: v1"
+    >>> text = f"upstream: {{git: {git}}}}}\\nupstreamLock: {{git: {git}, commit: ab12}}}}"
+    >>> kptfile = read_kptfile(text.encode())
+    >>> format_upstream(kptfile.upstream), kptfile.lock.commit
+    ('https://example.org/shop.git/web@v1', 'ab12')
 
-A `v1alpha1` Kptfile, of kpt 0.x, has no `upstreamLock`: its commit is in `upstream.git`.
-`rewrite` edits them.
+The lock has three places:
+
+    the package follows                            its lock is in
+    a Git folder                                   `upstreamLock.git`
+    the same, in the format `v1alpha1` of kpt 0.x  `upstream.git`
+    single files, a download or a chart            the annotations `pkgupdate.dev/…`
+
+Without a commit there, the package has no lock. `rewrite.py` edits these fields.
 """
 
 from __future__ import annotations
@@ -144,10 +146,9 @@ class Kptfile:
     @cached_property
     def tracking(self) -> dict[str, str]:
         """The `TRACKING_KEYS` annotations that are set, without their prefix."""
-        metadata = _resolve_alias(self._root.get("metadata"))
-        parent = metadata.get("annotations") if isinstance(metadata, MappingNode) else None
-        found = {key: self._scalar_text(parent, TRACKING_PREFIX + key) for key in TRACKING_KEYS}
-        return {key: value for key, value in found.items() if value}
+        parent = _child(self._root.get("metadata"), "annotations")
+        values = {key: self._scalar_text(parent, TRACKING_PREFIX + key) for key in TRACKING_KEYS}
+        return {key: value for key, value in values.items() if value}
 
     @property
     def listed_files(self) -> list[str]:
@@ -158,7 +159,9 @@ class Kptfile:
     @property
     def source_type(self) -> str:
         """The type of an annotated source; empty for a Git folder, which takes precedence."""
-        return "" if self._has_upstream_section else self.tracking.get("type", "")
+        if self._has_upstream_section:
+            return ""
+        return self.tracking.get("type", "")
 
     @property
     def stores_base(self) -> bool:
@@ -184,7 +187,7 @@ class Kptfile:
 
     @property
     def _has_upstream_section(self) -> bool:
-        section = _resolve_alias(self._root.get("upstream"))
+        section = _child(self._root, "upstream")
         return section is not None and bool(section.data) and not isinstance(section.data, Typed)
 
     @cached_property
@@ -192,8 +195,11 @@ class Kptfile:
         """The package's upstream, if any."""
         self.check_version()
         section = self._nonempty_map(self._root, "upstream")
+        if section is None and self.source_type:
+            repo, directory, ref, _ = self._lock_from_annotations()
+            return UpstreamSection(repo, directory, ref)
         if section is None:
-            return UpstreamSection(*self._lock_from_annotations()[:3]) if self.source_type else None
+            return None
         git = self._git_section(section)
         return UpstreamSection(
             self._required_field(git, "repo", "upstream.git"),
@@ -211,13 +217,13 @@ class Kptfile:
             return lock if lock.commit else None
         section_name = "upstream" if self.is_v1alpha1 else "upstreamLock"
         section = self._nonempty_map(self._root, section_name)
+        if section is None:
+            return None
         # Porch writes a generic lock, or no commit, for a revision that is only in its database.
-        git = (
-            self._git_section(section)
-            if section and self._scalar_text(section, "type") != "generic"
-            else None
-        )
-        if git is None or self._scalar_text(git, "commit") in ("", _PORCH_UNPUSHED):
+        if self._scalar_text(section, "type") == "generic":
+            return None
+        git = self._git_section(section)
+        if self._scalar_text(git, "commit") in ("", _PORCH_UNPUSHED):
             return None
         return LockSection(
             self._required_field(git, "repo", f"{section_name}.git"),
@@ -277,10 +283,10 @@ class Kptfile:
 
     def pipeline_function_nodes(self, pipeline_list: str) -> list[Node]:
         """Return the nodes of the `mutators` or `validators`."""
-        pipeline = _resolve_alias(self._root.get("pipeline"))
-        functions = pipeline.get(pipeline_list) if isinstance(pipeline, MappingNode) else None
-        functions = _resolve_alias(functions)
-        return [e.value for e in functions.entries] if isinstance(functions, ListNode) else []
+        functions = _child(self._root.get("pipeline"), pipeline_list)
+        if not isinstance(functions, ListNode):
+            return []
+        return [entry.value for entry in functions.entries]
 
     def section_line_number(self, section: str) -> int:
         """Return the first line of a section; 0 if it is missing."""
@@ -290,13 +296,13 @@ class Kptfile:
 
     def _scalar_text(self, parent: Node | None, key: str) -> str:
         """Return a scalar as written, so that `1.10` keeps its zero; empty if it is missing."""
-        parent = _resolve_alias(parent)
-        node = _resolve_alias(parent.get(key)) if isinstance(parent, MappingNode) else None
+        node = _child(parent, key)
         if node is None:
             return ""
         if not isinstance(node, Scalar):
             raise self._error_at_node(node, f"{key} must be a string")
-        return "" if node.text in ("null", "~") and not node.style else node.text
+        is_null = node.text in ("null", "~") and not node.style
+        return "" if is_null else node.text
 
     def _upstream_directory(self, git: MappingNode) -> str:
         locked = git_section_fields(self.document.data, "upstreamLock").get("ref")
@@ -319,8 +325,9 @@ class Kptfile:
         return text
 
     def _nonempty_map(self, parent: MappingNode, key: str) -> MappingNode | None:
-        node = _resolve_alias(parent.get(key))
-        if node is None or (isinstance(node, Scalar) and not isinstance(node.data, str)):
+        node = _child(parent, key)
+        is_unset = isinstance(node, Scalar) and not isinstance(node.data, str)  # `null` or `false`
+        if node is None or is_unset:
             return None
         if not isinstance(node, MappingNode):
             raise self._error_at_node(node, f"{key} must be a map")
@@ -328,6 +335,7 @@ class Kptfile:
 
     def _error_at_node(self, node: Node, why: str) -> PackageError:
         line = self.document.line_number(node.start)
+        # A pasted no-break space changes the structure, and is then the better explanation.
         cause = find_invalid_whitespace(self.document.text, self.document.line_number(node.end) + 1)
         return _broken_kptfile_error(self.file, *(cause or (line, why)))
 
@@ -364,8 +372,12 @@ def complete_porch_directory(directory: str, ref: str) -> str:
 
     Heuristic: it has no leading slash, unlike kpt's, and the tag is `PREFIX/DIRECTORY/vNUMBER`.
     """
-    tag = None if directory.startswith("/") else _PORCH_TAG.fullmatch(ref)
-    return f"/{tag[1]}" if tag and tag[1].endswith(f"/{directory}") else directory
+    if directory.startswith("/"):
+        return directory
+    tag = _PORCH_TAG.fullmatch(ref)
+    if tag and tag[1].endswith(f"/{directory}"):
+        return f"/{tag[1]}"
+    return directory
 
 
 def normalized_source(section: UpstreamSection | LockSection) -> tuple[tuple[str, str, str], str]:
@@ -382,13 +394,13 @@ def format_upstream(section: UpstreamSection | LockSection) -> str:
     from pkgupdate.upstream.remote import is_non_git_source
 
     if is_non_git_source(section.repo):
-        return printable(
-            redact(f"{section.repo.partition('::')[2] or 'generator'}@{section.ref}")
-        ).rstrip("@")
-    repo = section.repo.removesuffix(".git") + ".git"
-    directory = section.directory.strip("/")
-    place = f"{repo}/{directory}" if directory else repo
-    return printable(redact(f"{place}@{section.ref}" if section.ref else place))
+        place = section.repo.partition("::")[2] or "generator"
+    else:
+        repo = section.repo.removesuffix(".git") + ".git"
+        place = "/".join(filter(None, (repo, section.directory.strip("/"))))
+    if section.ref:
+        place += f"@{section.ref}"
+    return printable(redact(place))
 
 
 def git_section_fields(data: MaybeValue, section: str) -> dict[Value, Value]:
@@ -415,6 +427,14 @@ def without_fields(data: Value, fields: Sequence[Path] = OWN_FIELDS) -> Value:
         if not rest:
             del kept["metadata"]
     return kept
+
+
+def _child(parent: Node | None, key: str) -> Node | None:
+    """Return the value of a key, following aliases; None unless the parent is a map that has it."""
+    parent = _resolve_alias(parent)
+    if not isinstance(parent, MappingNode):
+        return None
+    return _resolve_alias(parent.get(key))
 
 
 def _resolve_alias(node: Node | None) -> Node | None:

@@ -1,4 +1,20 @@
-"""Edit a Kptfile, preserving comments and layout. New fields go where kpt writes them."""
+"""Edit a Kptfile, preserving comments and layout. New fields go where kpt writes them.
+
+    >>> from pkgupdate.kptfile.kptfile import read_kptfile
+    >>> kptfile = read_kptfile(b"metadata:\\n  name: shop # ours\\ninfo: {}\\n")
+    >>> tracked = set_tracking(kptfile, {"version": "v2", "path": ""})
+    >>> print(tracked.decode(), end="")
+    metadata:
+      name: shop # ours
+      annotations:
+        pkgupdate.dev/version: v2
+    info: {}
+
+A map that an edit leaves empty is removed with it:
+
+    >>> set_tracking(read_kptfile(tracked), {})
+    b'metadata:\\n  name: shop # ours\\ninfo: {}\\n'
+"""
 
 from __future__ import annotations
 
@@ -49,9 +65,10 @@ def set_upstream(kptfile: Kptfile, upstream: UpstreamSection, lock: LockSection)
     `kptfile-version`.
     """
     kptfile.check_version()
-    if kptfile.source_type:
+    if kptfile.source_type:  # kpt would reject this source in `upstream`
         locked = {"version": lock.ref, "commit": lock.commit}
-        locked |= {} if kptfile.stores_base else {"path": lock.directory}
+        if not kptfile.stores_base:
+            locked["path"] = lock.directory
         return set_tracking(kptfile, kptfile.tracking | locked)
     if kptfile.is_v1alpha1:
         # kpt 0.x rejects a Kptfile with an unknown field, so the strategy cannot be saved.
@@ -82,32 +99,35 @@ def set_upstream(kptfile: Kptfile, upstream: UpstreamSection, lock: LockSection)
 
 def set_tracking(kptfile: Kptfile, values: Mapping[str, str]) -> bytes:
     """Return the Kptfile with exactly these tracking annotations. Empty values are omitted."""
-    from pkgupdate.document.write.edits import DeleteEntry, FromData, InsertEntry, SetValue
-
     document = kptfile.document
     wanted = {TRACKING_PREFIX + key: values[key] for key in TRACKING_KEYS if values.get(key)}
     stale = {TRACKING_PREFIX + key for key in kptfile.tracking} - wanted.keys()
-    metadata = _mapping_at_path(document, ("metadata",))
-    annotations = _mapping_at_path(document, ("metadata", "annotations"))
-    edits: list[Edit]
     if not (wanted or stale):
-        edits = []
-    elif metadata is None:
+        return _edited_content(document, [])
+    metadata = _mapping_at_path(document, ("metadata",))
+    if metadata is None:
         return _set_sections(document, {"metadata": {"name": kptfile.name, "annotations": wanted}})
-    elif (index := metadata.index("annotations")) < 0:
+    return _edited_content(document, _annotation_edits(metadata, wanted, stale))
+
+
+def _annotation_edits(metadata: MappingNode, wanted: dict[str, str], stale: set[str]) -> list[Edit]:
+    from pkgupdate.document.write.edits import DeleteEntry, FromData, InsertEntry, SetValue
+
+    index = metadata.index("annotations")
+    if index < 0:
         last = len(metadata.entries) - 1
-        edits = [InsertEntry(metadata, last, "annotations", FromData(_to_yaml_value(wanted)))]
-    elif annotations is None:  # null, or an alias
-        data = metadata.entries[index].value.data
-        kept = {k: v for k, v in data.items() if k not in stale} if isinstance(data, dict) else {}
+        return [InsertEntry(metadata, last, "annotations", FromData(_to_yaml_value(wanted)))]
+    annotations = metadata.entries[index].value
+    # It is null, or an alias. An edit at the anchor would reach its other users, so expand it.
+    if not isinstance(annotations, MappingNode):
+        data = annotations.data if isinstance(annotations.data, dict) else {}
+        kept = {key: value for key, value in data.items() if key not in stale}
         kept.update(wanted.items())
-        edits = [SetValue(metadata, index, FromData(kept))]
-    elif not wanted and len(stale) == len(annotations.entries):
-        edits = [DeleteEntry(metadata, index)]
-    else:
-        edits = [DeleteEntry(annotations, annotations.index(key)) for key in sorted(stale)]
-        edits += _set_field_edits(annotations, wanted, list(wanted))
-    return _apply_document_edits(document, edits).encode()
+        return [SetValue(metadata, index, FromData(kept))]
+    if not wanted and len(stale) == len(annotations.entries):
+        return [DeleteEntry(metadata, index)]
+    deletions = (DeleteEntry(annotations, annotations.index(key)) for key in sorted(stale))
+    return [*deletions, *_set_field_edits(annotations, wanted, list(wanted))]
 
 
 def set_name(kptfile: Kptfile, name: str) -> bytes:
@@ -123,8 +143,10 @@ def without_render_status(kptfile: Kptfile) -> bytes:
     root, status = _mapping_at_path(document, ()), _mapping_at_path(document, STATUS)
     edits: list[Edit] = []
     if root is None or status is None:
-        return _apply_document_edits(document, edits).encode()
-    stale = [status.index("renderStatus")] if status.index("renderStatus") >= 0 else []
+        return _edited_content(document, edits)
+    stale = []  # the indexes of the fields of `status` that go
+    if status.get("renderStatus") is not None:
+        stale.append(status.index("renderStatus"))
     if isinstance(conditions := status.get("conditions"), SequenceNode):
         rendered = [
             index
@@ -139,7 +161,7 @@ def without_render_status(kptfile: Kptfile) -> bytes:
         edits.append(DeleteEntry(root, root.index("status")))
     else:
         edits += (DeleteEntry(status, index) for index in stale)
-    return _apply_document_edits(document, edits).encode()
+    return _edited_content(document, edits)
 
 
 def copy_fields(
@@ -162,13 +184,15 @@ def copy_fields(
 
 def _set_sections(document: Document, sections: _Fields) -> bytes:
     assert isinstance(document.root, MappingNode)
-    return _apply_document_edits(
-        document, list(_set_field_edits(document.root, sections, _ORDER))
-    ).encode()
+    return _edited_content(document, list(_set_field_edits(document.root, sections, _ORDER)))
+
+
+def _edited_content(document: Document, edits: list[Edit]) -> bytes:
+    return _apply_document_edits(document, edits).encode()
 
 
 def _apply_document_edits(document: Document, edits: list[Edit]) -> str:
-    if not edits:
+    if not edits:  # spares the import
         return BOM * document.bom + document.text
     from pkgupdate.document.write.apply import apply_edits
 
@@ -219,7 +243,7 @@ def _copy_field_edits(
             yield InsertEntry(target, place, key, FromEntry(document, source, in_source))
             continue
         old, new = target.entries[in_target].value, source.entries[in_source].value
-        if old.data == new.data:
+        if old.data == new.data:  # the target keeps its own spelling
             continue
         if isinstance(old, MappingNode) and isinstance(new, MappingNode):
             inner = [k for k in dict.fromkeys((*_map_keys(new), *_map_keys(old))) if k not in apart]

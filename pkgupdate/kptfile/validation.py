@@ -1,4 +1,18 @@
-"""Find the reasons for which kpt rejects a Kptfile."""
+"""Find the reasons for which kpt rejects a Kptfile.
+
+    >>> def check(step):
+    ...     kptfile = {"apiVersion": "kpt.dev/v1", "pipeline": {"mutators": [step]}}
+    ...     for problem in kptfile_problems(kptfile, exists=lambda path: path == "a.yaml"):
+    ...         print(problem.message.partition(": ")[2])
+    >>> check({"image": "set-labels:v1", "configPath": "a.yaml"})
+    >>> check({"image": "set-labels:v1", "configPath": "b.yaml"})
+    configPath b.yaml does not exist
+
+A merge can combine the fields of two valid steps into an invalid one:
+
+    >>> check({"image": "set-labels:v1", "configPath": "a.yaml", "configMap": {"a": "b"}})
+    configMap and configPath are mutually exclusive
+"""
 
 from __future__ import annotations
 
@@ -80,7 +94,7 @@ def kptfile_problems(
         return
     if (version := key_text(kptfile.get("apiVersion", ""))) != "kpt.dev/v1":
         yield Problem(f"apiVersion is {version or 'missing'}, but kpt requires kpt.dev/v1")
-        return
+        return  # another version has other fields
     yield from _shape_problems(kptfile, _KPTFILE, "the Kptfile")
     for name, shape in _OUTSIDE_PIPELINE.items():
         for problem in _shape_problems(kptfile.get(name, NULL), shape, name):
@@ -100,7 +114,8 @@ def _function_problems(
         yield Problem("a function must be a map")
         return
     given = given_fields(function)
-    if len(configs := [key for key in CONFIG_FIELDS if key in given]) > 1:
+    configs = [key for key in CONFIG_FIELDS if key in given]
+    if len(configs) > 1:
         yield Problem(f"{' and '.join(configs)} are mutually exclusive", "config-clash")
         return
     yield from _shape_problems(function, _FUNCTION, "the function")
@@ -117,13 +132,14 @@ def _config_problems(
     reference, path = given.get("configRef"), given.get("configPath")
     if isinstance(reference, dict) and not (reference.get("kind") and reference.get("name")):
         yield "configRef needs a kind and a name"
-    if isinstance(path, str):
-        if path.startswith("/") or ".." in normpath(path):
-            yield f"configPath {path} is outside the package"
-        elif not exists(normpath(path)):
-            yield f"configPath {path} does not exist"
-        elif (text := read(normpath(path))) is not None:
-            yield from (f"configPath {path} {flaw}" for flaw in _config_file_flaws(text))
+    if not isinstance(path, str):
+        return
+    if path.startswith("/") or ".." in normpath(path):
+        yield f"configPath {path} is outside the package"
+    elif not exists(normpath(path)):
+        yield f"configPath {path} does not exist"
+    elif (text := read(normpath(path))) is not None:
+        yield from (f"configPath {path} {flaw}" for flaw in _config_file_flaws(text))
 
 
 def _config_file_flaws(text: str) -> Iterator[str]:
@@ -155,9 +171,12 @@ def _shape_problems(value: Value, shape: Any, name: str) -> Iterator[Problem]:
                 yield from _shape_problems(item, shape.get(key, str), key)
             else:
                 yield _unknown_field_problem(key, shape, name)
-    elif shape is not str or isinstance(value, dict | list):
-        expected = "string" if shape is str else "list" if isinstance(shape, list) else "map"
-        yield Problem(f"{name} must be a {expected}")
+    elif isinstance(shape, list):
+        yield Problem(f"{name} must be a list")
+    elif isinstance(shape, dict):
+        yield Problem(f"{name} must be a map")
+    elif isinstance(value, dict | list):  # kpt reads any other scalar as a string
+        yield Problem(f"{name} must be a string")
 
 
 def _unknown_field_problem(key: str, siblings: Iterable[str], parent: str) -> Problem:

@@ -3,6 +3,17 @@
 A commit that moves an `upstreamLock` is a fetch or an update. A value in it came from upstream if
 upstream changed it to that value. Every other change is local, or derived if a setter or function
 wrote it. Moved and renamed resources and list items are followed by the merge's matching rules.
+
+    a commit changes `replicas` to 3, and                      its origin
+    moves the lock to a version that changed it to 3           upstream
+    moves the lock to a version that did not                   local: someone edited it too
+    leaves the lock alone                                      local
+    a setter with the value 3 marks the field                  derived
+    its message mentions `kpt fn render`                       derived
+    is not committed yet, and is no update                     uncommitted
+
+*Marks* mirror a document's structure, and hold the index of each value's origin. Parsing every
+version is slow, so while only scalars change, the changed lines are noted and resolved later.
 """
 
 from __future__ import annotations
@@ -117,10 +128,8 @@ class Tracer:
         for path in paths:
             file = files[path]
             if file.later and file.documents is not None:
-                file.marks, file.later = (
-                    self._apply_deferred_changes(path, file, file.documents),
-                    [],
-                )
+                file.marks = self._apply_deferred_changes(path, file, file.documents)
+                file.later = []
 
     def split_into_documents(self, paths: Iterable[str], files: Mapping[str, TracedFile]) -> None:
         """Split these files into documents without parsing them."""
@@ -143,7 +152,10 @@ class Tracer:
                 for d in documents
             ] or file.later[-1].origin
         except (AmbiguousLines, DocumentError):
-            pass
+            return self._replay_deferred_changes(path, file)
+
+    def _replay_deferred_changes(self, path: str, file: TracedFile) -> Marks:
+        """Parse and compare each version after all, since a line is not exactly one value."""
         marks = file.marks
         versions = [*(change.before for change in file.later), file.blob.oid]
         contents = self.read_blobs(versions)
@@ -164,7 +176,7 @@ class Tracer:
     ) -> Iterable[_Update]:
         """Yield the packages that a commit fetched or updated."""
         for directory, before, after in list(lock_changes_in_commit(step, locks, self.trace.locks)):
-            if after is None:
+            if after is None:  # the package was deleted, or detached
                 continue
             self.trace.versions[after.commit] = after
             if missing := [lock for lock in (before, after) if lock and lock not in trees]:
@@ -266,15 +278,14 @@ class _CommitTracer:
                 name = self._names.pop(resource_key(was), (was.path, was.identity))
                 self._record_upstream_name(document, *name)
         theirs = self._upstream_changes(documents)
-        found: dict[int, Marks] = {}
+        new_marks: dict[int, Marks] = {}
         for document in documents:
-            was, mark = before.get(id(former.get(id(document))), (None, 0))
-            found[id(document)] = self._compute_origins(
-                was, mark, document, theirs.get(id(document))
-            )
+            was, old_marks = before.get(id(former.get(id(document))), (None, 0))
+            change = theirs.get(id(document))
+            new_marks[id(document)] = self._compute_origins(was, old_marks, document, change)
         for path in split:
             file = self._new[path]
-            marks = [found[id(document)] for document in file.documents or ()]
+            marks = [new_marks[id(document)] for document in file.documents or ()]
             file.marks = marks or self._plain_file_origin(
                 path, file, self._update_of_owning_package(path)
             )
@@ -296,14 +307,14 @@ class _CommitTracer:
         """Defer parsing a file if only scalars changed and they share one source."""
         old, new = self._old[path], self._new[path]
         changed = changed_values(before, after)
-        if not changed or any(MARK in line for line in changed.values()):
+        if not changed:  # the structure changed
+            return False
+        if any(MARK in line for line in changed.values()):  # a setter may have written it
             return False
         update = self._update_of_owning_package(path)
-        source = (
-            self._source_of_changed_lines(path, after, changed, update)
-            if update
-            else ValueSource.LOCAL
-        )
+        source: ValueSource | None = ValueSource.LOCAL
+        if update:
+            source = self._source_of_changed_lines(path, after, changed, update)
         if source is None:
             return False
         origin = self._origin_index(source, update if source is ValueSource.UPSTREAM else None)
@@ -320,20 +331,26 @@ class _CommitTracer:
         before, after = (tree.entries.get(place) for tree in (update.before, update.after))
         if before is None or after is None:
             return None
-        if before.oid == after.oid:
+        if before.oid == after.oid:  # upstream left the file alone
             return ValueSource.LOCAL
-        if (before.oid, after.oid) == (self._old[path].blob.oid, self._new[path].blob.oid):
+        is_unedited = (before.oid, after.oid) == (
+            self._old[path].blob.oid,
+            self._new[path].blob.oid,
+        )
+        if is_unedited:
             return ValueSource.UPSTREAM
-        known = self._tracer.upstream_lines(update.before, update.directory, place)
-        theirs = self._tracer.upstream_lines(update.after, update.directory, place)
-        news = changed_values(known, theirs)
-        others = changed_values(theirs, lines)
-        if news is None or others is None:
+        original = self._tracer.upstream_lines(update.before, update.directory, place)
+        upstream = self._tracer.upstream_lines(update.after, update.directory, place)
+        upstream_edits = changed_values(original, upstream)
+        local_edits = changed_values(upstream, lines)
+        if upstream_edits is None or local_edits is None:  # the lines do not correspond
             return None
-        arrived = [line in news and line not in others for line in changed]
-        if any(arrived) != all(arrived):
-            return None
-        return ValueSource.UPSTREAM if arrived[0] else ValueSource.LOCAL
+        from_upstream = [line in upstream_edits and line not in local_edits for line in changed]
+        if all(from_upstream):
+            return ValueSource.UPSTREAM
+        if not any(from_upstream):
+            return ValueSource.LOCAL
+        return None
 
     def _update_of_owning_package(self, path: str) -> _Update | None:
         """Return this commit's update of the package that owns a file, if any."""
@@ -350,9 +367,9 @@ class _CommitTracer:
 
     def _plain_file_origin(self, path: str, file: TracedFile, update: _Update | None) -> Marks:
         """Return the mark of an unstructured file."""
-        same = (old.marks for old in self._old.values() if old.blob.oid == file.blob.oid)
-        if (marks := next(same, None)) is not None:
-            return marks
+        for renamed in self._old.values():
+            if renamed.blob.oid == file.blob.oid:
+                return renamed.marks
         if update:
             place = update.relative_path(path)
             old, new = (tree.entries.get(place) for tree in (update.before, update.after))
@@ -363,16 +380,15 @@ class _CommitTracer:
     def _deletion_origin(self, path: str) -> int:
         """Return the origin index of a resource's deletion."""
         update = self._update_of_owning_package(path)
-        if (
-            update
-            and update.relative_path(path) in update.before.entries.keys() - update.after.entries
-        ):
-            return self._origin_index(ValueSource.UPSTREAM, update)
+        if update:
+            place = update.relative_path(path)
+            if place in update.before.entries and place not in update.after.entries:
+                return self._origin_index(ValueSource.UPSTREAM, update)
         return self._origin_index(ValueSource.LOCAL)
 
     def _upstream_changes(self, documents: Sequence[Resource]) -> dict[int, _UpstreamChange]:
         """Match documents to those that upstream changed, keyed by `id`."""
-        found: dict[int, _UpstreamChange] = {}
+        changes: dict[int, _UpstreamChange] = {}
         for update in self._updates.values():
             old, new = update.before.entries, update.after.entries
             settled = {
@@ -383,15 +399,8 @@ class _CommitTracer:
             changed = sorted(
                 p for p in old.keys() | new.keys() if old.get(p) != new.get(p) and p not in settled
             )
-            before, after = (
-                [
-                    r
-                    for path in changed
-                    if _is_split_into_documents(path)
-                    for r in file_documents(files, path)
-                ]
-                for files in (Files(update.before, Stats()), Files(update.after, Stats()))
-            )
+            before = _documents_in(update.before, changed)
+            after = _documents_in(update.after, changed)
             former = {id(b): a for a, b in _match_documents(before, after)}
             names = {(one.path, one.identity): one for one in after}
             names |= {(a.path, a.identity): one for one in after if (a := former.get(id(one)))}
@@ -400,11 +409,11 @@ class _CommitTracer:
             own = {id(place): document for place, document in zip(placed, ours, strict=True)}
             for one, other in _match_documents(after, placed):
                 document = own[id(other)]
-                found[id(document)] = _UpstreamChange(update, former.get(id(one)), one)
+                changes[id(document)] = _UpstreamChange(update, former.get(id(one)), one)
                 self._record_upstream_name(
                     document, path_in(update.directory, one.path), one.identity
                 )
-        return found
+        return changes
 
     def _with_upstream_name(
         self,
@@ -425,11 +434,8 @@ class _CommitTracer:
         self, document: Resource, path: str, identity: Identity | None
     ) -> None:
         """Record a resource's upstream path and identity if they differ from the local ones."""
-        if (
-            identity
-            and document.identity
-            and (path, identity) != (document.path, document.identity)
-        ):
+        is_renamed = (path, identity) != (document.path, document.identity)
+        if is_renamed and identity and document.identity:
             self._names[resource_key(document)] = path, identity
         else:
             self._names.pop(resource_key(document), None)
@@ -440,47 +446,51 @@ class _CommitTracer:
         """Compute the marks of a changed document."""
         if before and before.bare_text == after.bare_text:
             return marks
-        is_theirs = theirs is not None and theirs.after.bare_text == after.bare_text
-        if theirs and is_theirs and before is None and theirs.before is None:
-            return self._origin_index(ValueSource.UPSTREAM, theirs.update)
-        if (
-            theirs
-            and is_theirs
-            and before
-            and theirs.before
-            and theirs.before.bare_text == before.bare_text
-        ):
-            return _assign_single_origin(
-                before, marks, after, self._origin_index(ValueSource.UPSTREAM, theirs.update)
-            )
-        has_setters = MARK in after.part.text
-        has_one_origin = theirs is None and not has_setters
-        if has_one_origin:
-            number = self._origin_index(ValueSource.LOCAL)
-            return _assign_single_origin(before, marks, after, number) if before else number
-        pairs = (before, after, theirs.before if theirs else None, theirs.after if theirs else None)
+        if theirs and _is_unedited_copy(before, after, theirs):
+            return self._with_one_origin(before, marks, after, ValueSource.UPSTREAM, theirs.update)
+        if theirs is None and MARK not in after.part.text:  # no update and no setter wrote to it
+            return self._with_one_origin(before, marks, after, ValueSource.LOCAL)
+        return self._origin_of_each_value(before, marks, after, theirs)
+
+    def _with_one_origin(
+        self,
+        before: Resource | None,
+        marks: Marks,
+        after: Resource,
+        source: ValueSource,
+        update: _Update | None = None,
+    ) -> Marks:
+        number = self._origin_index(source, update)
+        if before is None:
+            return number
+        return _assign_single_origin(before, marks, after, number)
+
+    def _origin_of_each_value(
+        self, before: Resource | None, marks: Marks, after: Resource, theirs: _UpstreamChange | None
+    ) -> Marks:
+        update, upstream_before, upstream_after = theirs or (None, None, None)
+        documents = (before, after, upstream_before, upstream_after)
         try:
-            roots = [root_slot(each.part.document) if each else MISSING for each in pairs]
-        except DocumentError:
-            return self._origin_index(ValueSource.UPSTREAM if is_theirs else ValueSource.LOCAL)
-        if not isinstance(roots[1], Slot):
+            roots = [root_slot(one.part.document) if one else MISSING for one in documents]
+        except DocumentError:  # only its whole text can be compared
+            if upstream_after and upstream_after.bare_text == after.bare_text:
+                return self._origin_index(ValueSource.UPSTREAM)
+            return self._origin_index(ValueSource.LOCAL)
+        versions = ValueVersions(*roots)
+        if not isinstance(versions.after, Slot):  # it has only comments
             return self._origin_index(ValueSource.LOCAL)
         runs: Sequence[Setters] = ()
-        if has_setters:
-            runs = PackageSetters(self._package_sides, Policy(), is_root=True).enclosing_setters(
-                after.path
-            )
-        origin = partial(self._value_origin, theirs.update if theirs else None, runs)
-        found = updated_origins(
-            ValueVersions(*roots), marks, document_schema(after), origin, has_one_origin=False
-        )
-        if (
-            is_kptfile(after.path)
-            and isinstance(found, dict)
-            and self._update_of_owning_package(after.path)
-        ):
-            found["upstreamLock"] = self._origin_index(ValueSource.DERIVED)
-        return found
+        if MARK in after.part.text:
+            setters = PackageSetters(self._package_sides, Policy(), is_root=True)
+            runs = setters.enclosing_setters(after.path)
+        origin = partial(self._value_origin, update, runs)
+        schema = document_schema(after)
+        new_marks = updated_origins(versions, marks, schema, origin, has_one_origin=False)
+        # The update itself wrote the lock; it is neither upstream's nor a local edit.
+        is_updated_kptfile = is_kptfile(after.path) and self._update_of_owning_package(after.path)
+        if is_updated_kptfile and isinstance(new_marks, dict):
+            new_marks["upstreamLock"] = self._origin_index(ValueSource.DERIVED)
+        return new_marks
 
     def _value_origin(
         self, update: _Update | None, runs: Sequence[Setters], versions: ValueVersions
@@ -539,6 +549,15 @@ def document_schema(document: Resource) -> Schema:
     return _SCHEMAS.for_resource(*(key_text(fields.get(key, "")) for key in ("apiVersion", "kind")))
 
 
+def _is_unedited_copy(before: Resource | None, after: Resource, theirs: _UpstreamChange) -> bool:
+    """Return whether a document equals upstream's both before and after an update."""
+    if theirs.after.bare_text != after.bare_text:
+        return False
+    if before is None or theirs.before is None:
+        return before is None and theirs.before is None
+    return theirs.before.bare_text == before.bare_text
+
+
 def _assign_single_origin(before: Resource, marks: Marks, after: Resource, number: int) -> Marks:
     """Update the marks of a document whose changes share one origin."""
     try:
@@ -550,6 +569,12 @@ def _assign_single_origin(before: Resource, marks: Marks, after: Resource, numbe
     return updated_origins(
         versions, marks, document_schema(after), lambda _: number, has_one_origin=True
     )
+
+
+def _documents_in(tree: Tree, paths: Iterable[str]) -> list[Resource]:
+    files = Files(tree, Stats())
+    split = filter(_is_split_into_documents, paths)
+    return [document for path in split for document in file_documents(files, path)]
 
 
 def _split_lines(content: bytes) -> list[str]:
@@ -578,12 +603,14 @@ def _make_origin(step: CommitStep, source: ValueSource, lock: LockSection | None
     commit = step.commit
     if not commit.commit and source is not ValueSource.UPSTREAM:
         return Origin(ValueSource.UNCOMMITTED)
-    if source is ValueSource.LOCAL and (
-        _RENDERED.search(f"{commit.subject}\n{commit.body}") or function_names(commit.body)
-    ):
+    if source is ValueSource.LOCAL and _was_written_by_functions(commit.subject, commit.body):
         source = ValueSource.DERIVED
     fetched = (lock.ref, lock.commit) if lock else ("", "")
     return Origin(source, *commit[:5], *fetched, step.is_oldest)
+
+
+def _was_written_by_functions(subject: str, body: str) -> bool:
+    return bool(_RENDERED.search(f"{subject}\n{body}") or function_names(body))
 
 
 def _is_split_into_documents(path: str) -> bool:

@@ -1,6 +1,27 @@
 """Heuristic: list what a reviewer should read in the sections of a step.
 
 Each item also keeps a strict patch from merging itself, since nobody reads such a pull request.
+
+    >>> from pkgupdate.releases.notes_sections import split_sections
+    >>> from pkgupdate.releases.notes_step import notes_step
+    >>> def items(*lines):
+    ...     step = notes_step("v1.0.0", "v1.1.0")
+    ...     for item in items_in([*split_sections("\\n".join(lines), step, Relation.IN_STEP)]):
+    ...         print(item.cause.name, item.summary)
+
+Below a heading that announces breaking changes, each entry or each subheading is an item:
+
+    >>> items("## Breaking changes", "- The port is now 81.", "- TLS is required.")
+    BREAKING_SECTION The port is now 81.
+    BREAKING_SECTION TLS is required.
+    >>> items("## Breaking changes", "### New port", "It is now 81.", "", "Adapt your Service.")
+    BREAKING_SECTION New port: It is now 81.
+
+Elsewhere an entry needs a mark, or one of the phrases in `profiles/release_notes.toml`:
+
+    >>> items("## Changes", "- Add a dark theme", "- BREAKING: no HTTP", "- Drop k8s 1.23 support")
+    MARK BREAKING: no HTTP
+    KUBERNETES_VERSION Drop k8s 1.23 support
 """
 
 from __future__ import annotations
@@ -87,17 +108,22 @@ def _topic_item(topic: Heading, sections: Sequence[Section]) -> Iterator[Item]:
         return
     if _is_component(topic, entries):
         for entry in entries:
-            summary = f"{topic.text.rstrip('.:')}: {_prose(entry)}"
+            summary = _with_heading(topic, _prose(entry))
             yield Item(
                 Cause(topic.urgency), summary, entry.markdown, topic.version, sections[0].titles
             )
         return
-    start = _prose(entries[0])
-    listed = takewhile(lambda entry: entry.is_list_item, entries[1:]) if start[-1:] == ":" else ()
-    opening = " ".join([start, *map(_prose, listed)])
-    summary = f"{topic.text.rstrip('.:')}: {opening}" if opening else topic.text
+    opening = _prose(entries[0])
+    if opening.endswith(":"):  # it introduces a list
+        listed = takewhile(lambda entry: entry.is_list_item, entries[1:])
+        opening = " ".join([opening, *map(_prose, listed)])
+    summary = _with_heading(topic, opening) if opening else topic.text
     details = "\n".join([topic.text, *(entry.markdown for entry in entries)])
     yield Item(Cause(topic.urgency), summary, details, topic.version, sections[0].titles)
+
+
+def _with_heading(heading: Heading, text: str) -> str:
+    return f"{heading.text.rstrip('.:')}: {text}"
 
 
 def _is_component(topic: Heading, entries: Sequence[Entry]) -> bool:
@@ -111,17 +137,20 @@ def _entry_items(section: Section) -> Iterator[Item]:
     for entry, following in zip_longest(entries, entries[1:]):
         summary, marked = _prose(entry), _marked_paragraphs(entry)
         is_in_marked_list = is_in_marked_list and entry.is_list_item
-        if not entry.is_list_item and entry.markdown.endswith(":") and following:
+        is_introduction = not entry.is_list_item and entry.markdown.endswith(":")
+        if is_introduction and following:
+            # After "BREAKING:", each entry of the list is an item, and that line is none.
             is_in_marked_list = bool(marked)
             if following.is_list_item or not marked:
                 continue
         if heading.urgency is not Urgency.NONE:
             cause, summary = Cause(heading.urgency), summary or heading.text
         elif marked or is_in_marked_list:
-            # A list may be nested below the name of a component.
-            is_start = not marked or marked[0] == entry.paragraphs[0]
             cause = Cause.MARK
-            summary = summary if is_start else " ".join([entry.paragraphs[0], *marked])
+            # The marked entry may be nested below the name of a component, among other entries.
+            is_nested = marked and marked[0] != entry.paragraphs[0]
+            if is_nested:
+                summary = " ".join([entry.paragraphs[0], *marked])
         else:
             continue
         yield Item(cause, summary, entry.markdown, heading.version, section.titles)
@@ -155,25 +184,47 @@ def _unmarked_items(sections: Sequence[Section]) -> Iterator[Item]:
         heading, titles = section.heading, section.titles
         if any(says("developers_heading", title) for title in titles):
             continue
-        is_plain = heading.urgency is Urgency.NONE
         entries = _with_content(section)
-        is_removal = is_plain and any(says("removal_heading", title) for title in titles[-2:])
-        if is_removal and entries and not says("removal_heading", heading.text):
-            summary = f"{heading.text.rstrip('.:')}: {_prose(entries[0])}"
+        implied = _cause_of_heading(section)
+        # Below "Removed", a subheading names one removal, and its entries only explain that.
+        is_one_removal = implied is Cause.REMOVAL and not says("removal_heading", heading.text)
+        if is_one_removal and entries:
+            summary = _with_heading(heading, _prose(entries[0]))
             yield Item(Cause.REMOVAL, summary, entries[0].markdown, heading.version, titles)
             continue
-        of_heading = Cause.NEW_DEFAULT if says("behavior_heading", heading.text) else None
-        of_heading = Cause.REMOVAL if is_removal else of_heading
         for entry in entries:
-            for number, paragraph in enumerate(entry.paragraphs):
-                cause = _unmarked_cause(paragraph, None if number else of_heading)
-                # Only the start of a breaking item is quoted, and a requirement may follow it.
-                if cause is not None and (is_plain or cause in REQUIREMENTS):
-                    needs_heading = is_removal and not _unmarked_cause(paragraph, None)
-                    summary = f"{heading.text}: {paragraph}" if needs_heading else paragraph
-                    if cause in REQUIREMENTS:
-                        summary = _from_requirement(summary)
-                    yield Item(cause, summary, entry.markdown, heading.version, titles)
+            for cause, summary in _unmarked_paragraphs(entry, heading, implied):
+                yield Item(cause, summary, entry.markdown, heading.version, titles)
+
+
+def _cause_of_heading(section: Section) -> Cause | None:
+    """Return what a heading such as "Removed" or "Behavior changes" implies for its entries."""
+    is_plain = section.heading.urgency is Urgency.NONE
+    if is_plain and any(says("removal_heading", title) for title in section.titles[-2:]):
+        return Cause.REMOVAL
+    if says("behavior_heading", section.heading.text):
+        return Cause.NEW_DEFAULT
+    return None
+
+
+def _unmarked_paragraphs(
+    entry: Entry, heading: Heading, implied: Cause | None
+) -> Iterator[tuple[Cause, str]]:
+    for number, paragraph in enumerate(entry.paragraphs):
+        # A heading counts once for each entry.
+        cause = _unmarked_cause(paragraph, implied if number == 0 else None)
+        if cause is None:
+            continue
+        # A breaking entry is an item already. But only its start is quoted, and a requirement
+        # may follow that.
+        if heading.urgency is not Urgency.NONE and cause not in REQUIREMENTS:
+            continue
+        summary = paragraph
+        if implied is Cause.REMOVAL and not _unmarked_cause(paragraph, None):
+            summary = f"{heading.text}: {paragraph}"  # alone, it may be only the name of a flag
+        if cause in REQUIREMENTS:
+            summary = _from_requirement(summary)
+        yield cause, summary
 
 
 def states_requirement(text: str) -> bool:
@@ -218,7 +269,7 @@ def _late_guide_sections(sections: Sequence[Section]) -> Iterator[Item]:
             heading.urgency is Urgency.NONE and 0 < heading.title.level < EMPHASIS_LEVEL
         )
         if is_late and is_plain_heading and entries:
-            summary = f"{heading.text.rstrip('.:')}: {_prose(entries[0])}"
+            summary = _with_heading(heading, _prose(entries[0]))
             details = "\n\n".join(entry.markdown for entry in entries)
             yield Item(Cause.ADVICE_SECTION, summary, details, heading.version, section.titles)
 

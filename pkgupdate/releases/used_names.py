@@ -1,4 +1,23 @@
-"""Heuristic: find a flag, variable, field or kind that a breaking change names and a copy uses."""
+"""Heuristic: find a flag, variable, field or kind that a breaking change names and a copy uses.
+
+The copy starts its container with `--mode=disk`, before and after the update:
+
+    >>> def used(item):
+    ...     uses = find_uses(names_in(item), [("web.yaml", b"kind: Pod\\nargs: [--mode=disk]")])
+    ...     use = concerned_use(item, uses, uses)
+    ...     print(use and f"{use.name}={use.value} in {use.file}")
+    >>> used("The flag `--mode` was removed.")
+    --mode=disk in web.yaml
+
+These items do not concern it: they are about another value, a default, and another flag.
+
+    >>> used("`--mode=tape` no longer works.")
+    None
+    >>> used("The default of `--mode` is now tape.")
+    None
+    >>> used("`--kind` was removed in favor of `--mode`.")
+    None
+"""
 
 from __future__ import annotations
 
@@ -52,8 +71,8 @@ def names_in(text: str) -> list[str]:
     """List the words of a text that look like identifiers, flags first."""
     plain = without_links(text)
     words = [*_FLAG.findall(plain), *_QUOTED.findall(plain), *_UNQUOTED.findall(plain)]
-    telling = (word for word in words if _DISTINCTIVE.search(word) and word not in _IN_EVERY_COPY)
-    return list(dict.fromkeys(telling))
+    names = (word for word in words if _DISTINCTIVE.search(word) and word not in _IN_EVERY_COPY)
+    return list(dict.fromkeys(names))
 
 
 def find_uses(names: Collection[str], files: Iterable[tuple[str, bytes]]) -> Uses:
@@ -62,8 +81,10 @@ def find_uses(names: Collection[str], files: Iterable[tuple[str, bytes]]) -> Use
     for path, content in files:
         text = decode(content) or ""
         mentioned = {name for name in names if _last_key(name) in text}
+        if not mentioned:  # spares the parse
+            continue
         with suppress(PkgUpdateError):
-            for part in Stream(text).parts if mentioned else ():
+            for part in Stream(text).parts:
                 wanted = {name for name in mentioned if _last_key(name) in part.text}
                 if wanted and not _CRD.search(part.text):
                     for use in _uses_in_part(part, wanted, path):
@@ -96,7 +117,8 @@ def concerned_use(text: str, before: Uses, after: Uses) -> Use | None:
                 return None  # that was the item's subject; further names are steps of the remedy
         given = _given_values(mentions)
         for use in uses:
-            if not given or not use.value or use.value.lower() in given:
+            has_other_value = given and use.value and use.value.lower() not in given
+            if not has_other_value:
                 return use
     return None
 
@@ -120,7 +142,9 @@ def _is_about_default(mention: re.Match[str]) -> bool:
 def _given_values(mentions: Sequence[re.Match[str]]) -> set[str]:
     """Return the values that an item is limited to; none if it also has the bare name."""
     values = [_GIVEN_VALUE.match(mention.string[mention.end() :]) for mention in mentions]
-    return {(value[1] or value[2]).lower() for value in values if value} if all(values) else set()
+    if not all(values):
+        return set()
+    return {(value[1] or value[2]).lower() for value in values if value}
 
 
 def _uses_in_part(part: Part, names: Collection[str], file: str) -> Iterator[Use]:
@@ -151,9 +175,10 @@ def _uses_in(data: Any, names: Collection[str], file: str) -> Iterator[Use]:
 
 
 def _config_files(data: Any) -> list[str]:
-    is_config_map = isinstance(data, dict) and data.get("kind") == "ConfigMap"
-    files = data.get("data") if is_config_map else None
-    return list(map(str, files.values())) if isinstance(files, dict) else []
+    match data:
+        case {"kind": "ConfigMap", "data": dict(files)}:
+            return list(map(str, files.values()))
+    return []
 
 
 def _last_key(name: str) -> str:
@@ -172,7 +197,8 @@ def _settings(data: Any, keys: tuple[str, ...] = ()) -> Iterator[tuple[str, str]
     elif isinstance(data, list):
         for item, following in zip(data, [*data[1:], None], strict=False):
             value = _scalar_text(following)
-            if isinstance(item, str) and _FLAG.fullmatch(item) and not value.startswith("-"):
+            is_bare_flag = isinstance(item, str) and _FLAG.fullmatch(item)
+            if is_bare_flag and not value.startswith("-"):  # as in `[--mode, disk]`
                 yield item, value
             else:
                 yield from _settings(item, keys)

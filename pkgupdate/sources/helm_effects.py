@@ -1,4 +1,13 @@
-"""Find out by trial renders which of the user's values and which APIs affect a chart's output."""
+"""Find out by trial renders which of the user's values and which APIs affect a chart's output.
+
+Helm silently ignores a value that a new chart no longer reads. The team sets `ingress.hosts`:
+
+    the chart                                                 result
+    has a template that mentions it, or the same default      nothing, without a trial
+    renders differently, or fails, if it is changed           nothing
+    renders the same if it is changed, and if it is emptied   it is reported as unused
+    the same, and has the new key `ingress.hostname`          the report suggests that key
+"""
 
 from __future__ import annotations
 
@@ -37,7 +46,8 @@ class TrialRenders:
             lines = Counter(self._render(values, apis).split(b"\n"))
         except UpstreamError:
             return False
-        return self._stable <= lines and (lines - self._stable).total() <= self._random
+        has_all_stable_lines = self._stable <= lines
+        return has_all_stable_lines and (lines - self._stable).total() <= self._random
 
     def items_without_effect(
         self, items: Sequence[_Item], test: Callable[[Sequence[_Item]], bool]
@@ -47,13 +57,11 @@ class TrialRenders:
             return []
         if test(items):
             return list(items)
+        if len(items) == 1:
+            return []
         half = len(items) // 2
-        return (
-            self.items_without_effect(items[:half], test)
-            + self.items_without_effect(items[half:], test)
-            if half
-            else []
-        )
+        in_first_half = self.items_without_effect(items[:half], test)
+        return in_first_half + self.items_without_effect(items[half:], test)
 
 
 def values_with_source_file(files: Mapping[str, bytes]) -> dict[Keys, tuple[str, Any]]:
@@ -86,6 +94,7 @@ def unused_values(
             for change in (_altered_value, _empty_value)
         )
 
+    # A key without a default is more likely unused, so those get the limited trials first.
     for is_known in (False, True):
         group = [keys for keys in suspects if (keys in chart.default_values) == is_known]
         for keys in trials.items_without_effect(group, has_no_effect):
@@ -136,14 +145,12 @@ def _renamed_key(old: Keys, chart: Chart) -> Keys:
         is_extended = gone.lower().removesuffix("s") in added.lower()
         return is_extended or not added or name_similarity(gone, added) >= MIN_SUCCESSOR_SCORE
 
-    # `hosts` more likely became `hostname` than `extraHosts`.
-    return max(
-        similar
-        if [k[-1] for k in similar] == [old[-1]]
-        else filter(are_key_paths_similar, similar),
-        key=lambda k: (
-            k[:-1] == old[:-1] and k[-1].lower().startswith(stem),
-            name_similarity(".".join(k), ".".join(old)),
-        ),
-        default=(),
-    )
+    def likelihood(keys: Keys) -> tuple[bool, float]:
+        """`hosts` more likely became `hostname` than `extraHosts`."""
+        is_extended_in_place = keys[:-1] == old[:-1] and keys[-1].lower().startswith(stem)
+        return is_extended_in_place, name_similarity(".".join(keys), ".".join(old))
+
+    is_only_namesake = len(similar) == 1 and similar[0][-1] == old[-1]
+    if is_only_namesake:  # the value moved, however far
+        return similar[0]
+    return max(filter(are_key_paths_similar, similar), key=likelihood, default=())

@@ -1,4 +1,24 @@
-"""Isolate the generated parts of a string, and find the same parts in its previous version."""
+"""Isolate the generated parts of a string, and find the same parts in its previous version.
+
+What differs between two renders of one chart is generated:
+
+    >>> text, second_render = "user=app password=x7k2p port=81", "user=app password=9qw4z port=81"
+    >>> spans = list(find_generated_spans(text, second_render))
+    >>> [text[span.start : span.end] for span in spans]
+    ['x7k2p']
+
+The words before such a part find it in the previous version, although the rest has changed:
+
+    >>> def previous_parts(previous):
+    ...     return [part for _, part in previous_generated_parts(text, spans, previous)]
+    >>> previous_parts("password=old55 user=app port=80")
+    ['old55']
+
+If it is absent there, or could be in two places, nothing is found:
+
+    >>> previous_parts("user=app token=old55")
+    ['']
+"""
 
 from __future__ import annotations
 
@@ -32,7 +52,7 @@ class RandomSpan(NamedTuple):
 
 def find_generated_spans(text: str, other: str, offset: int = 0) -> Iterator[RandomSpan]:
     """Yield the parts in which a string differs from a second render."""
-    if _punctuation(text) == _punctuation(other):
+    if _punctuation(text) == _punctuation(other):  # so the words correspond one to one
         for word, twin in zip(WORD.finditer(text), WORD.findall(other), strict=True):
             if word[0] == twin:
                 continue
@@ -132,20 +152,27 @@ def previous_generated_parts(
     for span in spans:
         slot = sum(match.end() <= span.start for match in new.matches)
         old_slot = _find_matching_word_position(new, slot, old)
-        part = ""
-        if old_slot is not None and not span.is_word:
+        if old_slot is None:
+            parts.append((span, ""))
+        elif span.is_word:
+            parts.append(_previous_word(span, new, slot, old.words[old_slot : old_slot + 1]))
+        else:
             head = text[new.slot_start_offset(slot) : span.start]
-            part = _rest_of_line(text, span, head, old, old_slot)
-        elif old_slot is not None and old_slot < len(old.words):
-            word, old_word = new.matches[slot], old.words[old_slot]
-            head, tail = text[word.start() : span.start], text[span.end : word.end()]
-            part = _generated_part(old_word, head, span.end - span.start, tail)
-            new.words[slot] = old_word  # context for the next part
-            if not part:
-                parts.append((RandomSpan(*word.span(), True), old_word))
-                continue
-        parts.append((span, part))
+            parts.append((span, _rest_of_line(text, span, head, old, old_slot)))
     return parts
+
+
+def _previous_word(
+    span: RandomSpan, new: _Words, slot: int, old_words: Sequence[str]
+) -> tuple[RandomSpan, str]:
+    if not old_words:  # the previous string ends at this place
+        return span, ""
+    word, old_word = new.matches[slot], old_words[0]
+    new.words[slot] = old_word  # context for the next part
+    head, tail = new.text[word.start() : span.start], new.text[span.end : word.end()]
+    if part := _generated_part(old_word, head, span.end - span.start, tail):
+        return span, part
+    return RandomSpan(*word.span(), True), old_word
 
 
 def _find_matching_word_position(new: _Words, slot: int, old: _Words) -> int | None:
@@ -180,10 +207,10 @@ def _find_matching_word_position(new: _Words, slot: int, old: _Words) -> int | N
     return None
 
 
-def _generated_part(word: str, head: str, length: int, tail: str) -> str:
+def _generated_part(word: str, head: str, length: int, tail: str) -> str | None:
     """Cut a generated part out of a word such as `app-x7k2p`, whose fixed ends may have changed."""
-    if _ATOM.match(word) or PLACEHOLDER.fullmatch(word):
-        return ""
+    if _ATOM.match(word) or PLACEHOLDER.fullmatch(word):  # a certificate or hash has no parts
+        return None
     part = rf"({PLACEHOLDER.pattern}|[\w+/$-]{{{length}}})"
     start, end = re.escape(head), re.escape(tail)
     patterns = [f"{start}{part}[-/_].*"] if head else []
@@ -191,7 +218,7 @@ def _generated_part(word: str, head: str, length: int, tail: str) -> str:
     for pattern in patterns:
         if match := re.fullmatch(pattern, word):
             return match[1]
-    return ""
+    return None
 
 
 def _rest_of_line(text: str, span: RandomSpan, head: str, old: _Words, slot: int) -> str:

@@ -3,6 +3,25 @@
 The parts of a value that differ between two renders are generated. They get their previous
 content, and the rest of the value follows upstream. Replacement is also by value, so a new webhook
 receives the existing CA too.
+
+    >>> from pkgupdate.package.tree import FileKind, FileState
+    >>> def secret(url):
+    ...     text = f"apiVersion: v1\\nkind: Secret\\nmetadata: {{name: db}}\\nstringData:\\n  {url}"
+    ...     return {"db.yaml": FileState.whole(FileKind.FILE, text.encode())}
+    >>> def keep(previous, first, second):
+    ...     base = secret(previous)
+    ...     result = keep_generated_values(secret(first), secret(second), base, base)
+    ...     print(result.files["db.yaml"].content.decode().split("  ")[-1], result.kept, result.new)
+
+The password stays, and the port follows upstream:
+
+    >>> keep("url: app:old555@db:80", "url: app:x7k2pa@db:81", "url: app:9qw4zb@db:81")
+    url: app:old555@db:81 ['Secret db url'] []
+
+A value that the previous version lacks is taken from the first render:
+
+    >>> keep("user: app", "token: x7k2pa", "token: 9qw4zb")
+    token: x7k2pa [] ['Secret db token']
 """
 
 from __future__ import annotations
@@ -95,7 +114,7 @@ class _GeneratedValue:
     old: str = ""
     source: str = ""
     result: str = ""
-    problem: str = ""
+    problem: str | None = None
 
     @property
     def generated_words(self) -> list[str]:
@@ -118,22 +137,25 @@ class _GeneratedValue:
             self.text, other, before = decoded, decoded_other, decode_base64_text(previous)
         self.spans = list(find_generated_spans(self.text, other))
         if _has_same_words(self.text, other):
-            # Only the order varies, as in `keys .Values.map | join ","`.
-            self.spans = [RandomSpan(0, len(self.text))]
-            self.parts = [before if _has_same_words(self.text, before) else self.text]
+            self._keep_previous_order(before)
         elif has_fixed_text(self.text, self.spans):
             self._find_parts_between_fixed_text(other, before)
-        else:
+        else:  # all of it is generated
             if previous and not before:  # the previous value is not base64, so keep it as it is
                 self.text = self.scalar.text
             self.spans = [RandomSpan(0, len(self.text))]
             self.parts = [before or previous]
 
+    def _keep_previous_order(self, before: str) -> None:
+        """Only the order of the words varies, as in `keys .Values.map | join ","`."""
+        self.spans = [RandomSpan(0, len(self.text))]
+        self.parts = [before if _has_same_words(self.text, before) else self.text]
+
     def _find_parts_between_fixed_text(self, other: str, before: str) -> None:
         located = previous_generated_parts(self.text, self.spans, before)
         spans = [span for span, _ in located]
         self.parts = [part for _, part in located]
-        has_grown = spans != self.spans
+        has_grown = spans != self.spans  # a whole word is kept, with its fixed text
         if has_grown and not PLACEHOLDER.search(before):
             self.problem = _FROZEN
         self.spans = spans
@@ -157,7 +179,8 @@ class _GeneratedValue:
             if part == word:
                 has_unknown_part = True
         self.result = replace_spans(self.text, self.spans, parts)
-        if self.text != self.scalar.text:
+        was_decoded = self.text != self.scalar.text
+        if was_decoded:
             self.result = _encode_base64(self.result)
         if has_unknown_part and PLACEHOLDER.fullmatch(self.old):  # changed or removed locally
             self.result = self.old
@@ -211,8 +234,10 @@ def _stale_certificates(
     seen = set()  # an authority appears in the Secret and in each webhook
     for value, (local_text, _) in local_values.items():
         rendered = deciding_certificate(value.scalar.text)
-        kept = deciding_certificate(local_text) if rendered else None
-        if not rendered or not kept or kept in seen:
+        if not rendered:
+            continue
+        kept = deciding_certificate(local_text)
+        if not kept or kept in seen:
             continue
         seen.add(kept)
         problems = [kept.expiry_problem()]
@@ -236,6 +261,7 @@ def _find_kept_words(
         value.old, value.source = text, source
     kept_words: dict[str, str] = {}
     for value in generated:
+        # The base has only a digest of a secret that the team edited; the local file has its text.
         is_masked = PLACEHOLDER.fullmatch(value.old)
         value.find_previous_parts("" if is_masked else value.old)
         if is_masked and value in local_values and has_fixed_text(value.text, value.spans):
@@ -450,8 +476,10 @@ def _encode_base64(text: str) -> str:
 def _substitute_values(text: str, values: Mapping[str, str]) -> str:
     if text in values:
         return values[text]
-    if (plain := decode_base64_text(text)) and (kept := _substitute_values(plain, values)) != plain:
-        return _encode_base64(kept)
+    if plain := decode_base64_text(text):
+        kept = _substitute_values(plain, values)
+        if kept != plain:
+            return _encode_base64(kept)
     for new in sorted(values, key=len, reverse=True):
         if len(new) >= MIN_WORD:
             text = text.replace(new, values[new])
@@ -469,7 +497,8 @@ def _format_like_render(value: _GeneratedValue, text: str, spellings: Mapping[st
     if block and ends_alike and text == text.lstrip():
         header, indent = block.groups()
         return header + textwrap.indent(text.rstrip("\n"), indent, lambda line: line != "\n")
-    if value.scalar.style in ("", "'") and re.fullmatch(r"[A-Za-z][\w+/=.:@-]{5,}[\w+/=]", text):
+    needs_no_escapes = re.fullmatch(r"[A-Za-z][\w+/=.:@-]{5,}[\w+/=]", text)
+    if value.scalar.style in ("", "'") and needs_no_escapes:
         return f"{value.scalar.style}{text}{value.scalar.style}"
     quoted = json.dumps(text, ensure_ascii=False)
     return quoted if value.scalar.style == '"' else spellings.get(text, quoted)

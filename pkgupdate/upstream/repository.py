@@ -107,7 +107,7 @@ class Upstream(CommitGraph):
         from pkgupdate.upstream.tag_families import family_tag_of_commit
 
         with contextlib.suppress(UpstreamError):
-            return family_tag_of_commit(self, self._full_id(fetched.commit), directory)
+            return family_tag_of_commit(self, self._full_id(fetched.commit), directory) or ""
         return ""
 
     def _is_ancestor(self, commit: str, locked: str) -> bool:

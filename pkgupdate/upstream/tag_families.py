@@ -3,6 +3,20 @@
 ingress-nginx tags `controller-v1.9.4` and `helm-chart-4.8.3`. Its manifests are in `deploy/static`,
 and only their image, `controller:v1.9.4`, shows which of the two families releases them. For a
 well-known add-on, `profiles/upstreams.toml` names the family.
+
+    >>> def family_tag(image, *tags):
+    ...     refs = Refs({}, dict.fromkeys(tags, "a commit"), {})
+    ...     print(tag_named_by_images(refs, "/deploy", image_versions([b"image: " + image])))
+    >>> family_tag(b"controller:v1.9.4", "controller-v1.9.4", "helm-chart-4.8.3")
+    controller-v1.9.4
+
+A directory's *usual* family is the one named after it, such as `deploy/v1.0.0`, or else the plain
+tags. Those give way only if the project has abandoned them:
+
+    >>> family_tag(b"controller:v1.9.4", "controller-v1.9.4", "v0.30.0")
+    controller-v1.9.4
+    >>> family_tag(b"controller:v1.9.4", "controller-v1.9.4", "v2.0.0")
+    None
 """
 
 from __future__ import annotations
@@ -62,37 +76,48 @@ def image_versions(contents: Iterable[bytes]) -> set[str]:
     return numbers
 
 
-def tag_named_by_images(refs: Refs, directory: str, numbers: Set[str]) -> str:
+def tag_named_by_images(refs: Refs, directory: str, numbers: Set[str]) -> str | None:
     """Return a tag that an image names, if only another family than the directory's has it."""
     usual = package_versions(refs, directory, "")
-    if usual and (usual[0].family or any(version.number in numbers for version in usual)):
-        return ""
+    if _has_prefix(usual):  # a family that is named after the directory is always its own
+        return None
+    if any(version.number in numbers for version in usual):
+        return None
     named = [version for version in _prefixed_versions(refs) if version.number in numbers]
     if usual:  # plain tags give way only if the project has abandoned them
         named = [version for version in named if compare_versions(version, usual[-1]) > 0]
     return _tag_of_only_family(named)
 
 
-def family_tag_of_commit(upstream: _Repository, commit: str, directory: str) -> str:
-    """Return a tag of the family that releases a directory; empty for the directory's own family.
+def _has_prefix(family: Sequence[Version]) -> bool:
+    return bool(family and family[0].family)
 
+
+def family_tag_of_commit(upstream: _Repository, commit: str, directory: str) -> str | None:
+    """Return a tag of the family that releases a directory; None for its usual family.
+
+    The table of add-ons decides first, then the images, then the commit's history.
     Raises UpstreamError if the commit cannot be fetched.
     """
     refs = upstream.refs()
     usual, others = package_versions(refs, directory, ""), _prefixed_versions(refs)
-    if usual and usual[0].family:
-        return ""
+    if _has_prefix(usual):
+        return None
     known = _known_families(upstream.repo, directory) - {""}
     versions = filter(None, map(parse_version, refs.tags))
-    tag = _tag_of_only_family([version for version in versions if version.family in known])
-    if tag or not others:
+    if tag := _tag_of_only_family([version for version in versions if version.family in known]):
         return tag
+    if not others:  # spares the fetch
+        return None
     upstream.cache_commits([commit], directory)
     entries = upstream.tree(commit, directory).values()
     files = [e for e in entries if e.kind in ("file", "exec") and e.path.endswith(YAML_SUFFIXES)]
     numbers = image_versions(upstream.read_one(file.oid) for file in files[:_MAX_READ])
-    named = tag_named_by_images(refs, directory, numbers)
-    return named if named or usual else _only_family_in_history(upstream, commit, others)
+    if tag := tag_named_by_images(refs, directory, numbers):
+        return tag
+    if usual:  # history is weaker evidence than the plain tags
+        return None
+    return _only_family_in_history(upstream, commit, others)
 
 
 def tags_with_content(upstream: _Repository, commit: str, paths: Sequence[str]) -> list[str]:
@@ -102,20 +127,28 @@ def tags_with_content(upstream: _Repository, commit: str, paths: Sequence[str]) 
     """
     refs, path = upstream.refs(), paths[0]
     usual = package_versions(refs, path, "")
-    if usual and usual[0].family and upstream.content_id(refs.tags[usual[-1].tag], path):
-        return []
+    if _has_prefix(usual) and upstream.content_id(refs.tags[usual[-1].tag], path):
+        return []  # the path has its own family
     families = {version.family for version in filter(None, map(parse_version, refs.tags))}
     known = _known_families(upstream.repo, path)
     other_folders = _folder_names(upstream, commit) - set(path.split("/"))
-    content, tags = [upstream.content_id(commit, each) for each in paths], []
-    for family in sorted(families):
-        name = family[:-1].rpartition("/")[2].removesuffix("-blueprint")
-        is_plausible = mentions_chart(path) if mentions_chart(family) else not known
-        if family not in known and (name in other_folders or not is_plausible):
-            continue
+
+    def may_release_path(family: str) -> bool:
+        if family in known:
+            return True
+        if family[:-1].rpartition("/")[2].removesuffix("-blueprint") in other_folders:
+            return False
+        if mentions_chart(family):
+            return mentions_chart(path)
+        return not known
+
+    def content_at(commit: str) -> list[str]:
+        return [upstream.content_id(commit, path) for path in paths]
+
+    content, tags = content_at(commit), []
+    for family in filter(may_release_path, sorted(families)):
         for version in versions_with_tag_prefix(refs.tags, family):
-            released = [upstream.content_id(refs.tags[version.tag], each) for each in paths]
-            if released == content and not version.is_prerelease:
+            if not version.is_prerelease and content_at(refs.tags[version.tag]) == content:
                 tags.append(version.tag)
                 break
     return tags
@@ -131,32 +164,36 @@ def _folder_names(upstream: _Repository, commit: str) -> set[str]:
     return {folder.rpartition("/")[2] for folder in folders}
 
 
-def successor_tag(upstream: _Repository, tag: str, directory: str) -> str:
-    """Return the newest release of a family that took over after `tag`; empty if none did.
+def successor_tag(upstream: _Repository, tag: str, directory: str) -> str | None:
+    """Return the newest release of a family that took over after `tag`, if one did.
 
     The Kubernetes Dashboard went from `v2.7.0` to `kubernetes-dashboard-7.0.0`. A successor starts
     after the old family's last release, and with a higher number. Raises UpstreamError.
     """
     refs, last = upstream.refs(), parse_version(tag)
     if last is None or last.is_date or tag not in refs.tags:
-        return ""
-    own = [v for v in package_versions(refs, directory, tag) if not v.is_prerelease]
+        return None
+    if _releases_of_family(refs, directory, tag)[-1:] != [last]:  # its own family goes on
+        return None
     usual = package_versions(refs, directory, "")
     # In a catalog, each directory has its own family, and none continues another.
-    is_in_catalog = bool(last.family and usual and usual[0].family == last.family)
-    if own[-1:] != [last] or is_in_catalog:
-        return ""
+    if _has_prefix(usual) and usual[0].family == last.family:
+        return None
     others = (v for v in (*_prefixed_versions(refs), *usual) if v.family != last.family)
-    first_tags = {version.family: version.tag for version in others if not version.is_date}
-    for family, other_tag in sorted(first_tags.items()):
+    a_tag_by_family = {version.family: version.tag for version in others if not version.is_date}
+    for family, other_tag in sorted(a_tag_by_family.items()):
         if not _may_release(family, upstream.repo, directory):
             continue
-        releases = [v for v in package_versions(refs, directory, other_tag) if not v.is_prerelease]
+        releases = _releases_of_family(refs, directory, other_tag)
         if releases and compare_versions(releases[0], last) > 0:
             old, new = refs.tags[tag], refs.tags[releases[0].tag]
             if old != new and _is_later(upstream, new, old):
                 return releases[-1].tag
-    return ""
+    return None
+
+
+def _releases_of_family(refs: Refs, directory: str, tag: str) -> list[Version]:
+    return [v for v in package_versions(refs, directory, tag) if not v.is_prerelease]
 
 
 def _is_later(upstream: _Repository, commit: str, other: str) -> bool:
@@ -166,26 +203,26 @@ def _is_later(upstream: _Repository, commit: str, other: str) -> bool:
     return not is_older and upstream.newest_commit([other, commit]) == commit
 
 
-def later_tag_with_changes(upstream: _Repository, tag: str, directory: str) -> str:
+def later_tag_with_changes(upstream: _Repository, tag: str, directory: str) -> str | None:
     """Return a higher tag of another family that descends from `tag` and changes the directory.
 
     Nephio's catalog tagged each folder up to `FOLDER/v3.0.0`, and then only the whole repository.
-    The result is empty while the family of `tag` has a later release. Raises UpstreamError.
+    The result is None while the family of `tag` has a later release. Raises UpstreamError.
     """
     refs = upstream.refs()
     candidates = _higher_tags_covering(refs, tag, directory)[:_MAX_CANDIDATES]
     if not candidates:
-        return ""
+        return None
     locked = refs.tags[tag]
     upstream.fetch_trees([locked, *(refs.tags[candidate] for candidate in candidates)])
     locked_content = upstream.content_id(locked, directory)
     for candidate in candidates:
         commit = refs.tags[candidate]
         if upstream.content_id(commit, directory) == locked_content:
-            return ""  # a change in a lower tag has been reverted since
+            return None  # a change in a lower tag has been reverted since
         if upstream.descends_from(commit, locked):
             return candidate
-    return ""
+    return None
 
 
 def _higher_tags_covering(refs: Refs, tag: str, directory: str) -> list[str]:
@@ -236,14 +273,16 @@ def _known_families(repo: str, directory: str) -> set[str]:
     return {row.get("tags", "v").removesuffix("v") for row in rows}
 
 
-def _only_family_in_history(upstream: _Repository, commit: str, versions: Iterable[Version]) -> str:
+def _only_family_in_history(
+    upstream: _Repository, commit: str, versions: Iterable[Version]
+) -> str | None:
     upstream.cache_history([commit])
     ancestors, tags = set(upstream.run_query("rev-list", commit).split()), upstream.refs().tags
     earlier = [version for version in versions if tags[version.tag] in ancestors]
     # In a catalog, `db-v1.0.0` releases the folder `db`, and says nothing about the others.
     names = _folder_names(upstream, commit)
     if any(v.family[:-1].removesuffix("-blueprint") in names for v in earlier):
-        return ""
+        return None
     return _tag_of_only_family(earlier)
 
 
@@ -253,5 +292,7 @@ def _prefixed_versions(refs: Refs) -> list[Version]:
     return [v for v in versions if v.family and "/" not in v.family and not _CHART.search(v.family)]
 
 
-def _tag_of_only_family(versions: list[Version]) -> str:
-    return versions[0].tag if len({version.family for version in versions}) == 1 else ""
+def _tag_of_only_family(versions: list[Version]) -> str | None:
+    if len({version.family for version in versions}) != 1:
+        return None
+    return versions[0].tag

@@ -1,4 +1,12 @@
-"""The local side of an adoption: the copied files, and their comparison with a base."""
+"""The local side of an adoption: the copied files, and their comparison with a base.
+
+    the command              the copy                       the Kptfile
+    adopt shop …             the files in `shop`            `shop/Kptfile`, named `shop`
+    adopt shop/web.yaml …    that file, and its siblings    in `shop`, and lists those files
+
+Files that Git ignores, policies and the files of other packages are no part of a copy. A base that
+has less than 85% of the copy's lines is refused; `--original` then names it.
+"""
 
 from __future__ import annotations
 
@@ -119,26 +127,33 @@ class LocalCopy:
         self.tree, self.left_out = own_files(self.checkout)
         self.workspace = Workspace(self.tree)
         if KPTFILE not in self.workspace:
-            # The folder of a clone has any name, and pull requests show this one.
-            is_top_file = self.is_file and os.path.lexists(self.root / ".git")
-            name = path.stem if is_top_file or root else self.root.resolve().name
-            named = set_name(read_kptfile(NEW_KPTFILE), name)
+            named = set_name(read_kptfile(NEW_KPTFILE), self._new_name(has_own_address=bool(root)))
             self.workspace.set_file(KPTFILE, FileState.whole(FileKind.FILE, named))
         self.kptfile = read_kptfile(self.workspace.read(KPTFILE), str(kptfile_path))
         listed = self.kptfile.tracking.get("files") or self.kptfile.tracking.get("file")
         self.tracked = listed.split("\n") if listed else []
-        skipped = {KPTFILE, BASE_FILE, *POLICY_FILES, *files_of_neighbours(self.tree)}
-        names = [name for name in self.tree.entries if name not in skipped]
-        if path.is_file():
-            names = [name for name in names if name == path.name or name in siblings]
-        names = [name for name in names if name not in self.checkout.ignored_files] or names
-        self.contents = {name: self.tree.read(name) for name in names}
+        self.contents = {name: self.tree.read(name) for name in self._copied_names()}
         if not self.contents:
             raise PackageError(
                 "base-not-found",
                 f"{path} has no files to adopt",
                 hint=f"fetch a new copy with: {command('get', None, 'REPO.git/PATH@VERSION')}",
             )
+
+    def _new_name(self, *, has_own_address: bool) -> str:
+        # The folder of a clone has any name, and pull requests show this one.
+        is_top_file = self.is_file and os.path.lexists(self.root / ".git")
+        if is_top_file or has_own_address:
+            return self.path.stem
+        return self.root.resolve().name
+
+    def _copied_names(self) -> list[str]:
+        skipped = {KPTFILE, BASE_FILE, *POLICY_FILES, *files_of_neighbours(self.tree)}
+        names = [name for name in self.tree.entries if name not in skipped]
+        if self.is_file:
+            names = [name for name in names if name == self.path.name or name in self.siblings]
+        # If Git ignores all of them, the user still meant them.
+        return [name for name in names if name not in self.checkout.ignored_files] or names
 
     def planned_files(self, base: Tree) -> Tree:
         """Return the files that the package will own, once the workspace has its Kptfile."""
@@ -151,27 +166,34 @@ class LocalCopy:
 
     def tracking_annotations(self, files: Sequence[str]) -> dict[str, str]:
         """Return the annotations for the local layout. A kpt package keeps its policy file name."""
-        found = {"file": files[0], "files": "\n".join(files)} if files else {}
         if self.is_file and not files:
             raise UsageError(
                 "usage",
                 f"{self.path} is a file, but the upstream is a folder",
                 hint="name two files or two folders",
             )
+        annotations = {}
+        if files:
+            annotations = {"file": files[0], "files": "\n".join(files)}
         if rules := self.kptfile.tracking.get(CUSTOMIZED):  # the files follow them under any base
-            found[CUSTOMIZED] = rules
-        default = UNDEPLOYED_POLICY if KPTFILE not in self.tree.entries else ""
-        name = find_policy_file(self.tree.entries) or self.kptfile.tracking.get(
-            "policy-file", default
-        )
-        return found | ({"policy-file": name} if name == UNDEPLOYED_POLICY else {})
+            annotations[CUSTOMIZED] = rules
+        if self._has_undeployed_policy():
+            annotations["policy-file"] = UNDEPLOYED_POLICY
+        return annotations
+
+    def _has_undeployed_policy(self) -> bool:
+        """A plain folder may be applied whole, so its policy must not end in `.yaml`."""
+        if name := find_policy_file(self.tree.entries):
+            return name == UNDEPLOYED_POLICY
+        if "policy-file" in self.kptfile.tracking:
+            return self.kptfile.tracking["policy-file"] == UNDEPLOYED_POLICY
+        return KPTFILE not in self.tree.entries
 
     def last_commit_time(self) -> float:
         """Return the time of the copy's last commit; infinity if it has uncommitted changes."""
-        if (
-            not find_repository(self.root)
-            or self.checkout.git_status_codes.keys() & self.contents.keys()
-        ):
+        if not find_repository(self.root):
+            return math.inf
+        if self.checkout.git_status_codes.keys() & self.contents.keys():
             return math.inf
         path = f":(literal){self.path.name}" if self.is_file else "."
         time = Git(self.root).run("rev-list", "-1", "--timestamp", "HEAD", "--", path).text
@@ -194,33 +216,24 @@ class LocalCopy:
         customized = self._apply_recorded_rules(base, kptfile, files)
         local = self.planned_files(original)
         rules = self._new_rules(kptfile, original, local)
-        if self.remembers and rules:
+        stores_rules = self.remembers and rules
+        if stores_rules:  # what a stored rule explains is no local change
             original = customized_tree(original, rules)
-        found = diff_trees(original, local)
-        if self.remembers and rules:
+        local_changes = diff_trees(original, local)
+        if stores_rules:
             record_rules(self.workspace, "", applied_rules(kptfile).overridden_by(rules))
             store_rules(self.workspace, "", rules)
-        lock = kptfile.require_lock()
-        is_pinned = lock.ref in (lock.commit, candidates[0].tag) or parse_version(lock.ref)
         root = self._final_root(files)
         package = root if self.shares_folder else self.path
-        if kptfile.source_type == "generator":
-            update = command("update", package, "--from", "-", ref="LABEL")
-        elif kptfile.source_type == "url" and not release_repository(
-            source
-        ):  # it lists no versions
-            update = command("update", package, ref="VERSION")
-        else:
-            update = command("update", package, ref="latest" if is_pinned else None)
         return Adoption(
             root,
             source,
             candidates[0],
             list(candidates[1:]),
             files,
-            found,
+            local_changes,
             self.workspace.changes(),
-            update,
+            _update_command(package, kptfile, source, candidates[0]),
             notes=[f"{name} now follows the package's customize rules" for name in customized],
             rules=rules,
         )
@@ -273,6 +286,18 @@ class LocalCopy:
         """Infer the rules that the copy follows, except those that a policy has already."""
         declared = inherited_rules(policy.customize for policy in read_policy_files(self.root))
         return infer_rules(original, local, applied_rules(kptfile).overridden_by(declared))
+
+
+def _update_command(package: Path, kptfile: Kptfile, source: str, base: Candidate) -> str:
+    if kptfile.source_type == "generator":
+        return command("update", package, "--from", "-", ref="LABEL")
+    if kptfile.source_type == "url" and not release_repository(source):  # it lists no versions
+        return command("update", package, ref="VERSION")
+    lock = kptfile.require_lock()
+    is_pinned = lock.ref in (lock.commit, base.tag) or parse_version(lock.ref)
+    if is_pinned:
+        return command("update", package, ref="latest")
+    return command("update", package)  # it follows a branch
 
 
 def is_free_address(file: Path) -> bool:

@@ -1,4 +1,18 @@
-"""Report changes that the API server refuses, unless the object is created again."""
+"""Report changes that the API server refuses, unless the object is created again.
+
+`profiles/lifecycle.toml` lists the fields. A value that only spells out its default is no change.
+
+    the update changes                                               result
+    a Deployment's selector                                          a warning
+    a claim's storage from 2Gi to 1Gi                                a warning; it may only grow
+    a Job's image                                                    a warning
+    the same, but the Job is deleted within an hour of finishing     nothing
+    the same, but the Job is a hook, in a chart                      nothing
+    the same, with an annotation that makes Argo CD recreate it      nothing
+    the same, but this repository deploys it with Flux               a warning that says why
+
+`deployers.py` finds the tools that deploy a resource.
+"""
 
 from __future__ import annotations
 
@@ -56,7 +70,9 @@ class ImmutableFieldCheck(NamedTuple):
         from pkgupdate.package.checks.combinations import new_violations
 
         violations = new_violations(old, new)
-        return [_without_recreation(c, violations) for c in changes] if violations else changes
+        if not violations:
+            return changes
+        return [_without_recreation(change, violations) for change in changes]
 
     def _changes_that_need_recreation(self, old: Manifest, new: Manifest) -> list[Finding]:
         changes = list(self._immutable_changes(old, new))
@@ -70,9 +86,12 @@ class ImmutableFieldCheck(NamedTuple):
 
         deployers = self.deployers_of(new)
         failing = sorted({d.tool for d in deployers.known if not d.recreates(new)})
-        if not failing:
-            # An annotation shows which tool the team uses, even if we find none of its resources.
-            return [] if annotated or deployers.is_complete else changes
+        # An annotation shows which tool the team uses, even if we find none of its resources.
+        are_deployers_known = annotated or deployers.is_complete
+        if are_deployers_known and not failing:
+            return []
+        if not failing:  # a deployer that we did not find may fail
+            return changes
         if annotated:
             cause = f"{failing[0]} deploys it, and ignores the annotation for {min(annotated)}"
             changes = [change._replace(message=f"{change.message}; {cause}") for change in changes]
@@ -147,15 +166,17 @@ def _rule_applies(old: Manifest, new: Manifest, row: Row) -> bool:
     return held_before and all(evaluate_condition(new.data, c) for c in row.get("becomes", ()))
 
 
-def _describe_field_change(mode: str, before: Any, after: Any) -> str:
+def _describe_field_change(mode: str, before: Any, after: Any) -> str | None:
+    """Say why the server refuses a change. None stands for an absent or default value."""
     if mode == "grow_only":
         old, new = parse_quantity(before), parse_quantity(after)
-        shrinks = old and new and new < old
-        return "the update lowers this value, which can only grow" if shrinks else ""
+        if old and new and new < old:
+            return "the update lowers this value, which can only grow"
+        return None
     is_allowed_removal = after is None and mode != "fields"
     is_allowed_addition = before is None and mode == "settable"
     if before == after or is_allowed_removal or is_allowed_addition:
-        return ""
+        return None
     return "the update changes this immutable field"
 
 
@@ -172,8 +193,9 @@ def _fold_string_data(manifest: Manifest) -> Any:
 def _remove_defaults(value: Any, path: Path, row: Row) -> Any:
     """Remove defaults, empty values and the row's exceptions; None if nothing remains."""
     key = path[-1] if path else ""
-    if "table" in row or key in profiles.names("lifecycle", "user_keys"):
-        return None if value == {} else value  # the defaults of a user's CRD are unknown
+    is_from_policy = "table" in row  # the defaults of a user's CRD are unknown
+    if is_from_policy or key in profiles.names("lifecycle", "user_keys"):
+        return None if value == {} else value
     if key in profiles.names("lifecycle", "significant_when_empty"):
         return value
     default = profiles.rows("lifecycle", "defaults")[0]["values"].get(key)

@@ -2,6 +2,16 @@
 
 One side replaced a resource, by one of another kind or by several, while the other side edited it.
 The collision is reported at the old resource; these warnings are at the new ones.
+
+The team raised the memory of the Deployment `db`. Upstream deletes it, and adds:
+
+    a StatefulSet `db`                                         a warning
+    a Deployment `store`, 60% of whose strings `db` had        a warning
+    a Deployment `db-primary`, 25% of whose strings `db` had   a warning, as the names are related
+    a Job `backup` with the same strings                       nothing: another kind and name
+
+A successor that is found by its strings needs at least three of them. A container that upstream
+replaces with one of the same image gets a warning too.
 """
 
 from __future__ import annotations
@@ -46,8 +56,8 @@ def superseded_resources(ctx: CheckContext) -> Iterator[Finding]:
     added = cache(partial(new_resources, ctx))
     conflicts = list(_delete_edit_conflicts(ctx))
     for old, edited, decision in conflicts:
-        is_local = decision.rule is Rule.EDIT_DELETE
-        if len(added(is_local)) * len(conflicts) > MAX_PAIRS:
+        is_local = decision.rule is Rule.EDIT_DELETE  # the team replaced it, not upstream
+        if len(added(is_local)) * len(conflicts) > MAX_PAIRS:  # comparing them would take too long
             continue
         candidates = [
             new
@@ -57,6 +67,7 @@ def superseded_resources(ctx: CheckContext) -> Iterator[Finding]:
         ]
         for new in _find_successors(old, decision, candidates):
             warning = _replacement_warning(new, decision, _name_edits(old, edited, decision))
+            # Whoever repeats upstream's new selector in a running workload cannot apply it.
             if is_local and _selector(old) != _selector(edited):
                 warning = warning._replace(hint=f"{warning.hint} {_KEEP_SELECTOR}")
             yield warning
@@ -120,25 +131,30 @@ def _has_containers(features: Set[Feature]) -> bool:
     return any("containers" in path for path, _ in features)
 
 
-def _replacement_warning(new: Resource, decision: Decision, edits: str) -> Finding:
-    is_local = decision.rule is Rule.EDIT_DELETE
-    part = f" {format_path(decision.path)}" if decision.path else ""
-    whose = "upstream's" if is_local else "local"
+def _replacement_warning(new: Resource, decision: Decision, edits: str | None) -> Finding:
+    whose, whose_in_brief = "local", "your edits"
+    if decision.rule is Rule.EDIT_DELETE:
+        whose, whose_in_brief = "upstream's", "upstream's changes"
+    part, related = "", decision.resource
+    if decision.path:  # the new resource took over only a part, so it is no rename
+        part, related = f" {format_path(decision.path)}", ""
     message = f"may replace {decision.resource}{part}, but lacks {whose} changes to it"
-    message += edits and f" ({edits})"
+    if edits:
+        message += f" ({edits})"
     old = parse_resource_id(decision.resource)
-    whose = "upstream's changes" if is_local else "your edits"
-    brief = f"may replace {old.kind} `{old.name}`{part}, but lacks {whose} to {edits or 'it'}"
+    replaced = f"{old.kind} `{old.name}`{part}"
+    brief = f"may replace {replaced}, but lacks {whose_in_brief} to {edits or 'it'}"
     hint = "If it does, repeat them here."
-    both = ""
-    if decision.result is not MISSING:
+    is_old_one_kept = decision.result is not MISSING
+    if is_old_one_kept:
         both = "; the old one is kept, so both will be deployed"
+        message, brief = message + both, brief + both
         hint = "If it does, repeat them here and delete the old one."
-    place, related = Place(new.path, str(new.identity)), "" if part else decision.resource
-    return Finding(place, message + both, hint=hint, brief=brief + both, related=related)
+    place = Place(new.path, str(new.identity))
+    return Finding(place, message, hint=hint, brief=brief, related=related)
 
 
-def _name_edits(old: Resource, edited: Resource, decision: Decision) -> str:
+def _name_edits(old: Resource, edited: Resource, decision: Decision) -> str | None:
     """Name the edited fields, and upstream's values, which appear nowhere in the diff."""
     from pkgupdate.package.checks.edit_names import name_edits
 
@@ -147,7 +163,7 @@ def _name_edits(old: Resource, edited: Resource, decision: Decision) -> str:
     try:
         before, after = (without_fetch_metadata(r.part.document.data) for r in (old, edited))
     except DocumentError:
-        return ""
+        return None
     if decision.rule is not Rule.EDIT_DELETE:
         return name_edits(before, after)
     key = document_identity(old.part)

@@ -1,4 +1,16 @@
-"""Tell the user when a policy does not do what it says. Every kind of merge calls this."""
+"""Warn when a policy does not do what it says. Every kind of merge calls this.
+
+Only a file with the right name is read as a policy, so one with a similar name gets a note:
+
+    >>> from pkgupdate.package.tree import MemoryTree
+    >>> policy = b"apiVersion: pkgupdate.dev/v1alpha1\\nkind: UpdatePolicy\\n"
+    >>> names = "pkgupdate.yaml", ".pkgupdate.yaml", "pkgupdate.yaml.bak", "rules.yaml"
+    >>> print(*_misnamed_policies_in_package(MemoryTree(dict.fromkeys(names, policy))))
+    .pkgupdate.yaml is an UpdatePolicy, but it has no effect: rename it to pkgupdate.yaml
+
+A backup is not meant to have an effect, and `rules.yaml` is not opened. `unused_protections.py`
+and `list_protections.py` find the protections that match nothing.
+"""
 
 from __future__ import annotations
 
@@ -98,7 +110,8 @@ def _misnamed_hidden_policies(folder: Path) -> Iterator[str]:
 
 def _misnamed_policies_in_package(tree: Tree) -> Iterator[str]:
     for name in tree.entries:
-        if "/" in name or not _is_likely_policy(name) or not tree.entries[name].kind.is_file:
+        is_at_top = "/" not in name  # a policy in a subfolder is a subpackage's
+        if not (is_at_top and _is_likely_policy(name) and tree.entries[name].kind.is_file):
             continue
         with suppress(OSError, PkgUpdateError):  # the merge reports such a file if it needs it
             if _is_policy(tree.read(name)):

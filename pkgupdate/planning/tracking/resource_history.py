@@ -36,13 +36,13 @@ class Trace(NamedTuple):
     """Where a resource came from.
 
     files: those that it has been in, the present one first.
-    doubt: why its origin is unknown; empty if it is known.
+    uncertainty: why its origin is unknown, if it is.
     is_addition: it was never in the package's files, but joined resources that came from there.
     """
 
     files: tuple[str, ...]
     is_from_package: bool = False
-    doubt: str = ""
+    uncertainty: str | None = None
     is_addition: bool = False
 
 
@@ -67,11 +67,11 @@ class ResourceHistory:
         """Find out whether a resource of the present files came from one that `owner` owns."""
         try:
             trace = self._trace(resource, NOW, owner)
-            if trace.doubt == SHALLOW and self._repository.deepen():
+            if trace.uncertainty == SHALLOW and self._repository.deepen():
                 self._trace.cache_clear()
                 trace = self._trace(resource, NOW, owner)
         except (PkgUpdateError, OSError):
-            return Trace((resource.file,), doubt="Git cannot read the history")
+            return Trace((resource.file,), uncertainty="Git cannot read the history")
         return trace
 
     def former_definitions(self, paths: Sequence[str]) -> Iterator[tuple[str, Definition]]:
@@ -99,7 +99,9 @@ class ResourceHistory:
         if self._kptfile(revision.id, owner) is None:  # there was no package to move it out of
             return Trace(here)
         if not revision.parents:
-            return Trace(here, doubt=SHALLOW if self._repository.is_cut_off(revision) else "")
+            return Trace(
+                here, uncertainty=SHALLOW if self._repository.is_cut_off(revision) else None
+            )
         former_owner = self._before_move(owner, revision)
         sources = self._sources(resource, revision, former_owner, owner)
         if not sources:
@@ -107,7 +109,7 @@ class ResourceHistory:
         if all(former_owner.owns_path(source.file) for source in sources):
             return Trace(here, is_from_package=True)
         if len(sources) > 1:
-            return Trace(here, doubt=_SEVERAL_SOURCES)
+            return Trace(here, uncertainty=_SEVERAL_SOURCES)
         earlier = self._trace(sources[0], revision.parents[0], former_owner)
         return earlier._replace(files=(*here, *earlier.files))
 

@@ -36,7 +36,7 @@ _WHERE: Final = {
     Fate.MOVED: _MOVED,
     Fate.GIVEN_AWAY: _MOVED,
     Fate.SUBSTITUTE: "which you have in {place}, where no update reaches {it}",
-    Fate.UNKNOWN: "which you may have moved to {place}. Nothing is written there, because {doubt}",
+    Fate.UNKNOWN: "which you may have moved to {place}. Nothing is written there, because {why}",
 }
 _RESTORED: Final = "This strategy also restores {it} in {home}, so delete one of the two"
 _MOVE_BACK: Final = "Repeat the change there. For later updates, move {it} to {home}"
@@ -67,19 +67,19 @@ def unreached_resource_notes(
 ) -> Iterator[NamedNote]:
     """Yield a note for each folder outside the package that lacks some of upstream's changes."""
     unreached, removed = _find_unreached(tracked, policy)
-    groups: dict[tuple[str, Fate, str], list[tuple[Definition, str]]] = defaultdict(list)
+    groups: dict[tuple[str, Fate, str | None], list[tuple[Definition, str]]] = defaultdict(list)
     for old, places in unreached.items():
-        for other, fate, doubt in places:
-            groups[posixpath.dirname(other.file), fate, doubt].append((old, other.file))
+        for other, fate, uncertainty in places:
+            groups[posixpath.dirname(other.file), fate, uncertainty].append((old, other.file))
     owner = tracked.package.ownership
-    for (folder, fate, doubt), group in groups.items():
+    for (folder, fate, uncertainty), group in groups.items():
         olds = list(dict.fromkeys(old for old, _ in group))
         files = sorted({file for _, file in group})
         can_be_listed = (
             bool(owner.listed and owner.name_of(files[0])) and fate is not Fate.GIVEN_AWAY
         )
         remedy = _MOVE_BACK + _LIST_IT * can_be_listed + _IGNORE_IT * (fate is Fate.SUBSTITUTE)
-        if doubt == SHALLOW:
+        if uncertainty == SHALLOW:
             remedy = _FETCH
         if replaces_files and removed.isdisjoint(olds):
             remedy = _RESTORED
@@ -88,7 +88,7 @@ def unreached_resource_notes(
             place=_listed(files),
             home=_listed(sorted({owner.site.path(old.file) for old in olds})),
             it="it" if len(olds) == 1 else "them",
-            doubt=doubt,
+            why=uncertainty,
         )
         subject = posixpath.relpath(
             f"/{folder if files[1:] else files[0]}", f"/{owner.site.folder}"

@@ -2,6 +2,16 @@
 
 A team tracks Rook's `operator.yaml`, but not `common.yaml`. The new operator then lacks its RBAC.
 Copies are recognized by their resources, since a `crds.yaml` often joins files of another folder.
+
+Upstream changes a resource. An untracked file has one of the same kind and name:
+
+    that file                                          result
+    has 60% of its old lines, and lacks the change     a note names the file
+    the same, for a CRD, RBAC or a ServiceAccount      the note also asks for a review
+    already has the change                             nothing
+    has fewer of its lines, or is a kustomize patch    nothing: it is no copy
+
+A copy of a whole file is also named if upstream adds a resource to that file.
 """
 
 from __future__ import annotations
@@ -70,7 +80,8 @@ def untracked_copy_notes(
 
     def is_unchanged_sibling(name: str) -> bool:
         ids = {upstream.content_id(side.commit, join(side.path, name)) for side in (old, new)}
-        return len(ids) == 1 and "" not in ids
+        exists_in_both = all(ids)
+        return exists_in_both and len(ids) == 1
 
     with suppress(UpstreamError):  # such as offline: the update does not need these files
         untracked = [name for name in candidates if not is_unchanged_sibling(name)]
@@ -107,27 +118,34 @@ def notes_on_changed_files(
         for copy in copies:
             if _lacks_changes(copy, old.get(key, ()), new.get(key, ())):
                 outdated[copy.file].add(key)
+    # A copy of a whole file also lacks the resources that upstream adds to it.
     local_keys, old_keys, new_keys = map(_keys_by_file, (local, old, new))
     for file, keys in local_keys.items():
         if missing := _added_to_source(file, keys, old_keys, new_keys) - local.keys() - own:
             outdated[file] |= missing
-    prerequisites = {}
+    prerequisites: dict[str, list[str]] = {}
     for file, keys in outdated.items():
         # A file that mostly repeats the tracked resources is a variant for another cluster.
         is_variant = 2 * len(local_keys[file] & own) > len(local_keys[file])
-        prerequisites[file] = "" if is_variant else _name_prerequisites(keys - own)
+        prerequisites[file] = [] if is_variant else _name_prerequisites(keys - own)
     if prerequisites:
         yield _note(prerequisites, adopt)
 
 
-def _name_prerequisites(keys: Iterable[Key]) -> str:
+def _name_prerequisites(keys: Iterable[Key]) -> list[str]:
+    """Name what a new program may need in order to run."""
     kinds = {kind for kind, _ in keys}.intersection(profiles.names("verdict", "prerequisite"))
-    return ", ".join(sorted({"CRDs" if kind == CRD_KIND else "RBAC" for kind in kinds}))
+    return sorted({"CRDs" if kind == CRD_KIND else "RBAC" for kind in kinds})
 
 
-def _note(prerequisites: Mapping[str, str], adopt: Callable[[str], str]) -> NamedNote:
+def _note(prerequisites: Mapping[str, Sequence[str]], adopt: Callable[[str], str]) -> NamedNote:
+    def describe(file: str) -> str:
+        if prerequisites[file]:
+            return f"`./{file}` ({', '.join(prerequisites[file])})"
+        return f"`./{file}`"
+
     files = sorted(prerequisites, key=lambda file: (not prerequisites[file], file))
-    names = [f"`./{file}`{prerequisites[file] and f' ({prerequisites[file]})'}" for file in files]
+    names = list(map(describe, files))
     them = "it" if len(names) == 1 else "them"
     text = (
         f"upstream also changes {abbreviate_names(names, most=_MAX_NAMED)}, which you copied but do"
@@ -195,11 +213,12 @@ def _lacks_changes(
     copy: _Definition, old: Sequence[_Definition], new: Sequence[_Definition]
 ) -> bool:
     """Return whether upstream adds or removes lines in a resource, and the copy does not."""
-    if not (old and new):
+    if not (old and new):  # upstream did not have it, or no longer has it
         return False
     before = _closest(copy, old)
     after = _closest(before, new)
-    if (copy.lines & before.lines).total() < _MIN_SHARE * before.lines.total():
+    is_copy = (copy.lines & before.lines).total() >= _MIN_SHARE * before.lines.total()
+    if not is_copy:
         return False
     lacks_line = any(copy.lines[line] < after.lines[line] for line in after.lines - before.lines)
     keeps_line = any(line in copy.lines for line in before.lines.keys() - after.lines.keys())
@@ -240,5 +259,9 @@ def _added_to_source(
     source = max(filter(is_source, old), key=similarity, default=None)
     if source is None:
         return set()
-    moved = (path for path in new if path not in old and basename(path) == basename(source))
-    return new.get(source if source in new else next(moved, ""), set()) - old[source]
+    if source in new:
+        return new[source] - old[source]
+    for path in new:  # upstream may have moved it to another folder
+        if path not in old and basename(path) == basename(source):
+            return new[path] - old[source]
+    return set()

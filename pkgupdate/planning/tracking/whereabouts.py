@@ -1,4 +1,19 @@
-"""Decide what became of a tracked resource that is not where it was."""
+"""Decide what became of a tracked resource that is not where it was.
+
+The package lacks the ConfigMap `web`, and another file of the repository has one of that name:
+
+    that other definition                                              its fate
+    one commit took it out of the package's file, and put it there     MOVED
+    the same, but Git ignores that file, or another package owns it    GIVEN_AWAY
+    one commit put it there and into a second file                     UNKNOWN
+    belongs to a twin: another copy of the same upstream               OTHER_COPY
+    was not moved, and is in another namespace or package              OTHER_COPY
+    was not moved, and is beside more of the package's resources       OTHER_COPY
+    was not moved, and nothing ties it to anything else                SUBSTITUTE
+    cannot be traced, as in a shallow clone                            UNKNOWN
+
+Updates follow only what is MOVED. `resource_history.py` reads the commits.
+"""
 
 from __future__ import annotations
 
@@ -42,11 +57,11 @@ class Fate(Enum):
 
 
 class Place(NamedTuple):
-    """A definition, by its path in the repository. doubt: why it does not count as moved."""
+    """A definition, by its path in the repository. uncertainty: why it does not count as moved."""
 
     definition: Definition
     fate: Fate
-    doubt: str = ""
+    uncertainty: str | None = None
 
 
 class Locator:
@@ -88,8 +103,10 @@ class Locator:
                 if other.identity not in reserved
                 if other.problem or not owner.owns_path(other.file)
             ]
-            is_exact = any(p.definition.identity == resource.identity for p in candidates)
-            expected = identities[resource.identity] if is_exact else keys[resource.key]
+            # More moved definitions than missing ones mean that one was duplicated.
+            expected = keys[resource.key]
+            if any(place.definition.identity == resource.identity for place in candidates):
+                expected = identities[resource.identity]
             places[resource] = _without_forks(candidates, expected)
         return places
 
@@ -105,25 +122,31 @@ class Locator:
         other_package = self.surroundings.other_package_of(other.file)
         if other_package and other_package.is_twin:
             return Place(other, Fate.OTHER_COPY)
-        trace = Trace((other.file,), doubt=other.problem)
-        if not other.problem:
+        if other.problem:  # the file cannot be read
+            trace = Trace((other.file,), uncertainty=other.problem)
+        else:
             trace = self._trace_to_copy(other, resource, present, owner)
         is_foreign = is_ignored or other_package is not None
         if trace.is_from_package:
             return Place(other, Fate.GIVEN_AWAY if is_foreign else Fate.MOVED)
-        if is_foreign and not trace.doubt:
+
+        # It is surely someone else's if two of these hold: foreign, not moved, separate.
+        was_not_moved = not trace.uncertainty
+        if is_foreign and was_not_moved:
             return Place(other, Fate.OTHER_COPY)
         is_separate = (
             self._is_claimed_by_twin(trace)
             or _is_in_other_namespace(other, [resource, *present])
             or self._is_part_of_a_copy(other, present)
         )
-        if is_separate and (is_foreign or not trace.doubt):
+        if is_separate and (is_foreign or was_not_moved):
             return Place(other, Fate.OTHER_COPY)
+
+        # Even if its origin is unknown, it cannot be the package's if both existed at once.
         if self._held_it_before(trace, resource):
             return Place(other, Fate.OTHER_COPY if is_separate or is_foreign else Fate.SUBSTITUTE)
-        if trace.doubt:
-            return Place(other, Fate.UNKNOWN, trace.doubt)
+        if trace.uncertainty:
+            return Place(other, Fate.UNKNOWN, trace.uncertainty)
         return Place(other, Fate.SUBSTITUTE, _NO_MOVE)
 
     def _is_claimed_by_twin(self, trace: Trace) -> bool:
@@ -146,11 +169,12 @@ class Locator:
         lines = cache(_distinct_lines)
         for resource, other in product(missing, others):
             shared = len(lines(resource) & lines(other))
-            if resource.key[:2] == other.key[:2] and shared >= _MIN_SHARE * len(lines(resource)):
+            has_same_kind = resource.key[:2] == other.key[:2]
+            if has_same_kind and shared >= _MIN_SHARE * len(lines(resource)):
                 trace = history.trace(other, owner)
                 if trace.is_from_package and not trace.is_addition:
-                    doubt = f"its name there is `{other.identity.name}`"
-                    places[resource].append(Place(other, Fate.UNKNOWN, doubt))
+                    uncertainty = f"its name there is `{other.identity.name}`"
+                    places[resource].append(Place(other, Fate.UNKNOWN, uncertainty))
         return places
 
     def _trace_to_copy(
@@ -172,7 +196,7 @@ class Locator:
 
     def _trace(self, resource: Definition, owner: Ownership) -> Trace:
         if self.history is None:
-            return Trace((resource.file,), doubt=_NO_HISTORY)
+            return Trace((resource.file,), uncertainty=_NO_HISTORY)
         return self.history.trace(resource, owner)
 
     def moved_within_folder(self) -> list[Definition]:
@@ -193,10 +217,14 @@ class Locator:
             is_addition = self._trace(resource, owner).is_addition
             return not is_addition or read_merge_comment(resource.text) is not None
 
+        if not gone:  # spares the search
+            return []
         # Updates may have added further resources to the same files, and so may the team.
-        files = {resource.file for resource in moved(list(gone.values()))} if gone else ()
+        files = {resource.file for resource in moved(list(gone.values()))}
         beside = [resource for path in files for resource in surroundings.definitions(path)]
-        return list(filter(is_from_upstream, moved(beside))) if beside else []
+        if not beside:
+            return []
+        return list(filter(is_from_upstream, moved(beside)))
 
     def second_copies(
         self,
@@ -224,12 +252,15 @@ class Locator:
 
     def _may_be_older(self, other: Definition, resource: Definition, owner: Ownership) -> bool:
         repository = self._package.repository
-        if not (repository and (repository.is_shallow or self._last_commit_with(resource))):
+        if repository is None:
+            return False
+        was_never_committed = not repository.is_shallow and not self._last_commit_with(resource)
+        if was_never_committed:
             return False
         trace = self._trace(other, owner)
         if trace.is_from_package:
             return False
-        return trace.doubt == SHALLOW or self._held_it_before(trace, resource)
+        return trace.uncertainty == SHALLOW or self._held_it_before(trace, resource)
 
     def _held_it_before(self, trace: Trace, resource: Definition) -> bool:
         """Return whether a namesake existed while the package still had its own."""
@@ -238,12 +269,14 @@ class Locator:
             return bool(commit and self.history and self.history.had(commit, trace.files, resource))
         return False
 
-    def _last_commit_with(self, resource: Definition) -> str:
+    def _last_commit_with(self, resource: Definition) -> str | None:
+        if self.history is None:
+            return None
         names = sorted(self._package.ownership.listed) or [resource.file]
         paths = list(map(self._package.site.path, names))
         with suppress(PkgUpdateError):
-            return self.history.last_commit_with(resource, paths) if self.history else ""
-        return ""
+            return self.history.last_commit_with(resource, paths)
+        return None
 
     def _is_part_of_a_copy(self, other: Definition, present: Collection[Definition]) -> bool:
         """Another cluster's copy also has resources that the package still has."""
@@ -251,7 +284,7 @@ class Locator:
             return True
         folder = posixpath.dirname(other.file)
         own_paths = {self._package.site.path(resource.file) for resource in present}
-        if folder in map(posixpath.dirname, own_paths):
+        if folder in map(posixpath.dirname, own_paths):  # its siblings are the package's own files
             return False
         siblings = [path for path in self.surroundings.beside(other.file) if path != other.file]
         return self._repeats(siblings, present) and not self._repeats(siblings, [other])

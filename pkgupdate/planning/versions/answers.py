@@ -26,14 +26,15 @@ class MissingFiles(NamedTuple):
     moves: each file's old and new path; empty if nothing of the copy was found.
     new_folder: where the whole copy is now, if the `bookkeeping` files can simply follow it.
     remains: the old paths at which a file is left, such as one with only a comment.
-    doubt: where the copy may be, and why that is uncertain. needs_history: that would settle it.
+    uncertainty: where the copy may be, and why that is not known.
+    needs_history: a complete clone would settle that.
     """
 
     moves: tuple[tuple[str, str], ...] = ()
     new_folder: str = ""
     bookkeeping: tuple[str, ...] = ()
     remains: tuple[str, ...] = ()
-    doubt: str = ""
+    uncertainty: str | None = None
     needs_history: bool = False
 
 

@@ -88,8 +88,8 @@ def describe_copy(state: CopyState, lock: LockSection, package: Path | str) -> M
 
 def describe_missing(missing: MissingFiles, package: Path | str) -> Mismatch:
     """Name the new place of a copy, and the command that repairs the package."""
-    if missing.doubt:
-        problem = printable(f"no update reaches the copy: {missing.doubt}")
+    if missing.uncertainty:
+        problem = printable(f"no update reaches the copy: {missing.uncertainty}")
         if missing.needs_history:
             return Mismatch(problem, "fetch the history", "git fetch --unshallow", is_moved=True)
         return Mismatch(

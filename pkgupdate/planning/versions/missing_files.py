@@ -35,10 +35,10 @@ def find_missing_files(tracked: TrackedResources) -> MissingFiles | None:
         return _moved_files(package, new_paths, is_gone=is_gone)
     if not is_gone:
         return None
-    unproven = (place for found in places.values() for place in found if place.doubt)
+    unproven = (place for found in places.values() for place in found if place.uncertainty)
     if place := next(unproven, None):
-        doubt = f"it may be in {place.definition.file}, but {place.doubt}"
-        return MissingFiles(doubt=doubt, needs_history=place.doubt == SHALLOW)
+        uncertainty = f"it may be in {place.definition.file}, but {place.uncertainty}"
+        return MissingFiles(uncertainty=uncertainty, needs_history=place.uncertainty == SHALLOW)
     return MissingFiles()
 
 
