@@ -23,7 +23,12 @@ from pkgupdate.git.merge_commits import MergeCommits, index_stages, merge_in_pro
 from pkgupdate.git.merge_state import MergeState, containing_package, differing_paths
 from pkgupdate.git.process import Git, work_tree_root
 from pkgupdate.git.readings import unstaged_paths
-from pkgupdate.git.resolve import blocking_findings, resolve_without_questions, wrongly_merged_files
+from pkgupdate.git.resolve import (
+    blocking_findings,
+    resolve_without_questions,
+    undone_deletions,
+    wrongly_merged_files,
+)
 from pkgupdate.merge.decisions import Decision
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.warnings import MergeWarning, fatal_warning_error
@@ -123,6 +128,7 @@ def _check_package(
     """Return the findings that block the commit, and those that the policy reduces to warnings."""
     folder = root / package
     problems = blocking_findings(state, state.index, package, inner)
+    problems += undone_deletions(root, state, package, inner)
     findings, warnings = apply_finding_rules(problems, folder, package)
     if findings or not state.is_changed_on_both_sides(package):
         return findings, warnings

@@ -4,9 +4,10 @@ from __future__ import annotations
 
 import os
 from enum import Enum, auto
-from itertools import dropwhile, pairwise, takewhile
+from itertools import dropwhile, takewhile
 from typing import NamedTuple
 
+from pkgupdate.errors import PackageError
 from pkgupdate.git.process import Git
 from pkgupdate.util.package_site import site_of_kptfile
 from pkgupdate.util.regex import regex
@@ -27,7 +28,10 @@ It overrides display attributes such as `-diff` and `diff=sops`.
 _GITHEAD = regex(r"GITHEAD_([0-9a-f]{40,64})")
 _SQUASHED = regex(r"(?m)^commit ([0-9a-f]{40,64})$")
 _REBASE_STEP = regex(r"(?:rebase|pull)\b.*? \((\w+)\): ")
+_PLAIN_MOVES = ("commit", "checkout", "reset")
 _REFLOG_LENGTH = 1000
+_STASHES_SEARCHED = 20
+_STASH_SEARCH_SECONDS = 20
 _LOG = ("log", "-z", "--no-show-signature")
 
 
@@ -43,6 +47,18 @@ class Operation(Enum):
     UNKNOWN = auto()
 
 
+class Replay(NamedTuple):
+    """The changes from `base` to `theirs`, which Git has applied to `ours` already.
+
+    stops: for each pick at which Git stopped, the new commit and its original, if that is known.
+    """
+
+    base: str
+    theirs: str
+    ours: str
+    stops: tuple[tuple[str, str | None], ...] = ()
+
+
 class MergeCommits(NamedTuple):
     """The commits of a merge, by Git's names for its sides.
 
@@ -50,6 +66,7 @@ class MergeCommits(NamedTuple):
         of what was merged, as after `cherry-pick --no-commit` or a clean `stash pop`.
     start: if HEAD is the result already, the commit onto which the rebase or cherry-pick began.
         The sides are then those of its last picks, since it last stopped.
+    replay: an entire rebase, or the picks before the one at which a cherry-pick has stopped.
     """
 
     operation: Operation
@@ -57,6 +74,7 @@ class MergeCommits(NamedTuple):
     theirs: tuple[str, ...] = ()
     ours: str = "HEAD"
     start: str | None = None
+    replay: Replay | None = None
 
     @property
     def is_committed(self) -> bool:
@@ -105,6 +123,10 @@ def merge_in_progress(git: Git) -> MergeCommits | None:
 def merge_to_resolve(git: Git) -> MergeCommits | None:
     """Return the merge in progress, or else the rebase or cherry-pick that has just made HEAD."""
     commits = merge_in_progress(git)
+    if commits and commits.operation is Operation.CHERRY_PICK:
+        earlier = _finished_cherry_pick(git)
+        if earlier and earlier.theirs:
+            return commits._replace(replay=Replay(earlier.base, earlier.theirs[0], earlier.ours))
     if commits and (commits.theirs or commits.operation is Operation.UNKNOWN):
         return commits
     if rebased := finished_rebase(git):
@@ -116,29 +138,46 @@ def merge_to_resolve(git: Git) -> MergeCommits | None:
 
 def finished_rebase(git: Git) -> MergeCommits | None:
     """Return the rebase that has just made HEAD."""
-    steps: list[str] = []
-    for (onto, subject), (old_head, _) in pairwise(_reflog(git)):
-        if not (step := _REBASE_STEP.match(subject)) or (steps and step[1] == "finish"):
-            return None
-        # `--apply` runs `post-rewrite` before it logs the end.
-        if not steps and step[1] != "finish" and not _is_applying(git):
-            return None
-        if step[1] == "start":
-            picks = takewhile("pick".__eq__, dropwhile("finish".__eq__, steps))
-            return _last_picks(git, Operation.REBASE, onto, len([*picks]), [old_head])
-        steps.append(step[1])
-    return None
+    moves = _reflog(git)
+    steps = [move.rebase_step for move in moves]
+    # `--apply` runs `post-rewrite` before it logs the end.
+    is_over = steps[:1] == ["finish"] or _is_applying(git)
+    if not is_over or "start" not in steps[:-1]:
+        return None
+    start = steps.index("start")
+    if "finish" in steps[1:start]:
+        return None
+    onto = moves[start].commit
+    old_head = _head_before_rebase(git, onto) or moves[start + 1].commit
+    last_picks = [*takewhile("pick".__eq__, dropwhile("finish".__eq__, steps))]
+    commits = _last_picks(git, Operation.REBASE, onto, len(last_picks), [old_head])
+    if not (base := git.run("merge-base", onto, old_head).text):
+        return commits
+    originals = {author: commit for commit, author in _authorships(git, f"{base}..{old_head}")}
+    by_hand = [move.commit for move in moves[:start] if move.rebase_step in ("continue", None)]
+    stopped = _authorships(git, "--no-walk", *by_hand) if by_hand else []
+    stops = tuple((commit, originals.get(author)) for commit, author in stopped)
+    return commits._replace(replay=Replay(base, old_head, onto, stops))
+
+
+def _head_before_rebase(git: Git, onto: str) -> str | None:
+    """HEAD's reflog lacks it after `git rebase UPSTREAM BRANCH` from a different branch."""
+    branch = git.run("symbolic-ref", "-q", "HEAD").text
+    match _reflog(git, branch) if branch else []:
+        case [last, previous, *_] if last.message.endswith(f" onto {onto}"):
+            return previous.commit
+    return read_state_file(git, "rebase-apply/orig-head").strip() or None
 
 
 def _finished_cherry_pick(git: Git) -> MergeCommits | None:
-    entries = _reflog(git)
-    count = len([*takewhile(lambda entry: entry[1].startswith("cherry-pick: "), entries)])
-    if not 0 < count < len(entries):
+    moves = _reflog(git)
+    count = len([*takewhile(lambda move: move.message.startswith("cherry-pick: "), moves)])
+    if not 0 < count < len(moves):
         return None
-    (last,) = _authorships(git, "-1", "HEAD").values()
+    [(_, last)] = _authorships(git, "-1", "HEAD")
     others = _authorships(git, f"--since=@{last.split()[0]}", "--all", "--not", "HEAD")
-    tips = [commit for commit, authorship in others.items() if authorship == last]
-    return _last_picks(git, Operation.CHERRY_PICK, entries[count][0], count, tips)
+    tips = [commit for commit, authorship in others if authorship == last]
+    return _last_picks(git, Operation.CHERRY_PICK, moves[count].commit, count, tips)
 
 
 def _last_picks(
@@ -147,7 +186,7 @@ def _last_picks(
     """Describe the last commits of HEAD as a merge, if their originals end at one of `tips`."""
 
     def last_commits(tip: str) -> list[str]:
-        return [*_authorships(git, "--first-parent", f"-{count}", tip).values()]
+        return [author for _, author in _authorships(git, "--first-parent", f"-{count}", tip)]
 
     picked = last_commits("HEAD")
     originals = [tip for tip in tips if last_commits(tip) == picked] if count else []
@@ -156,16 +195,28 @@ def _last_picks(
     return MergeCommits(operation, start, (), start, start)
 
 
-def _authorships(git: Git, *revisions: str) -> dict[str, str]:
-    """Return each commit's date, author and subject, which are all that a pick keeps."""
+def _authorships(git: Git, *revisions: str) -> list[tuple[str, str]]:
+    """Return each commit with its date, author and subject, which are all that a pick keeps."""
     lines = git.run(*_LOG, "--format=%H %at %ae %s", *revisions, "--").output_names
-    return dict(line.partition(" ")[::2] for line in lines)
-
-
-def _reflog(git: Git) -> list[tuple[str, str]]:
-    """Return the commit and message of HEAD's latest moves."""
-    lines = git.run(*_LOG, "--walk-reflogs", "--format=%H %gs", f"-{_REFLOG_LENGTH}").output_names
     return [line.partition(" ")[::2] for line in lines]
+
+
+class _Move(NamedTuple):
+    """An entry of a reflog."""
+
+    commit: str
+    tree: str
+    message: str
+
+    @property
+    def rebase_step(self) -> str | None:
+        step = _REBASE_STEP.match(self.message)
+        return step[1] if step else None
+
+
+def _reflog(git: Git, ref: str = "HEAD") -> list[_Move]:
+    options = ("--walk-reflogs", "--format=%H %T %gs", f"-{_REFLOG_LENGTH}", ref, "--")
+    return [_Move(*line.split(" ", 2)) for line in git.run(*_LOG, *options).output_names]
 
 
 def heads_in_environment() -> list[str]:
@@ -187,13 +238,51 @@ def _conflicted_stash(git: Git) -> str | None:
     if not conflicts:
         return None
     for stash in git.run("rev-list", "--walk-reflogs", "refs/stash", "--").text.split():
-        changes = git.run("diff-tree", "-r", "-z", "--no-renames", f"{stash}^", stash).output_names
-        blobs = {tuple(about.split()[2:4]) for about in changes[::2]}
+        blobs = set(_changed_blobs(git, f"{stash}^", stash).values())
         for stages in conflicts.values():
             absent = "0" * len(stash)
             if (stages.get(1, absent), stages.get(3, absent)) in blobs:
                 return stash
     return None
+
+
+def cleanly_applied_stash(git: Git) -> Replay | None:
+    """Return the stash that was applied without a conflict since the last commit.
+
+    Git records only the result. `stash pop` also drops the stash, so all commits are searched.
+    """
+    result = resolve_ref(git, "AUTO_MERGE")
+    # A clean rebase or cherry-pick leaves AUTO_MERGE too, but has committed it.
+    picks = (move for move in _reflog(git) if not move.message.startswith(_PLAIN_MOVES))
+    if not result or any(pick.tree == result for pick in picks):
+        return None
+    applied = _changed_blobs(git, "HEAD", result)
+    for stash in _latest_stashes(git):
+        stashed = _changed_blobs(git, f"{stash}^", stash)
+        changed_since = _changed_blobs(git, f"{stash}^", "HEAD")
+        uncontested = {path: stashed[path] for path in stashed.keys() - changed_since.keys()}
+        if stashed.keys() & applied.keys() and uncontested.items() <= applied.items():
+            return Replay(f"{stash}^", stash, "HEAD")
+    return None
+
+
+def _latest_stashes(git: Git) -> list[str]:
+    listing = ("--batch-all-objects", "--unordered", "--batch-check=%(objectname) %(objecttype)")
+    try:
+        objects = git.run("cat-file", *listing, seconds=_STASH_SEARCH_SECONDS).stdout.splitlines()
+    except PackageError:  # a huge repository must still be able to commit
+        return []
+    commits = b"\n".join(line.split()[0] for line in objects if line.endswith(b" commit"))
+    stashes = ("--merges", "--grep=^On .*: ", "--grep=^WIP on ", f"-{_STASHES_SEARCHED}")
+    return git.run("rev-list", *stashes, "--no-walk", "--stdin", stdin=commits).text.split()
+
+
+def _changed_blobs(git: Git, old: str, new: str) -> dict[str, tuple[str, ...]]:
+    """Return the old and new id of each changed file. That of a missing file has only zeros."""
+    changes = git.run("diff-tree", "-r", "-z", "--no-renames", old, new).output_names
+    return {
+        p: tuple(about.split()[2:4]) for about, p in zip(changes[::2], changes[1::2], strict=True)
+    }
 
 
 def is_clean_cherry_pick(git: Git) -> bool:
@@ -223,6 +312,8 @@ def _may_touch_package(git: Git, commits: MergeCommits) -> bool:
     for head in commits.theirs:
         changes += git.run_checked(*names, commits.base, head, "--").output_names
     paths = changes[1::2]
+    if commits.replay:
+        paths += _changed_blobs(git, commits.replay.base, commits.replay.theirs)
     kptfiles = git.run_checked("ls-files", "-z", "--full-name", ":/*Kptfile*").output_names
     folders = {site.folder for site in map(site_of_kptfile, (*kptfiles, *paths)) if site}
     return "" in folders or any(path.startswith(f"{f}/") for f in folders for path in paths)

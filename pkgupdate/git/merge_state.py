@@ -4,12 +4,15 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass
+from functools import cache, partial
 from typing import Final
 
 from pkgupdate.git.markers import GIT_SIDES
 from pkgupdate.git.merge_commits import (
     MergeCommits,
     Operation,
+    Replay,
+    cleanly_applied_stash,
     merge_to_resolve,
     read_state_file,
     rebase_folder,
@@ -33,23 +36,29 @@ from pkgupdate.util.package_site import PackageSite, site_among, site_of_kptfile
 
 @dataclass(frozen=True, slots=True)
 class MergeState:
-    """The trees of `commits`, and the index."""
+    """The trees of `commits`, and the index. replays: also those of a cleanly applied stash."""
 
     commits: MergeCommits
     index: GitTree
     base: GitTree
     ours: GitTree
     theirs: tuple[GitTree, ...]
-    start: GitTree | None = None
+    start: GitTree | None
+    replays: Mapping[Replay, Sides[GitTree]]
 
     @classmethod
     def read(cls, git: Git, commits: MergeCommits) -> MergeState:
         """List the files of each tree."""
-        trees = [
-            tree_of_commit(git, name) for name in (commits.base, commits.ours, *commits.theirs)
-        ]
-        start = tree_of_commit(git, commits.start) if commits.start else None
-        return cls(commits, index_tree(git), trees[0], trees[1], tuple(trees[2:]), start)
+        tree = cache(partial(tree_of_commit, git))
+        may_follow_stash = commits.is_committed or not commits.theirs
+        stash = cleanly_applied_stash(git) if may_follow_stash else None
+        replays = {
+            replay: Sides(replay.base, replay.theirs, replay.ours).map(tree)
+            for replay in filter(None, (commits.replay, stash))
+        }
+        start = tree(commits.start) if commits.start else None
+        base, ours, theirs = tree(commits.base), tree(commits.ours), map(tree, commits.theirs)
+        return cls(commits, index_tree(git), base, ours, tuple(theirs), start, replays)
 
     @property
     def before(self) -> GitTree:
@@ -66,6 +75,8 @@ class MergeState:
         paths = differing_paths(self.before, self.index)
         for side in self.theirs:
             paths |= differing_paths(self.base, side)
+        for base, theirs, _ in self.replays.values():
+            paths |= differing_paths(base, theirs)
         return paths
 
     def is_changed_on_both_sides(self, package: str) -> bool:

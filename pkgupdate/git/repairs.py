@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections import defaultdict
+from collections.abc import Iterable, Mapping, Set
 from contextlib import suppress
 from typing import NamedTuple
 
@@ -24,7 +25,7 @@ from pkgupdate.package.tree import FileState, Tree
 from pkgupdate.references.files import find_file_references
 
 
-class _Copy(NamedTuple):
+class Copy(NamedTuple):
     """A resource in a file. number: that of its document."""
 
     file: str
@@ -39,16 +40,15 @@ def merge_duplicate(
 
     It stays in our file, unless only the other branch moved it.
     """
-    names = sorted({finding.file, finding.other_file})
-    copies = [*_copies(files, names, finding.resource)]
+    names = {finding.file, finding.other_file}
+    copies, known, originals = (
+        copies_by_resource(tree, names)[finding.resource] for tree in (files, ours, base)
+    )
     if len(copies) < 2 or any(is_encrypted(_text(files, name)) for name in names):
         return {}
-    known = [*_copies(ours, names, finding.resource)]
     own, other, *_ = sorted(copies, key=lambda copy: _resemblance(copy, known), reverse=True)
-    manifests = [name for name in base.entries if file_type(name) is Route.RESOURCES]
-    originals = [*_copies(base, names, finding.resource)]
-    originals = originals or [*_copies(base, manifests, finding.resource)]
-    original = originals[0] if len(originals) == 1 else _Copy("", 0, "")
+    originals = originals or copies_by_resource(base, base.entries)[finding.resource]
+    original = originals[0] if len(originals) == 1 else Copy("", 0, "")
     kept, removed = (other, own) if original.file == own.file else (own, other)
     try:
         merged = merge_file(Sides(original.text, other.text, own.text), kept.file, policy=policy)
@@ -57,9 +57,21 @@ def merge_duplicate(
     replacements: dict[str, dict[int, str | None]] = {kept.file: {}, removed.file: {}}
     replacements[kept.file][kept.number] = getattr(merged, winner)
     replacements[removed.file][removed.number] = None
+    return replace_documents(files, replacements, {kept.file})
+
+
+def replace_documents(
+    files: Tree,
+    replacements: Mapping[str, dict[int, str | None]],
+    successors: Set[str] = frozenset(),
+) -> dict[str, FileState | None]:
+    """Return the files with these documents replaced, or deleted by None.
+
+    An emptied file is deleted, and so is its entry in each kustomization that lists `successors`.
+    """
     texts = {name: Stream(_text(files, name)).render(new) for name, new in replacements.items()}
-    if not texts[removed.file].strip():
-        texts |= _without_entries(files, removed.file, kept.file)
+    for emptied in [name for name, text in texts.items() if not text.strip()]:
+        texts |= _without_entries(files, emptied, successors)
     return {name: _with_text(files, name, text) for name, text in texts.items()}
 
 
@@ -73,19 +85,22 @@ def restore_functions(files: Tree, sides: Sides[Tree]) -> dict[str, FileState | 
     return {KPTFILE: _with_text(files, KPTFILE, text)}
 
 
-def _copies(tree: Tree, names: list[str], resource: str) -> Iterator[_Copy]:
-    for name in names:
-        for number, part in enumerate(Stream(_text(tree, name), name=name).parts):
-            if str(document_identity(part)) == resource:
-                yield _Copy(name, number, strip_start_marker(part.text))
+def copies_by_resource(tree: Tree, names: Iterable[str]) -> dict[str, list[Copy]]:
+    """Return the documents of each resource in those of the files that are manifests."""
+    copies = defaultdict(list)
+    for name in sorted(names):
+        if file_type(name) is Route.RESOURCES:
+            for number, part in enumerate(Stream(_text(tree, name), name=name).parts):
+                if identity := document_identity(part):
+                    copies[str(identity)].append(Copy(name, number, strip_start_marker(part.text)))
+    return copies
 
 
-def _resemblance(copy: _Copy, known: list[_Copy]) -> tuple[bool, bool]:
+def _resemblance(copy: Copy, known: list[Copy]) -> tuple[bool, bool]:
     return any(copy.file == k.file for k in known), any(copy.text == k.text for k in known)
 
 
-def _without_entries(files: Tree, removed: str, kept: str) -> dict[str, str]:
-    """Return the kustomizations that list both files, without the entry of the removed one."""
+def _without_entries(files: Tree, removed: str, successors: Set[str]) -> dict[str, str]:
     texts = {}
     for name in filter(is_kustomization, files.entries):
         with suppress(DocumentError):
@@ -93,7 +108,7 @@ def _without_entries(files: Tree, removed: str, kept: str) -> dict[str, str]:
             for number, part in enumerate(stream.parts):
                 references = find_file_references(part.document.root)
                 entries = {entry.package_relative_path(name): entry for entry in references}
-                if removed in entries and kept in entries:
+                if {removed, *successors} <= entries.keys():
                     edit = DeleteEntry(entries[removed].collection, entries[removed].position)
                     texts[name] = stream.render({number: apply_edits(part.document, [edit])})
     return texts

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import os
 from collections.abc import Callable, Sequence, Set
+from contextlib import suppress
 from dataclasses import dataclass, field
 from pathlib import Path
 
@@ -31,13 +32,14 @@ from pkgupdate.git.readings import (
 )
 from pkgupdate.git.repairs import merge_duplicate, restore_functions
 from pkgupdate.git.two_updates import UnsettledLock
+from pkgupdate.git.undone_deletions import DeletionSearch, with_deletions
 from pkgupdate.git.whole_merge import WholeMerge
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.three_way import Winner
 from pkgupdate.package.model.subpackages import find_kptfile
-from pkgupdate.package.tree import DiskTree, Tree
+from pkgupdate.package.tree import DiskTree, FileState, Tree
 from pkgupdate.secrets.printable import printable
 from pkgupdate.settings.config import load_config
 from pkgupdate.settings.policy_file import POLICY_FILES
@@ -118,18 +120,26 @@ def blocking_findings(
     return check_merge(merged, base, parents, state.before.own_files(package, inner))
 
 
+def undone_deletions(
+    root: Path, state: MergeState, package: str, inner: Set[str]
+) -> list[PackageProblem]:
+    """Return the staged resources that one branch deleted, with paths relative to the package."""
+    git = Git(root)
+    with suppress(PkgUpdateError):  # an invalid policy has a finding of its own
+        policy = _branch_policy(root / package, read_settings(git))
+        deletions = DeletionSearch(git, state, package, inner, policy).undone_in(state.index)
+        return [*dict.fromkeys(deletion.finding for deletion in deletions)]
+    return []
+
+
 def wrongly_merged_files(root: Path, state: MergeState, package: str, inner: Set[str]) -> list[str]:
     """Return the staged files of a package that a merge of the entire package would change."""
     git, staged = Git(root), Readings(state.index, state.index)
     try:
         merge = _whole_merge(root, state, package, inner, staged, read_settings(git))
         result = merge.result(resolved_paths(git, state, state.index)) if merge else staged
-    except (
-        PkgUpdateError,
-        UncheckedMerge,
-        UnsettledLock,
-    ):  # these have findings or warnings of their own
-        return []
+    except (PkgUpdateError, UncheckedMerge, UnsettledLock):
+        return []  # these have findings or warnings of their own
     site = site_among(package, state.index.entries)
     paths = _changed_files(staged, result)
     return sorted(site.stored_name(path.removeprefix(site.path(""))) for path in paths)
@@ -172,6 +182,7 @@ class _Resolver:
                 for tree, winner in zip(self.readings, winners, strict=True)
             )
         )
+        self._redo_deletions(package, inner, policy)
         if changed := _changed_files(before, self.readings):
             self.done.packages.append(package)
             self.done.files |= changed
@@ -222,10 +233,32 @@ class _Resolver:
             tree = tree.with_files({site.path(name): state for name, state in files.items()})
         return tree
 
+    def _redo_deletions(self, package: str, inner: Set[str], policy: Policy) -> None:
+        search = DeletionSearch(self._git, self.state, package, inner, policy)
+        site, open_paths = site_among(package, self.readings.ours.entries), self.readings.open_paths
+
+        def changed_files(tree: GitTree, side: str) -> dict[str, FileState | None]:
+            deletions = (d for d in search.undone_in(tree) if self._is_error(d.finding, package))
+            files = with_deletions(tree.own_files(package, inner), deletions, side)
+            return {site.path(name): state for name, state in files.items()}
+
+        theirs, ours = self.readings
+        # The merge base has the resource in a different file, but the question has to show it.
+        originals = changed_files(ours, "original")
+        self.base = self.base.with_files({p: originals[p] for p in originals.keys() - open_paths})
+        self.readings = Readings(
+            theirs.with_files(changed_files(theirs, "upstream")),
+            ours.with_files(changed_files(ours, "local")),
+        )
+
     def _findings(self, tree: GitTree, package: str, inner: Set[str]) -> list[PackageProblem]:
-        """Return the findings that the policy does not allow."""
         findings = blocking_findings(self.state, tree, package, inner)
-        return [f for f in findings if apply_finding_rules([f], self._root / package, package)[0]]
+        return [finding for finding in findings if self._is_error(finding, package)]
+
+    def _is_error(self, finding: PackageProblem, package: str) -> bool:
+        """The policy can allow a finding."""
+        errors, _ = apply_finding_rules([finding], self._root / package, package)
+        return bool(errors)
 
 
 def _whole_merge(

@@ -216,3 +216,59 @@ def test_commit_has_the_locked_version_and_the_edits_of_both_branches(
     for branch, tip in tips.items():
         for name in team.deleted & versions[targets[branch]].keys() & result.keys() - tip.keys():
             assert name in asked, f"{name} came back without a question"
+
+
+def commit_steps(fork, rng, branch, decisive):
+    """Commit edits, of which some collide, around the deletion or move of `bert`."""
+    steps = [decisive, *rng.sample(["collide", "collide", "own", "own"], rng.randint(0, 2))]
+    rng.shuffle(steps)
+    for number, step in enumerate(steps):
+        package, value = read_package(), f"team-{branch}{number}x"
+        if step == "delete":
+            del package["bert"]
+        elif step.startswith("move"):
+            file, data = package["bert"]
+            edit = {"k1": "team-moved"} if step == "move and edit" else {}
+            package["bert"] = (rng.choice(sorted({*FILES, "new.yaml"} - {file})), data | edit)
+        elif step == "collide":
+            package["anna"][1]["k1"] = value
+        else:
+            package[f"{branch}{number}"] = (f"{branch}.yaml", {"k1": value})
+        write_package(Path("p"), package)
+        git(fork.local, "add", "-A")
+        git(fork.local, "commit", "-qm", f"{branch} {number}: {step}")
+    return steps
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("seed", seeds(120, default=4))
+def test_deletion_is_not_undone_by_a_move(fork, seed, monkeypatch):
+    rng = random.Random(seed)
+    operation = OPERATIONS[seed % 4]
+    if seed // 4 % 2:
+        monkeypatch.setenv("PATH", str(Path(program("git")).parent), prepend=os.pathsep)
+    base = random_versions(rng)[1]
+    base["carl"] = (base["bert"][0], base["carl"][1])  # or Git would see a renamed file
+    write_package(fork.local / "p", base)
+    fork.ok("git", "enable")
+    fork.edit({"Kptfile": "apiVersion: kpt.dev/v1\nkind: Kptfile\nmetadata:\n  name: p\n"})
+    move = rng.choice(["move", "move and edit"])
+    decisive = dict(zip(("own", "other"), rng.sample(["delete", move], 2), strict=True))
+    steps = {}
+    for branch, step in decisive.items():
+        git(fork.local, "switch", "-qc", branch, "main")
+        steps[branch] = commit_steps(fork, rng, branch, step)
+    if operation == "stash" and steps["own"] == ["delete"]:
+        # A stash that changes nothing leaves no trace; see docs/git.md.
+        git(fork.local, "switch", "-q", "own")
+        fork.edit({"notes.txt": "text\n"})
+    user = Follower(fork.run, monkeypatch, rng.choice("lu"))
+
+    combine(user, operation, fork.local)
+
+    assert not git(fork.local, "status", "--porcelain").strip()
+    questions = [question for question in user.questions if "team-moved" in question]
+    assert len(questions) == (move == "move and edit"), user.questions
+    chosen = decisive["own" if user.answer == "l" else "other"]
+    assert ("bert" in read_package()) == (chosen == "move and edit")
+    assert base.keys() - {"bert"} <= read_package().keys()

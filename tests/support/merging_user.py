@@ -50,7 +50,9 @@ class Follower:
         status, output = try_git(*words)
         for _ in range(_MAX_STOPS):
             has_stopped = status or try_git("ls-files", "--unmerged")[1]
-            if not has_stopped and "pkgupdate resolve" not in output:
+            # If every commit of a rebase is dropped, Git may run no hook; see docs/git.md.
+            is_advised = "pkgupdate resolve" in output or "contents already upstream" in output
+            if not has_stopped and not is_advised:
                 return
             if not (advised := self.resolve()):
                 return

@@ -41,6 +41,8 @@ def run(
     is_clean_pick = hook is Hook.PREPARE_COMMIT_MSG and is_clean_cherry_pick(git)
     if not fix and (hook is Hook.POST_REWRITE or is_clean_pick):
         if commits := merge_for_hook(git, hook):
+            if commits.is_committed:  # the answers at the last stop were to different questions
+                git.run("update-index", "--clear-resolve-undo")
             _print_outcome(check_staged_merge(root, commits), "the result is half merged")
         return
     outcome = run_hook(fix=fix)
