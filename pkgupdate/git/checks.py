@@ -100,16 +100,16 @@ def check_package(
 
 
 def check_merge(
-    tree: Tree, base: Tree, parents: Sequence[Tree], start: Tree | None = None
+    tree: Tree, base: Tree, parents: Sequence[Tree], earlier: Sequence[Tree] = ()
 ) -> list[PackageProblem]:
     """Return the errors of a merge that none of its parents has.
 
     Lost functions can only be detected with two or more parents.
-    start: the package before a series of picks; it counts instead of the first parent.
+    earlier: the package on each branch before a series of picks; it counts instead of `parents`.
     """
     findings = check_package(tree, is_merge=True)
     if findings:
-        earlier = (start, *parents[1:]) if start else parents
+        earlier = earlier or parents
         known = {f.identity_key for parent in earlier for f in check_package(parent, is_merge=True)}
         findings = [finding for finding in findings if finding.identity_key not in known]
     documents = [find_kptfile(version) for version in (tree, base, *parents)]

@@ -21,16 +21,17 @@ from pkgupdate.planning.trees import changed_tree, fetched_trees
 from pkgupdate.planning.update_options import RunOptions
 
 
-def locked_commit(kptfile: Kptfile | None) -> str:
-    """Return the commit or the id of the stored base that a Kptfile locks; empty if none."""
+def locked_commit(kptfile: Kptfile | None) -> str | None:
+    """Return the commit or the id of the stored base that a Kptfile locks, if any."""
     with suppress(PkgUpdateError):
-        return kptfile.lock.commit if kptfile and kptfile.lock else ""
-    return ""
+        if kptfile and kptfile.lock:
+            return kptfile.lock.commit or None
+    return None
 
 
 def both_branches_updated(kptfiles: Sides[Kptfile | None]) -> bool:
     """Return whether the merge base and the two branches lock three different versions."""
-    return len(set(kptfiles.map(locked_commit)) - {""}) == len(kptfiles)
+    return len(set(kptfiles.map(locked_commit)) - {None}) == len(kptfiles)
 
 
 def loser_has_unique_changes(versions: Sides[Tree], winner: Winner) -> bool:

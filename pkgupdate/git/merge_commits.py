@@ -26,7 +26,7 @@ It overrides display attributes such as `-diff` and `diff=sops`.
 """
 
 _GITHEAD = regex(r"GITHEAD_([0-9a-f]{40,64})")
-_SQUASHED = regex(r"(?m)^commit ([0-9a-f]{40,64})$")
+SQUASHED_COMMIT = regex(r"(?m)^commit ([0-9a-f]{40,64})$")
 _REBASE_STEP = regex(r"(?:rebase|pull)\b.*? \((\w+)\): ")
 _PLAIN_MOVES = ("commit", "checkout", "reset")
 _REFLOG_LENGTH = 1000
@@ -138,7 +138,7 @@ def merge_to_resolve(git: Git) -> MergeCommits | None:
 
 def finished_rebase(git: Git) -> MergeCommits | None:
     """Return the rebase that has just made HEAD."""
-    moves = _reflog(git)
+    moves = read_reflog(git)
     steps = [move.rebase_step for move in moves]
     # `--apply` runs `post-rewrite` before it logs the end.
     is_over = steps[:1] == ["finish"] or _is_applying(git)
@@ -163,14 +163,14 @@ def finished_rebase(git: Git) -> MergeCommits | None:
 def _head_before_rebase(git: Git, onto: str) -> str | None:
     """HEAD's reflog lacks it after `git rebase UPSTREAM BRANCH` from a different branch."""
     branch = git.run("symbolic-ref", "-q", "HEAD").text
-    match _reflog(git, branch) if branch else []:
+    match read_reflog(git, branch) if branch else []:
         case [last, previous, *_] if last.message.endswith(f" onto {onto}"):
             return previous.commit
     return read_state_file(git, "rebase-apply/orig-head").strip() or None
 
 
 def _finished_cherry_pick(git: Git) -> MergeCommits | None:
-    moves = _reflog(git)
+    moves = read_reflog(git)
     count = len([*takewhile(lambda move: move.message.startswith("cherry-pick: "), moves)])
     if not 0 < count < len(moves):
         return None
@@ -201,7 +201,7 @@ def _authorships(git: Git, *revisions: str) -> list[tuple[str, str]]:
     return [line.partition(" ")[::2] for line in lines]
 
 
-class _Move(NamedTuple):
+class Move(NamedTuple):
     """An entry of a reflog."""
 
     commit: str
@@ -210,13 +210,15 @@ class _Move(NamedTuple):
 
     @property
     def rebase_step(self) -> str | None:
+        """Such as `start`, `pick`, `continue` or `finish`."""
         step = _REBASE_STEP.match(self.message)
         return step[1] if step else None
 
 
-def _reflog(git: Git, ref: str = "HEAD") -> list[_Move]:
+def read_reflog(git: Git, ref: str = "HEAD") -> list[Move]:
+    """Return the latest moves of a ref, the last one first."""
     options = ("--walk-reflogs", "--format=%H %T %gs", f"-{_REFLOG_LENGTH}", ref, "--")
-    return [_Move(*line.split(" ", 2)) for line in git.run(*_LOG, *options).output_names]
+    return [Move(*line.split(" ", 2)) for line in git.run(*_LOG, *options).output_names]
 
 
 def heads_in_environment() -> list[str]:
@@ -228,7 +230,7 @@ def _merged_heads(git: Git) -> list[str]:
     return (
         heads_in_environment()
         or read_state_file(git, "MERGE_HEAD").split()
-        or _SQUASHED.findall(read_state_file(git, "SQUASH_MSG"))[:1]
+        or SQUASHED_COMMIT.findall(read_state_file(git, "SQUASH_MSG"))[:1]
     )
 
 
@@ -253,7 +255,7 @@ def cleanly_applied_stash(git: Git) -> Replay | None:
     """
     result = resolve_ref(git, "AUTO_MERGE")
     # A clean rebase or cherry-pick leaves AUTO_MERGE too, but has committed it.
-    picks = (move for move in _reflog(git) if not move.message.startswith(_PLAIN_MOVES))
+    picks = (move for move in read_reflog(git) if not move.message.startswith(_PLAIN_MOVES))
     if not result or any(pick.tree == result for pick in picks):
         return None
     applied = _changed_blobs(git, "HEAD", result)

@@ -9,7 +9,7 @@ from itertools import chain, pairwise, product
 from typing import Final
 
 from pkgupdate.git.locked_versions import both_branches_updated, locked_commit
-from pkgupdate.git.merge_commits import MergeCommits
+from pkgupdate.git.merge_commits import SQUASHED_COMMIT, MergeCommits, read_reflog
 from pkgupdate.git.merge_state import tree_of_commit
 from pkgupdate.git.process import Git
 from pkgupdate.kptfile import BASE_FILE, KPTFILE
@@ -23,7 +23,10 @@ from pkgupdate.util.package_site import PackageSite
 MAX_MERGES: Final = 20
 """How many merge commits since the lock last changed are searched for two updates."""
 _LOG: Final = ("--literal-pathspecs", "log", "--no-show-signature", "--no-follow")
-_SQUASHED_HEAD: Final = r"(?m)^commit ([0-9a-f]{40,64})$"
+_REFLOG_SEARCHED: Final = 200
+_ADDED_TWICE: Final = (
+    "both branches added the package, at different versions, so it may have files of both"
+)
 _UPDATE: Final = r"Update (?:\S*/)?(\S+) .*\(([0-9a-f]{7}) → ([0-9a-f]{7}), "
 """The line that `update --commit` writes for a package: its name, and the two locks."""
 
@@ -52,6 +55,9 @@ class MergeSearch:
         for merge in chain(merges, self._past_merges() if in_history else ()):
             kptfiles = Sides(*self._kptfiles_at_commits(*merge))
             locks = kptfiles.map(locked_commit)
+            both_added_it = kptfiles.original is None and None not in locks[1:]
+            if merge in merges and both_added_it and locks.upstream != locks.local:
+                raise UncheckedMerge(_ADDED_TWICE)
             if both_branches_updated(kptfiles) and self._lock in locks[1:]:
                 base, *sides = merge
                 ordered = sides if locks.local == self._lock else sides[::-1]
@@ -66,7 +72,7 @@ class MergeSearch:
         squashes = [
             [parent, head]
             for _, parent, message in self._single_parent_commits
-            for head in re.findall(_SQUASHED_HEAD, message)[:1]
+            for head in SQUASHED_COMMIT.findall(message)[:1]
         ]
         for ours, theirs in self._merge_parents[:MAX_MERGES] + squashes:
             if base := self._git.run("merge-base", ours, theirs).text:
@@ -142,10 +148,9 @@ class MergeSearch:
 
 def _recent_rebases(git: Git) -> Iterator[Sides[str]]:
     """Yield the recent rebases of this branch as merges. Only the reflog has their old commits."""
-    log = git.run("log", "--walk-reflogs", "--no-show-signature", "--format=%H %gs", "-200").text
-    for entry, previous in pairwise(log.split("\n")):
-        onto, theirs = entry.partition(" ")[0], previous.partition(" ")[0]
-        if "(start): checkout" not in entry or git.run("merge-base", onto, "HEAD").text != onto:
+    for move, previous in pairwise(read_reflog(git)[:_REFLOG_SEARCHED]):
+        onto, theirs = move.commit, previous.commit
+        if move.rebase_step != "start" or git.run("merge-base", onto, "HEAD").text != onto:
             continue
         if base := git.run("merge-base", onto, theirs).text:
             yield Sides(base, theirs, onto)

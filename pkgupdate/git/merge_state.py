@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from functools import cache, partial
 from typing import Final
 
@@ -21,6 +21,7 @@ from pkgupdate.git.process import Git
 from pkgupdate.kptfile import is_kptfile
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.model.ownership import sharing_packages, without_neighbours
+from pkgupdate.package.model.sources import is_below
 from pkgupdate.package.tree import (
     BLOB_ID_LENGTH,
     FileEntry,
@@ -43,8 +44,8 @@ class MergeState:
     base: GitTree
     ours: GitTree
     theirs: tuple[GitTree, ...]
-    start: GitTree | None
-    replays: Mapping[Replay, Sides[GitTree]]
+    start: GitTree | None = None
+    replays: Mapping[Replay, Sides[GitTree]] = field(default_factory=dict)
 
     @classmethod
     def read(cls, git: Git, commits: MergeCommits) -> MergeState:
@@ -88,13 +89,13 @@ class MergeState:
     def touched_packages(self) -> dict[str, set[str]]:
         """Map the address of each touched package to the directories of its subpackages."""
         trees = (self.index, self.base, self.ours, *self.theirs)
-        known = package_directories(path for tree in trees for path in tree.entries)
+        known = {p.rpartition("/")[0] for tree in trees for p in tree.entries if is_kptfile(p)}
         touched = self.touched_paths()
         sites = {site for tree in trees for site in tree.sharing_packages_with(touched)}
         folders = {containing_package(path, known) for path in touched}
         sites |= {PackageSite(folder) for folder in folders if folder is not None}
         return {
-            site.address: {k for k in known if k != site.folder and is_subdirectory(k, site.folder)}
+            site.address: {k for k in known if k != site.folder and is_below(k, site.folder)}
             for site in sorted(sites)
         }
 
@@ -158,19 +159,9 @@ def describe_sides(names: Sides[str]) -> str:
     return f"local is {names.local}, upstream is {names.upstream}"
 
 
-def package_directories(paths: Iterable[str]) -> set[str]:
-    """Return the directories (`""` for the root) that contain a Kptfile."""
-    return {p.rpartition("/")[0] for p in paths if is_kptfile(p)}
-
-
 def containing_package(path: str, packages: set[str]) -> str | None:
     """Return the innermost package that contains a file, if any."""
     return next((parent for parent in _parent_directories(path) if parent in packages), None)
-
-
-def is_subdirectory(directory: str, outer: str) -> bool:
-    """Return whether a directory is inside `outer`, at any depth."""
-    return not outer or directory.startswith(outer + "/")
 
 
 def _parent_directories(path: str) -> Iterator[str]:

@@ -19,6 +19,7 @@ from pkgupdate.document.write.joined_check import check_joined_segments
 from pkgupdate.errors import DocumentError
 from pkgupdate.field_paths import Segment
 from pkgupdate.git.block_fields import locate_lines, original_texts
+from pkgupdate.git.file_texts import is_yaml
 from pkgupdate.git.markers import (
     GIT_SIDES,
     MARK,
@@ -49,11 +50,9 @@ from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.rules.secrets import is_encrypted
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.three_way import forced_collision
-from pkgupdate.package.model.file_types import Route, file_type
 from pkgupdate.secrets.documents import Mask
 from pkgupdate.util.lines import indent_width, lines_of, match_line_endings, plain_lines
 from pkgupdate.util.locks import open_file
-from pkgupdate.util.package_site import plain_name
 from pkgupdate.util.regex import regex
 
 _STAGES = {"base": 1, "ours": 2, "theirs": 3}
@@ -116,7 +115,7 @@ class OpenFile:
         conflicts = list(read_conflicts(self.text))
         known: list[str | None] = [None] * len(conflicts)
         if self.base is not None:
-            known = original_texts(self.text, self.base, is_yaml=_is_yaml(self.path))
+            known = original_texts(self.text, self.base, is_yaml=is_yaml(self.path))
         places = list(self._conflict_locations(self.text, conflicts))
         lines, spans = lines_of_side(self.text, self.names.local)
         local = "".join(lines)
@@ -165,10 +164,10 @@ class OpenFile:
         """Yield each block's resource and field path; empty if the file cannot be parsed."""
         sides = {side: lines_of_side(text, side) for side in ("ours", "theirs")}
         streams = {side: Stream("".join(lines)) for side, (lines, _) in sides.items()}
-        is_yaml = _is_yaml(self.path)
+        has_fields = is_yaml(self.path)
         for number, conflict in enumerate(conflicts):
             side = "ours" if conflict.ours else "theirs"
-            yield locate_lines(streams[side], sides[side][1][number]) if is_yaml else ("", ())
+            yield locate_lines(streams[side], sides[side][1][number]) if has_fields else ("", ())
 
     def _conflict_decision(
         self,
@@ -343,7 +342,7 @@ def _is_file_unresolved(path: Path, stages: Mapping[int, str]) -> bool:
 
 def is_valid_resolution(path: str, text: str) -> bool:
     """Return whether a text may be staged: a manifest must parse, unless it is a template."""
-    if not _is_yaml(path):
+    if not is_yaml(path):
         return True
     try:
         for part in Stream(text, name=path).parts:
@@ -352,10 +351,6 @@ def is_valid_resolution(path: str, text: str) -> bool:
     except DocumentError:
         return "{{" in text
     return True
-
-
-def _is_yaml(path: str) -> bool:
-    return file_type(plain_name(path)) in (Route.KPTFILE, Route.RESOURCES)
 
 
 def _read_text(path: Path) -> str | None:

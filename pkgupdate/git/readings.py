@@ -14,8 +14,9 @@ from pathlib import Path
 from tempfile import TemporaryDirectory
 from typing import NamedTuple
 
-from pkgupdate.document.encoding import decode, detect_encoding, encode
+from pkgupdate.document.encoding import decode
 from pkgupdate.git.branch_merge import NotStructural, merge_file
+from pkgupdate.git.file_texts import read_text, text_of, with_text
 from pkgupdate.git.line_merge import has_same_documents
 from pkgupdate.git.markers import MarkerForm, resolve_conflicts_with_side, write_conflict_markers
 from pkgupdate.git.merge_commits import index_stages, resolve_ref
@@ -31,7 +32,7 @@ from pkgupdate.git.open_files import OpenFile, is_valid_resolution, unresolved_f
 from pkgupdate.git.process import Git
 from pkgupdate.merge.rules.secrets import is_encrypted
 from pkgupdate.merge.sides import Sides
-from pkgupdate.package.tree import FileKind, FileState, Tree, read_file_state
+from pkgupdate.package.tree import FileKind, FileState, read_file_state
 
 _MODES = {kind: mode for mode, kind in FILE_KINDS.items()}
 
@@ -83,7 +84,8 @@ def resolved_paths(
     """Return the files that may hold the user's decisions, which no new merge may replace."""
     sides, result = state.sides, _automatic_result(git, state)
     paths = {path for tree in (current, state.ours, *state.theirs) for path in tree.entries}
-    if sides is None or result is None:
+    # The reflog does not always show at which picks the user answered.
+    if sides is None or result is None or state.commits.is_committed:
         return paths
     answered = index_stages(git, "--resolve-undo").keys() - set(open_paths)
     absent = paths - current.entries.keys()
@@ -109,24 +111,18 @@ def _paths_with_earlier_changes(git: Git, sides: Sides[GitTree], result: GitTree
             if conflicts[path].get(2) != (ours and ours.oid):
                 yield path
             continue
-        *versions, merged = (_text(tree.only([path]), path) for tree in (*sides, result))
+        *versions, merged = (read_text(tree.only([path]), path) for tree in (*sides, result))
         with suppress(NotStructural):
             if has_same_documents(merged, merge_file(Sides(*versions), path).local):
                 continue
         yield path
 
 
-def _text(tree: Tree, path: str) -> str:
-    state = read_file_state(tree, path)
-    return (state and decode(state.content)) or ""
-
-
 def _side_of_file(
     git: Git, file: OpenFile, current: FileState | None, side: str
 ) -> FileState | None:
     if file.text is not None and current:
-        text = resolve_conflicts_with_side(decode(current.content) or file.text, side)
-        return FileState.whole(current.kind, encode(text, detect_encoding(current.content)))
+        return with_text(current, resolve_conflicts_with_side(text_of(current) or file.text, side))
     oid = file.blob_of(side)
     kind = current.kind if current else FileKind.FILE
     content = git.read_blobs([oid]).get(oid) if oid else None
@@ -165,7 +161,7 @@ def resolved_without_staging(git: Git, readings: Readings) -> set[str]:
     paths = index_stages(git, "--unmerged").keys() - readings.open_paths
     files = readings.ours.only(paths)
     regular = (path for path, entry in files.entries.items() if entry.kind.is_file)
-    return {path for path in regular if is_valid_resolution(path, _text(files, path))}
+    return {path for path in regular if is_valid_resolution(path, read_text(files, path))}
 
 
 def _file_with_markers(versions: Sides[FileState | None], form: MarkerForm) -> FileState | None:
@@ -173,9 +169,8 @@ def _file_with_markers(versions: Sides[FileState | None], form: MarkerForm) -> F
     _, theirs, ours = versions
     if theirs == ours or not (ours and _can_mark(ours) and _can_mark(theirs)):
         return ours or theirs
-    texts = versions.map(lambda state: (state and decode(state.content)) or "")
-    marked, _ = write_conflict_markers(texts, form)
-    return FileState.whole(ours.kind, encode(marked, detect_encoding(ours.content)))
+    marked, _ = write_conflict_markers(versions.map(text_of), form)
+    return with_text(ours, marked)
 
 
 def _can_mark(state: FileState | None) -> bool:

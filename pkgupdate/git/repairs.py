@@ -7,12 +7,12 @@ from collections.abc import Iterable, Mapping, Set
 from contextlib import suppress
 from typing import NamedTuple
 
-from pkgupdate.document.encoding import decode, detect_encoding, encode
 from pkgupdate.document.stream import Stream, strip_start_marker
 from pkgupdate.document.write.apply import apply_edits
 from pkgupdate.document.write.edits import DeleteEntry
 from pkgupdate.errors import DocumentError
 from pkgupdate.git.branch_merge import NotStructural, merge_file
+from pkgupdate.git.file_texts import read_text, replace_text
 from pkgupdate.git.findings import PackageProblem
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.merge.policy import Policy
@@ -44,7 +44,7 @@ def merge_duplicate(
     copies, known, originals = (
         copies_by_resource(tree, names)[finding.resource] for tree in (files, ours, base)
     )
-    if len(copies) < 2 or any(is_encrypted(_text(files, name)) for name in names):
+    if len(copies) < 2 or any(is_encrypted(read_text(files, name)) for name in names):
         return {}
     own, other, *_ = sorted(copies, key=lambda copy: _resemblance(copy, known), reverse=True)
     originals = originals or copies_by_resource(base, base.entries)[finding.resource]
@@ -69,20 +69,20 @@ def replace_documents(
 
     An emptied file is deleted, and so is its entry in each kustomization that lists `successors`.
     """
-    texts = {name: Stream(_text(files, name)).render(new) for name, new in replacements.items()}
+    texts = {name: Stream(read_text(files, name)).render(new) for name, new in replacements.items()}
     for emptied in [name for name, text in texts.items() if not text.strip()]:
         texts |= _without_entries(files, emptied, successors)
-    return {name: _with_text(files, name, text) for name, text in texts.items()}
+    return {name: replace_text(files, name, text) for name, text in texts.items()}
 
 
 def restore_functions(files: Tree, sides: Sides[Tree]) -> dict[str, FileState | None]:
     """Return the Kptfile with the changes of both branches that it lacks. Its own values win."""
-    base, theirs, ours = (_text(tree, KPTFILE) for tree in sides)
-    text = _text(files, KPTFILE)
+    base, theirs, ours = (read_text(tree, KPTFILE) for tree in sides)
+    text = read_text(files, KPTFILE)
     with suppress(NotStructural):
         for side in (ours, theirs):
             text = merge_file(Sides(base, side, text), KPTFILE, keeps_lock=True).local
-    return {KPTFILE: _with_text(files, KPTFILE, text)}
+    return {KPTFILE: replace_text(files, KPTFILE, text)}
 
 
 def copies_by_resource(tree: Tree, names: Iterable[str]) -> dict[str, list[Copy]]:
@@ -90,7 +90,7 @@ def copies_by_resource(tree: Tree, names: Iterable[str]) -> dict[str, list[Copy]
     copies = defaultdict(list)
     for name in sorted(names):
         if file_type(name) is Route.RESOURCES:
-            for number, part in enumerate(Stream(_text(tree, name), name=name).parts):
+            for number, part in enumerate(Stream(read_text(tree, name), name=name).parts):
                 if identity := document_identity(part):
                     copies[str(identity)].append(Copy(name, number, strip_start_marker(part.text)))
     return copies
@@ -104,7 +104,7 @@ def _without_entries(files: Tree, removed: str, successors: Set[str]) -> dict[st
     texts = {}
     for name in filter(is_kustomization, files.entries):
         with suppress(DocumentError):
-            stream = Stream(_text(files, name), name=name)
+            stream = Stream(read_text(files, name), name=name)
             for number, part in enumerate(stream.parts):
                 references = find_file_references(part.document.root)
                 entries = {entry.package_relative_path(name): entry for entry in references}
@@ -112,14 +112,3 @@ def _without_entries(files: Tree, removed: str, successors: Set[str]) -> dict[st
                     edit = DeleteEntry(entries[removed].collection, entries[removed].position)
                     texts[name] = stream.render({number: apply_edits(part.document, [edit])})
     return texts
-
-
-def _text(tree: Tree, name: str) -> str:
-    is_file = name in tree.entries and tree.entries[name].kind.is_file
-    return (decode(tree.read(name)) or "") if is_file else ""
-
-
-def _with_text(tree: Tree, name: str, text: str) -> FileState | None:
-    """Return a file with a new text; None if nothing is left of it."""
-    content = encode(text, detect_encoding(tree.read(name)))
-    return FileState.whole(tree.entries[name].kind, content) if text.strip() else None

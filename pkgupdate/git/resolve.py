@@ -117,7 +117,8 @@ def blocking_findings(
     theirs = () if state.commits.may_include_staged_changes else state.theirs
     trees = (tree.own_files(package, inner) for tree in (result, state.base, state.ours, *theirs))
     merged, base, *parents = trees
-    return check_merge(merged, base, parents, state.before.own_files(package, inner))
+    earlier = (state.before, *theirs, *(sides.upstream for sides in state.replays.values()))
+    return check_merge(merged, base, parents, [tree.own_files(package, inner) for tree in earlier])
 
 
 def undone_deletions(

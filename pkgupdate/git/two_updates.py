@@ -13,16 +13,16 @@ from contextlib import suppress
 from dataclasses import dataclass
 from pathlib import Path
 
-from pkgupdate.document.encoding import encode_like_previous
+from pkgupdate.document.values import Value
 from pkgupdate.errors import PkgUpdateError
+from pkgupdate.git.file_texts import replace_text
 from pkgupdate.git.leftovers import changes_between_versions, leftover_changes, require_versions
 from pkgupdate.git.locked_versions import both_branches_updated, locked_commit, merged_tree
 from pkgupdate.kptfile import BASE_FILE, KPTFILE
-from pkgupdate.kptfile.kptfile import Kptfile
+from pkgupdate.kptfile.kptfile import Kptfile, git_section_fields
 from pkgupdate.kptfile.lock import (
     copy_pinned_upstream,
     pinned_upstream,
-    side_with_higher_version,
     side_with_newer_lock,
 )
 from pkgupdate.merge.policy import OnConflict
@@ -71,7 +71,12 @@ class TwoUpdates:
 
     def changes_to_lock(self, files: Tree) -> dict[str, FileState | None]:
         """Return the Kptfile and the stored base of a result, with the lock that won."""
-        return _with_lock_of(files, self.packages.local)
+        changes = _with_lock_of(files, self.packages.local)
+        refs = [_followed_ref(tree) for tree in (files, *self.packages)]
+        is_edited_by_hand = refs[0] not in refs[1:]
+        if is_edited_by_hand and locked_commit(find_kptfile(files)) == locked_commit(self.kptfile):
+            changes.pop(KPTFILE, None)
+        return changes
 
     def leftover_changes(self, files: Tree) -> list[FileChange]:
         """Return the changes that remove the losing version's values from a result."""
@@ -92,10 +97,15 @@ def find_two_updates(
     if not (base and theirs and ours and both_branches_updated(kptfiles)):
         return None
     locks = {locked_commit(find_kptfile(tree)) for tree in readings}
-    sides: dict[str, Winner] = {locked_commit(theirs): "upstream", locked_commit(ours): "local"}
+    sides: dict[str | None, Winner] = {
+        locked_commit(theirs): "upstream",
+        locked_commit(ours): "local",
+    }
     if locks.isdisjoint(sides):  # the package was updated again, or removed
         return None
-    winner = sides[locks.pop()] if len(locks) == 1 else _later_side(Sides(base, theirs, ours))
+    documents = Sides(base.document, theirs.document, ours.document)
+    is_settled = len(locks) == 1
+    winner = sides[locks.pop()] if is_settled else side_with_newer_lock(documents, _is_ancestor)
     if winner is None:
         raise UnsettledLock
     if winner == "upstream":
@@ -104,21 +114,17 @@ def find_two_updates(
     return TwoUpdates(LocalPackage(root), packages, require_versions(packages, readings), kptfile)
 
 
-def _later_side(kptfiles: Sides[Kptfile]) -> Winner | None:
-    """Versions come first: releases on different branches do not descend from each other."""
-    theirs, ours = kptfiles.upstream.require_lock(), kptfiles.local.require_lock()
-    higher = side_with_higher_version(theirs.ref, ours.ref)
+def _is_ancestor(repo: str, older: str, newer: str) -> bool:
+    with suppress(PkgUpdateError), Repositories(RunOptions.load()) as repositories:
+        upstream = repositories.open(repo)
+        upstream.cache_history([older, newer])
+        return upstream.descends_from(newer, older)
+    return False
 
-    def precedes(repo: str, older: str, newer: str) -> bool:
-        if higher:
-            return newer == (theirs if higher == "upstream" else ours).commit
-        with suppress(PkgUpdateError), Repositories(RunOptions.load()) as repositories:
-            upstream = repositories.open(repo)
-            upstream.cache_history([older, newer])
-            return upstream.descends_from(newer, older)
-        return False
 
-    return side_with_newer_lock(kptfiles.map(lambda kptfile: kptfile.document), precedes)
+def _followed_ref(files: Tree) -> Value | None:
+    kptfile = find_kptfile(files)
+    return git_section_fields(kptfile.document.data, "upstream").get("ref") if kptfile else None
 
 
 def _with_lock_of(files: Tree, source: Tree) -> dict[str, FileState | None]:
@@ -126,6 +132,5 @@ def _with_lock_of(files: Tree, source: Tree) -> dict[str, FileState | None]:
     kptfile, wanted = find_kptfile(files), find_kptfile(source)
     if kptfile and wanted and pinned_upstream(kptfile.document) != pinned_upstream(wanted.document):
         text = copy_pinned_upstream(kptfile.document, wanted.document)
-        content = encode_like_previous(files.read(KPTFILE), text.encode())
-        changes[KPTFILE] = FileState.whole(files.entries[KPTFILE].kind, content)
+        changes[KPTFILE] = replace_text(files, KPTFILE, text)
     return changes

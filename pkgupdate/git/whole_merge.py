@@ -12,8 +12,9 @@ from functools import cached_property
 from pathlib import Path
 from typing import TypeAlias
 
-from pkgupdate.document.encoding import decode, decode_lenient, detect_encoding, encode
+from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.git.branch_merge import NotStructural, merge_file, merge_with_each_winner
+from pkgupdate.git.file_texts import is_yaml, text_of, with_text
 from pkgupdate.git.line_merge import has_same_documents
 from pkgupdate.git.merge_state import GitTree, differing_paths
 from pkgupdate.git.readings import Readings
@@ -22,7 +23,7 @@ from pkgupdate.kptfile import BASE_FILE, KPTFILE
 from pkgupdate.merge.decisions import Decision
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
-from pkgupdate.package.model.file_types import Route, file_type, is_kustomization
+from pkgupdate.package.model.file_types import is_kustomization
 from pkgupdate.package.model.identity import Identity
 from pkgupdate.package.model.sources import FilteredTree, path_in
 from pkgupdate.package.model.subpackages import package_dirs
@@ -30,7 +31,7 @@ from pkgupdate.package.package_merge import merge_trees
 from pkgupdate.package.tree import FileKind, FileState, Tree, read_file_state
 from pkgupdate.package.write_check import check_write
 from pkgupdate.planning.tracking.definitions import definitions_in_tree, may_define_resources
-from pkgupdate.util.package_site import plain_name, site_among
+from pkgupdate.util.package_site import site_among
 
 Files: TypeAlias = Mapping[str, FileState | None]
 
@@ -219,8 +220,7 @@ def _is_same_clean_result(
     old, new = before[0], after[0]
     if not (old and new and before[1] == old and after[1] == new and old.kind is new.kind):
         return False
-    is_yaml = file_type(plain_name(path)) in (Route.KPTFILE, Route.RESOURCES)
-    return is_yaml and has_same_documents(*(decode_lenient(s.content) for s in (old, new)))
+    return is_yaml(path) and has_same_documents(*(decode_lenient(s.content) for s in (old, new)))
 
 
 def _merge_both_ways(sides: Sides[Tree], policy: Policy) -> tuple[Files, Files]:
@@ -257,13 +257,8 @@ def _merge_lock_file(
         return theirs, theirs
     if theirs is None or ours is None:
         return theirs, ours
-    texts = states.map(lambda state: (state and decode(state.content)) or "")
     try:
-        merged = merge_file(texts, name, policy=policy)
+        merged = merge_file(states.map(text_of), name, policy=policy)
     except NotStructural:
         return theirs, ours
-    encoding = detect_encoding(ours.content)
-    return (
-        FileState.whole(ours.kind, encode(merged.upstream, encoding)),
-        FileState.whole(ours.kind, encode(merged.local, encoding)),
-    )
+    return with_text(ours, merged.upstream), with_text(ours, merged.local)

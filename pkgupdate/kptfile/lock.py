@@ -4,12 +4,13 @@
 with the other's ref was never fetched. The pin is decided first and copied into all three versions,
 so the field merge leaves it alone.
 
-    the two branches                                 the pin that wins
-    only one updated                                 that one's
-    updated to v2 and to v3, which descends from it  v3
-    updated a chart to 1.2.0 and to 1.10.0           1.10.0: without commits, the higher version
-    updated to diverged commits                      none, so it is a conflict
-    one also moved to another repository             none
+    the two branches                                the pin that wins
+    only one updated                                that one's
+    updated to v1.2.0 and to v1.10.0                v1.10.0, the higher version
+    updated to two commits of a branch              the one that descends from the other
+    updated to diverged commits                     none, so it is a conflict
+    one also moved to another repository            none
+    one updated, and the other only edited the ref  none
 """
 
 from __future__ import annotations
@@ -62,11 +63,15 @@ def side_with_newer_lock(sides: Sides[Document], is_ancestor: IsAncestor) -> Win
         return "local"
     if outcome.kind is not Kind.COLLISION:
         return outcome.winner
-    upstream, local = _read_lock(sides.upstream), _read_lock(sides.local)
+    original, upstream, local = sides.map(_read_lock)
     if upstream is None or local is None or not _is_same_source(upstream, local):
         return None
-    if Kptfile(sides.local, sides.local.name).stores_base:
-        return side_with_higher_version(upstream.ref, local.ref)
+    if original in (upstream, local):  # that side edited the ref, and has not updated yet
+        return None
+    # Versions come first: releases on different branches do not descend from each other.
+    higher = side_with_higher_version(upstream.ref, local.ref)
+    if higher or Kptfile(sides.local, sides.local.name).stores_base:
+        return higher
     if is_ancestor(local.repo, local.commit, upstream.commit):
         return "upstream"
     if is_ancestor(local.repo, upstream.commit, local.commit):

@@ -29,7 +29,11 @@ def newer(older: str, later: str) -> bool:
         (OLD, OURS, THEIRS, "local"),
         (OLD, kptfile("v3", "c" * 40, repo="https://example.com/other"), OURS, None),
         (OLD, HEAD, OURS, None),
-        (OLD, kptfile("v3", "b" * 40), OURS, None),
+        (OLD, kptfile("main", "b" * 40), OURS, None),
+        (OLD, kptfile("main", "c" * 40), OURS, "upstream"),
+        (OLD, kptfile("main", "0" * 40), OURS, "local"),
+        (OLD, kptfile("v3", "0" * 40), OURS, "upstream"),
+        (OLD, OLD.replace("ref: v1", "ref: v5", 1), OURS, None),
         (HEAD, THEIRS, OURS, "upstream"),
     ],
 )
@@ -39,7 +43,7 @@ def test_later_lock_wins(original: str, theirs: str, ours: str, winner: str | No
 
 
 def test_locks_of_unknown_order_collide() -> None:
-    sides = Sides(Document(OLD), Document(THEIRS), Document(OURS))
+    sides = Sides(OLD, kptfile("main", "c" * 40), OURS).map(Document)
     assert side_with_newer_lock(sides, lambda *_: False) is None
 
 

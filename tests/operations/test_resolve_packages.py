@@ -49,6 +49,15 @@ def test_open_collision_between_two_copies_keeps_git_from_committing(fork, user)
     assert len(user.questions) == 1 and "original" not in user.questions[0]
 
 
+def test_advice_in_a_different_folder_leads_to_the_package(fork, user, monkeypatch):
+    add_twice(fork)
+    try_git("merge", "other")
+    Path("docs").mkdir()
+    monkeypatch.chdir("docs")
+    done = fork.run("resolve")
+    assert not done.code and done.err == "next: pkgupdate resolve ..\n"
+
+
 def test_check_fix_stages_nothing_and_resolve_goes_on_from_there(fork, user):
     diverge(fork, {}, {"a.yaml": config_map(k=1)}, {"b.yaml": config_map(k=1)})
     try_git("merge", "other")
@@ -175,6 +184,44 @@ def test_clean_rebase_or_cherry_pick_reports_once_and_can_be_repaired(fork, user
     assert all(line in merged for line in ("level: warn", "ours: 1", "theirs: 1"))
 
 
+def move_before_a_collision(fork, theirs=()):
+    base = {"all.yaml": f"{config_map('a', k=0)}---\n{config_map(k=0)}"}
+    moved = {"all.yaml": config_map("a", k=0), "moved.yaml": config_map(k=0), **dict(theirs)}
+    diverge(fork, base, {"all.yaml": config_map("a", k="theirs")}, moved)
+    fork.edit({"all.yaml": config_map("a", k="ours")})
+
+
+@pytest.mark.parametrize("command", ["rebase other", "rebase --apply other"])
+def test_deletion_undone_before_a_stop_is_repaired_without_asking_again(fork, user, command):
+    move_before_a_collision(fork)
+    user.git(*command.split())
+    assert manifests() == {"all.yaml": config_map("a", k="ours")} and len(user.questions) == 1
+
+
+def test_rebase_with_a_stop_does_not_report_what_the_branch_had_already(fork, user):
+    move_before_a_collision(fork, {"x.yaml": config_map("b", k=1), "y.yaml": config_map("b", k=2)})
+    user.git("rebase", "other")
+    assert sorted(manifests()) == ["all.yaml", "x.yaml", "y.yaml"]
+
+
+def test_deletion_follows_a_move_out_of_a_file_that_was_resolved_by_hand(fork, user):
+    move_before_a_collision(fork)
+    try_git("merge", "other")
+    git(fork.local, "checkout", "main", "p/all.yaml")
+    user.git("commit", "--no-edit")
+    assert manifests() == {"all.yaml": config_map("a", k="ours")} and not user.questions
+
+
+def test_resource_that_a_stash_moved_to_an_untracked_file_is_no_deletion(fork, user):
+    base = {"all.yaml": f"{config_map('a', k=0)}---\n{config_map(k=0)}"}
+    diverge(fork, base, {"all.yaml": base["all.yaml"].replace("k: 0", "k: 1", 1)}, {})
+    Path("p/all.yaml").write_text(config_map("a", k=0))
+    Path("p/moved.yaml").write_text(config_map(k=0))
+    git(fork.local, "merge", "--autostash", "other")
+    git(fork.local, "add", "-A")
+    assert not try_git("commit", "-m", "Move")[0]
+
+
 @pytest.mark.parametrize("command", ["stash pop", "merge --autostash other", "checkout -m other"])
 def test_l_keeps_uncommitted_work(fork, user, command):
     diverge(fork, {"a.yaml": config_map(k="base")}, {"a.yaml": config_map(k="colleague")}, {})
@@ -259,6 +306,17 @@ def test_lock_that_the_user_chose_wins(fork, user):
     assert "image: 2" in fork.read("a.yaml") and not user.questions
 
 
+def test_ref_that_the_user_edited_is_kept_and_reported(fork, user):
+    update_twice(fork, THREE)
+    try_git("merge", "other")
+    git(fork.local, "checkout", "main", "p/Kptfile")
+    Path("p/Kptfile").write_text(fork.read("Kptfile").replace("v3.0.0", "v4.0.0", 1))
+    git(fork.local, "add", "p/Kptfile")
+    done = fork.run("resolve")
+    assert done.code == 1 and "lock-mismatch" in done.out
+    assert "v4.0.0" in fork.read("Kptfile") and "image: 3" in fork.read("a.yaml")
+
+
 def test_later_commit_wins_if_the_refs_are_no_versions(fork, user, monkeypatch, tmp_path):
     update_twice(fork, THREE, refs=("spring", "autumn"))
     monkeypatch.setenv("PKGUPDATE_CACHE_DIR", str(tmp_path / "empty"))
@@ -288,6 +346,17 @@ def test_unreachable_upstream_leaves_questions_and_a_warning(fork, user, monkeyp
     assert "one version is unavailable" in fork.run("resolve").err
     status, output = try_git("commit", "--no-edit")
     assert not status and "warning: unchecked-merge" in output
+
+
+def test_package_that_both_branches_added_at_different_versions_gets_a_warning(fork, user):
+    fork.release({"old.yaml": config_map("old", k=1)}, "v1.0.0")
+    fork.release({"old.yaml": None, "new.yaml": config_map("new", k=1)}, "v2.0.0")
+    fork.edit({})
+    git(fork.local, "branch", "other")
+    for branch, ref in (("other", "v1.0.0"), ("main", "v2.0.0")):
+        git(fork.local, "switch", "-q", branch)
+        fork.get(ref)
+    assert "both branches added the package" in try_git("merge", "other")[1]
 
 
 def test_subpackage_without_an_upstream_is_merged_with_its_parent(fork, user):

@@ -13,7 +13,7 @@ from pkgupdate.cli import console
 from pkgupdate.cli.ask import prompt_for_decisions, terminal_dialog
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.git.findings import render_text
-from pkgupdate.git.hook_run import check_with_corrections
+from pkgupdate.git.hook_run import check_staged_merge, check_with_corrections
 from pkgupdate.git.merge_commits import MergeCommits, Operation, index_stages, merge_to_resolve
 from pkgupdate.git.merge_state import branch_names, continue_command, git_side_names
 from pkgupdate.git.open_files import OpenFile, resolve_files, unresolved_files
@@ -35,11 +35,13 @@ def resolve(
     root = work_tree_root(directory)
     commits = merge_to_resolve(Git(root))
     steps: list[str] = []
+    notes: list[str] = []
     has_worked = False
     # An answer can allow more merging: about a lock, or by keeping a resource that moved.
     while True:
-        done = _merge_packages(root, directory.resolve(), commits)
+        done = _merge_packages(root, directory.resolve(), commits, notes)
         steps += done.steps
+        notes += done.notes
         files = [f for f in unresolved_files(directory, commits) if f.path not in done.postponed]
         has_worked |= bool(done.files or done.staged or files)
         if not files:
@@ -47,10 +49,25 @@ def resolve(
         if not _ask(root, files, commits):
             console.print_note(f"next: {command('resolve')}")
             return
+    if _has_work_elsewhere(root, directory.resolve(), commits):
+        for step in (*dict.fromkeys(steps), command("resolve", Path(os.path.relpath(root)))):
+            console.print_note(f"next: {step}")
+        return
     _print_next_step(root, commits, steps, has_worked=has_worked)
 
 
-def _merge_packages(root: Path, folder: Path, commits: MergeCommits | None) -> Resolution:
+def _has_work_elsewhere(root: Path, folder: Path, commits: MergeCommits | None) -> bool:
+    if folder == root:
+        return False
+    if unresolved_files(root, commits):
+        return True
+    findings = check_staged_merge(root, commits).findings if commits else []
+    return any(not (root / finding.file).is_relative_to(folder) for finding in findings)
+
+
+def _merge_packages(
+    root: Path, folder: Path, commits: MergeCommits | None, printed: list[str]
+) -> Resolution:
     def is_wanted(path: Path) -> bool:
         return path.is_relative_to(folder) or folder.is_relative_to(path)
 
@@ -58,7 +75,8 @@ def _merge_packages(root: Path, folder: Path, commits: MergeCommits | None) -> R
         resolve_without_questions(root, commits, is_wanted=is_wanted) if commits else Resolution()
     )
     for note in done.notes:
-        console.print_note(note)
+        if note not in printed:
+            console.print_note(note)
     for path in sorted(done.files):
         _print_file(
             path, "merged again" if os.path.lexists(root / path) else "merged again, and deleted"
@@ -105,9 +123,6 @@ def _print_next_step(
     root: Path, commits: MergeCommits | None, steps: list[str], *, has_worked: bool
 ) -> None:
     git = Git(root)
-    if unresolved_files(root, commits):
-        console.print_note(f"next: {command('resolve', Path(os.path.relpath(root)))}")
-        return
     if unmerged := index_stages(git, "--unmerged"):
         for path in unmerged:
             _print_file(path, "not valid YAML, not staged")
