@@ -31,6 +31,8 @@ from pkgupdate.util.durations import unix_time
 
 _SCHEDULED: Final = "pull_scheduled_merge"
 _CANCELLED: Final = "pull_cancel_scheduled_merge"
+_CHECKING_CONFLICTS: Final = "try again later"
+"""Each merge into the target branch starts that check again for the other pull requests."""
 _MAX_CLOSED: Final = 1000
 """The API cannot filter by head branch, so only the latest closed pull requests are read."""
 
@@ -119,16 +121,16 @@ class Gitea:
         """Merge now if no check is required, or else schedule the merge."""
         action, path = "enable auto-merge", f"/pulls/{request.id}"
         self._require_head(path, commit)
-        merge = partial(self._api.call, action, "POST", f"{path}/merge")
         fields = {"Do": method, "head_commit_id": commit}
         # Forgejo looks at a schedule only when a check ends or a review arrives. By now, all checks
         # have ended, so a schedule helps only if the merge is refused for a missing approval.
-        if not self.requires_checks(request.base):
-            self._wait_for_conflict_check(path)
-            if merge(fields, accept=[HTTPStatus.METHOD_NOT_ALLOWED]) is not rest.REFUSED:
-                return True
+        if not self.requires_checks(request.base) and self._merge_now(path, fields):
+            return True
         schedule = partial(
-            merge,
+            self._api.call,
+            action,
+            "POST",
+            f"{path}/merge",
             fields | {"merge_when_checks_succeed": True},
             retry=[HTTPStatus.METHOD_NOT_ALLOWED],  # it is still checking for conflicts
             accept=[HTTPStatus.CONFLICT] if request.may_auto_merge else [],  # already scheduled
@@ -143,11 +145,19 @@ class Gitea:
                 ) from error
         return bool(self._api.call(action, "GET", path)["merged"])
 
-    def _wait_for_conflict_check(self, path: str) -> None:
-        for delay in rest.RETRY_DELAYS:
-            if self._api.call("enable auto-merge", "GET", path)["mergeable"]:
-                return
+    def _merge_now(self, path: str, fields: Mapping[str, str]) -> bool:
+        """Return False if a rule of the branch refuses it."""
+        for delay in (0, *rest.RETRY_DELAYS):
             time.sleep(delay)
+            try:
+                self._api.call("merge the pull request", "POST", f"{path}/merge", fields)
+                return True
+            except PkgUpdateError as error:
+                if not error.why.startswith("HTTP 405"):
+                    raise
+                if _CHECKING_CONFLICTS not in error.why:
+                    break
+        return False
 
     def _cancel_schedule(self, action: str, path: str) -> bool:
         """Return False if it has just ended, or is a person's that only an admin may cancel."""

@@ -270,6 +270,14 @@ def test_gitlab_rebases_an_unchecked_request_if_history_must_be_linear(project, 
     assert request.must_be_rebased is must_be_rebased
 
 
+def test_gitea_is_asked_to_merge_again_while_it_checks_for_conflicts(monkeypatch):
+    monkeypatch.setattr(rest, "RETRY_DELAYS", (0,))
+    branch, busy = (200, {"enable_status_check": False}), (405, "Please try again later")
+    with api((200, gitea_request(3)), branch, busy, (200, {})) as (url, seen):
+        assert Gitea(url, "o/r", "t").enable_auto_merge(OPEN, "abc", "squash")
+    assert seen[2][1] == seen[3][1] == {"Do": "squash", "head_commit_id": "abc"}
+
+
 @pytest.mark.parametrize("refusal", [403, 404])
 def test_gitea_does_not_renew_a_schedule_that_it_could_not_cancel(refusal):
     head = (200, gitea_request(3))
