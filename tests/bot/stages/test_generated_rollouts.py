@@ -1,6 +1,6 @@
-"""On Gitea: no version merges itself into a follower unless its leaders deployed it long enough.
+"""On Gitea: no version merges itself into a stage unless earlier ones deployed it long enough.
 
-Every follower catches up, or the dashboard says why not.
+Every later stage catches up, or the dashboard says why not.
 With `--full`, `ROLLOUT_SEEDS=N` tries more sequences.
 """
 
@@ -27,12 +27,12 @@ from tests.support.upstream_repo import git
 
 pytestmark = [pytest.mark.slow, pytest.mark.timeout(900)]  # each runs the bot dozens of times
 SEEDS = range(int(os.environ.get("ROLLOUT_SEEDS", len(SOURCES))))
-LEADERS = {"dev": [], "staging/eu": ["dev"], "staging/us": ["dev"]}
-LEADERS["prod"] = ["staging/eu", "staging/us"]
+FOLLOWS = {"dev": [], "staging/eu": ["dev"], "staging/us": ["dev"]}
+FOLLOWS["prod"] = ["staging/eu", "staging/us"]
 EVENTS = {"merge": 6, "days": 5, "patch": 2, "by_hand": 2, "revert": 2, "retry": 2}
 EVENTS |= {"minor": 1, "decline": 1, "move": 1, "mode": 1, "pull": 1}
 INCIDENTS = ("restore", "pin", "flux_pin", "kept_image", "fix", "short_stay", "backport")
-"""Each starts with a new release in production's leaders. Any three seeds in a row have all."""
+"""Each starts with a new release in both staging clusters. Any three seeds in a row have all."""
 
 
 class Snapshot(NamedTuple):
@@ -65,8 +65,8 @@ class Rollout(Team):
     """Keeps its own record of what each stage deploys, apart from Git."""
 
     def connect(self):
-        self.releases, self.merging_followers = ["1.0.0"], 0
-        self.address = {stage: f"{stage}/gate" for stage in LEADERS}
+        self.releases, self.promotions = ["1.0.0"], 0
+        self.address = {stage: f"{stage}/gate" for stage in FOLLOWS}
         self.history, self.tips = defaultdict(list), []
         self.pins, self.flux_pins = defaultdict(list), defaultdict(list)
         self.enable_builds()
@@ -135,23 +135,23 @@ class Rollout(Team):
                 address.rpartition("/")[0]: v for address, v in self.updates(request).items()
             }
             for stage, version in updates.items():
-                assert updates.keys().isdisjoint(LEADERS[stage])
-                for leader in LEADERS[stage] if request.may_auto_merge else ():
-                    facts = (stage, version, self.day, self.history[leader])
-                    assert self.has_deployed(leader, numbers(version)), facts
-                    assert self.fix_of(leader, version) in ("", self.history[stage][-1].replicas)
-                    self.merging_followers += 1
+                assert updates.keys().isdisjoint(FOLLOWS[stage])
+                for earlier in FOLLOWS[stage] if request.may_auto_merge else ():
+                    facts = (stage, version, self.day, self.history[earlier])
+                    assert self.has_deployed(earlier, numbers(version)), facts
+                    assert self.fix_of(earlier, version) in ("", self.history[stage][-1].replicas)
+                    self.promotions += 1
 
-    def has_deployed(self, leader, version):
+    def has_deployed(self, earlier, version):
         """Return whether a build had it for the minimum age, and none has had less since."""
-        builds = [next(same) for _, same in groupby(self.history[leader], lambda s: s.built)]
+        builds = [next(same) for _, same in groupby(self.history[earlier], lambda s: s.built)]
         ends = [*(build.day for build in builds[1:]), self.day]
         stays = reversed(list(zip(builds, ends, strict=True)))
         since_rollback = takewhile(lambda stay: stay[0].image >= version, stays)
         return any(b.image == version and end - b.day >= AGE for b, end in since_rollback)
 
-    def fix_of(self, leader, version):
-        periods = groupby(self.history[leader], lambda snapshot: snapshot.locked)
+    def fix_of(self, earlier, version):
+        periods = groupby(self.history[earlier], lambda snapshot: snapshot.locked)
         period = [list(snapshots) for locked, snapshots in periods if locked == version][-1]
         return "" if period[0].replicas == period[-1].replicas else period[-1].replicas
 
@@ -191,14 +191,14 @@ class Rollout(Team):
 
     def on_revert(self, chance):
         locks = {
-            stage: [*dict.fromkeys(s.locked for s in self.history[stage])] for stage in LEADERS
+            stage: [*dict.fromkeys(s.locked for s in self.history[stage])] for stage in FOLLOWS
         }
-        if updated := [stage for stage in LEADERS if locks[stage][1:]]:
+        if updated := [stage for stage in FOLLOWS if locks[stage][1:]]:
             stage = chance.choice(updated)
             self.take(self.address[stage], locks[stage][-2])
 
     def on_move(self, chance):
-        stage = chance.choice(list(LEADERS))
+        stage = chance.choice(list(FOLLOWS))
         self.git("mv", self.address[stage], f"{self.address[stage]}s")
         self.address[stage] += "s"
         self.write_overlays()
@@ -207,14 +207,14 @@ class Rollout(Team):
         self.pull_unrelated_commit(chance.choice(self.tips[-3:]))
 
     def stage_patch(self, chance, except_stage=None):
-        """Bring a new patch to every stage before production, and return one of its leaders."""
+        """Bring a new patch to every stage before production, and return one in staging."""
         self.on_retry(chance)
         self.take(self.address["prod"], self.releases[-1])
         self.on_patch(chance)
-        for stage in ("dev", *LEADERS["prod"]):
+        for stage in ("dev", *FOLLOWS["prod"]):
             if stage != except_stage:
                 self.take(self.address[stage], self.releases[-1])
-        return chance.choice(LEADERS["prod"])
+        return chance.choice(FOLLOWS["prod"])
 
     def set_in_manifest(self, stage, pattern, value):
         manifest = Path(self.address[stage], "gate.yaml")
@@ -234,7 +234,7 @@ class Rollout(Team):
         self.write_overlays()
 
     def on_kept_image(self, chance):
-        stage = chance.choice(LEADERS["prod"])
+        stage = chance.choice(FOLLOWS["prod"])
         self.stage_patch(chance, except_stage=stage)
         self.copies.update(self.address[stage], self.releases[-1], "--minimum-release-age=0")
         self.set_in_manifest(stage, r"gate:v\S+", f"gate:v{self.releases[-2]}")
@@ -257,7 +257,7 @@ class Rollout(Team):
         self.take(self.address["prod"], self.releases[-1])
         tag, (_, minor, patch) = self.copies.tag(self.releases[-1]), numbers(self.releases[-1])
         self.on_minor(chance)
-        for stage in ("dev", *LEADERS["prod"]):
+        for stage in ("dev", *FOLLOWS["prod"]):
             self.take(self.address[stage], self.releases[-1])
         self.releases.insert(-1, f"1.{minor}.{patch + 1}")
         is_git, upstream = self.copies.source == "git", self.copies.upstream.path
@@ -283,8 +283,8 @@ class Rollout(Team):
 
 @pytest.mark.parametrize(("seed", "source"), [(s, SOURCES[s % len(SOURCES)]) for s in SEEDS])
 @pytest.mark.sweep(1)
-def test_no_follower_overtakes_its_leaders(server, new_team, seed):
-    team, chance = new_team(*(f"{s}/gate" for s in LEADERS), kind=Rollout), random.Random(seed)
+def test_no_stage_overtakes_an_earlier_one(server, new_team, seed):
+    team, chance = new_team(*(f"{s}/gate" for s in FOLLOWS), kind=Rollout), random.Random(seed)
     team.connect_to(*server, f"rollout-{seed}")
     team.on_patch(chance)
     team.take("dev/gate", "1.0.1")
@@ -309,7 +309,7 @@ def test_no_follower_overtakes_its_leaders(server, new_team, seed):
     while team.open or " follows " in team.dashboard or "reaches the minimum" in team.dashboard:
         team.on_merge(chance)
         team.check()
-    assert team.merging_followers
+    assert team.promotions
     row = next(line for line in team.dashboard.partition("### Stages")[2].split("\n")[4:])
     cells = dict(zip(("dev", "staging", "prod"), row.split(" | ")[2:], strict=True))
     for stage, address in team.address.items():
@@ -321,8 +321,8 @@ def test_no_follower_overtakes_its_leaders(server, new_team, seed):
 
 @pytest.mark.parametrize("seed", SEEDS[:: len(SOURCES)])
 @pytest.mark.full
-def test_followers_catch_up_unaided_with_whole_updates(server, new_team, seed):
-    team, chance = new_team(*(f"{s}/gate" for s in LEADERS), kind=Rollout), random.Random(seed)
+def test_later_stages_catch_up_unaided_with_whole_updates(server, new_team, seed):
+    team, chance = new_team(*(f"{s}/gate" for s in FOLLOWS), kind=Rollout), random.Random(seed)
     team.connect_to(*server, f"unaided-{seed}")
     team.on_patch(chance)
     harmless = chance.sample(["move", "pull", "mode"], k=3)
