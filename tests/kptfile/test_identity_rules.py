@@ -2,7 +2,7 @@
 
 import pytest
 
-from pkgupdate import Policy, merge_package
+from pkgupdate import merge_package
 from pkgupdate.document.document import Document
 from pkgupdate.kptfile.absent_lists import absent_local_lists
 from pkgupdate.kptfile.alignment import align_functions
@@ -94,8 +94,7 @@ def test_a_deletion_reaches_a_replacing_step_only_as_a_guess():
     old, new = (LABELS | {"configMap": {key: "x"}} for key in ("team", "tier"))
     sides = package(other, old), package(other, new), package(other)
     assert merge(*sides)[0] == [other]
-    (change,) = merge_package(*sides, policy=Policy(matching="exact")).changes
-    assert b"tier" in change.after.content
+    assert [warning.check for warning in merge_package(*sides).warnings] == ["heuristic-match"]
 
 
 @pytest.mark.parametrize(("extra", "gaps"), [("", 1), ("info: {a: &x b, c: *x}\n", 0)])
