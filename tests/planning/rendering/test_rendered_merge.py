@@ -639,7 +639,7 @@ FRONT = {"labels": {"tier": "front"}}
         ),
         pytest.param(
             {"a.yaml": config_map("a", {"labels": {"tier": "back"}}, soup="leek")},
-            ["render-differs"],
+            ["stale-override", "render-differs"],
             id="the step no longer selects it",
         ),
         pytest.param(
