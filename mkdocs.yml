@@ -35,51 +35,46 @@ validation:
   unrecognized_links: warn
 nav:
   - Home: index.md
-  - Start: first-minutes.md
-  - Adopt a copy: adopt.md
-  - Customise by rule: customize.md
-  - Unattended updates: unattended.md
-  - Staging and production: stages.md
-  - Working with the bot: everyday.md
-  - Upgraded by hand: by-hand.md
-  - What a package owns: ownership.md
-  - Troubleshooting: troubleshooting.md
-  - More guides:
-      - Charts, URLs and OCI artifacts: sources.md
+  - Tutorial: first-minutes.md
+  - Guides:
+      - Adopt a copy: adopt.md
+      - Customise by rule: customize.md
+      - Helm charts: helm.md
+      - Update a package with a pipeline: rendering.md
       - Overlays, Flux and Argo CD: overlays.md
-      - Patches and drift: patches.md
-      - Settings and protections: policy.md
       - Review in a browser: review.md
-      - Blame a value: provenance.md
-      - Walk and replay history: history.md
       - Git hooks and merge driver: git.md
-      - CI recipes: ci.md
-      - Update a fleet: fleet.md
-      - Publish a package: authors.md
-      - KRM function: krm-function.md
       - Switch from kpt: coming-from-kpt.md
+      - KRM function: krm-function.md
+      - Work with history: history.md
+      - Publish a package: authors.md
+      - Troubleshooting: troubleshooting.md
+  - Automate updates:
+      - Set up the bot: unattended.md
+      - Working with the bot: everyday.md
+      - Staging and production: stages.md
+      - Update a fleet: fleet.md
   - Reference:
       - Glossary: glossary.md
       - Commands: cli.md
+      - Settings and protections: policy.md
+      - Errors and exit codes: errors.md
+      - Sources other than Git: sources.md
       - Finding and following copies: adoption-rules.md
-      - The bot: bot.md
-      - Release notes: release-notes.md
       - Merge rules: merge-rules.md
-      - Matching: matching.md
-      - Warnings: warnings.md
-      - The verdict: verdict.md
-      - New privileges: privileges.md
       - Pipelines: pipeline.md
       - Compatibility with kpt: kpt-compat.md
+      - Warnings: warnings.md
+      - The verdict: verdict.md
       - Security: security.md
-      - Errors and exit codes: errors.md
+      - The bot: bot.md
+      - CI jobs: ci.md
       - Python API: api.md
-      - JSON output: json.md
       - Decision format: decision-format.md
+      - Patches and drift: patches.md
       - Changelog: changelog.md
-  - For contributors:
+  - Background:
       - Architecture: architecture.md
-      - Performance: performance.md
       - Measurements: measurements.md
       - Decisions:
           - Decisions carry the edits: decisions/0001-decisions-carry-edits.md

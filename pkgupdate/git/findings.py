@@ -101,7 +101,7 @@ def render_text(findings: Sequence[PackageProblem], warnings: Sequence[MergeWarn
 
 
 def render_json(findings: Sequence[PackageProblem], warnings: Sequence[MergeWarning] = ()) -> str:
-    """Format findings as a CheckReport (docs/json.md)."""
+    """Format findings as a CheckReport (docs/cli.md)."""
     from pkgupdate.report.as_json import API_VERSION
     from pkgupdate.report.warnings import warning_json
 

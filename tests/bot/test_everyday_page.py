@@ -1,4 +1,4 @@
-"""The answers of docs/everyday.md and docs/by-hand.md hold for the job."""
+"""The answers of docs/everyday.md and docs/troubleshooting.md hold for the job."""
 
 import shutil
 

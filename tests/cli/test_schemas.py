@@ -10,7 +10,7 @@ from tests.support.example import git
 from tests.support.json_output import SCHEMAS, validated_json
 from tests.support.program import Run
 
-PAGE = Path(__file__).parents[2] / "docs" / "json.md"
+PAGE = Path(__file__).parents[2] / "docs" / "cli.md"
 
 
 @pytest.mark.parametrize("kind", SCHEMAS)

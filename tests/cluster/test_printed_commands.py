@@ -73,7 +73,7 @@ def test_adopted_release_keeps_its_password_and_gets_the_new_objects(shell, fork
         read_password = "kubectl get -n prod secret/login -o jsonpath={.data.password}"
         password = shell(read_password)
 
-        page = (Path(__file__).parents[2] / "docs/sources.md").read_text()
+        page = (Path(__file__).parents[2] / "docs/helm.md").read_text()
         (recipe,) = re.findall(r"(?s)```sh\n(mkdir web.*?)```", page)
         *preparation, adopt = recipe.replace("https://example.com", charts.url).splitlines()
         shell(" && ".join(preparation))

@@ -218,7 +218,8 @@ def test_documented_examples_run(fork, charts, host, tmp_path):
     for version in ("v1", "v2"):
         charts.answers[f"/{version}/install.yaml"] = 200, {}, manifests(version).encode()
         push(tmp_path, f"{host}/bundle:{version}", "deploy", manifests(version))
-    page = (Path(__file__).parents[2] / "docs/sources.md").read_text()
+    docs = Path(__file__).parents[2] / "docs"
+    page = (docs / "sources.md").read_text() + (docs / "helm.md").read_text()
     page = page.replace("https://example.com", charts.url).replace("registry.example.com", host)
     blocks = re.findall(r"```sh\n(.*?)```", page, re.S)
     # tests/cluster runs the block that needs a live release.

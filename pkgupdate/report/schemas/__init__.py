@@ -1,1 +1,1 @@
-"""The JSON Schemas of what the program prints, one file for each `kind` (docs/json.md)."""
+"""The JSON Schemas of what the program prints, one file for each `kind` (docs/cli.md)."""

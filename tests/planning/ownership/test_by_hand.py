@@ -1,4 +1,4 @@
-"""The cases of docs/by-hand.md have the same outcome for Git, a download and a chart."""
+"""The cases of docs/troubleshooting.md have the same outcome for Git, a download and a chart."""
 
 import re
 import shlex
