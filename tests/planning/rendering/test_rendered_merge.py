@@ -17,15 +17,18 @@ from pkgupdate.functions.kpt_render import RenderSettings, run_pipelines
 from pkgupdate.functions.rendering import render
 from pkgupdate.merge.decisions import Kind
 from pkgupdate.merge.sides import Sides
-from pkgupdate.package.tree import MemoryTree
+from pkgupdate.package.changes import FileChange
+from pkgupdate.package.tree import EMPTY_TREE, FileKind, FileState, MemoryTree
 from pkgupdate.planning.merging import PackageMerger
 from pkgupdate.planning.package_plan import PackagePlan, Plan
 from pkgupdate.planning.record import PackageRecord
 from pkgupdate.planning.rendering.last_render import LastRender
 from pkgupdate.planning.rendering.rendered import sides_with_pipeline_rules
+from pkgupdate.planning.rendering.rendered_merge import LocalRender, RenderedMerge
+from pkgupdate.planning.rendering.rendered_version import RenderedVersion
 from pkgupdate.planning.tracking.package import Package
 from pkgupdate.planning.tracking.tracked_resources import TrackedResources
-from pkgupdate.planning.trees import Workspace, changed_tree
+from pkgupdate.planning.trees import Workspace, changed_tree, changes_between
 from pkgupdate.planning.update_options import PackageSettings, UpdateRequest
 from tests.builds.conftest import Site
 from tests.support.command_fixtures import isolated_home, run
@@ -34,6 +37,7 @@ from tests.support.forks import Fork
 __all__ = ["isolated_home", "run"]
 
 BUILT_IN = RenderSettings(built_in_only=True)
+COMMENT = "metadata: # kpt-merge: /a"
 CONTEXT = "package-context.yaml"
 LOCAL_CONFIG = {"annotations": {"config.kubernetes.io/local-config": "true"}}
 
@@ -653,3 +657,39 @@ def test_a_field_that_a_local_step_adds_warns_only_if_it_is_lost(upstream, findi
     original = {"Kptfile": kptfile(), "a.yaml": config_map("a", FRONT, soup="leek")}
     local = rendered(tree(original | {"Kptfile": kptfile(ON_FRONT)}))
     assert update(tree(original), tree({"Kptfile": kptfile()} | upstream), local)[1] == findings
+
+
+def test_a_resource_of_a_different_kind_is_no_successor():
+    original = {"Kptfile": kptfile(), "a.yaml": config_map("a", FRONT, soup="leek")}
+    account = {"apiVersion": "v1", "kind": "ServiceAccount", "metadata": {"name": "robot"}}
+    local = rendered(tree(original | {"Kptfile": kptfile(ON_FRONT)}))
+    for added, findings in ((account, []), (config_map("b", days="all"), ["render-differs"])):
+        upstream = {"Kptfile": kptfile(), "b.yaml": added}
+        # The step's selector matches nothing any more, which has its own warning.
+        assert update(tree(original), tree(upstream), local)[1] == ["stale-override", *findings]
+
+
+def test_a_collision_on_a_deleted_key_explains_no_lost_setting():
+    def with_menu(package, **data):
+        return changed_tree(
+            package, changes_between(EMPTY_TREE, tree({"m.yaml": config_map("m", **data)}))
+        )
+
+    original = with_menu(with_size("small", "small"), soup="leek")
+    upstream = with_menu(with_size("small", "small", ""), soup="small")
+    local = with_menu(with_size("large", "large"), tea="green")
+    assert update(original, upstream, local)[1] == ["edit-delete", "render-differs"]
+
+
+@pytest.mark.parametrize(("fetched", "stays"), [("metadata:", False), (COMMENT, True)])
+def test_only_merge_comments_that_a_render_added_are_taken_out(fetched, stays):
+    files = MemoryTree({"a.yaml": fetched.encode()})
+    version = RenderedVersion(files)
+    merge = RenderedMerge(
+        Sides(files, files, files), LocalRender(version, files, False), version, None
+    )
+    commented = FileChange("a.yaml", None, FileState.whole(FileKind.FILE, COMMENT.encode()))
+    assert (b"kpt-merge" in merge.without_added_comments(commented).after.content) is stays
+    binary = FileChange("logo.png", None, FileState.whole(FileKind.FILE, b"\x89PNG\xff\0"))
+    for change in (FileChange("a.yaml", commented.after, None), binary):
+        assert merge.without_added_comments(change) == change
