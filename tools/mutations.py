@@ -66,7 +66,7 @@ TABLE: dict[tuple[str, str], tuple[tuple[str, str], ...]] = {
         ("in (Kind.APPLIED, Kind.COLLISION)", "in (Kind.APPLIED,)"),
         ("on_conflict is OnConflict.UPSTREAM", "on_conflict is OnConflict.LOCAL"),
         ('winner == "local" and (is_deleted_locally or is_from_setters)', "False"),
-        ("Allowed.NOTHING or is_deletion", "Allowed.NOTHING"),
+        ("Allowed.NOTHING or deletes_protected_part", "Allowed.NOTHING"),
         ("if policy.protected and not is_leaf and", "if False and"),
     ),
     ("matching/thresholds.py", f"{MERGE} {MATCH}"): (

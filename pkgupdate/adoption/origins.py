@@ -119,8 +119,10 @@ def find_copied_files(local: Documents, version: Documents) -> list[CopiedFile]:
         is_repeat = document.features.key in covered_keys and not has_same_name
         return document not in covered and not is_repeat
 
+    # The heap's first file has the lowest rank, which is the negated fit. A fit only falls as
+    # others are covered, so only that file is scored again. `-inf` means not scored yet.
     queue = [(-inf, name) for name in sorted(matches)]
-    while queue:  # a fit only falls, so only the first file needs to be scored again
+    while queue:
         earlier_rank, name = heappop(queue)
         free = [match for match in matches[name] if is_free(match.local, name)]
         if not free:  # better files have covered all that it has
@@ -131,7 +133,7 @@ def find_copied_files(local: Documents, version: Documents) -> list[CopiedFile]:
         rank = -file.fit
         if posixpath.dirname(name) == home:
             rank -= SAME_FOLDER_BONUS
-        if rank > earlier_rank:  # it fits worse than before, so another file may be the best now
+        if rank > earlier_rank:  # its place in the heap was too good, so another may be the best
             heappush(queue, (rank, name))
             continue
         copied.append(file)

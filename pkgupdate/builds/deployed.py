@@ -106,12 +106,12 @@ class Deployed(NamedTuple):
                 yield from _changes(name, old, new)
 
     def differing_names(self, other: Deployed) -> set[SourceName]:
-        """Compare only the texts, since a CRD takes long to parse."""
+        """Compare only the distinct texts, since a CRD takes long to parse."""
         names = {*self.resources, *other.resources}
         return {n for n in names if {*self.resources.get(n, ())} != {*other.resources.get(n, ())}}
 
     def is_same_as(self, other: Deployed) -> bool:
-        """Comments and formatting deploy nothing."""
+        """Compare values, the number of builds and the status, but not comments or formatting."""
         changes = self.changes_to(other, {*self.resources, *other.resources})
         has_same_status = self._replace(resources={}) == other._replace(resources={})
         return has_same_status and not any(changes)

@@ -131,7 +131,7 @@ def _decide_functions(
 ) -> Iterator[Decision]:
     """Decide upstream's functions, in its order, against an empty local list."""
     items = sides.map(list_items)
-    strategy = choose_strategy(key_of, items, record.policy, can_align=True)
+    strategy = choose_strategy(key_of, items, record.policy, must_align=True)
     matching = match_functions(strategy, sides, record.policy)
     record.lists[path] = items
     if record.is_restricted:  # a policy may select a function by its name or image

@@ -54,7 +54,10 @@ def ambiguous_programs(items: Items) -> set[_Program]:
 
 
 def programs_identified_by_config(items: Items) -> set[_Program]:
-    """Return the programs whose functions each have their own config file, which upstream kept."""
+    """Return the programs whose functions each have their own config file, which upstream kept.
+
+    Having no config file counts as one, so this includes a program that runs only once.
+    """
     programs = {program_name(function) for side in items for function in side}
     repeated = _programs_with_repeated_keys(items, program_and_config_key)
     return programs - repeated - _programs_with_swapped_keys(items, program_and_config_key)

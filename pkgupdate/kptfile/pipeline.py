@@ -9,7 +9,7 @@ Here two unnamed steps have one image, so there is no merge key, and upstream ed
     >>> upstream = [labels(team="a"), labels(tier="2")]
     >>> def strategy(local):
     ...     lists = Sides(original, upstream, local)
-    ...     return choose_strategy(None, lists, Policy(), can_align=False)
+    ...     return choose_strategy(None, lists, Policy(), must_align=False)
     >>> strategy(local=[labels(team="b"), labels(tier="1")]).value
     'position'
     >>> strategy(local=[labels(tier="1"), labels(team="a")]).value  # only moved
@@ -113,7 +113,7 @@ def merge_function_list(
     restriction = merge.record.restriction_at(path, is_leaf=False)
     is_protected = restriction == Restriction(Allowed.PART, Rule.PROTECTED)
     items, policy = sides.map(list_items), merge.policy
-    strategy = choose_strategy(key_of, items, policy, can_align=is_protected)
+    strategy = choose_strategy(key_of, items, policy, must_align=is_protected)
     matching = match_functions(strategy, sides, policy)
     decisions = merge.record.decisions
     first = len(decisions)
@@ -122,11 +122,11 @@ def merge_function_list(
 
 
 def choose_strategy(
-    key_of: KeyOf | None, items: Items, policy: Policy, *, can_align: bool
+    key_of: KeyOf | None, items: Items, policy: Policy, *, must_align: bool
 ) -> PipelineStrategy:
     """Return the first strategy that applies to three function lists.
 
-    can_align: the list must not be replaced, for example because it has a protected function.
+    must_align: the list must not be replaced, for example because it has a protected function.
     """
     if key_of is not None:
         return PipelineStrategy.BY_NAME if key_of is key_by_name else PipelineStrategy.BY_IMAGE
@@ -136,7 +136,7 @@ def choose_strategy(
         shared = _without_local_variant_functions(items)
         if _keeps_function_order(shared):
             return PipelineStrategy.BY_POSITION
-        if can_align or not _alignment_may_misplace_an_edit(shared):
+        if must_align or not _alignment_may_misplace_an_edit(shared):
             return PipelineStrategy.ALIGN
     original, upstream, local = items
     both_changed = upstream != local and original not in (upstream, local)

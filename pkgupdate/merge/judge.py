@@ -188,8 +188,8 @@ def _by_protection(
     is_deletion = case.is_whole_object and isinstance(case.values.upstream, Missing)
     restriction = at or restriction_at(policy, case.place, case.path, is_leaf=not is_deletion)
     # Deleting a file or resource would delete a protected field in it too.
-    is_blocked = restriction.allowed is Allowed.NOTHING or is_deletion
-    if is_blocked and restriction.rule:
+    deletes_protected_part = is_deletion and restriction.allowed is Allowed.PART
+    if restriction.rule and (restriction.allowed is Allowed.NOTHING or deletes_protected_part):
         return Verdict(case, Kind.WITHHELD, restriction.rule, "local")
     return None
 
