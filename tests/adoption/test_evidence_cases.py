@@ -1,0 +1,91 @@
+"""Evidence that the scan must not take for a copy's origin, and how copied files are chosen."""
+
+import pytest
+
+from pkgupdate.adoption.features import FeatureReader
+from pkgupdate.adoption.origins import CopiedFile, common_folder, find_copied_files
+from pkgupdate.adoption.scan import Scan
+from pkgupdate.adoption.scoring import Scorer
+from pkgupdate.adoption.well_known import KnownUpstream, Recognition, rendered_chart
+from tests.package.support import resource
+
+RAW = "https://raw.githubusercontent.com/acme/shop/v1"
+WEB = resource("web")
+OPERATOR = resource("a", "spec:\n  containers:\n  - image: acme/shop:v1\n", kind="Deployment")
+OPERATOR += "---\n" + resource("a", "", kind="ClusterRole")
+CRD = resource("a.example.org", "", kind="CustomResourceDefinition")
+SHOW_CRDS = "# helm show crds shop --repo https://charts.example.org --version 1.0.0\n"
+
+
+def proposed(files, message=None):
+    def first_commits(paths):
+        return dict.fromkeys(paths if message else (), ("c0ffee", message))
+
+    result = Scan(files, files, lambda path: files.get(path, ""), first_commits).run()
+    return [proposal.path for proposal in result.proposals]
+
+
+@pytest.mark.parametrize(
+    ("files", "paths"),
+    [
+        ({"a/README.md": "Copied from https://github.com/acme/shop", "a/x.yaml": OPERATOR}, ["a"]),
+        ({"a/README.md": "This runs https://github.com/acme/shop", "a/x.yaml": OPERATOR}, []),
+        ({"a/get.sh": f"curl {RAW}/values.yaml > x.yaml", "a/x.yaml": WEB}, []),
+        ({"a/get.sh": "curl https://github.com/acme/shop > x.yaml", "a/x.yaml": WEB}, []),
+        ({"a/x.yaml": SHOW_CRDS + CRD}, ["a/x.yaml"]),
+        ({"a/x.yaml": SHOW_CRDS + resource("a", "", kind="HelmRelease")}, []),
+    ],
+)
+def test_an_address_counts_only_if_it_can_be_the_origin(files, paths):
+    assert proposed(files) == paths
+
+
+def test_a_commit_that_fills_the_whole_repository_names_no_copy():
+    message = f"Copy {RAW}/all.yaml"
+    assert proposed({"a/x.yaml": OPERATOR}, message) == ["a/x.yaml"]
+    assert proposed({"a/x.yaml": OPERATOR, "b/y.yaml": WEB}, message) == []
+
+
+def features(*names, body="data:\n  a: b\n"):
+    return FeatureReader().read_features("---\n".join(resource(n, body) for n in names).encode())
+
+
+def test_a_large_file_with_one_shared_resource_was_not_copied():
+    upstream = {"all.yaml": features(*"abcdefgh")}
+    assert find_copied_files({"ours.yaml": features("a")}, upstream) == []
+    assert len(find_copied_files({"all.yaml": features("a")}, upstream)) == 1
+
+
+def test_a_kustomization_shows_no_origin():
+    files = {"kustomization.yaml": features("a")}
+    assert find_copied_files(files, files) == []
+
+
+def test_a_copied_subfolder_points_at_its_parent():
+    assert common_folder([CopiedFile("deploy/crds/a.yaml", ("crds/a.yaml",), 1)]) == "deploy/"
+
+
+def test_mostly_renamed_resources_are_not_the_same():
+    scorer = Scorer({"a.yaml": features("a", "our-b", "our-c")})
+    assert not scorer.has_same_resources({"a.yaml": features("a", "b", "c")})
+    assert scorer.has_same_resources({"a.yaml": features("a")})
+
+
+ADD_ON = KnownUpstream("shop", "https://example.org/shop", (), chart="https://example.org/shop")
+
+
+def test_an_asset_may_have_an_address_of_its_own():
+    add_on = ADD_ON._replace(assets=["https://example.net/{version}.yaml"])
+    assert add_on.addresses("1.0.0") == ["https://example.net/{version}.yaml@1.0.0"]
+
+
+@pytest.mark.parametrize(("version", "marks"), [("1.0.0", "comments"), ("3.0.0", "")])
+def test_upstream_may_have_stopped_publishing_helms_output(version, marks):
+    add_on = ADD_ON._replace(rendered="comments", rendered_before="2.0.0")
+    assert Recognition(add_on, versions={version}).published_marks == marks
+
+
+def test_a_resource_that_only_the_chart_has_shows_a_render():
+    recognition = Recognition(ADD_ON._replace(chart_resources=["ConfigMap/web"]))
+    assert rendered_chart([WEB], recognition).name == "shop"
+    assert rendered_chart([resource("other")], recognition) is None
