@@ -3,7 +3,7 @@
 Both sides add `set-labels` to a pipeline that is matched by image:
 
     upstream's step            local's step                    result
-    gcr.io/kpt-fn/set-labels   mirror.example/set-labels       one step: only the registry differs
+    gcr.io/kpt-fn/set-labels   mirror.example/set-labels       one step; its image collides
     configMap: {a: x}          configMap: {b: y}               one step, merged by field
     configPath: labels.yaml    configPath: team.yaml           two steps, and a warning
     no selectors               selectors: [{kind: Service}]    two steps, and a warning

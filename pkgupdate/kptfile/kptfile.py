@@ -55,7 +55,7 @@ OWN_FIELDS: Final[tuple[Path, ...]] = (
 """Fields that tools write for the local package. They are neither merged nor local changes."""
 
 STATUS: Final[Path] = ("status",)
-"""The result of the last render. Of a subpackage's own fields, only this one is ignored."""
+"""The result of the last render."""
 
 _BARE_KPTFILE: Final = b"apiVersion: kpt.dev/v1\nkind: Kptfile\nmetadata:\n  name: package\n"
 _LOCAL_CONFIG: Final = "config.kubernetes.io/local-config"

@@ -4,13 +4,13 @@
 with the other's ref was never fetched. The pin is decided first and copied into all three versions,
 so the field merge leaves it alone.
 
-    the two branches                                the pin that wins
-    only one updated                                that one's
-    updated to v1.2.0 and to v1.10.0                v1.10.0, the higher version
-    updated to two commits of a branch              the one that descends from the other
-    updated to diverged commits                     none, so it is a conflict
-    one also moved to another repository            none
-    one updated, and the other only edited the ref  none
+    the two branches                                      the pin that wins
+    only one updated                                      that one's
+    updated to 1.2.0 and to 1.10.0                        1.10.0, whatever upstream's history is
+    updated to two commits of `main`                      the one that descends from the other
+    updated to diverged commits that are not versions     none, so it is a conflict
+    one updated, and the other only edited its ref        none
+    both updated, one of them from another repository     none
 """
 
 from __future__ import annotations

@@ -3,11 +3,11 @@
 This is the last resort, if the steps cannot be matched without a guess. With the original `a b`,
 and upstream's `a B`, in which `b` is edited:
 
-    local    result    collision                   choosing `local` gives
-    a b c    a B       c is lost                   a B c
-    A b c    a B       the edit A and c are lost   A B c
-    b        a B       a is restored               B
-    b a c    a B       the order and c are lost    b a c
+    local    result    collisions                      choosing `local` for each gives
+    a b c    a B       c is lost                       a B c
+    A b c    a B       c and the edit of a are lost    A B c
+    b        a B       a is restored                   B
+    b a c    a B       the order and c are lost        b a c
 """
 
 from __future__ import annotations

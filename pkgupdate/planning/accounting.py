@@ -4,12 +4,12 @@ A merge's decisions describe its own input and output. But changed `customize` r
 before the merge, and `--render` edits them after it. The image on disk is `web:1`:
 
     the merge said          the planned file has   the report says
-    applied: web:2          web:2                  the same
+    applied: web:2          web:2                  applied: web:2
     applied: web:2          mirror/web:2           applied: mirror/web:2; a note names the cause
     applied: web:2          web:1                  nothing, since the file does not change
     collision, web:2 wins   web:1                  collision, with the result web:1, and that note
     kept: web:1             mirror/web:1           applied: mirror/web:1, by the rule `rendered`
-    nothing                 mirror/web:1           the same, or by `customized` if a rule did it
+    nothing                 mirror/web:1           applied, by the rule `rendered` or `customized`
 
 Files that only a merge changed are not compared.
 """

@@ -1,11 +1,12 @@
 """The local side of an adoption: the copied files, and their comparison with a base.
 
-    the command              the copy                       the Kptfile
-    adopt shop …             the files in `shop`            `shop/Kptfile`, named `shop`
-    adopt shop/web.yaml …    that file, and its siblings    in `shop`, and lists those files
+    the command              the copy               the Kptfile
+    adopt shop …             the files in `shop`    `shop/Kptfile`, named `shop`
+    adopt shop/web.yaml …    only that file         in `shop`, and lists that file
 
-Files that Git ignores, policies and the files of other packages are no part of a copy. A base that
-has less than 85% of the copy's lines is refused; `--original` then names it.
+Files that Git ignores, policies and the files of other packages are no part of a copy.
+`require_good_match` refuses a base that explains less than 85% of the copy; `--original` then names
+it. For a Git upstream, 40% can suffice if other evidence fits; `from_git.py` has those cases.
 """
 
 from __future__ import annotations

@@ -175,7 +175,7 @@ class Stages:
         return self._setting(site) == ()
 
     def later_stage_of(self, path: str) -> str | None:
-        """Return the folder around a path that has `follows`, or else production's name."""
+        """Return the folder around a path that sets `follows`, or else is named as production."""
         own_folder = dirname(path) if path in self._paths else path
         with suppress(PkgUpdateError):  # the packages that the policy applies to report it
             if follows := self._setting(PackageSite(own_folder)):
