@@ -197,34 +197,34 @@ def _proposal(
         # Other people's charts, such as kube-prometheus-stack, run the same images.
         if posixpath.basename(upstream.chart) != chart.name:
             return None
-        doubt = (
+        caveat = (
             f"rendered from the chart {chart.name}; add the --namespace and --values that were used"
         )
         outputs = {output_of_file(read(file)) for file in files}
         path = min(files) if len(files) == 1 else path
         source = _chart_source(upstream.chart, chart)
-        return Proposal(path, source, evidence, files, () if outputs == {"crds"} else (doubt,))
+        return Proposal(path, source, evidence, files, () if outputs == {"crds"} else (caveat,))
     first, *variants = upstream.addresses(recognition.version or UNKNOWN_VERSION)
     source = Source(
         "download" if upstream.is_download(recognition.version) else "repository", first
     )
-    doubts: tuple[str, ...] = ()
+    caveats: tuple[str, ...] = ()
     if not recognition.is_sure:
-        doubts += ("only the image fits; the manifests may be your own",)
+        caveats += ("only the image fits; the manifests may be your own",)
     labels = {label for file in files for label in _PART_OF.findall(read(file))}
     if bundle := next((row for row in bundles_with(upstream) if row.name in labels), None):
-        doubt = f"it is labelled as a part of {bundle.name}; if you copied more, adopt it together"
+        caveat = f"it is labelled as a part of {bundle.name}; if you copied more, adopt it together"
         return Proposal(
-            path, Source("repository", f"{bundle.source}.git"), evidence, files, (doubt,)
+            path, Source("repository", f"{bundle.source}.git"), evidence, files, (caveat,)
         )
-    doubts += (upstream.note,) if upstream.note else ()
+    caveats += (upstream.note,) if upstream.note else ()
     has_variants = bool(variants and recognition.version)
     if has_variants and holds_others:  # without an address, `adopt` would not know which is meant
         has_variants = False
-        doubts += (f"{upstream.name} publishes several files; check that you copied this one",)
-    may_be_in_git = source.kind == "download" and upstream.paths and not doubts
+        caveats += (f"{upstream.name} publishes several files; check that you copied this one",)
+    may_be_in_git = source.kind == "download" and upstream.paths and not caveats
     repository = f"{upstream.source}.git" if may_be_in_git else ""
-    return Proposal(path, source, evidence, files, doubts, has_variants, repository=repository)
+    return Proposal(path, source, evidence, files, caveats, has_variants, repository=repository)
 
 
 def _chart_source(address: str, chart: RenderedChart) -> Source:

@@ -20,7 +20,7 @@ class Evidence(NamedTuple):
 class Proposal(NamedTuple):
     """An upstream for a file or folder. files: the manifests that it is known to produce.
 
-    doubts: what a person has to settle first. has_variants: `adopt` chooses the address.
+    caveats: what a person has to settle first. has_variants: `adopt` chooses the address.
     competes: no package can track it together with another copy in its folder.
     repository: for a download, the Git repository in which earlier releases had the manifests.
     is_guess: the evidence is too weak to be worth a download, until a person asks for it.
@@ -30,7 +30,7 @@ class Proposal(NamedTuple):
     source: Source
     evidence: tuple[Evidence, ...]
     files: frozenset[str] = frozenset()
-    doubts: tuple[str, ...] = ()
+    caveats: tuple[str, ...] = ()
     has_variants: bool = False
     competes: bool = False
     repository: str = ""

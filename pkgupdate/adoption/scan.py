@@ -198,7 +198,7 @@ class Scan:
         caveat = "these CRDs are in a chart; if you copied all of it, adopt the chart instead"
         for proposal in proposals:
             if any(is_below(f"{proposal.path}/", f"{chart}/crds") for chart in self._charts):
-                yield proposal._replace(doubts=(*proposal.doubts, caveat))
+                yield proposal._replace(caveats=(*proposal.caveats, caveat))
             else:
                 yield proposal
         claimed = {file for proposal in proposals for file in self._covered_by(proposal)}

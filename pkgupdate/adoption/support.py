@@ -113,7 +113,10 @@ def _project_words(source: Source) -> set[str]:
     words = _words(name) - {"k8s", "kubernetes"}
     if _distinctive_words(name):
         return words
-    return words | _distinctive_words(owner) if _distinctive_words(owner) else set()
+    owner_words = _distinctive_words(owner)
+    if not owner_words:  # common words alone would match any project
+        return set()
+    return words | owner_words
 
 
 def _without_suffixes(source: Source) -> str:

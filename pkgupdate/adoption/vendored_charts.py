@@ -40,11 +40,11 @@ def vendored_charts(
         sources = [source for source in sources if not source.is_in(own_addresses)]
         if sources and path in folders and charts.isdisjoint(ancestors(chart)):
             source = max(sources, key=lambda source: mentions_chart(source.address))
-            doubt = "Chart.yaml names this source; adopt it unless you wrote it yourself"
+            caveat = "Chart.yaml names this source; adopt it unless you wrote it yourself"
             if path == chart and crds in folders:
-                doubt += f". If you copied only the CRDs, adopt {crds}"
+                caveat += f". If you copied only the CRDs, adopt {crds}"
             evidence = (Evidence(file, source.address),)
-            yield Proposal(path, source, evidence, doubts=(doubt,), is_guess=True)
+            yield Proposal(path, source, evidence, caveats=(caveat,), is_guess=True)
 
 
 def _only_wraps_dependency(

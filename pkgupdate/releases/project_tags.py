@@ -55,22 +55,39 @@ def find_tag(release: Release, repo: str, tags: Iterable[str]) -> str | None:
 
 
 def _fit(version: Version, release: Release, repo: str) -> _Fit:
+    """Judge the tag of a version, for a chart or a program named `hub`.
+
+    tag                              the chart    the program
+    helm-chart-1.2, hub-chart-1.2    CERTAIN      NONE
+    hub-1.2                          LIKELY       POSSIBLE
+    v1.2                             see below    LIKELY
+    sdk-1.2, sdk-chart-1.2           NONE         NONE
+    """
     prefix = set(name_words(version.family))
     says_chart = not prefix.isdisjoint(CHART_WORDS)
     name_in_prefix = prefix - CHART_WORDS
     has_own_name = name_in_prefix == set(name_words(release.name)) - CHART_WORDS
     if release.is_program:
-        if release.tag_prefix and version.tag == release.tag_prefix + version.number:
+        has_known_prefix = release.tag_prefix and version.tag == release.tag_prefix + version.number
+        if has_known_prefix:
             return _Fit.CERTAIN
-        if not prefix:  # `v1.2.0`
+        if not prefix:
             return _Fit.LIKELY
-        return _Fit.POSSIBLE if has_own_name and not says_chart else _Fit.NONE
-    if says_chart:  # `helm-chart-4.1.0`, `external-dns-helm-chart-1.19.0`
-        return _Fit.CERTAIN if has_own_name or not name_in_prefix else _Fit.NONE
-    if prefix:  # `redis-1.2.0`, as chart-releaser tags
-        return _Fit.LIKELY if has_own_name else _Fit.NONE
-    # In the program's repository, `v1.2.0` is the chart only if both have the same version.
-    return _Fit.POSSIBLE if holds_charts(repo) or release.has_version_of_program else _Fit.NONE
+        if has_own_name and not says_chart:
+            return _Fit.POSSIBLE
+        return _Fit.NONE
+
+    is_of_other_chart = name_in_prefix and not has_own_name
+    if is_of_other_chart:
+        return _Fit.NONE
+    if says_chart:
+        return _Fit.CERTAIN
+    if prefix:  # as chart-releaser tags
+        return _Fit.LIKELY
+    # In the program's repository, `v1.2` is the chart only if both have the same version.
+    if holds_charts(repo) or release.has_version_of_program:
+        return _Fit.POSSIBLE
+    return _Fit.NONE
 
 
 def tags_of_step(old: str, new: str, tags: Iterable[str]) -> list[Version]:

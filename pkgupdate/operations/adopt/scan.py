@@ -261,7 +261,7 @@ def _suggest(proposal: Proposal, top: Path, sharing: Sharing) -> Suggestion:
         command += ["--chart", source.address] if is_chart else [source.address]
     options = [(n, _from_here(top, v) if n == "--values" else v) for n, v in source.options]
     command += (word for option in options for word in option)
-    notes = list(proposal.doubts)
+    notes = list(proposal.caveats)
     if UNKNOWN_VERSION in source.address:
         notes.append(f"replace {UNKNOWN_VERSION} with the version that was copied")
     if source.has_inline_values:

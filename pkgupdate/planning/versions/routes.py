@@ -1,4 +1,15 @@
-"""Say whether a package's updates reach production after a stage, or directly."""
+"""Say whether a package's updates reach production after a stage, or directly.
+
+    the package                                              its route
+    prod/gate, which follows staging's copy                  after staging
+    prod/gate, which follows a stage that has no copy        direct: prod
+    prod/gate, without `follows`                             direct: prod
+    base/gate, which overlays in staging and prod include    direct: prod; shared by both overlays
+    staging/gate, which an overlay in prod includes too      direct: prod
+    staging/gate, which only staging uses                    none
+
+The third to fifth also skip a stage, if any policy has `follows` and the package is not exempt.
+"""
 
 from __future__ import annotations
 
@@ -39,8 +50,10 @@ class Route(NamedTuple):
         if self.shared_by:
             names = abbreviate_names(self.shared_by, most=3)
             return f"is a shared base, and changes all its clusters at once ({names})"
-        names = abbreviate_names(self.direct, most=3)
-        return f"reaches {names} directly, with no stage before it" if names else ""
+        if self.direct:
+            names = abbreviate_names(self.direct, most=3)
+            return f"reaches {names} directly, with no stage before it"
+        return ""
 
     def bypass_of(self, version: ResolvedRef) -> Promotion:
         """Return what an update records if it `skips_stage`."""
@@ -53,23 +66,33 @@ class Route(NamedTuple):
 
 def route_of(package: Package, stages: Stages) -> Route:
     """Raises PolicyError `bad-follows`. The package's users are those of the last commit."""
-    site = package.site
-    if earlier := stages.earlier_stages_of(package):
-        after = tuple(dict.fromkeys(copy.stage for copy in earlier.packages))
-        return Route(after) if after else Route(direct=(earlier.stage,))
+    earlier = stages.earlier_stages_of(package)
+    if earlier is None:
+        return _route_without_follows(package, stages)
+    if not earlier.packages:  # it follows a stage that has no copy of its upstream
+        return Route(direct=(earlier.stage,))
+    return Route(after=tuple(dict.fromkeys(copy.stage for copy in earlier.packages)))
+
+
+def _route_without_follows(package: Package, stages: Stages) -> Route:
+    address = package.site.address
     overlays, deployers = stages.users_of(package)
-    own_stage = stages.later_stage_of(site.address)
-    reached = (stages.later_stage_of(path) for path in (*overlays, *deployers))
-    direct = tuple(dict.fromkeys(filter(None, (own_stage, *reached))))
-    clusters = _apart(overlays) or _apart(deployers)
-    is_in_stage = bool(own_stage or stage_folder(site.address))
+    reached = map(stages.later_stage_of, (address, *overlays, *deployers))
+    direct = tuple(dict.fromkeys(filter(None, reached)))
+
+    clusters = []
+    # A stage's own copy is no shared base, even if a different stage includes it too.
+    belongs_to_stage = stages.later_stage_of(address) or stage_folder(address)
+    if not belongs_to_stage:
+        clusters = _if_in_several_clusters(overlays) or _if_in_several_clusters(deployers)
     # Production first, because the end of the list may be cut.
-    clusters.sort(key=lambda cluster: not stages.later_stage_of(cluster))
-    skips_stage = bool(direct and stages.followed_places) and not stages.is_exempt(site)
-    return Route((), direct, () if is_in_stage else tuple(clusters), skips_stage)
+    shared_by = sorted(clusters, key=lambda cluster: not stages.later_stage_of(cluster))
+
+    bypasses_declared_order = bool(direct and stages.followed_places)
+    skips_stage = bypasses_declared_order and not stages.is_exempt(package.site)
+    return Route(direct=direct, shared_by=tuple(shared_by), skips_stage=skips_stage)
 
 
-def _apart(users: list[str]) -> list[str]:
-    """Return all users if they are in several clusters, and else none."""
+def _if_in_several_clusters(users: list[str]) -> list[str]:
     is_shared = any(are_in_different_clusters(*pair) for pair in combinations(users, 2))
     return users if is_shared else []
