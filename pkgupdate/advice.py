@@ -76,6 +76,25 @@ def readdress(text: str, package: PurePath | str, *, old: PurePath | str = PKG) 
     return _replace_package(text, _package_word(old), _package_word(package))
 
 
+def rebase_git_paths(text: str, folder: Path) -> str:
+    """Rewrite the paths of `git mv` and `git rm` for a reader who stands in another folder.
+
+    >>> rebase_git_paths("Run `git mv 'apps/my shop/Kptfile' web/`.", Path("apps"))
+    "Run `git mv 'my shop/Kptfile' ../web/`."
+    """
+
+    def rebase(path: str) -> str:
+        slash = "/" if path.endswith("/") else ""
+        return _quote(_path_text(Path(os.path.relpath(path, folder))) + slash)
+
+    def rebase_command(match: re.Match[str]) -> str:
+        return " ".join([match[1], *map(rebase, shlex.split(match[2]))])
+
+    # Only what `shlex.quote` writes: `shlex` cannot read the `$'…'` of control characters.
+    word = r"""(?:[\w@%+=:,./-]|'[^'`]*'|"'")+"""
+    return re.sub(rf"(`git (?:mv|rm)|&& git mv)((?: {word})+)(?=`| && )", rebase_command, text)
+
+
 def fill_in(error: PkgUpdateError, package: PurePath | str, ref: str | None = None) -> None:
     """Name the package, and the version that was asked for, in the commands of an error."""
     hint = _replace_package(error.hint, f"{PKG}@{REF}", _target_word(package, ref))

@@ -20,7 +20,7 @@ from pkgupdate.kptfile.kptfile import LockSection
 from pkgupdate.planning.versions.answers import AS_LOCKED, CopyState
 from pkgupdate.report.as_json import API_VERSION, error_json
 from pkgupdate.report.display import Style, count, fit_table, unstyled
-from pkgupdate.report.markdown import escape, inline_code, table_lines
+from pkgupdate.report.markdown import escape, escape_prose, inline_code, table_lines
 from pkgupdate.report.report import FORM_UNKNOWN, short_ref
 from pkgupdate.secrets.printable import printable, redact, sanitize_lines
 
@@ -84,11 +84,11 @@ def render_status_markdown(
 ) -> str:
     """Format warnings, the status table and the packages that are held back as Markdown."""
     attention = [
-        f"> **Warning:** {escape(f'{status.root}: {line}')}"
+        f"> **Warning:** {escape(str(status.root))}: {escape_prose(line)}"
         for status in statuses
         for line in _detail_lines(status, unstyled, verbose=False)
     ]
-    held = [f"- {escape(_describe_held_back(status))}" for status in held_back]
+    held = [f"- {escape_prose(_describe_held_back(status))}" for status in held_back]
     if not statuses:
         return "\n".join(held or ["Everything is up to date."]) + "\n"
     width = len(_HEAD) - all(status.local_changes is None for status in statuses)

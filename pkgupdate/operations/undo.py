@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 from pathlib import Path
+from typing import Final
 
 from pkgupdate.advice import command, shell_line
 from pkgupdate.errors import ApplyError
@@ -11,13 +12,18 @@ from pkgupdate.git.commit import undo_update
 from pkgupdate.git.process import Git
 from pkgupdate.journal.journal import protections_from_last_update, undo_changes
 from pkgupdate.journal.stopped_walk import load_stopped_walk, save_walk_progress
+from pkgupdate.kptfile import KPTFILE
 from pkgupdate.operations.next_steps import git_prefix_and_paths
 from pkgupdate.operations.protect import Note, suggest_policy_commit
 from pkgupdate.package.model.ownership import ownership_on_disk, package_address
+from pkgupdate.planning.checkout import Checkout
 from pkgupdate.planning.packages import find_updatable_packages
 from pkgupdate.planning.refusals import check_package
 from pkgupdate.settings.policy_file import POLICY_FILES
 from pkgupdate.util.package_site import is_package
+
+_MAX_LATER_COMMITS: Final = 20
+"""How far to look for an update's commit. Each step runs Git."""
 
 
 def updated_packages(folder: Path) -> list[Path]:
@@ -41,8 +47,13 @@ def undo_package(
     try:
         protected = protections_from_last_update(package, whole_walk=whole_walk)
         paths = undo_update(package, whole_walk=whole_walk)
-    except ApplyError:
+    except ApplyError as error:
         check_package(package)
+        if error.code == "undo-changed" and (commit := _commit_of_update(package, whole_walk)):
+            error.hint = (
+                "commit the edits if you have not, then revert all of the update's commit: "
+                f"{git_prefix_and_paths([package])[0]} revert {commit[:12]}"
+            )
         raise
     if walk := load_stopped_walk(package):
         save_walk_progress(package, None if whole_walk else walk._replace(base=""))
@@ -72,3 +83,19 @@ def undo_package(
     elif is_staged == 1:
         look = f"{git_words} diff --cached -- {place}"
         note(f"note: other changes are still staged: {look}")
+
+
+def _commit_of_update(package: Path, whole_walk: bool) -> str | None:
+    """Return the commit that has the last update; None if it has no commit, or several."""
+    reverting = {change.path: change for change in undo_changes(package, whole_walk=whole_walk)}
+    kptfile, checkout = reverting.get(KPTFILE), Checkout(package)
+    if not (kptfile and kptfile.before and kptfile.after):
+        return None
+    updated, earlier = kptfile.before.content, kptfile.after.content
+    for commit in checkout.commits_changing([KPTFILE])[:_MAX_LATER_COMMITS]:
+        content = checkout.committed_content(commit, KPTFILE)
+        if content == earlier:  # an older match would be an update that was reverted
+            break
+        if content == updated and checkout.committed_content(f"{commit}^", KPTFILE) == earlier:
+            return commit
+    return None

@@ -9,7 +9,7 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 from pathlib import Path
 from typing import Final, NamedTuple
 
-from pkgupdate.advice import command, shell_line
+from pkgupdate.advice import command, readdress, shell_line
 from pkgupdate.field_paths import format_path
 from pkgupdate.merge.decisions import Kind
 from pkgupdate.merge.protection_targets import protection_target
@@ -25,8 +25,11 @@ from pkgupdate.report.sections.summary import render_verdict
 from pkgupdate.report.verdict import decide_verdict, is_settled
 from pkgupdate.secrets.printable import redact
 from pkgupdate.util.listing import abbreviate_names
+from pkgupdate.util.regex import regex
 
 _COPY: Final = "EACH-COPY"
+"""Stands for the path in a text that several copies share. In a command, a loop replaces it."""
+_COMMAND: Final = regex(rf"`(pkgupdate [^`]*{_COPY}[^`]*)`")
 _MAX_NAMED: Final = 10
 _MIN_OWN_WORDS: Final = 60
 """The room for what differs, even if what holds for all fills the screen."""
@@ -83,6 +86,7 @@ class _ReleasePage:
             "\n".join(["### What changes\n", *items]) if items else "",
             *closing,
             settling,
+            _render_long_loops([*opening, *actions, *changes, *folds]),
         ]
         shared = [part.text for part in folds if self._is_shared(part)]
         own = [f"- {self._labelled(part).removeprefix('- ')}" for part in hidden]
@@ -107,7 +111,7 @@ class _ReleasePage:
             _Part(general if len(own) > 1 else next(iter(own.values())), tuple(own))
             for general, own in versions.items()
         ]
-        return sorted(parts, key=lambda part: -len(part.copies))
+        return sorted(map(_with_short_loops, parts), key=lambda part: -len(part.copies))
 
     def _beyond_first_screen(self, parts: Sequence[_Part], words: int) -> list[_Part]:
         """Return what to fold, so that many copies take about the `words` of one."""
@@ -161,16 +165,34 @@ class _ReleasePage:
         parts = self._parts(map(_choose_options, self._reports))
         if not parts:
             return ""
-        items = []
-        for options, copies in parts[:_MAX_COMMANDS]:
-            addresses = shell_line(*map(Path, copies))
-            loop = f'for copy in {addresses}; do {command("choose")} "$copy" {options}; done'
-            items.append(f"- {inline_code(loop)}")
+        choose = command("choose", _COPY)
+        items = [
+            f"- {_loop(f'{choose} {options}', copies)}" for options, copies in parts[:_MAX_COMMANDS]
+        ]
         how = (
             "Run one at this branch's root, then commit and push. `--protect` keeps your value, "
             "and `--on-conflict` decides all collisions of a copy. Without either, `choose` asks."
         )
         return fold("Pick the other side of a collision, in every copy", [how, "\n".join(items)])
+
+
+def _loop(line: str, copies: Sequence[str]) -> str:
+    """Return the inline code that runs a command for each of the copies."""
+    body = line.replace(_COPY, '"$copy"')
+    return inline_code(f"for copy in {shell_line(*map(Path, copies))}; do {body}; done")
+
+
+def _with_short_loops(part: _Part) -> _Part:
+    if len(part.copies) > _MAX_NAMED:
+        return part
+    return part._replace(text=_COMMAND.sub(lambda line: _loop(line[1], part.copies), part.text))
+
+
+def _render_long_loops(parts: Iterable[_Part]) -> str:
+    """Fold the loops whose many paths would fill the first screen."""
+    loops = (_loop(line, part.copies) for part in parts for line in _COMMAND.findall(part.text))
+    items = [f"- {loop}" for loop in dict.fromkeys(loops)][:_MAX_COMMANDS]
+    return fold(f"The commands, with the paths for {_COPY}", ["\n".join(items)]) if items else ""
 
 
 def _choose_options(report: Report) -> Iterator[str]:
@@ -201,6 +223,7 @@ def _items(section: str) -> list[str]:
 
 
 def _without_path(text: str, address: str) -> str:
+    text = readdress(text, _COPY, old=Path(address))  # there, the path may be quoted
     spellings = "|".join(map(re.escape, (address, escape(address))))
     return re.sub(rf"(?<![\w/.-])(?:{spellings})(?![\w-])", _COPY, text) if address else text
 

@@ -10,7 +10,7 @@ from operator import is_
 from pathlib import Path
 from typing import TYPE_CHECKING, Final, NamedTuple, TypeAlias
 
-from pkgupdate.advice import PKG, command, readdress
+from pkgupdate.advice import PKG, command, readdress, rebase_git_paths
 from pkgupdate.document.values import MISSING, MaybeValue, Missing
 from pkgupdate.merge.decisions import Decision, DecisionKey, Kind, Rule, Subject
 from pkgupdate.merge.resource_id import parse_resource_id
@@ -183,10 +183,17 @@ class Report(UpdateRecord):
 
     def for_pull_request(self) -> Report:
         """Return the report with commands that run at the root of the repository."""
-        if self.directory:
-            return self.readdressed(Path(self.directory))
-        is_whole_repository = self.packages and find_repository(Path(self.address))
-        return self.readdressed(Path()) if is_whole_repository else self
+        from_root = Path(self.directory)
+        if self.address == from_root:
+            return self
+        repository = find_repository(Path(self.address))
+        is_whole_repository = self.packages and repository
+        if not (self.directory or is_whole_repository):
+            return self
+        notes = self.notes
+        if repository and self.address != PKG:  # their paths start at the working directory
+            notes = tuple(note.with_text(rebase_git_paths(note, repository[0])) for note in notes)
+        return replace(self, notes=notes).readdressed(from_root)
 
 
 def _count_kinds(decisions: Iterable[Decision]) -> Counter[Kind]:

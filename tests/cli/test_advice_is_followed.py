@@ -359,6 +359,18 @@ def edit_after_the_update(team):
     return re.sub(r"git revert COMMIT", "", team.run("undo", SHOP))
 
 
+@provokes("undo-changed", "git revert ")
+def edit_after_the_committed_update(team):
+    team.start()
+    team.update("--on-conflict", "local", "--commit")
+    update = git(team.fork.local, "rev-parse", "HEAD")
+    kptfile = (team.root / "Kptfile").read_text()
+    write_files(team.root, {"Kptfile": f"# mine-3\n{kptfile}"})
+    output = team.run("undo", SHOP)
+    assert f"git revert {update[:12]}\n" in output
+    return output
+
+
 def interrupt_update(team):
     """Fail the update, and its rollback, once it has replaced a file."""
     team.start()
@@ -710,6 +722,35 @@ def test_the_api_names_the_package(team):
     rendered_copy_gets_a_step(team)
     hints = {warning.check: warning.hint for warning in pkgupdate.plan(SHOP, "v2").warnings}
     assert f"`pkgupdate render {QUOTED}`" in hints["render-pending"]
+
+
+@pytest.mark.parametrize("output", [None, "my result"])
+def test_merge_advises_commands_for_the_folder_with_the_result(team, output):
+    def apps(names, namespace):
+        return {f"{name}.yaml": deployment(name, namespace=namespace) for name in names}
+
+    write_files(team.fork.local / "old", apps("ab", "shop"))
+    write_files(team.fork.local / "new", apps("abc", "shop"))
+    write_files(team.root, apps("ab", "prod"))
+    options = ("--output", output) if output else ()
+    shown = team.run("merge", "--original=old", "--upstream=new", f"--local={SHOP}", *options)
+    folder = "'my result'" if output else QUOTED
+    assert f"`pkgupdate update {folder} --remember`" in shown
+
+
+@pytest.mark.parametrize("name", ["update", "outdated"])
+def test_markdown_from_a_subfolder_repairs_a_moved_copy(team, name):
+    """The Markdown of an update is for a pull request, which is read at the repository's root."""
+    team.start(old={"web.yaml": deployment()})
+    (team.fork.local / "new place").mkdir()
+    git(team.fork.local, "mv", f"{SHOP}/cm.yaml", f"{SHOP}/web.yaml", "new place")
+    team.commit()
+    team.monkeypatch.chdir(team.root)
+    shown = team.run(name, "--format=markdown", *["--dry-run"] * (name == "update"))
+    if name == "update":
+        assert "`git mv './-my shop/Kptfile' 'new place/'`" in shown
+    else:
+        assert "`git mv Kptfile '../new place/'`" in shown
 
 
 def test_a_package_that_shares_its_folder_is_named_by_its_file(team):

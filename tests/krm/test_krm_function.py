@@ -211,6 +211,13 @@ def test_skipped_non_resource_files_are_reported(shop: Shop) -> None:
     assert data["items"][0]["upstream"]["git"]["ref"] == "v4"
 
 
+def test_render_is_named_only_as_a_flag_of_the_update_command(shop: Shop) -> None:
+    outcome, _ = call(with_config(listed(shop.root), update_config(ref="v2")))
+    messages = "\n".join(found["message"] for found in outcome.results)
+    assert "did not run on upstream's changes" in messages
+    assert "--render" not in messages.replace("`update --render`", "")
+
+
 def test_values_of_secrets_are_hidden(shop: Shop) -> None:
     shop.publish({**version(2), "key.yaml": secret("first")}, "v3")
     shop.publish({**version(2), "key.yaml": secret("second")}, "v4")

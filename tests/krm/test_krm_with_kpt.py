@@ -20,6 +20,7 @@ from tests.krm.krm_package import (
     git,
     kpt,
     program,
+    secret,
     texts,
     update_config,
     values,
@@ -147,7 +148,9 @@ def test_package_can_update_itself_through_kpt_render(shop: Shop) -> None:
 
 def test_results_name_the_collisions(shop: Shop, config: Path) -> None:
     results = evaluate(shop.root, "--fn-config", str(config))
-    seen = [found for found in results if found["severity"] == "warning" and "file" in found]
+    *seen, note = [found for found in results if found["severity"] == "warning"]
+    assert note["message"].startswith("set-labels did not run on upstream's changes")
+    assert [found["file"]["path"] for found in seen] == ["kept.yaml", "web.yaml"]
     (replicas,) = [f for f in seen if f["file"]["path"] == "web.yaml"]
     assert replicas["resourceRef"] == {"apiVersion": "apps/v1", "kind": "Deployment", "name": "web"}
     assert replicas["field"] == {
@@ -155,12 +158,36 @@ def test_results_name_the_collisions(shop: Shop, config: Path) -> None:
         "currentValue": 5,
         "proposedValue": 2,
     }
+    assert replicas["message"].endswith("(local 5, upstream 2)")
     assert replicas["tags"] == {"kind": "collision", "rule": "edit-edit", "winner": "upstream"}
     (kept,) = [f for f in seen if f["file"]["path"] == "kept.yaml"]
     assert kept["tags"]["rule"] == "delete-edit"
     assert results[0]["severity"] == "info"
     assert "collided" in results[0]["message"] and "Verdict: review" in results[0]["message"]
     assert results[1]["tags"]["kind"] == "collision"
+
+
+def test_kpt_shows_no_value_of_a_secret_that_collides(shop: Shop) -> None:
+    shop.publish({**version(2), "key.yaml": secret("first-key")}, "v3")
+    shop.publish({**version(2), "key.yaml": secret("second-key")}, "v4")
+    program("update", f"{shop.root}@v3")
+    edit(shop.root / "key.yaml", "first-key", "private-key")
+    results = evaluate(shop.root, "--", "ref=v4")
+    (collision,) = [f for f in results if f.get("tags", {}).get("kind") == "collision"]
+    assert collision["file"]["path"] == "key.yaml"
+    assert "-key" not in json.dumps(results)
+
+
+def test_render_works_without_upstream_but_check_fails(shop: Shop) -> None:
+    kptfile = shop.root / "Kptfile"
+    pipeline = {"pipeline": {"mutators": [{"exec": FUNCTION}]}}
+    kptfile.write_text(yaml.safe_dump(yaml.safe_load(kptfile.read_text()) | pipeline))
+    shop.upstream.rename(shop.place / "gone")
+    before = values(shop.root)
+    kpt("render", str(shop.root), "--allow-exec")
+    assert values(shop.root) == before
+    (error,) = evaluate(shop.root, "--", "mode=check", code=1)
+    assert error["tags"] == {"code": "repo-unreachable"}
 
 
 def test_plan_changes_nothing(shop: Shop) -> None:

@@ -26,18 +26,17 @@ _PKGUPDATE = rf"pkgupdate (?:{_OURS})\b"
 _OWN_SENTENCE = re.compile(r"\s*(?:next|hint|note):")
 _OTHER = r"rm |git (?:-C|add|commit|diff|show|log|mv|rm|fetch|stash|revert|sparse-checkout) "
 _COLOR = re.compile(r"\x1b\[[\d;?]*[a-zA-Z]")
-_KNOWN_VALUE = re.compile(r"(?<![\w./])(?:PKG|PACKAGE|REF)\b")
+_KNOWN_VALUE = re.compile(r"(?<![\w./])(?:PKG|PACKAGE|REF|EACH-COPY)\b")
 _UNKNOWN_VALUE = re.compile(
     r"\b(?:TAG|VERSION|LABEL|FILE|FOLDER|DIR|PATH|REPO|URL|RESOURCE|NAME|CHART|COMMIT|CANDIDATE"
-    r"|DIRECTORY|NEW|PLACE|ADDRESS|CODE|REPOSITORY_URL|EACH-COPY)\b"
+    r"|DIRECTORY|NEW|PLACE|ADDRESS|CODE|REPOSITORY_URL)\b"
 )
-_AFTER_MANUAL_STEP = re.compile(
-    r"(?i)copy th|change the|use your mirror|move them|remove that|set \w+_TOKEN and"
-)
+_AFTER_MANUAL_STEP = re.compile(r"(?i)copy th|change the|use your mirror|move them|remove that")
+_AFTER_A_COMMIT = re.compile(r"commit it, then|commit the edits if")
+_NEEDS_A_TOKEN = re.compile(r"set \w+_TOKEN and")
+"""The reader has no token, so such a command must work, but may ask for the token again."""
 _NOT_WRITTEN = re.compile(r'would change|"dryRun": true|stopped before')
-_NAMES_A_LOSS = re.compile(
-    r"(?i)replaces? (?:your|all)|overwrites|delete|stash|your answers|reverts the replay"
-)
+_NAMES_A_LOSS = re.compile(r"(?i)replaces? (?:your|all)|overwrites|delete|stash|your answers")
 _WRITERS = ("update", "undo", "render", "apply", "get", "protect", "unprotect")
 _MAY_LEAVE_THE_FILES = frozenset({"--list", "--help", "--abort", "--skip"})
 _REMOVED_WITH_EDITS = re.compile(r"(\S+): deleted upstream, changed locally; upstream wins")
@@ -179,7 +178,7 @@ class Reader:
             return None
         for step in (step for command in advice.earlier for step in steps_of(command)):
             self._execute(step)
-        if "commit it, then" in advice.sentence:
+        if _AFTER_A_COMMIT.search(advice.sentence):
             self._execute(["git", "add", "--all"])
             self._execute(["git", "commit", "--message=Commit it"])
         before, shown = self.files(), ""
@@ -196,7 +195,8 @@ class Reader:
     def _problem_of_result(
         self, advice: Advice, before: dict[str, bytes], shown: str
     ) -> str | None:
-        if advice.command in (again.command for again in advised_commands(shown)):
+        repeated = (again for again in advised_commands(shown) if again.command == advice.command)
+        if any(not _NEEDS_A_TOKEN.search(again.sentence) for again in repeated):
             return "advises itself"
         program, name, *words = steps_of(advice.command)[-1]
         after = self.files()
@@ -209,9 +209,18 @@ class Reader:
         lost -= edits_in({path: text for path, text in before.items() if path.endswith(removed)})
         if name in ("update", "apply"):
             lost -= self._expected_losses
+        if "reverts the replay" in advice.sentence:
+            lost -= self._edits_of_other_branches()
         if lost and not _NAMES_A_LOSS.search(advice.sentence.replace(advice.command, "")):
             return f"loses {', '.join(sorted(lost))}"
         return None
+
+    def _edits_of_other_branches(self) -> set[str]:
+        """Return what a replay can have brought. Its source still has these edits."""
+        log = ["git", "log", "--patch", "--format=", "--all", "--not", "HEAD"]
+        patches = subprocess.check_output(log, cwd=self._repository, env=self._environment)
+        added = (line for line in patches.split(b"\n") if line.startswith(b"+"))
+        return edits_in({"added": b"\n".join(added)})
 
     def files(self) -> dict[str, bytes]:
         """Return the files of the work tree."""

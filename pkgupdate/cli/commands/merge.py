@@ -7,6 +7,7 @@ from typing import Annotated
 
 import typer
 
+from pkgupdate.advice import PKG, fill_in
 from pkgupdate.cli import console
 from pkgupdate.cli.options import ExitCodeOption, Format, FormatOption, load_settings
 from pkgupdate.cli.output import format_report, print_report, report_exit_code
@@ -76,13 +77,17 @@ def merge(
 
     merged = merge_with_answers(config, None, run_merge)
     refused = refusal_error(config, merged.decisions) or fatal_warning_error(merged.warnings)
+    is_written = output is not None and not refused
+    # Advice is for the folder that has the result.
+    root = Path(output) if output and is_written and sides.are_folders else package
     report = make_report(
         "merge",
         merged.decisions,
         merged.changes,
         notes=[*sides.notes, *merge_policy_notes(sides.trees.local, merged, config)],
         warnings=merged.warnings,
-        dry_run=bool(refused) or output is None,
+        dry_run=not is_written,
+        root=root,
     )
     if not refused:
         sides.write_result(merged)
@@ -94,5 +99,6 @@ def merge(
         console.print_data(sides.result_text(merged))
         console.print_note(format_report(report, form, config.policy()).rstrip("\n"))
     if refused:
+        fill_in(refused, root or PKG)
         raise refused
     return report_exit_code(report, wanted=exit_code)

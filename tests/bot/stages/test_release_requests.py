@@ -7,8 +7,10 @@ from dataclasses import replace
 
 import pytest
 
+from pkgupdate.advice import PKG
 from pkgupdate.bot import description, job_requests
 from pkgupdate.bot.records import record_of, with_record
+from pkgupdate.merge.warnings import HINTS, MergeWarning
 from pkgupdate.report.markup import count_words
 from tests.support.copies import deployment
 
@@ -160,6 +162,22 @@ def test_one_command_settles_an_equal_collision_in_all_copies(team):
     assert {team.copies.read(f"{p}/gate.yaml") for p in (EU, US)} == {
         deployment("1.0.2", replicas=5)
     }
+
+
+@pytest.mark.parametrize("number", [2, 11])
+def test_a_command_that_all_copies_share_is_a_loop_over_their_paths(team, monkeypatch, number):
+    seen = []
+    monkeypatch.setattr(job_requests, "describe", lambda own, *_, **__: seen.extend(own) or "")
+    team.run_bot()
+    warning = MergeWarning("render-pending", "gate.yaml", "", (), "a step has not run")
+    hint = warning._replace(hint=HINTS["render-pending"])
+    report = replace(seen[0], address=PKG, warnings=(hint,))
+    paths = ["my shop", *(f"c{n}/gate" for n in range(1, number))]
+    body = description.describe([replace(report, directory=p) for p in paths], is_release=True)
+    loop = f'`for copy in {shlex.join(paths)}; do pkgupdate render "$copy"; done`'
+    first_screen, _, folds = body.partition("<details>")
+    assert loop in (first_screen if number == 2 else folds)
+    assert ("render EACH-COPY" in body) is (number > 2)
 
 
 def test_a_hundred_different_copies_fit_the_first_screen_and_the_limit(team, monkeypatch):
