@@ -95,6 +95,15 @@ def rebase_git_paths(text: str, folder: Path) -> str:
     return re.sub(rf"(`git (?:mv|rm)|&& git mv)((?: {word})+)(?=`| && )", rebase_command, text)
 
 
+def quote_commands(hint: str) -> str:
+    """Put backticks around each command that ends a line, so that Markdown leaves it as it is.
+
+    >>> quote_commands("specify it: pkgupdate update shop@v2 --original TAG")
+    'specify it: `pkgupdate update shop@v2 --original TAG`'
+    """
+    return re.sub(r"(?m)(?<=: )(?:pkgupdate|git) [^`\n]+$", r"`\g<0>`", hint)
+
+
 def fill_in(error: PkgUpdateError, package: PurePath | str, ref: str | None = None) -> None:
     """Name the package, and the version that was asked for, in the commands of an error."""
     hint = _replace_package(error.hint, f"{PKG}@{REF}", _target_word(package, ref))

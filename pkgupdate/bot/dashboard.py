@@ -12,6 +12,7 @@ import time
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from functools import cache
+from pathlib import Path
 from typing import Final, NamedTuple
 
 from pkgupdate.advice import shell_line
@@ -35,6 +36,7 @@ from pkgupdate.report.copy_names import CopyNames
 from pkgupdate.report.markdown import escape, escape_prose, inline_code, table_lines
 from pkgupdate.secrets.printable import printable
 from pkgupdate.util.listing import abbreviate_names
+from pkgupdate.util.repository import path_in_repository
 
 _STATE: Final = re.compile(
     r"^<!-- pkgupdate-dashboard: v=1 job=(\w+) since=([\w:,]*) -->\s*$", re.MULTILINE
@@ -178,6 +180,8 @@ def _render(
         head = ("package", "since", "why", "next step")
         lines = ["### Needs a person", ""]
         lines += [*table_lines(head, (_due_cells(own, log_url) for own in _joined(due))), ""]
+    if folder := path_in_repository(Path()):
+        lines += [f"The job runs in {inline_code(folder)}. Run this page's commands there.", ""]
     lines += stages_section([row.outcome for row in rows])
     lines += [_last_run_line(), ""]
     for title, needs in _FOLDS.items():

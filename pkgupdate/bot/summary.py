@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Final
 
-from pkgupdate.advice import fill_in, readdress
+from pkgupdate.advice import fill_in, quote_commands, readdress
 from pkgupdate.bot.states import UpdateState
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.planning.versions.addons import Addon
@@ -92,7 +92,8 @@ class Outcome:
 
     def advise(self, hint: str) -> None:
         """Record what a person should do, with this package in its commands."""
-        self.hint = readdress(hint, Path(self.folder))
+        lines = quote_commands(sanitize_lines(readdress(hint, Path(self.folder))))
+        self.hint = " ".join(lines.replace("\n", "; ").split())
 
     def fail(self, error: PkgUpdateError) -> None:
         """Record an error."""
@@ -101,7 +102,7 @@ class Outcome:
         line = str(error.where) if error.where.line else ""
         text = ": ".join(filter(None, (f"error[{error.code}]", error.what, line, error.why)))
         self.reason = " ".join(sanitize_lines(text).split())
-        self.hint = " ".join(sanitize_lines(error.hint).replace("\n", "; ").split())
+        self.advise(error.hint)
 
 
 def render_summary(outcomes: Sequence[Outcome], notes: Sequence[str] = ()) -> str:

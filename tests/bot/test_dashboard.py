@@ -221,3 +221,18 @@ def test_an_untracked_copy_is_listed_until_it_is_dismissed(runner, host):
     runner.push({"../.gitattributes": "shop/** pkgupdate-ignore\n"})
     runner.job(*WORDS)
     assert "Not tracked" not in host.dashboard_issues()[0].body
+
+
+def test_the_commands_of_an_error_can_be_copied_from_the_page(runner, host):
+    """Outside of code, an invisible character follows `@`, so that it mentions nobody."""
+    runner.publish("v1.1.0")
+    runner.push({"Kptfile": runner.read("Kptfile").partition("upstreamLock")[0]})
+    runner.job("p@v1.1.0", *WORDS, code=1)
+    assert "`pkgupdate update p@v1.1.0 --original TAG`" in host.issues[0].body
+    assert "The job runs in" not in host.issues[0].body
+
+
+def test_a_job_in_a_subfolder_says_where_its_commands_run(runner, host, monkeypatch):
+    monkeypatch.chdir("p")
+    runner.job(*WORDS)
+    assert "The job runs in `p`. Run this page's commands there." in host.issues[0].body
