@@ -1,11 +1,16 @@
 """Evidence that the scan must not take for a copy's origin, and how copied files are chosen."""
 
+from types import SimpleNamespace
+
 import pytest
 
 from pkgupdate.adoption.features import FeatureReader
+from pkgupdate.adoption.locate import PathSearch
+from pkgupdate.adoption.mentions import Source
 from pkgupdate.adoption.origins import CopiedFile, common_folder, find_copied_files
 from pkgupdate.adoption.scan import Scan
 from pkgupdate.adoption.scoring import Scorer
+from pkgupdate.adoption.support import is_contradicted, supporting_files
 from pkgupdate.adoption.well_known import KnownUpstream, Recognition, rendered_chart
 from tests.package.support import resource
 
@@ -89,3 +94,100 @@ def test_a_resource_that_only_the_chart_has_shows_a_render():
     recognition = Recognition(ADD_ON._replace(chart_resources=["ConfigMap/web"]))
     assert rendered_chart([WEB], recognition).name == "shop"
     assert rendered_chart([resource("other")], recognition) is None
+
+
+def test_a_charts_own_readme_is_no_evidence():
+    files = {"c/README.md": f"curl {RAW}/all.yaml > x.yaml", "x.yaml": WEB}
+    assert proposed(files) == ["x.yaml"]
+    assert "x.yaml" not in proposed(files | {"c/Chart.yaml": "", "c/templates/a.txt": ""})
+
+
+def test_the_files_beside_a_download_script_need_no_upstream():
+    files = {"a/get.sh": f"curl {RAW}/all.yaml > base/x.yaml", "a/base/x.yaml": WEB}
+    files["a/patches/y.yaml"] = resource("patch")
+    assert Scan(files, files, lambda path: files.get(path, ""), lambda _: {}).run().unknown == []
+
+
+def test_a_link_in_the_top_readme_is_tied_to_no_file():
+    assert (
+        proposed({"README.md": "Copied from https://github.com/acme/shop", "a/x.yaml": OPERATOR})
+        == []
+    )
+
+
+@pytest.mark.parametrize(
+    ("source", "text", "is_supported"),
+    [
+        (Source("chart", "https://a.example/shop@1.0.0"), f"{WEB}  chart: shop-1.0.0\n", True),
+        (Source("chart", "https://a.example/shop@1.0.0"), OPERATOR, False),
+        (Source("download", "https://other.example/shop.yaml"), OPERATOR, True),
+        (Source("download", "install.yaml"), OPERATOR, False),
+    ],
+)
+def test_a_file_supports_only_the_project_that_it_installs(source, text, is_supported):
+    assert bool(supporting_files(source, {"x.yaml": text})) is is_supported
+
+
+def test_crds_do_not_contradict_the_address_of_an_installer():
+    release = "https://github.com/kubernetes-sigs/metrics-server/releases/download/v0.7.1"
+    source = Source("download", f"{release}/components.yaml")
+    assert is_contradicted(source, WEB)
+    assert not is_contradicted(source, CRD)
+
+
+def test_renamed_resources_are_compared_by_their_lines_alone():
+    copy = {"a.yaml": features("a", body="x: 1\n") + features("b", body="z: 2\n")}
+    swapped = {"a.yaml": features("a", body="z: 2\n") + features("b", body="x: 1\n")}
+    assert not any(Scorer(copy).distance_to_version(swapped, by_name=False))
+    assert any(Scorer(copy).distance_to_version(swapped, by_name=True))
+
+
+class Repository:
+    """One commit, with a blob's content as its id."""
+
+    def __init__(self, files):
+        self._files = files
+
+    def tree(self, commit, folder):
+        prefix = f"{folder.strip('/')}/".lstrip("/")
+        return {
+            path: SimpleNamespace(path=path.removeprefix(prefix), oid=text, kind="file")
+            for path, text in self._files.items()
+            if path.startswith(prefix)
+        }
+
+    def ensure_all(self, places):
+        """All blobs are here."""
+
+    def read_one(self, oid):
+        return oid.encode()
+
+
+def search(upstream, copy):
+    return PathSearch(Repository(upstream), {path: text.encode() for path, text in copy.items()})
+
+
+def test_a_chart_is_found_by_its_name():
+    copy = {"Chart.yaml": "name: web\nversion: 1.0.0\n"}
+    assert search({"charts/web/Chart.yaml": ""}, copy).chart_folder(["c"]) == "/charts/web"
+    assert (
+        search({"a/web/Chart.yaml": "", "b/web/Chart.yaml": ""}, copy).chart_folder(["c"]) is None
+    )
+
+
+def test_only_manifests_are_searched():
+    paths = search({"docs/web.md": WEB}, {"web.yaml": WEB}).best_matching_paths(["c"], is_file=True)
+    assert paths == []
+
+
+def test_a_known_variant_beats_an_equal_file_elsewhere():
+    finder = search({"a/web.yaml": WEB, "deploy/web.yaml": WEB}, {"web.yaml": WEB})
+    matches = finder.best_matching_variants(["c"], ["deploy"], is_file=True)
+    assert [match.path for match in matches] == ["/deploy/web.yaml"]
+
+
+def test_a_sibling_is_in_the_same_folder():
+    upstream = {"deploy/a.yaml": resource("a"), "deploy/ha/web.yaml": WEB}
+    assert (
+        search(upstream, {"web.yaml": WEB}).better_matching_sibling("c", "/deploy/a.yaml") is None
+    )

@@ -113,3 +113,11 @@ def test_a_successor_starts_after_the_last_release(tags, tag, successor):
 )
 def test_a_wider_family_continues_only_with_a_later_change(tags, same, later):
     assert later_tag_with_changes(History(tags, same=same.split()), "web/v3.0.0", "/web") == later
+
+
+def test_the_table_says_which_families_release_an_add_on():
+    repo = "https://github.com/kubernetes/ingress-nginx"
+    tags = "controller-v0.30.0 ingress-nginx-2.0.0"
+    assert successor_tag(History(tags, repo=repo), "controller-v0.30.0", "/deploy") is None
+    history = History(tags, same=["head", *tags.split()], repo=repo)
+    assert tags_with_content(history, "head", ["/deploy"]) == ["controller-v0.30.0"]

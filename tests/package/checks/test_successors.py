@@ -142,3 +142,17 @@ def test_the_container_that_replaces_an_edited_one_is_named(change, is_reported)
         " both will run"
     )
     assert list(messages) == [expected] * is_reported
+
+
+@pytest.mark.parametrize(("name", "is_successor"), [("web-next", True), ("backup", False)])
+def test_another_kind_needs_a_related_name(name, is_successor):
+    args = "--a", "--b", "--c"
+    original, local = workload("Deployment", *args), workload("Deployment", *args, "--mine")
+    assert bool(warned([original], [workload("Job", *args, name=name)], [local])) is is_successor
+
+
+def test_too_many_pairs_are_not_compared(monkeypatch):
+    sides = [workload("StatefulSet")], [workload("Deployment")], [workload("StatefulSet", "-x")]
+    assert warned(*sides)
+    monkeypatch.setattr("pkgupdate.package.checks.successors.MAX_PAIRS", 0)
+    assert not warned(*sides)
