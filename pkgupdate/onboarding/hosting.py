@@ -97,13 +97,19 @@ def remaining_steps(
             is_done = client.read_prerequisites()
             remark = "The host's settings were checked; what is in place already is not listed."
         except PkgUpdateError as error:
-            remark = f"These steps could not be checked: {error.why or error.what}"
+            remark = (
+                f"These steps could not be checked: {error.why or error.what}. "
+                "The token must be able to read this repository and its settings."
+            )
     is_done = {**dict.fromkeys(ASSUMED_MET, True), **is_done}
     name = ci.check_name.format(**check._asdict())
     steps = {s: text.format(check=name) for s, text in ci.steps.items() if not is_done.get(s)}
     optional = None
     if waits_for_checks and Prerequisite.REQUIRED_CHECK in steps:
         optional = f"{_OPTIONAL} {steps.pop(Prerequisite.REQUIRED_CHECK)}"
-    before_push = [steps.pop(step) for step in _BEFORE_PUSH if step in steps]
+    first = list(_BEFORE_PUSH)
+    if ci.workflow_folders:  # that step turns workflows on, and the push should start one
+        first.append(Prerequisite.SCHEDULE)
+    before_push = [steps.pop(step) for step in first if step in steps]
     is_unchecked = is_done.get(Prerequisite.REQUIRED_CHECK) is False and not waits_for_checks
     return HostSteps(before_push, [*steps.values()], ci.first_run, remark, optional, is_unchecked)
