@@ -5,10 +5,16 @@ stringData:
   user: {{ .Values.user }}                      user: {{ .Values.user }}
   key: {{ .Values.key | default "s3cret" }}     key: (hidden 1)
   seed: abc                                     seed: (hidden 2)
+
+In a template without a Secret, a string in an action is secret only near a credential's name:
+
+- name: DB_PASSWORD                             an excerpt of the last line
+  value: {{ .Values.db | default "s3cret" }}    value: {{ .Values.db | default "(hidden 1)" }}
 """
 
 from __future__ import annotations
 
+import re
 from bisect import bisect_right
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Iterator
@@ -16,15 +22,19 @@ from itertools import accumulate
 from typing import Final
 
 from pkgupdate.document.template_tags import TAG
+from pkgupdate.secrets.credentials import BOOLEAN, password_name_pattern
 from pkgupdate.secrets.documents import holds_secret, secret_spans
 from pkgupdate.secrets.lines import Span, looks_secret
 from pkgupdate.secrets.printable import replace_spans
 from pkgupdate.util.regex import regex
 
-_STRING: Final = regex(
-    r"""(\b(?:include|template|define)\s+)?(?:"((?:[^"\\]|\\.)*+)"|`([^`]*+)`)"""
+_LITERAL: Final = regex(
+    r"(\b(?:include|template|define)\s+)?"
+    r"""(?:"((?:[^"\\]|\\.)*+)"|`([^`]*+)`|'([^']*+)'|\b(\d{4,}+)\b)"""
 )
-"""A string in a template action. With the first group, it is the name of a template."""
+"""A string or a long number in an action. With the first group, it is the name of a template."""
+_DEFINE: Final = regex(r"\{\{-?\s*define\b")
+_BOOLEAN_VALUE: Final = regex(rf"""[ \t]*+['"]?{BOOLEAN}""")
 _KEY: Final = regex(r"""[ \t]*+(?:- +)*+['"]?[\w./-]++['"]?:(?!\S)""")
 _WORDS: Final = regex(r"\w(?:.*\S)?")
 _COMMENT: Final = regex(r"\{\{-?\s*/\*|\{#")
@@ -48,12 +58,13 @@ class Excerpts:
     @classmethod
     def of(cls, text: str) -> Excerpts | None:
         """Find the secrets of a text; None if any part of it may be one."""
-        if not has_secret_document(text):
-            spans = secret_spans(text)
-        elif TAG.search(text):
+        # Not `has_secret_document`: YAML may read `key: {{ default "x" .key }}` as a map's key.
+        if looks_secret(text) and TAG.search(text):
             spans = _spans_in_secret_template(text)
-        else:
+        elif has_secret_document(text):
             return None
+        elif (spans := secret_spans(text)) is not None:
+            spans += _literals_near_credential_names(text)
         return None if spans is None else cls(text, spans)
 
     def mask(self, excerpt: str, label: Callable[[str], str]) -> str:
@@ -76,27 +87,45 @@ def _spans_in_secret_template(text: str) -> list[Span] | None:
     in_fields = secret_spans(text, is_example=True)
     if in_fields is None:
         return None
-    return [*in_fields, *_strings_in_actions(text), *_text_outside_fields(text)]
+    in_actions = (span for tag in TAG.finditer(text) for span in _literals_in_action(tag))
+    return [*in_fields, *in_actions, *_text_outside_fields(text)]
 
 
-def _strings_in_actions(text: str) -> Iterator[Span]:
-    """`{{ $key := "s3cret" }}` has a secret, and `{{ include "app.name" . }}` has none."""
+def _literals_near_credential_names(text: str) -> Iterator[Span]:
+    """The name is on the action's line, or ends the line before, as `define "db.password"` does."""
+    near_name = re.compile(rf"(?i){password_name_pattern()}\b(?:[^\w\n]*+\n)?.*+\Z")
     for tag in TAG.finditer(text):
-        if _COMMENT.match(tag[0]):
-            yield tag.span()
-            continue
-        for string in _STRING.finditer(text, *tag.span()):
-            is_template_name = string[1] is not None
-            if not is_template_name:
-                yield string.span(string.lastindex or 0)
+        line_break = text.rfind("\n", 0, tag.start())
+        start_of_line_before = text.rfind("\n", 0, max(line_break, 0)) + 1
+        if near_name.search(text, start_of_line_before, tag.end()):
+            yield from _literals_in_action(tag)
+
+
+def _literals_in_action(tag: re.Match[str]) -> Iterator[Span]:
+    """`{{ $key := "s3cret" }}` has a secret, and `{{ include "app.name" . }}` has none."""
+    if _COMMENT.match(tag[0]):
+        yield tag.span()
+        return
+    for literal in _LITERAL.finditer(tag.string, *tag.span()):
+        is_template_name = literal[1] is not None
+        if not is_template_name:
+            yield literal.span(literal.lastindex or 0)
 
 
 def _text_outside_fields(text: str) -> Iterator[Span]:
     """Comments may have earlier passwords, and the body of a `define` the present one."""
     without_tags = TAG.sub(lambda tag: " " * len(tag[0]), text)
+    define = _DEFINE.search(text)
     start = 0
     for line in without_tags.split("\n"):
-        rest = line.find(" #") if _KEY.match(line) else 0
+        key = _KEY.match(line)
+        may_be_included = define is not None and start > define.start()
+        if not key:
+            rest = 0
+        elif may_be_included and not _BOOLEAN_VALUE.match(line, key.end()):
+            rest = key.end()
+        else:
+            rest = line.find(" #")
         if rest >= 0 and (words := _WORDS.search(line, rest)):
             yield start + words.start(), start + words.end()
         start += len(line) + 1

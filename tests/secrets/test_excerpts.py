@@ -9,6 +9,7 @@ from pkgupdate.package.package_merge import merge_trees
 from pkgupdate.package.tree import MemoryTree
 from pkgupdate.report.report import report_items
 from pkgupdate.secrets.documents import HIDDEN, Mask
+from pkgupdate.secrets.excerpts import Excerpts
 
 HELPER = '{{- define "app.pod" }}\nname: {{ .Release.Name }}\nLINES{{- end }}\n'
 SECRET = (
@@ -50,12 +51,39 @@ def test_lines_without_a_secret_are_shown(template, line):
         (SECRET, 'type: x\n{{- $seed := "pearl" }}\n', 'type: x\n{{- $seed := "(hidden 1)" }}\n'),
         (SECRET, "type: x # was pearl\n", "type: x # (hidden 1)\n"),
         (SECRET, "type: x\n{{/* pearl */}}\n", "type: x\n(hidden 1)\n"),
+        (SECRET, "type: x\n{% set a = 'pearl' %}\n", "type: x\n{% set a = '(hidden 1)' %}\n"),
+        (SECRET, "  a: {{ default 87654321 .b }}\n", "  a: {{ default (hidden 1) .b }}\n"),
+        (HELPER + SECRET.replace("LINES", ""), "a: pearl\nb: true\n", "a: (hidden 1)\nb: true\n"),
         (SECRET, "  a: |\n    pearl\n    opal\n", "  a: |\n    (hidden 1)\n    (hidden 2)\n"),
     ],
 )
 def test_only_the_secret_values_are_masked(template, lines, masked):
     shown = shown_collision(template, lines)
     assert (shown.upstream, shown.local) == (masked, LOCAL)
+
+
+@pytest.mark.parametrize(
+    "lines",
+    [
+        'password: {{ .Values.a | default "pearl" }}\n',
+        '- name: DB_PASSWORD\n  value: {{ "pearl" | quote }}\n',
+        'a: {{ default "pearl" .Values.adminPassword }}\n',
+        '{{- define "db.password" -}}\n{{- default "pearl" .Values.a }}\n{{- end }}\n',
+    ],
+)
+def test_a_default_password_is_masked_outside_a_secret(lines):
+    assert shown_collision(HELPER, lines).upstream == lines.replace("pearl", "(hidden 1)")
+
+
+def test_a_secret_template_that_is_valid_yaml_is_masked_too():
+    line = '  a: {{ .Values.a | default "pearl" }}\n'
+    excerpts = Excerpts.of(f"kind: Secret\ndata:\n{line}")
+    assert excerpts.mask(line, Mask().label) == "  a: (hidden 1)\n"
+
+
+def test_other_defaults_are_shown():
+    lines = 'useToken: true\nimage: {{ .Values.image | default "web" }}\n'
+    assert shown_collision(HELPER, lines).upstream == lines
 
 
 def test_a_secret_that_is_neither_yaml_nor_a_template_is_hidden_whole():

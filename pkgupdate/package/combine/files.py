@@ -321,7 +321,7 @@ def _with_masked_lines(decisions: list[Decision], texts: Sides[str]) -> Iterator
 
 def _without_secret_lines(decision: Decision) -> Decision:
     """Replace lines of a Secret by hashes, as for an entire file."""
-    if not (decision.is_secret or decision.masked_lines):
+    if not decision.is_secret:
         return decision
     values = decision.original, decision.upstream, decision.local, decision.result
     original, upstream, local, result = (
