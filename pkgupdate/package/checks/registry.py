@@ -60,7 +60,7 @@ _NAMESPACE = Note("fills_setters", Rule.DERIVED)
 
 CHECKS: Final[Mapping[str, Sequence[Probe]]] = {
     "immutable-field": [
-        Probe("immutable.changed_immutable_fields", when.edits_resources),
+        Probe("immutable.changed_immutable_fields", when.changes_files),
         Probe(
             "kustomize_output.changed_selector_labels",
             when.changes_file_with_word("commonLabels", "includeSelectors"),

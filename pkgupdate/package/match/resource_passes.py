@@ -387,9 +387,15 @@ def _match_retired_api_group(m: ResourceMatcher) -> Pairs[Resource]:
 
 
 def _match_across_namespaces(m: ResourceMatcher) -> Pairs[Resource]:
+    def is_same_object(old: Resource, new: Resource) -> bool:
+        assert old.identity and new.identity
+        # A chart that starts to write `.Release.Namespace` may replace all its labels too.
+        is_stated_once = not (old.identity.namespace and new.identity.namespace)
+        is_spelled_out = is_stated_once and m.around.moved_with_namespace(old, new)
+        return (is_spelled_out or m.is_moved(old, new)) and not m.around.is_per_tenant(old)
+
     return m.propose_pairs_by_key(
-        partial(_identity_without_field, "namespace", _file),
-        when=lambda old, new: m.is_moved(old, new) and not m.around.is_per_tenant(old),
+        partial(_identity_without_field, "namespace", _file), when=is_same_object
     )
 
 

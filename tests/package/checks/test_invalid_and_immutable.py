@@ -64,3 +64,19 @@ def test_a_violation_that_only_gets_another_value_is_not_new():
     old, new = ({"a.yaml": without_ports.replace("IP}", f"10.0.0.{n}}}")} for n in (1, 2))
     (warning,) = merge(old, new, old).warnings
     assert warning.hint.startswith("Delete the Service")
+
+
+@pytest.mark.parametrize(
+    ("before", "after", "is_same_object"),
+    [("", "prod", True), ("prod", "", True), ("test", "prod", False)],
+)
+def test_a_namespace_that_one_version_omits_hides_no_change(before, after, is_same_object):
+    def in_namespace(namespace, labels):
+        resource = yaml.safe_load(stateful_set(labels, labels)["a.yaml"])
+        if namespace:
+            resource["metadata"]["namespace"] = namespace
+        return {"a.yaml": yaml.dump(resource)}
+
+    old = in_namespace(before, APP)
+    warnings = merge(old, in_namespace(after, BOTH), old).warnings
+    assert any(warning.check == "immutable-field" for warning in warnings) == is_same_object

@@ -33,3 +33,14 @@ def test_rename_is_followed_only_if_the_selector_stays(selected, is_followed):
     sides = ({"s.yaml": SERVICE.encode(), "w.yaml": t.encode()} for t in (WEB, renamed, WEB + EDIT))
     (change,) = merge_package(*sides).changes
     assert (change.after.content.decode() == renamed + EDIT) == is_followed
+
+
+def test_a_chart_may_spell_out_its_namespace_and_replace_its_labels():
+    head = "apiVersion: v1\nkind: Secret\nmetadata:\n  name: shop\n"
+    old = f"{head}  labels: {{app: shop, chart: shop-1, release: a, heritage: Helm}}\n"
+    new = f"{head}  namespace: prod\n  labels: {{name: shop, version: v2, instance: a}}\n"
+    edit = "immutable: true\n"
+    (change,) = merge_package(*({"s.yaml": t.encode()} for t in (old, new, old + edit))).changes
+    text = change.after.content.decode()
+    assert text.count("kind: Secret") == 1
+    assert "namespace: prod" in text and edit in text
