@@ -103,3 +103,11 @@ def test_a_boolean_is_no_secret(text):
 def test_a_password_may_start_like_a_boolean(value):
     assert "hidden" in Mask().mask_text(f"password = {value}\n")
     assert "hidden" in Mask().mask_text(f"password: {value}\n")
+
+
+def test_masked_lines_keep_their_text_so_that_choose_finds_them_in_the_file():
+    sides = Sides("", "  a: pearl\n", "  a: opal\n")
+    texts = sides.map(lambda lines: SECRET.replace("LINES", lines).encode())
+    merge = merge_trees(texts.map(lambda text: MemoryTree({"a.yaml": text})), policy=Policy())
+    (decision,) = (d for d in merge.decisions if d.kind is Kind.COLLISION)
+    assert (decision.upstream, decision.local) == (sides.upstream, sides.local)
