@@ -25,7 +25,6 @@ from pkgupdate.field_paths import Path, covers_path, parse_pattern
 from pkgupdate.merge.policy import Policy
 from pkgupdate.package.checks.context import CheckContext, Finding, place_of
 from pkgupdate.package.checks.deployers import JOB_REMEDIES, DeployersOf, annotated_tools, is_marked
-from pkgupdate.package.checks.namespace_moves import with_moves_matched
 from pkgupdate.package.checks.patches import is_patch
 from pkgupdate.package.model.sources import ancestors, path_in
 from pkgupdate.profiles import Row
@@ -47,7 +46,12 @@ _FIX_FIRST: Final = "Fix the resource first: if you delete it now, it cannot be 
 def changed_immutable_fields(ctx: CheckContext) -> Iterator[Finding]:
     """Report immutable fields that differ between the local version and the result."""
     check = ImmutableFieldCheck(ctx.policy, lambda path: path in ctx.result.paths, ctx.deployers_of)
-    for old, new in with_moves_matched(ctx.changed_resources).edited:
+    changes = ctx.changed_resources
+    if changes.removed:
+        from pkgupdate.package.checks.namespace_moves import with_moves_matched
+
+        changes = with_moves_matched(changes)
+    for old, new in changes.edited:
         # A namespace that only one version states is probably the one that it is applied to.
         is_new_object = old.namespace and new.namespace and old.cluster_key != new.cluster_key
         if is_new_object:
