@@ -9,8 +9,10 @@ from contextlib import suppress
 from dataclasses import dataclass, field
 from functools import partial
 from itertools import chain
+from pathlib import Path
 from typing import Any, Final, NamedTuple
 
+from pkgupdate.advice import fill_in
 from pkgupdate.document.nodes import Mapping as MappingNode
 from pkgupdate.errors import PkgUpdateError, UpstreamError
 from pkgupdate.fleet.engine import report_task
@@ -247,6 +249,8 @@ def _find_forks(member: Member, repository: Downstream, tip: str) -> Iterator[Fo
             )
             continue
         own = [policies[place]] if place in policies else []
+        if error := _lock_error(kptfile):  # its hint is for someone in a clone
+            fill_in(error, Path(place))
         yield Fork(
             place,
             kptfile.name,
@@ -255,7 +259,7 @@ def _find_forks(member: Member, repository: Downstream, tip: str) -> Iterator[Fo
             kptfile.lock,
             tuple(sorted({*inner.get(place, ())})),
             content_id,
-            error := _lock_error(kptfile),
+            error,
             selected=_selected_files(kptfile),
             policies=tuple(map(repository.read_one, (*own, *inherited))),
             pending_files=() if error else tuple(pending_files(kptfile)),

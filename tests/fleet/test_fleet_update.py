@@ -509,3 +509,9 @@ def test_files_that_the_krm_function_skipped_are_still_due(fleet: Fleet, run: Ru
     assert [version.get("pendingFiles") for version in versions] == [["NOTES.md"], None]
     assert "2 packages: 2 handed in." in run("update").out
     assert fleet.git("team-0", "show", "pkgupdate/apps/shop-v1.2.0:apps/shop/NOTES.md") == "new"
+
+
+def test_the_hint_for_a_missing_lock_names_the_fork(fleet: Fleet, run: Run) -> None:
+    kptfile = fleet.git("team-0", "show", "main:apps/shop/Kptfile")
+    fleet.add_package("team-0", "apps/no lock", kptfile.partition("upstreamLock")[0])
+    assert "pkgupdate adopt 'apps/no lock'" in run("status").err
