@@ -86,6 +86,9 @@ def _run_only_the_checkout(config: pytest.Config) -> None:
     folder = tempfile.TemporaryDirectory(prefix="pkgupdate-")
     config.add_cleanup(folder.cleanup)
     Path(folder.name, "pkgupdate").symlink_to(program)
+    # kpt must not start containers, even where an engine runs.
+    Path(folder.name, "docker").write_text("#!/bin/sh\nexit 1\n")
+    Path(folder.name, "docker").chmod(0o755)
     _prepend("PATH", folder.name)
     _prepend("PYTHONPATH", CHECKOUT)
 
