@@ -123,6 +123,17 @@ def test_on_github_the_newest_run_of_each_workflow_counts(
 ):
     workflows = [github_run("ci", "success"), other]
     jobs = workflows if has_jobs else workflows[:1]
+    assert is_green_on_github(workflows, jobs, reads_check_runs) is is_green
+
+
+@pytest.mark.parametrize("reads_check_runs", [True, False])
+@pytest.mark.parametrize("earlier", ["failure", "success", None])
+def test_on_github_a_run_that_a_label_skips_replaces_nothing(reads_check_runs, earlier):
+    runs = [github_run("ci", "skipped", suite=2), github_run("ci", earlier)]
+    assert is_green_on_github(runs, runs, reads_check_runs) is (earlier == "success")
+
+
+def is_green_on_github(workflows, jobs, reads_check_runs):
     answer = json.dumps({"workflow_runs": workflows, "check_runs": jobs, "statuses": []})
 
     def gh(command, _stdin):
@@ -130,7 +141,7 @@ def test_on_github_the_newest_run_of_each_workflow_counts(
         return "/rules/" in path or ("check-runs" in path and not reads_check_runs), answer
 
     checks = GitHub("h/o/r", gh).read_checks(PullRequest("1", commit="c"))
-    assert (not checks.failed and not checks.running) is is_green
+    return not checks.failed and not checks.running
 
 
 def test_a_passed_check_hides_no_failed_one_of_the_same_name():

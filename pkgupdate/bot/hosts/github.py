@@ -301,15 +301,17 @@ def _states_of_runs(check_runs: Sequence[Any], workflows: Sequence[Any]) -> list
     """Return each check's name and state. workflows: the commit's workflow runs, the newest first.
 
     Editing or labelling a pull request can run a workflow again. The commit keeps the failed or
-    cancelled jobs of the earlier run, which no longer count.
+    cancelled jobs of the earlier run, which no longer count, unless the later one was skipped.
     """
-    newest = {(run["workflow_id"], run["event"]): run for run in reversed(workflows)}.values()
-    replaced = {run["check_suite_id"] for run in workflows if run not in newest}
+    ran = [run for run in workflows if run["conclusion"] != "skipped"]
+    newest = {(run["workflow_id"], run["event"]): run for run in reversed(ran)}.values()
+    replaced = {run["check_suite_id"] for run in ran if run not in newest}
+    current = [run for run in workflows if run["check_suite_id"] not in replaced]
     jobs = [run for run in check_runs if run["check_suite"]["id"] not in replaced]
     # A workflow has no check runs for the jobs that it has yet to start, or if its file is invalid.
     suites = {job["check_suite"]["id"] for job in jobs}
     unlisted = [
-        run for run in newest if not run["conclusion"] or run["check_suite_id"] not in suites
+        run for run in current if not run["conclusion"] or run["check_suite_id"] not in suites
     ]
     return [(run["name"], run["conclusion"] or run["status"]) for run in (*jobs, *unlisted)]
 
