@@ -271,7 +271,7 @@ def cleanly_applied_stash(git: Git) -> Replay | None:
 def _latest_stashes(git: Git) -> list[str]:
     listing = ("--batch-all-objects", "--unordered", "--batch-check=%(objectname) %(objecttype)")
     try:
-        objects = git.run("cat-file", *listing, seconds=_STASH_SEARCH_SECONDS).stdout.splitlines()
+        objects = git.run("cat-file", *listing, seconds=_STASH_SEARCH_SECONDS).stdout.split(b"\n")
     except PackageError:  # a huge repository must still be able to commit
         return []
     commits = b"\n".join(line.split()[0] for line in objects if line.endswith(b" commit"))

@@ -1,5 +1,6 @@
 """Evidence that the scan must not take for a copy's origin, and how copied files are chosen."""
 
+from contextlib import nullcontext
 from types import SimpleNamespace
 
 import pytest
@@ -12,6 +13,7 @@ from pkgupdate.adoption.scan import Scan
 from pkgupdate.adoption.scoring import Scorer
 from pkgupdate.adoption.support import is_contradicted, supporting_files
 from pkgupdate.adoption.well_known import KnownUpstream, Recognition, rendered_chart
+from pkgupdate.errors import UpstreamError
 from tests.package.support import resource
 
 RAW = "https://raw.githubusercontent.com/acme/shop/v1"
@@ -191,3 +193,28 @@ def test_a_sibling_is_in_the_same_folder():
     assert (
         search(upstream, {"web.yaml": WEB}).better_matching_sibling("c", "/deploy/a.yaml") is None
     )
+
+
+@pytest.mark.parametrize(("name", "release"), [("all", "latest/download"), ("$V", "download/")])
+def test_the_latest_release_stands_in_only_for_a_file_without_a_version(name, release):
+    address = f"https://github.com/acme/shop/releases/download/$V/{name}.yaml"
+    files = {"a/get.sh": f"curl {address} > x.yaml", "a/x.yaml": OPERATOR}
+    (proposal,) = Scan(files, files, lambda path: files.get(path, ""), lambda _: {}).run().proposals
+    assert f"/releases/{release}" in proposal.source.address
+
+
+def test_variants_from_all_over_the_repository_cannot_be_followed():
+    upstream = {"a/one.yaml": resource("one"), "b/two.yaml": resource("two")}
+    finder = search(upstream, {"all.yaml": "---\n".join(upstream.values())})
+    assert finder.best_matching_variants(["c"], ["a", "b"], is_file=True) == []
+
+
+@pytest.mark.parametrize("code", ["too-large", "git-failed"])
+def test_only_a_file_that_is_too_large_is_skipped(monkeypatch, code):
+    def fail(*_):
+        raise UpstreamError(code, "unreadable")
+
+    monkeypatch.setattr(Repository, "read_one", fail)
+    finder = search({"a/web.yaml": WEB}, {"web.yaml": WEB})
+    with nullcontext() if code == "too-large" else pytest.raises(UpstreamError):
+        assert finder.best_matching_paths(["c"], is_file=True) == []

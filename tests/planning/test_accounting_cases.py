@@ -69,3 +69,8 @@ def test_a_withheld_change_stays_in_the_report():
 def test_a_collision_about_a_whole_resource_keeps_its_values():
     (collision,) = accounted("a", None, "c", None)
     assert (collision.kind, collision.result) == ("collision", MISSING)
+
+
+def test_a_collision_about_a_whole_resource_is_not_read_as_a_field():
+    (collision,) = accounted("a", "b", None, None, on_conflict="upstream")
+    assert (collision.kind, collision.result) == ("collision", MISSING)

@@ -94,3 +94,11 @@ def test_a_deletion_has_an_origin(release, source):
 
 def test_values_keep_their_origin_if_the_package_is_detached():
     assert origins(traced({"v1": web("a1")}, {"Kptfile": None}))["a",] == "upstream 0"
+
+
+@pytest.mark.parametrize(("release", "source"), [("[a2", "upstream"), ("a2", "local")])
+def test_an_invalid_document_is_compared_as_a_text(release, source):
+    releases = {"v1": web("a1"), "v2": web(release)}
+    trace = traced(releases, web("a1", "b2"), web("[a2") | lock("v2")).trace
+    (mark,) = trace.files["web.yaml"].marks
+    assert trace.origins[mark].source == source

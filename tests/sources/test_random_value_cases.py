@@ -83,3 +83,9 @@ def test_a_key_of_another_length_is_still_a_key():
 def test_a_certificate_is_not_searched_for_as_a_secret():
     certificate = b"-----BEGIN CERTIFICATE-----\nMIIB\n-----END CERTIFICATE-----\n"
     assert plain_and_base64_forms(base64.b64encode(certificate).decode()) == set()
+
+
+def test_the_digest_of_an_edited_secret_is_written_without_quotes():
+    digest = "pkgupdate-secret-" + "0" * 32
+    result = kept(secret("password"), words=(digest, f'"{FIRST}"', f'"{SECOND}"'))
+    assert text(result) == secret("password")(digest)

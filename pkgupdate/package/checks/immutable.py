@@ -99,8 +99,6 @@ class ImmutableFieldCheck(NamedTuple):
         are_deployers_known = annotated or deployers.is_complete
         if are_deployers_known and not failing:
             return []
-        if not failing:  # a deployer that we did not find may fail
-            return changes
         if annotated:
             cause = f"{failing[0]} deploys it, and ignores the annotation for {min(annotated)}"
             changes = [change._replace(message=f"{change.message}; {cause}") for change in changes]

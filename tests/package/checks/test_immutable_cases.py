@@ -3,7 +3,8 @@
 import pytest
 import yaml
 
-from tests.package.support import merge
+from pkgupdate.merge.policy import Policy
+from tests.package.support import merge, resource
 
 VERSIONS = {"Job": "batch/v1", "StatefulSet": "apps/v1"}
 
@@ -60,3 +61,12 @@ def set_with_claims(more):
 )
 def test_only_a_change_that_the_server_refuses_warns(kind, before, after, is_refused):
     assert warns(kind, before, after) is is_refused
+
+
+@pytest.mark.parametrize(("parts", "is_refused"), [("{a: 2}", True), ("{a: 1}, {a: 2}", False)])
+def test_a_new_list_item_changes_no_field_of_an_item(parts, is_refused):
+    row = {"table": "immutable", "kinds": ["Widget"], "fields": ["spec.*.a"]}
+    old, new = (
+        {"a.yaml": resource("a", f"spec: [{p}]\n", kind="Widget")} for p in ("{a: 1}", parts)
+    )
+    assert bool(merge(old, new, old, Policy(check_rows=(row,))).warnings) is is_refused

@@ -90,3 +90,11 @@ def test_a_local_patch_is_no_untracked_copy():
         "copy.yaml",
         "rbac/role.yaml",
     ]
+
+
+@pytest.mark.parametrize("folder", ["deploy", "moved"])
+def test_a_resource_that_upstream_adds_to_a_copied_file_is_missed(folder):
+    old = role("operator", "get")
+    new = {f"{folder}/common.yaml": old + OTHER}
+    (note,) = notes_on({"common.yaml": old}, {"deploy/common.yaml": old}, new)
+    assert "`./common.yaml` (RBAC)" in note
