@@ -1,11 +1,15 @@
 """What an adoption takes for the copy, and records about its layout."""
 
 import math
+from pathlib import Path
+from types import SimpleNamespace
 
 import pytest
 
 from pkgupdate.errors import PkgUpdateError
-from pkgupdate.operations.adopt.copy import LocalCopy
+from pkgupdate.kptfile.kptfile import NEW_KPTFILE, read_kptfile
+from pkgupdate.kptfile.rewrite import set_tracking
+from pkgupdate.operations.adopt.copy import LocalCopy, _update_command
 from tests.support.forks import POLICY
 from tests.support.upstream_repo import Repo, config_map, write_files
 
@@ -41,3 +45,18 @@ def test_only_a_committed_copy_has_a_date(tmp_path):
     assert LocalCopy(repo.path / "shop").last_commit_time() < math.inf
     repo.write({"shop/web.yaml": config_map("web", a="c")})
     assert LocalCopy(repo.path / "shop").last_commit_time() == math.inf
+
+
+@pytest.mark.parametrize(
+    ("kind", "source", "target"),
+    [
+        ("generator", "", "shop@LABEL --from -"),
+        ("url", "https://example.org/{version}.yaml", "shop@VERSION"),
+        ("url", "https://github.com/acme/shop/releases/download/{version}/a.yaml", "shop@latest"),
+    ],
+)
+def test_latest_is_advised_only_if_the_source_lists_its_versions(kind, source, target):
+    tracking = {"type": kind, "source": source, "version": "v1", "base": "ab12"}
+    kptfile = read_kptfile(set_tracking(read_kptfile(NEW_KPTFILE), tracking))
+    advised = _update_command(Path("shop"), kptfile, source, SimpleNamespace(tag=""))
+    assert advised == f"pkgupdate update {target}"

@@ -102,3 +102,9 @@ def test_an_invalid_document_is_compared_as_a_text(release, source):
     trace = traced(releases, web("a1", "b2"), web("[a2") | lock("v2")).trace
     (mark,) = trace.files["web.yaml"].marks
     assert trace.origins[mark].source == source
+
+
+@pytest.mark.parametrize("text", ["# Nothing.\n", "# kpt-set: ${a}\n"])
+def test_a_file_that_keeps_only_a_comment_has_no_values(text):
+    tracer = traced({"v1": web("a1")}, {"web.yaml": text})
+    assert ("a",) not in origins(tracer)

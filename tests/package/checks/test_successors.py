@@ -156,3 +156,47 @@ def test_too_many_pairs_are_not_compared(monkeypatch):
     assert warned(*sides)
     monkeypatch.setattr("pkgupdate.package.checks.successors.MAX_PAIRS", 0)
     assert not warned(*sides)
+
+
+def test_edits_of_a_moved_part_are_named_without_those_of_the_rest():
+    original = [rules("all", group("web"), group("db"))]
+    upstream = [rules("all", group("web")), rules("db", group("db"))]
+    local = [
+        rules("all", group("web"), group("db", wait="1h")).replace(
+            "name: all", "name: all\n  uid: x"
+        )
+    ]
+    (message,) = warned(original, upstream, local).values()
+    assert "(`rules`)" in message
+
+
+def test_a_container_that_nobody_edited_has_no_successor():
+    def pod(name, *args):
+        container = {"name": name, "image": "shop/web:1", "args": ["--a", "--b"]}
+        other = {"name": "log", "image": "log:1", "args": list(args)}
+        return [
+            document(
+                "Deployment", "web", {"template": {"spec": {"containers": [container, other]}}}
+            )
+        ]
+
+    merged = pkgupdate.merge_package(
+        *({"a.yaml": s[0].encode()} for s in (pod("old"), pod("new"), pod("old", "--mine"))),
+        policy=Policy(matching="exact"),
+    )
+    assert not [warning for warning in merged.warnings if "may replace" in warning.message]
+
+
+@pytest.mark.parametrize(("original_kind", "keeps"), [("Deployment", True), ("Service", False)])
+def test_only_a_workloads_selector_must_stay(original_kind, keeps):
+    def with_selector(name, app):
+        spec = yaml.safe_load(workload("Deployment", "--a", "--b", "--c"))["spec"]
+        if original_kind == "Service":
+            spec = {"externalIPs": ["one", "two", "three", "four"]}
+        return document(original_kind, name, spec | {"selector": {"app": app}})
+
+    own = with_selector("web-a", "web") + "---\n" + with_selector("web-b", "web")
+    sides = with_selector("web", "web"), with_selector("web", "shop"), own
+    merged = pkgupdate.merge_package(*({"a.yaml": side.encode()} for side in sides))
+    hints = [warning.hint for warning in merged.warnings if "may replace" in warning.message]
+    assert hints and all(("selector" in hint) is keeps for hint in hints)

@@ -4,8 +4,13 @@ from types import SimpleNamespace
 
 import pytest
 
+from pkgupdate.package.model.ownership import Ownership
+from pkgupdate.planning.tracking.definitions import definitions_in
+from pkgupdate.planning.tracking.package import Package
 from pkgupdate.planning.tracking.resource_history import SHALLOW, Trace
 from pkgupdate.planning.tracking.whereabouts import Fate, Locator
+from tests.package.support import tree
+from tests.support.upstream_repo import config_map, kptfile
 
 
 class KnownEvidence(Locator):
@@ -46,3 +51,12 @@ def test_only_certain_evidence_settles_a_fate(facts, fate):
     resource = SimpleNamespace(file="a.yaml", problem="", identity=identity)
     locator = KnownEvidence(set(facts.split()))
     assert locator._judge(resource, resource, [], None, is_ignored=False).fate is fate
+
+
+def test_without_git_a_namesake_is_neither_moved_nor_a_second_copy():
+    package = Package.in_memory(tree({"Kptfile": kptfile("p"), "ours.yaml": config_map("web")}))
+    (missing,) = definitions_in("web.yaml", config_map("web").encode())
+    owner, locator = Ownership(package.site, frozenset({"web.yaml"})), Locator(package)
+    (place,) = locator.whereabouts([missing], [], owner)[missing]
+    assert (place.fate, place.uncertainty) == (Fate.UNKNOWN, "there is no Git history")
+    assert locator.second_copies([missing], [], ["ours.yaml"], owner) == set()
