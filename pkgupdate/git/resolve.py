@@ -6,7 +6,7 @@ Afterwards every open question is a conflict in the work tree, which `open_files
 from __future__ import annotations
 
 import os
-from collections.abc import Callable, Sequence, Set
+from collections.abc import Callable, Iterator, Sequence, Set
 from contextlib import suppress
 from dataclasses import dataclass, field
 from pathlib import Path
@@ -238,19 +238,18 @@ class _Resolver:
         search = DeletionSearch(self._git, self.state, package, inner, policy)
         site, open_paths = site_among(package, self.readings.ours.entries), self.readings.open_paths
 
-        def changed_files(tree: GitTree, side: str) -> dict[str, FileState | None]:
-            deletions = (d for d in search.undone_in(tree) if self._is_error(d.finding, package))
-            files = with_deletions(tree.own_files(package, inner), deletions, side)
-            return {site.path(name): state for name, state in files.items()}
+        def changed_files(tree: GitTree, *sides: str) -> Iterator[dict[str, FileState | None]]:
+            deletions = [d for d in search.undone_in(tree) if self._is_error(d.finding, package)]
+            for side in sides:
+                files = with_deletions(tree.own_files(package, inner), deletions, side)
+                yield {site.path(name): state for name, state in files.items()}
 
         theirs, ours = self.readings
+        originals, local = changed_files(ours, "original", "local")
+        [upstream] = changed_files(theirs, "upstream")
         # The merge base has the resource in a different file, but the question has to show it.
-        originals = changed_files(ours, "original")
         self.base = self.base.with_files({p: originals[p] for p in originals.keys() - open_paths})
-        self.readings = Readings(
-            theirs.with_files(changed_files(theirs, "upstream")),
-            ours.with_files(changed_files(ours, "local")),
-        )
+        self.readings = Readings(theirs.with_files(upstream), ours.with_files(local))
 
     def _findings(self, tree: GitTree, package: str, inner: Set[str]) -> list[PackageProblem]:
         findings = blocking_findings(self.state, tree, package, inner)

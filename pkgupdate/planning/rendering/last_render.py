@@ -46,6 +46,7 @@ from pkgupdate.planning.rendering.rendered_merge import (
     render_local,
 )
 from pkgupdate.planning.rendering.rendered_version import RenderedVersion
+from pkgupdate.planning.rendering.unrendered import PENDING_CHECK
 from pkgupdate.planning.tracking.own_view import OwnView, view_without_upstream
 from pkgupdate.planning.tracking.package import Package
 from pkgupdate.planning.trees import Workspace, changed_paths, changed_tree, changes_between
@@ -108,7 +109,7 @@ class LastRender:
         has_run_every_step = self._plan.is_rendered and not self._plan.skipped_functions
         if has_run_every_step:
             for package in self._plan.packages:
-                package.warnings = [w for w in package.warnings if w.check != "render-pending"]
+                package.warnings = [w for w in package.warnings if w.check != PENDING_CHECK]
         if self._plan.changes_content:  # Kptfiles have no output to lose
             merged, decisions = self._log.merged, self._plan.decisions
             history = partial(_history, folder)

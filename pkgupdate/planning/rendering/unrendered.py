@@ -33,7 +33,7 @@ from pkgupdate.planning.update_options import PackageSettings
 from pkgupdate.secrets.printable import printable
 from pkgupdate.verdict.notes import NamedNote, Note
 
-_CHECK: Final = "render-pending"
+PENDING_CHECK: Final = "render-pending"
 _PENDING: Final = "the package's functions have not yet run on upstream's changes"
 _CHOOSE_FIRST: Final = (
     "Upstream's value replaced a setting of yours. "
@@ -56,16 +56,16 @@ def report_pending_render(
     trial = Trial(originals, local, result, workspace.changes(), settings.function_mirrors)
     paths, untried = trial.leftovers(is_strict=settings.is_strict)
 
-    reported = {warning.file for warning in plan.warnings if warning.check == _CHECK}
+    reported = {warning.file for warning in plan.warnings if warning.check == PENDING_CHECK}
     unreported = (path for path in paths if path not in reported)
-    warnings = (MergeWarning(_CHECK, path, "", (), _PENDING) for path in unreported)
+    warnings = (MergeWarning(PENDING_CHECK, path, "", (), _PENDING) for path in unreported)
     plan.packages[0].warnings += apply_warning_rules(warnings, settings.policy)
     if untried:
         # The KRM function gets this note too, and has no `--render`.
         text = f"{', '.join(untried)} did not run on upstream's changes; `update --render` runs it"
         plan.notes.append(NamedNote(Note.FUNCTION_SKIPPED, printable(text)))
 
-    if any(warning.check == _CHECK for warning in plan.warnings):
+    if any(warning.check == PENDING_CHECK for warning in plan.warnings):
         _correct_hints(plan, local, trial)
 
 
@@ -83,7 +83,7 @@ def _correct_hints(plan: Plan, local: Tree, trial: Trial) -> None:
         return
     for package in plan.packages:
         for index, warning in enumerate(package.warnings):
-            if warning.check == _CHECK:
+            if warning.check == PENDING_CHECK:
                 package.warnings[index] = warning._replace(hint=hint)
 
 
