@@ -67,8 +67,7 @@ nav:
       - Warnings: warnings.md
       - The verdict: verdict.md
       - Security: security.md
-      - The bot: bot.md
-      - CI jobs: ci.md
+      - The bot and CI jobs: ci.md
       - Python API: api.md
       - Decision format: decision-format.md
       - Patches and drift: patches.md
