@@ -235,6 +235,8 @@ def _classify_change(item: Item, sign: str) -> Topic:
         return Topic.RULES
     if _is_routine(decision):
         return Topic.ROUTINE
+    if decision.subject in COMMENTS:  # a removed comment is no removed setting
+        return Topic.OTHER
     if kind == CRD_KIND and item.summary:
         return _crd_topic(item.summary)
     if kind == CRD_KIND:  # an item of a List, or from the plan of an earlier release

@@ -14,7 +14,7 @@ from pkgupdate.report.report import make_report
 from pkgupdate.report.verdict import decide_verdict
 from pkgupdate.verdict.rules import VerdictRules
 from tests.package.checks.routine.support import findings, not_routine
-from tests.package.support import merge
+from tests.package.support import merge, resource
 from tests.support.crds import pool_crd
 
 PACKAGE = PackageRecord("", "p", "", "/", "resource-merge", "v1.0.0", "a" * 40, "v1.0.1", "b" * 40)
@@ -107,3 +107,13 @@ def test_what_stops_a_patch_is_never_under_the_heading_for_routine_changes(text,
 def test_a_field_with_several_new_constraints_is_named_once():
     bound = yaml.safe_dump(pool_crd(size={"type": "integer", "minimum": 1, "maximum": 9}))
     assert not_routine(CRD, bound) == ["the field `spec.size` is narrowed by `maximum`, `minimum`"]
+
+
+def test_a_lost_setter_comment_is_no_removed_setting():
+    old = {"a.yaml": resource("app", "data:\n  size: small # kpt-set: ${size}\n", kind="ConfigMap")}
+    new = {"a.yaml": resource("app", "data:\n  size: small\n", kind="ConfigMap")}
+    merged = merge(old, new, old)
+    report = make_report("update", merged.decisions, merged.changes, packages=[PACKAGE])
+    screen = render_markdown(report).partition("<details>")[0]
+    assert "**Other changes:** *ConfigMap app:* the comment on `data.size`." in screen
+    assert "Removed" not in screen

@@ -18,6 +18,7 @@ from pkgupdate.report.brief import (
     DELETED,
     Change,
     differs_only_in_comments,
+    short_field_name,
     shown_value,
     value_list_name,
     value_text,
@@ -221,6 +222,9 @@ def _item_names(value: MaybeValue) -> list[str]:
 
 
 def _field_phrase(change: Change, topic: Topic, decision: Decision) -> Phrase:
+    if decision.subject in COMMENTS:
+        field = short_field_name(decision)
+        return Phrase("the comment on ", inline_code(field)) if field else Phrase("", "a comment")
     is_removed_setting = topic is Topic.REMOVED_SETTINGS
     sign = "" if is_removed_setting else _SIGNS[change.sign]
     if change.is_counted:
