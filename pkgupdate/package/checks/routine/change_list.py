@@ -28,6 +28,7 @@ from pkgupdate.package.checks.routine.documents import (
 )
 from pkgupdate.package.checks.routine.table import effect_of
 from pkgupdate.package.model.file_types import is_kustomization
+from pkgupdate.package.model.local_config import says_local_config
 from pkgupdate.package.model.resource_changes import ResourceChanges, is_deployed, resource_changes
 from pkgupdate.package.tree import Tree
 from pkgupdate.references.index import Manifest
@@ -102,12 +103,31 @@ class ChangeList:
             self._add(path, "a comment that a program reads changes")
         if not is_edit or sorted(m.key for m in old) != sorted(m.key for m in new):
             self.is_rearranged = True
+        old, new = self._without_local_config_switches(old, new)
         for before, after in _other_documents(old, new):
             if before is None or after is None:
                 self._add(path, f"the update {'adds' if after else 'removes'} a document here")
             elif before.text != after.text:
                 self.documents.append((before, after))
         return old, new
+
+    def _without_local_config_switches(
+        self, old: list[Manifest], new: list[Manifest]
+    ) -> tuple[list[Manifest], list[Manifest]]:
+        """A document that gains or loses the local-config annotation is still in its file.
+
+        One that loses it is left as an added resource, since all that it deploys is new.
+        """
+        undeployed, deployed = _only_local_config_in(new, old), _only_local_config_in(old, new)
+        for document in new:
+            if document.key in undeployed:
+                message = "it becomes local config, which kpt and kustomize do not deploy"
+                reason = ReasonName.STRUCTURAL_CHANGE
+                self.of_files.append(review_finding(reason, message, document.file, document.id))
+        return (
+            [document for document in old if document.key not in undeployed | deployed],
+            [document for document in new if document.key not in undeployed],
+        )
 
     def _add(self, file: str, message: str, name: ReasonName = ReasonName.NOT_ROUTINE) -> None:
         self.of_files.append(review_finding(name, message, file))
@@ -127,6 +147,15 @@ def _is_resource(document: Manifest) -> bool:
     path = document.file
     is_for_tool = is_kptfile(path) or is_kustomization(path) or path.endswith(INSTALL_SUFFIX)
     return is_deployed(document) and not is_for_tool
+
+
+def _only_local_config_in(version: Sequence[Manifest], other: Sequence[Manifest]) -> set[object]:
+    """Return the keys that are local config in one version of a file, and deployed in the other."""
+    local_config = {document.key for document in version if says_local_config(document.text)}
+    if not local_config:
+        return set()
+    local_config -= {document.key for document in version if _is_resource(document)}
+    return {d.key for d in other if d.key in local_config and _is_resource(d)}
 
 
 def _other_documents(

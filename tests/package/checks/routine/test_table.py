@@ -256,3 +256,17 @@ def in_list(schema):
 )
 def test_a_schema_is_routine_unless_its_spec_loses_or_requires_a_field(old, new, expected, style):
     assert not_routine(restyled(old, style), restyled(new, style)) == expected
+
+
+def test_a_resource_that_becomes_local_config_is_neither_removed_nor_added():
+    deployed = "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: app\n"
+    local_config = deployed + '  annotations:\n    config.kubernetes.io/local-config: "true"\n'
+    old, new = ({"a.yaml": text, "pod.yaml": pod()} for text in (deployed, local_config))
+    assert [(f.check, f.resource, f.message) for f in findings(old, new)] == [
+        (
+            "structural-change",
+            "ConfigMap/app",
+            "it becomes local config, which kpt and kustomize do not deploy",
+        )
+    ]
+    assert [f.message for f in findings(new, old)] == ["the update adds it"]
