@@ -11,6 +11,7 @@ from pathlib import Path
 from typing import Any, Final, NamedTuple
 
 from pkgupdate.errors import PkgUpdateError
+from pkgupdate.functions.steps import steps_in_order
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.kptfile import GIT_FILES, Kptfile, read_kptfile
 from pkgupdate.package.changes import FileChange
@@ -31,6 +32,7 @@ from pkgupdate.upstream.address import normalize_directory
 from pkgupdate.upstream.refs import ResolvedRef, package_versions
 from pkgupdate.upstream.repository import Upstream
 from pkgupdate.upstream.versions import LATEST, parse_version
+from pkgupdate.util.listing import abbreviate_names
 from pkgupdate.util.package_site import package_path
 from pkgupdate.util.regex import regex
 
@@ -96,6 +98,24 @@ def needed_programs(packages: Iterable[TrackedPackage]) -> set[str]:
         if package.kptfile.tracking.get("source", "").startswith("oci://"):
             programs.add("oras")
     return programs
+
+
+def rendering_notes(packages: Iterable[TrackedPackage]) -> list[str]:
+    """Only the job's environment can turn rendering on, so a policy cannot do it for the team."""
+    folders = [package.folder for package in packages if _has_mutators(package.tree)]
+    if not folders:
+        return []
+    return [
+        f"the bot does not run the pipeline of {abbreviate_names(folders)}; if you commit rendered "
+        "files, add PKGUPDATE_RENDER=true to the environment of the scheduled job"
+    ]
+
+
+def _has_mutators(tree: Tree) -> bool:
+    try:
+        return bool(steps_in_order(tree))
+    except PkgUpdateError:  # `check` reports a broken pipeline
+        return False
 
 
 def helm_version_for_jobs(packages: Iterable[TrackedPackage]) -> str | None:

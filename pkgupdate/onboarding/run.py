@@ -30,6 +30,7 @@ from pkgupdate.onboarding.packages import (
     choose_first_updates,
     helm_version_for_jobs,
     needed_programs,
+    rendering_notes,
     tracked_packages,
 )
 from pkgupdate.onboarding.renovate import RenovateAdvice, renovate_advice
@@ -168,6 +169,7 @@ def set_up(options: SetupOptions) -> SetupResult:
     notes += (f"commit {path}, so that the jobs see it" for path in to_commit)
     if jobs.texts or jobs.printed:
         notes += requirement_notes(requirement)
+        notes += rendering_notes(packages)
     if jobs.texts and host != GITHUB.name:
         notes.append(
             f"store a github.com token without permissions as the CI secret {GITHUB_COM_TOKEN}; "
