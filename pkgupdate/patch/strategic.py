@@ -2,6 +2,10 @@
 
 A patch is plain data. `schema` is that of the resource (`SchemaSet.for_resource`); Kubernetes takes
 these patches only for its own types, see `SchemaSet.is_builtin`.
+
+The directives are `$patch: delete` and `replace`, `$deleteFromPrimitiveList`, `$setElementOrder`
+and `$retainKeys`. As in Kubernetes, `$patch: merge` is rejected, and so is merging inside an
+unknown field. `1`, `1.0`, `true` and `"1"` are different values.
 """
 
 from __future__ import annotations
