@@ -42,7 +42,6 @@ nav:
       - Helm charts: helm.md
       - Update a package with a pipeline: rendering.md
       - Overlays, Flux and Argo CD: overlays.md
-      - Review in a browser: review.md
       - Git hooks and merge driver: git.md
       - Switch from kpt: coming-from-kpt.md
       - KRM function: krm-function.md
