@@ -1,4 +1,15 @@
-"""Compare what each subject and workload may do in the Kubernetes API, before and after."""
+"""Compare what each subject and workload may do in the Kubernetes API, before and after.
+
+A gain is a sensitive permission that no earlier rule gave to the same holder:
+
+    the update                                                  gain
+    renames, splits or narrows a role                           none
+    moves the package to a different namespace                  none
+    gives a new or old workload an existing account             that account's permissions
+    widens a role that has no binding in the package            the new rules: it is bound elsewhere
+    adds a role that is neither bound nor aggregated            none
+    adds a binding to a role that the package does not define   the role, as its rules are unknown
+"""
 
 from __future__ import annotations
 
