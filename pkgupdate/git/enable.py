@@ -231,7 +231,7 @@ def repository_root(scope: Scope, directory: Path | None) -> Path | None:
 
 
 def _pkgupdate_command() -> str:
-    """Return a shell command that starts pkgupdate regardless of PATH."""
+    """Return a shell command that starts pkgupdate even with a graphical client's PATH."""
     if (archive := Path(sys.path[0])).is_file():  # running as a zipapp
         return shlex.join([sys.executable, str(archive.absolute())])
     if found := shutil.which("pkgupdate"):

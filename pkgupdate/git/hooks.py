@@ -6,6 +6,13 @@ Uninstalling restores every byte.
 
 Hook files may be committed and shared (`core.hooksPath`), so machine-specific paths go into the Git
 config instead.
+
+    hook                  runs for
+    pre-merge-commit      a clean merge
+    pre-commit            resolved conflicts, merge --squash, cherry-pick -n, revert -n, stash pop
+    prepare-commit-msg    rebase --continue; a clean cherry-pick
+    pre-applypatch        conflicts in am or rebase --apply
+    post-rewrite          a finished rebase
 """
 
 from __future__ import annotations

@@ -72,7 +72,7 @@ class Gitea(NamedTuple):
             time.sleep(0.05)
 
     def new_token(self) -> str:
-        """Return a token with the scopes that docs/ci.md names."""
+        """Return a token with the scopes that docs/unattended.md names."""
         request = urllib.request.Request(
             f"http://127.0.0.1:{self.port}/api/v1/users/bob/tokens",
             json.dumps({"name": "bot", "scopes": ["write:repository", "write:issue"]}).encode(),
