@@ -62,6 +62,16 @@ def test_a_renamed_bucket_is_reported_but_a_moved_one_is_not() -> None:
     assert not stops(merge(files, {"b.yaml": old}, files))
 
 
+@pytest.mark.parametrize(
+    "text", [custom(KCC_BUCKET, "data"), resource("data", "", kind="PersistentVolumeClaim")]
+)
+def test_data_that_becomes_local_config_is_pruned(text: str) -> None:
+    files: Files = {"a.yaml": text}
+    (warning,) = merge(files, {"a.yaml": text + LOCAL_CONFIG}, files).warnings
+    assert warning.check == "destructive-removal"
+    assert warning.message.startswith("the update marks it as local config; pruning it")
+
+
 @pytest.mark.parametrize("own", ["", annotated("services.k8s.aws/deletion-policy", "delete")])
 def test_a_namespace_sets_the_default_deletion_policy(own: str) -> None:
     retain = annotated("s3.services.k8s.aws/deletion-policy", "retain")

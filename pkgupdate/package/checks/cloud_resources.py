@@ -7,7 +7,7 @@ from collections.abc import Iterator
 
 from pkgupdate import profiles
 from pkgupdate.package.checks.context import CheckContext, Finding, place_of
-from pkgupdate.package.checks.patches import is_patch, is_still_defined
+from pkgupdate.package.checks.patches import is_patch, removal_cause
 from pkgupdate.profiles import Row
 from pkgupdate.references.fields import evaluate_condition
 from pkgupdate.references.index import Manifest, ReferenceIndex
@@ -16,8 +16,11 @@ from pkgupdate.references.index import Manifest, ReferenceIndex
 def removed_cloud_resources(ctx: CheckContext) -> Iterator[Finding]:
     """Report removed or renamed resources whose controller then deletes data."""
     for old in ctx.changed_resources.removed:
-        finding = pruning_finding(old, ctx.local, "the update removes or renames it")
-        if finding and not is_still_defined(old, ctx.result):
+        # Searching the result reads every file, so it is done only for a resource that holds data.
+        if not pruning_finding(old, ctx.local, "it is removed"):
+            continue
+        cause = removal_cause(old, ctx.result)
+        if cause and (finding := pruning_finding(old, ctx.local, cause)):
             yield finding
 
 

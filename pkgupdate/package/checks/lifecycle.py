@@ -7,7 +7,7 @@ from typing import Any, Final
 
 from pkgupdate import profiles
 from pkgupdate.package.checks.context import CheckContext, Finding, place_of
-from pkgupdate.package.checks.patches import is_patch, is_still_defined
+from pkgupdate.package.checks.patches import is_patch, removal_cause
 from pkgupdate.references.fields import field_values, value_at_path
 
 _MIGRATE_STORAGE: Final = "Migrate stored objects, and remove the version from that status first."
@@ -19,9 +19,8 @@ def destructive_removals(ctx: CheckContext) -> Iterator[Finding]:
     for old in ctx.changed_resources.removed:
         if old.kind not in effects or not old.is_built_in or is_patch(old, ctx.local):
             continue
-        if not is_still_defined(old, ctx.result):
-            message = f"the update removes or renames it; pruning it {effects[old.kind]}"
-            yield Finding(place_of(old), message)
+        if cause := removal_cause(old, ctx.result):
+            yield Finding(place_of(old), f"{cause}; pruning it {effects[old.kind]}")
 
 
 def dropped_crd_versions(ctx: CheckContext) -> Iterator[Finding]:

@@ -11,6 +11,7 @@ from pkgupdate import profiles
 from pkgupdate.merge.decisions import Place
 from pkgupdate.package.checks.context import CheckContext, Finding, kustomization_index
 from pkgupdate.package.model.kustomization import enclosing_kustomizations, kustomizations_in
+from pkgupdate.package.model.local_config import says_local_config
 from pkgupdate.package.model.manifests import split_manifests
 from pkgupdate.references.fields import field_values, value_at_path
 from pkgupdate.references.index import Manifest, ReferenceIndex
@@ -147,10 +148,15 @@ def _describe_index_shift(old: Any, new: Any, schema: Schema, steps: list[str], 
     return "the field is removed" if is_removed and verb in ("remove", "test") else ""
 
 
-def is_still_defined(old: Manifest, result: ReferenceIndex) -> bool:
-    """Return whether a resource that left one file is in a different one, and not as a patch."""
+def removal_cause(old: Manifest, result: ReferenceIndex) -> str | None:
+    """Say why a resource is no longer deployed; None if a different file still deploys it."""
+    cause = "the update removes or renames it"
     for namesake in result.find_by_name(old.kind, old.name, old.namespace):
         is_same_group = namesake.group == old.group or (namesake.is_built_in and old.is_built_in)
-        if is_same_group and not is_patch(namesake, result):
-            return True
-    return result.template_may_define(old.kind, old.name)
+        if not is_same_group or is_patch(namesake, result):
+            continue
+        if not says_local_config(namesake.text):
+            return None
+        if namesake.file == old.file:
+            cause = "the update marks it as local config"
+    return None if result.template_may_define(old.kind, old.name) else cause
