@@ -100,14 +100,15 @@ def needed_programs(packages: Iterable[TrackedPackage]) -> set[str]:
     return programs
 
 
-def rendering_notes(packages: Iterable[TrackedPackage]) -> list[str]:
+def rendering_notes(packages: Iterable[TrackedPackage], jobs_text: str) -> list[str]:
     """Only the job's environment can turn rendering on, so a policy cannot do it for the team."""
     folders = [package.folder for package in packages if _has_mutators(package.tree)]
-    if not folders:
+    if not folders or "PKGUPDATE_RENDER" in jobs_text:
         return []
     return [
         f"the bot does not run the pipeline of {abbreviate_names(folders)}; if you commit rendered "
-        "files, add PKGUPDATE_RENDER=true to the environment of the scheduled job"
+        "files, add PKGUPDATE_RENDER=true to the environment of the scheduled job, "
+        "and install kpt there if a function is not built in"
     ]
 
 

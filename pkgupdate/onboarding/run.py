@@ -169,7 +169,7 @@ def set_up(options: SetupOptions) -> SetupResult:
     notes += (f"commit {path}, so that the jobs see it" for path in to_commit)
     if jobs.texts or jobs.printed:
         notes += requirement_notes(requirement)
-        notes += rendering_notes(packages)
+    notes += rendering_notes(packages, jobs_text)
     if jobs.texts and host != GITHUB.name:
         notes.append(
             f"store a github.com token without permissions as the CI secret {GITHUB_COM_TOKEN}; "

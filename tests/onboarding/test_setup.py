@@ -108,11 +108,13 @@ def test_an_existing_policy_is_kept_and_a_lax_one_is_pointed_out(cluster):
 def test_a_package_with_a_pipeline_gets_a_note_on_rendering(cluster):
     assert "PKGUPDATE_RENDER" not in cluster.ok(*SETUP)
     pipeline = "pipeline:\n  mutators:\n  - image: gcr.io/kpt-fn/set-labels:v0.2.0\n"
-    git(cluster.local, "rm", "-qr", ".github")
     commit_files(cluster, {"shop/Kptfile": Path("shop/Kptfile").read_text() + pipeline})
     output = words(cluster.ok(*SETUP))
     assert "the bot does not run the pipeline of shop" in output
     assert "add PKGUPDATE_RENDER=true" in output
+    job = UPDATES.read_text().replace("\njobs:", '\nenv: {PKGUPDATE_RENDER: "true"}\njobs:')
+    commit_files(cluster, {str(UPDATES): job})
+    assert "PKGUPDATE_RENDER" not in cluster.ok(*SETUP)
 
 
 def test_a_copy_at_the_root_shares_the_policy_with_its_rules(cluster):
