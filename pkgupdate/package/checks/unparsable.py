@@ -6,16 +6,16 @@ from collections.abc import Iterator
 from typing import Final
 
 from pkgupdate.document.encoding import decode, decoding_problem
-from pkgupdate.document.stream import Part, Stream
-from pkgupdate.document.yaml_events import is_well_formed, scalars_before_error
+from pkgupdate.document.stream import Stream
+from pkgupdate.document.yaml_events import is_well_formed
 from pkgupdate.errors import DocumentError
 from pkgupdate.merge.decisions import Place
 from pkgupdate.package.checks.context import CheckContext, Finding
 from pkgupdate.package.checks.dangling import removes_ports_or_labels
+from pkgupdate.package.model.file_types import tag_explains_error
 from pkgupdate.package.model.identity import document_identity
 from pkgupdate.util.file_names import MANIFEST_SUFFIXES
 
-_TAG_OPENINGS: Final = ("{{", "{%", "{#")
 _UNCHECKED: Final = "so it was not checked"
 
 
@@ -51,21 +51,7 @@ def _invalid_documents(path: str, text: str) -> Iterator[Finding]:
             _ = part.document
         except DocumentError as error:
             line = error.where.line if error.where else part.first_line
-            if not _is_template(part, line):
+            # Templates have checks of their own, which read their text.
+            if not tag_explains_error(part, line):
                 resource = str(document_identity(part) or "")
                 yield Finding(Place(path, resource), f"line {line} is not valid YAML, {_UNCHECKED}")
-
-
-def _is_template(part: Part, error_line: int) -> bool:
-    """Return whether a template's tag explains an error. One in a string, as in an alert, does not.
-
-    Templates have checks of their own, which read their text.
-    """
-    lines = part.text.split("\n")[: max(error_line - part.first_line, 0) + 1]
-    if _count_tags(lines[-1]):
-        return True
-    return sum(map(_count_tags, lines)) > sum(map(_count_tags, scalars_before_error(part.text)))
-
-
-def _count_tags(text: str) -> int:
-    return sum(map(text.count, _TAG_OPENINGS))

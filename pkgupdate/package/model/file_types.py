@@ -9,6 +9,7 @@ from typing import NamedTuple, Self
 from pkgupdate.document.document import Document
 from pkgupdate.document.encoding import decode
 from pkgupdate.document.stream import Part
+from pkgupdate.document.yaml_events import scalars_before_error
 from pkgupdate.errors import DocumentError
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.merge.rules.secrets import is_encrypted
@@ -20,6 +21,7 @@ _LFS_HEADER = b"version https://git-lfs.github.com/spec/"
 _LFS_MAX_SIZE = 1024
 _STATEMENT = regex(r"\n[ \t]*+\{[{%]")
 """A template statement on its own line: invalid YAML, except in a block scalar."""
+_TAG_OPENINGS = ("{{", "{%", "{#")
 CR_LINE_ENDS = "its lines end in CR alone; convert them to LF"
 _LONE_CR = regex(r"\r(?![\r\n])")
 
@@ -100,10 +102,22 @@ class Reason(NamedTuple):
 
     @classmethod
     def from_parse_error(cls, error: DocumentError, part: Part) -> Self:
-        """Describe a parse error, as a template if it is on or just after a template action."""
-        line = error.where.line - part.first_line
-        near = "".join(part.text.split("\n")[max(line - 1, 0) : line + 1])
-        return cls("it is a template") if "{{" in near or "{%" in near else cls.from_error(error)
+        """Describe a parse error. A template is not valid YAML, but nothing is wrong with it."""
+        if tag_explains_error(part, error.where.line):
+            return cls("it is a template")
+        return cls.from_error(error)
+
+
+def tag_explains_error(part: Part, error_line: int) -> bool:
+    """Return whether a template's tag explains a parse error. A tag in a string does not."""
+    lines = part.text.split("\n")[: max(error_line - part.first_line, 0) + 1]
+    if _count_tags(lines[-1]):
+        return True
+    return sum(map(_count_tags, lines)) > sum(map(_count_tags, scalars_before_error(part.text)))
+
+
+def _count_tags(text: str) -> int:
+    return sum(map(text.count, _TAG_OPENINGS))
 
 
 def why_file_is_template(parts: Iterable[Part]) -> Reason | None:

@@ -207,8 +207,9 @@ def test_json_stays_json() -> None:
     assert texts(local, result) == data("2", "mine")
 
 
-def test_templates_merge_by_lines() -> None:
-    template = "{{ if .x }}\nkind: A\n{{ end }}\nreplicas: 1\nx: 1\nimage: a\n"
+@pytest.mark.parametrize("header", ["", "{{/*\nCopyright (c) A, Inc.\nLicense: MIT\n*/}}\n"])
+def test_templates_merge_by_lines(header) -> None:
+    template = header + "{{ if .x }}\nkind: A\n{{ end }}\nreplicas: 1\nx: 1\nimage: a\n"
     local: Files = {"t.yaml": template.replace("image: a", "image: mine")}
     upstream: Files = {"t.yaml": template.replace("replicas: 1", "replicas: 2")}
     result = merge({"t.yaml": template}, upstream, local)
