@@ -135,6 +135,16 @@ def test_a_new_mutator_needs_evidence_of_rendering(team: str, expected: list[str
     assert stops(merge(original, upstream, package_with_setter(team, team))) == expected
 
 
+def test_a_new_generator_does_not_replace_what_only_became_local_config() -> None:
+    original = package_with_setter("sample", "sample") | {"s.yaml": resource("setters")}
+    upstream = package_with_setter("sample", "sample", "fn/expand:v1")
+    upstream["s.yaml"] = resource("setters", LOCAL_CONFIG)
+    local = original | package_with_setter("blue", "blue")
+    assert [warning.message for warning in merge(original, upstream, local).warnings] == [
+        "the new function expand has not run, but the package is committed rendered"
+    ]
+
+
 @pytest.mark.parametrize("rendered", ["outer", "inner", "sample"])
 def test_additions_to_a_subpackage_get_the_setter_value_that_it_has(rendered: str) -> None:
     def nested(outer: str, inner: str, value: str) -> Files:

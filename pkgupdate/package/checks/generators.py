@@ -12,6 +12,7 @@ from pkgupdate.kptfile import KPTFILE, RENDERED
 from pkgupdate.merge.decisions import Place
 from pkgupdate.package.checks.context import CheckContext, Finding
 from pkgupdate.package.checks.functions import mutator_names
+from pkgupdate.package.checks.patches import became_local_config
 from pkgupdate.package.load.setters import FUNCTION
 from pkgupdate.package.model.manifests import split_manifests
 from pkgupdate.package.model.resource_changes import is_deployed
@@ -34,7 +35,8 @@ def unapplied_generators(ctx: CheckContext) -> Iterator[Finding]:
         if not mutators or kptfile not in ctx.local.paths:
             continue
         new_mutators = mutators - mutator_names(ctx.local, kptfile)
-        removed = [old for old in ctx.changed_resources.removed if is_below(old.file, folder)]
+        undeployed = (old for old in ctx.changed_resources.removed if is_below(old.file, folder))
+        removed = [old for old in undeployed if not became_local_config(old, ctx.result)]
         if (new_mutators or mutators) <= {*profiles.names("pipeline_edits", "in_place")}:
             removed = []
         if new_mutators:

@@ -150,13 +150,23 @@ def _describe_index_shift(old: Any, new: Any, schema: Schema, steps: list[str], 
 
 def removal_cause(old: Manifest, result: ReferenceIndex) -> str | None:
     """Say why a resource is no longer deployed; None if a different file still deploys it."""
-    cause = "the update removes or renames it"
+    is_still_deployed = any(not says_local_config(new.text) for new in _namesakes(old, result))
+    if is_still_deployed or result.template_may_define(old.kind, old.name):
+        return None
+    if became_local_config(old, result):
+        return "the update marks it as local config"
+    return "the update removes or renames it"
+
+
+def became_local_config(old: Manifest, result: ReferenceIndex) -> bool:
+    """Return whether a resource that is no longer deployed is still in its file."""
+    in_same_file = (new for new in _namesakes(old, result) if new.file == old.file)
+    return any(says_local_config(new.text) for new in in_same_file)
+
+
+def _namesakes(old: Manifest, result: ReferenceIndex) -> Iterator[Manifest]:
+    """Yield the documents that define the same object, and are not patches of it."""
     for namesake in result.find_by_name(old.kind, old.name, old.namespace):
         is_same_group = namesake.group == old.group or (namesake.is_built_in and old.is_built_in)
-        if not is_same_group or is_patch(namesake, result):
-            continue
-        if not says_local_config(namesake.text):
-            return None
-        if namesake.file == old.file:
-            cause = "the update marks it as local config"
-    return None if result.template_may_define(old.kind, old.name) else cause
+        if is_same_group and not is_patch(namesake, result):
+            yield namesake
