@@ -12,7 +12,7 @@ from typing import Final, NamedTuple
 from pkgupdate.errors import PackageError
 from pkgupdate.functions.external import Renderer
 from pkgupdate.functions.failures import function_failed_error, without_secrets
-from pkgupdate.functions.rendering import Rendering, render
+from pkgupdate.functions.rendering import SKIP_ADVICE, Rendering, render
 from pkgupdate.functions.steps import PipelineStep, steps_in_order
 from pkgupdate.package.tree import DiskTree, Tree, write_tree
 from pkgupdate.settings.config import Config
@@ -108,7 +108,7 @@ def _kpt_renderer(*, allow_exec: bool) -> Renderer | None:
                     f"kpt could not run the function {name}",
                     why=failure.replace(folder, ""),
                     hint="`image` needs a container runtime and `exec` needs --allow-exec; "
-                    "best-effort rendering skips such functions",
+                    f"or {SKIP_ADVICE}",
                 )
             after = DiskTree(copy)
             paths = tree.entries.keys() | after.entries.keys()

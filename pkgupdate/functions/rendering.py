@@ -39,6 +39,9 @@ from pkgupdate.patch.kubernetes_data import is_local_config
 from pkgupdate.util.regex import regex
 from pkgupdate.verdict.notes import NamedNote, Note
 
+SKIP_ADVICE: Final = (
+    "skip the function with `update --render=best-effort` or `render --best-effort`"
+)
 _CANNOT_RUN: Final = ("function-unknown", "render-failed")
 """Error codes for functions that never started."""
 _RUNTIME_ANNOTATION: Final = regex(r"config\\*\.kubernetes\\*\.io/(?:path|index|package-path)\b")
@@ -209,8 +212,7 @@ class _StepRunner:
                 f"cannot run the function {step.name}",
                 where=Location(step.kptfile),
                 why=f"{reason}, and kpt is not available",
-                hint="install kpt, or skip the function with `update --render=best-effort` "
-                "or `render --best-effort`",
+                hint=f"install kpt, or {SKIP_ADVICE}",
             )
         try:
             return run_externally(self.external, step, resources, self.configs or resources)

@@ -23,6 +23,7 @@ from functools import cached_property, partial
 from pathlib import Path
 from typing import Final
 
+from pkgupdate.advice import PKG, command
 from pkgupdate.errors import PackageError, PkgUpdateError
 from pkgupdate.functions.kpt_render import run_validators
 from pkgupdate.functions.resources import FileResource
@@ -46,7 +47,7 @@ from pkgupdate.planning.rendering.rendered_merge import (
     render_local,
 )
 from pkgupdate.planning.rendering.rendered_version import RenderedVersion
-from pkgupdate.planning.rendering.unrendered import PENDING_CHECK
+from pkgupdate.planning.rendering.unrendered import PENDING_CHECK, advise_on_pending_render
 from pkgupdate.planning.tracking.own_view import OwnView, view_without_upstream
 from pkgupdate.planning.tracking.package import Package
 from pkgupdate.planning.trees import Workspace, changed_paths, changed_tree, changes_between
@@ -57,6 +58,10 @@ MAX_COMMITS: Final = 10
 _UNSAFE: Final = (
     "a step changes this resource again on every run, and may have run on your edit already; "
     "it was merged, but not rendered"
+)
+_RENDER_ELSEWHERE: Final = (
+    f"Commit this update, and run `{command('update', PKG, '--render')}` on a machine "
+    "where kpt can start the skipped functions."
 )
 _MAKE_IDEMPOTENT: Final = (
     "Check that it has the step's output once. "
@@ -106,8 +111,9 @@ class LastRender:
         for package in self._plan.packages:
             if merge := self._log.rendered.get(package.directory):
                 self._repeat_checks(package, merge, result)
-        has_run_every_step = self._plan.is_rendered and not self._plan.skipped_functions
-        if has_run_every_step:
+        if self._plan.skipped_functions:
+            advise_on_pending_render(self._plan, _RENDER_ELSEWHERE)
+        elif self._plan.is_rendered:
             for package in self._plan.packages:
                 package.warnings = [w for w in package.warnings if w.check != PENDING_CHECK]
         if self._plan.changes_content:  # Kptfiles have no output to lose

@@ -81,6 +81,11 @@ def _correct_hints(plan: Plan, local: Tree, trial: Trial) -> None:
         hint = _RENDER_ONCE
     else:
         return
+    advise_on_pending_render(plan, hint)
+
+
+def advise_on_pending_render(plan: Plan, hint: str) -> None:
+    """Give every `render-pending` warning this hint. The merge cannot know which one is right."""
     for package in plan.packages:
         for index, warning in enumerate(package.warnings):
             if warning.check == PENDING_CHECK:

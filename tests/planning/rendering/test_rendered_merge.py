@@ -94,9 +94,7 @@ def parsed(package):
     return {path: yaml.safe_load(package.read(path)) for path in package.entries}
 
 
-def update(original, upstream, local, protected=()):
-    """Return the result of an update with rendering, and what it asks the user to review."""
-    settings = PackageSettings(policy=Policy(protected=protected), render=BUILT_IN)
+def planned(original, upstream, local, settings):
     workspace, root = Workspace(local), Package.in_memory(local)
     merger = PackageMerger(workspace, settings, UpdateRequest(), lambda _, sides: sides, [])
     package = PackagePlan(PackageRecord("", "shop", "", "", "resource-merge", "", "", "", ""))
@@ -107,8 +105,15 @@ def update(original, upstream, local, protected=()):
     workspace.add_changes("", last_render.render())
     plan.changes = workspace.changes()
     last_render.check(None)
+    return workspace.tree(""), plan
+
+
+def update(original, upstream, local, protected=()):
+    """Return the result of an update with rendering, and what it asks the user to review."""
+    settings = PackageSettings(policy=Policy(protected=protected), render=BUILT_IN)
+    result, plan = planned(original, upstream, local, settings)
     findings = [collision.rule.value for collision in plan.collisions]
-    return workspace.tree(""), findings + [warning.check for warning in plan.warnings]
+    return result, findings + [warning.check for warning in plan.warnings]
 
 
 def random_package(chance):
@@ -320,6 +325,17 @@ def test_a_local_setting_that_loses_its_effect_warns():
     upstream = files | {"a.yaml": config_map("a", size="tiny")}  # without the setter's comment
     local = files | {"Kptfile": kptfile(SETTERS | {"configMap": {"size": "large"}})}
     assert update(tree(files), tree(upstream), rendered(tree(local)))[1] == ["render-differs"]
+
+
+def test_a_skipped_function_is_not_answered_with_a_render_that_would_fail():
+    files = {"Kptfile": kptfile(SETTERS), "a.yaml": config_map("a", size="small")}
+    upstream = files | {"Kptfile": kptfile(SETTERS, {"image": "example.com/expand:v1"})}
+    local = files | {"Kptfile": kptfile(SETTERS | {"configMap": {"size": "large"}})}
+    settings = PackageSettings(render=BUILT_IN._replace(best_effort=True))
+    _, plan = planned(tree(files), tree(upstream), rendered(tree(local)), settings)
+    [warning] = plan.warnings
+    assert warning.check == "render-pending"
+    assert "on a machine where kpt can start the skipped functions" in warning.hint
 
 
 def with_desk(setting, *desks, **data):
