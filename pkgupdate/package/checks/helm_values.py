@@ -54,7 +54,8 @@ def moved_values(ctx: CheckContext) -> Iterator[Finding]:
             if len(successors) == 1 and result.get(successors[0]) == default:
                 new = format_path(successors[0])
                 message = f"upstream moved it to `{new}`, which lacks the local change"
-                yield Finding(Place(file), message, old)
+                hint = f"Give `{new}` your value, and delete `{format_path(old)}`."
+                yield Finding(Place(file), message, old, hint=hint)
 
 
 def _are_key_names_related(one: _Keys, other: _Keys) -> bool:

@@ -243,6 +243,14 @@ def test_helm_override_of_a_removed_value_is_reported(use, is_stale):
     assert [w.partition(":")[0] for w in found] == ["stale-override web.size"] * is_stale
 
 
+def test_a_moved_helm_value_says_which_key_to_set():
+    texts = "replica: 1\n", "web: {replicaCount: 1}\n", "replica: 3\n"
+    merged = merge_package(*({"values.yaml": text.encode()} for text in texts))
+    assert [warning.hint for warning in merged.warnings] == [
+        "Give `web.replicaCount` your value, and delete `replica`."
+    ]
+
+
 @pytest.mark.parametrize(
     ("before", "after", "expected"),
     [
