@@ -210,7 +210,8 @@ GITEA: Final = HostKind(
     ci=Ci(
         steps={
             Prerequisite.TOKEN: "Store a bot account's token with the scopes write:repository and "
-            "write:issue as the Actions secret UPDATE_TOKEN.",
+            "write:issue as the Actions secret UPDATE_TOKEN. Give that account write access to "
+            "the repository.",
             Prerequisite.SCHEDULE: "Under Settings, enable Actions. It needs a runner with the "
             "label ubuntu-latest.",
             Prerequisite.SQUASH: 'Under Settings, allow "Create squash commit".',
