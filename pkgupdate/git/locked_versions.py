@@ -60,7 +60,7 @@ def locked_upstream_trees(
         locks = [kptfile.require_lock() for kptfile in kptfiles if not kptfile.stores_base]
         with Repositories(RunOptions.load({"offline": offline or None})) as repositories:
             found = fetched_trees(repositories, locks)
-            if len(found) == len(packages):
+            if sum(lock in found for lock in locks) == len(packages):
                 views = (upstream_view(found[lock], kptfiles[-1].tracking) for lock in locks)
                 customized = (customized_view(view, kptfiles[-1]) for view in views)
                 return Sides(*map(_copy_to_memory, customized))

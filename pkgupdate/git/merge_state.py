@@ -57,7 +57,9 @@ class MergeState:
             replay: Sides(replay.base, replay.theirs, replay.ours).map(tree)
             for replay in filter(None, (commits.replay, stash))
         }
-        start = tree(commits.start) if commits.start else None
+        # A cherry-pick that has stopped may have committed earlier picks.
+        first = commits.replay.ours if commits.replay else commits.start
+        start = tree(first) if first else None
         base, ours, theirs = tree(commits.base), tree(commits.ours), map(tree, commits.theirs)
         return cls(commits, index_tree(git), base, ours, tuple(theirs), start, replays)
 

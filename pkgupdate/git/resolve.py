@@ -17,6 +17,7 @@ from pkgupdate.git.branch_merge import adapt_rules_to_branch_merge
 from pkgupdate.git.checks import apply_finding_rules, check_merge, path_for_user
 from pkgupdate.git.driver import Settings, read_settings
 from pkgupdate.git.findings import Code, PackageProblem
+from pkgupdate.git.kept_resources import update_kept_resources
 from pkgupdate.git.leftovers import chart_update_steps, remove_leftovers
 from pkgupdate.git.markers import MarkerForm
 from pkgupdate.git.merge_commits import MergeCommits, merge_to_resolve
@@ -184,6 +185,10 @@ class _Resolver:
             )
         )
         self._redo_deletions(package, inner, policy)
+        try:
+            self._update_kept_resources(package, policy)
+        except UncheckedMerge as error:
+            self._warn(package, f"{error}, so it stays at the earlier version if you keep it")
         if changed := _changed_files(before, self.readings):
             self.done.packages.append(package)
             self.done.files |= changed
@@ -250,6 +255,20 @@ class _Resolver:
         # The merge base has the resource in a different file, but the question has to show it.
         self.base = self.base.with_files({p: originals[p] for p in originals.keys() - open_paths})
         self.readings = Readings(theirs.with_files(upstream), ours.with_files(local))
+
+    def _update_kept_resources(self, package: str, policy: Policy) -> None:
+        if self.state.sides is None:
+            return
+        packages: Sides[Tree] = self.state.sides.map(lambda tree: tree.subtree(package))
+        site = site_among(package, self.readings.ours.entries)
+
+        def updated(reading: GitTree, other: GitTree) -> GitTree:
+            own, others = reading.subtree(package), other.subtree(package)
+            files = update_kept_resources(self._root / package, own, others, packages, policy)
+            return reading.with_files({site.path(name): state for name, state in files.items()})
+
+        theirs, ours = self.readings
+        self.readings = Readings(updated(theirs, ours), updated(ours, theirs))
 
     def _findings(self, tree: GitTree, package: str, inner: Set[str]) -> list[PackageProblem]:
         findings = blocking_findings(self.state, tree, package, inner)

@@ -18,10 +18,11 @@ from typing import NamedTuple
 from pkgupdate.git.branch_merge import NotStructural, TwoWays, merge_file
 from pkgupdate.git.findings import Code, PackageProblem
 from pkgupdate.git.locked_versions import both_branches_updated
-from pkgupdate.git.merge_commits import index_stages
+from pkgupdate.git.merge_commits import Replay, index_stages
 from pkgupdate.git.merge_state import GitTree, MergeState, differing_paths, tree_of_commit
 from pkgupdate.git.process import Git
 from pkgupdate.git.repairs import Copy, copies_by_resource, replace_documents
+from pkgupdate.kptfile import KPTFILE
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.model.subpackages import find_kptfile
@@ -71,12 +72,26 @@ class DeletionSearch:
         """Yield the undone deletions that the user has not decided. One may come twice."""
         sides = self.state.sides
         # After two updates, the deletion may be that of the version that lost.
-        if sides and not both_branches_updated(sides.map(self._files).map(find_kptfile)):
+        if sides and not self._has_two_updates(sides):
             yield from self._undone(sides, result)
         for replay, sides in self.state.replays.items():
             for deletion in self._undone(sides, result):
-                if not any(self._was_decided(deletion.resource, *stop) for stop in replay.stops):
-                    yield deletion
+                resource = deletion.resource
+                if any(self._was_decided(resource, *stop) for stop in replay.stops):
+                    continue
+                if self._has_two_updates(sides) and self._was_deleted_by_update(resource, replay):
+                    continue
+                yield deletion
+
+    def _has_two_updates(self, sides: Sides[GitTree]) -> bool:
+        return both_branches_updated(sides.map(self._files).map(find_kptfile))
+
+    def _was_deleted_by_update(self, resource: str, replay: Replay) -> bool:
+        """The pick of the earlier update is often empty and dropped, so it is not among `stops`."""
+        kptfile = site_among(self.package, self.state.index.entries).path(KPTFILE)
+        commits = (replay.theirs, replay.ours, f"^{replay.base}")
+        updates = self.git.run("--literal-pathspecs", "rev-list", *commits, "--", kptfile)
+        return any(self._deletes(commit, resource) for commit in updates.text.split())
 
     def _undone(self, sides: Sides[GitTree], result: GitTree) -> Iterator[UndoneDeletion]:
         base, theirs, ours = sides
@@ -127,14 +142,16 @@ class DeletionSearch:
 
     def _was_decided(self, resource: str, commit: str, original: str | None) -> bool:
         """Return whether a pick that stopped brought the resource back, or had deleted it."""
-
-        def has_resource(name: str) -> bool:
-            files = self._files(tree_of_commit(self.git, name))
-            return resource in copies_by_resource(files, files.entries)
-
-        if has_resource(commit) and not has_resource(f"{commit}^"):
+        if self._has(commit, resource) and not self._has(f"{commit}^", resource):
             return True
-        return original is not None and has_resource(f"{original}^") and not has_resource(original)
+        return original is not None and self._deletes(original, resource)
+
+    def _deletes(self, commit: str, resource: str) -> bool:
+        return self._has(f"{commit}^", resource) and not self._has(commit, resource)
+
+    def _has(self, commit: str, resource: str) -> bool:
+        files = self._files(tree_of_commit(self.git, commit))
+        return resource in copies_by_resource(files, files.entries)
 
     def _changed_files(self, before: GitTree, after: GitTree) -> set[str]:
         return differing_paths(before.subtree(self.package), after.subtree(self.package))

@@ -184,6 +184,17 @@ def test_clean_rebase_or_cherry_pick_reports_once_and_can_be_repaired(fork, user
     assert all(line in merged for line in ("level: warn", "ours: 1", "theirs: 1"))
 
 
+def test_duplicate_from_an_earlier_pick_is_repaired_when_a_later_one_stops(fork, user):
+    base, ours = {"a.yaml": config_map("a", k=0)}, {"a.yaml": config_map("a", k="ours")}
+    diverge(fork, base, {"x.yaml": config_map(k=1)}, {"y.yaml": config_map(k=1), **ours})
+    git(fork.local, "switch", "-q", "other")
+    git(fork.local, "commit", "-q", "--amend", "-m", "add x")  # picks are found by their subject
+    fork.edit({"a.yaml": config_map("a", k="theirs")})
+    git(fork.local, "switch", "-q", "main")
+    user.git("cherry-pick", "main..other")
+    assert manifests() == {"y.yaml": config_map(k=1), **ours}
+
+
 def move_before_a_collision(fork, theirs=()):
     base = {"all.yaml": f"{config_map('a', k=0)}---\n{config_map(k=0)}"}
     moved = {"all.yaml": config_map("a", k=0), "moved.yaml": config_map(k=0), **dict(theirs)}
@@ -288,6 +299,46 @@ def test_resource_that_one_branch_declined_does_not_come_back(fork, user):
     update_twice(fork, versions, after_theirs={"new.yaml": None})
     user.git("merge", "other")
     assert sorted(manifests()) == ["a.yaml", "b.yaml"] and not user.questions
+
+
+def test_rebase_keeps_a_resource_that_only_the_earlier_version_removed(fork, user):
+    rest, web = config_map("a", k=0), config_map("web", k=0)
+    versions = [
+        {"a.yaml": f"{rest}---\n{web}"},
+        {"a.yaml": rest, "web.yaml": web},
+        {"web.yaml": None},
+    ]
+    update_twice(fork, versions, refs=("v3.0.0", "v2.0.0"))
+    user.git("rebase", "other")
+    assert sorted(manifests()) == ["a.yaml", "web.yaml"] and not user.questions
+
+
+def edit_what_is_updated_and_deleted(fork):
+    for number in (1, 2):
+        fork.release({"web.yaml": config_map("web", image=number, x=0)}, f"v{number}.0.0")
+    fork.get("v1.0.0")
+    git(fork.local, "switch", "-qc", "other")
+    fork.ok("update", "p@v2.0.0", "--commit")
+    fork.edit({"web.yaml": None})
+    git(fork.local, "switch", "-q", "main")
+    fork.edit({"web.yaml": config_map("web", image=1, x="ours")})
+
+
+@pytest.mark.parametrize("command", ["merge", "rebase"])
+def test_kept_resource_that_the_updated_branch_deleted_gets_the_new_version(fork, user, command):
+    edit_what_is_updated_and_deleted(fork)
+    user.git(command, "other")
+    assert manifests() == {"web.yaml": config_map("web", image=2, x="ours")}
+    assert len(user.questions) == 1
+
+
+def test_kept_resource_that_cannot_be_updated_gets_a_warning(fork, user, monkeypatch, tmp_path):
+    edit_what_is_updated_and_deleted(fork)
+    monkeypatch.setenv("PKGUPDATE_CACHE_DIR", str(tmp_path / "empty"))
+    shutil.rmtree(fork.upstream)
+    try_git("merge", "other")
+    done = fork.run("resolve")
+    assert "stays at the earlier version if you keep it" in done.out + done.err
 
 
 def test_edit_that_equals_the_losing_version_is_no_leftover(fork, user):

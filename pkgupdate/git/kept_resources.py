@@ -1,0 +1,68 @@
+"""Update a resource that one branch edited, and that the other deleted after an update.
+
+    base 1.0 ─┬─▶ 1.0, and `web` is edited
+              └─▶ 1.2, and `web` is deleted       the answer that keeps `web`: 1.2's, with the edit
+
+Otherwise `web` would stay at 1.0, and what 1.2 changed in it would count as local edits for ever.
+"""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Iterable
+from pathlib import Path
+
+from pkgupdate.git.leftovers import changes_between_versions
+from pkgupdate.git.locked_versions import locked_commit, locked_upstream_trees
+from pkgupdate.git.merge_search import UncheckedMerge
+from pkgupdate.git.repairs import Copy, copies_by_resource, replace_documents
+from pkgupdate.merge.policy import OnConflict, Policy
+from pkgupdate.merge.sides import Sides
+from pkgupdate.package.model.subpackages import find_kptfile
+from pkgupdate.package.tree import FileState, Tree
+from pkgupdate.planning.tracking.package import LocalPackage
+from pkgupdate.planning.trees import changed_paths, changed_tree
+
+
+def update_kept_resources(
+    root: Path, reading: Tree, other_reading: Tree, packages: Sides[Tree], policy: Policy
+) -> dict[str, FileState | None]:
+    """Return the changed files of one reading. This may fetch, and raises UncheckedMerge.
+
+    packages: at the merge base and on the two branches.
+    """
+    base, theirs, ours = packages
+    lock = locked_commit(find_kptfile(reading))
+    has_lock = [locked_commit(find_kptfile(branch)) == lock for branch in (theirs, ours)]
+    if lock is None or has_lock.count(True) != 1:
+        return {}
+    behind, updated = (ours, theirs) if has_lock[0] else (theirs, ours)
+    if not (kept := _kept_resources(reading, other_reading, updated)):
+        return {}
+
+    branches = Sides(base, behind, updated)
+    if not (versions := locked_upstream_trees(branches, [reading, *branches], offline=False)):
+        raise UncheckedMerge("a branch deleted an edited resource, and a version is unavailable")
+    package = LocalPackage(root).with_files(reading)
+    changes = changes_between_versions(package, *versions[1:], OnConflict.LOCAL, policy)
+    # Only these resources are taken, since the others are at the locked version already.
+    merged = _single_copies(changed_tree(reading, changes), [change.path for change in changes])
+    replacements: dict[str, dict[int, str | None]] = defaultdict(dict)
+    for resource in kept.keys() & merged.keys():
+        replacements[kept[resource].file][kept[resource].number] = merged[resource].text
+    return replace_documents(reading, replacements)
+
+
+def _kept_resources(reading: Tree, other_reading: Tree, updated: Tree) -> dict[str, Copy]:
+    """Return the resources that depend on an answer, and that the updated branch lacks."""
+    open_files = changed_paths(reading, other_reading)
+    copies = _single_copies(reading, open_files)
+    disputed = copies.keys() - copies_by_resource(other_reading, open_files).keys()
+    if disputed:
+        disputed -= copies_by_resource(updated, updated.entries).keys()
+    return {resource: copies[resource] for resource in disputed}
+
+
+def _single_copies(files: Tree, names: Iterable[str]) -> dict[str, Copy]:
+    copies = copies_by_resource(files, names)
+    return {resource: found[0] for resource, found in copies.items() if len(found) == 1}
