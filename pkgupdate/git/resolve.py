@@ -6,7 +6,7 @@ Afterwards every open question is a conflict in the work tree, which `open_files
 from __future__ import annotations
 
 import os
-from collections.abc import Callable, Iterator, Sequence, Set
+from collections.abc import Callable, Sequence, Set
 from contextlib import suppress
 from dataclasses import dataclass, field
 from pathlib import Path
@@ -33,14 +33,19 @@ from pkgupdate.git.readings import (
 )
 from pkgupdate.git.repairs import merge_duplicate, restore_functions
 from pkgupdate.git.two_updates import UnsettledLock
-from pkgupdate.git.undone_deletions import DeletionSearch, with_deletions
-from pkgupdate.git.whole_merge import WholeMerge
+from pkgupdate.git.undone_deletions import (
+    DeletionSearch,
+    UndoneDeletion,
+    with_deletions,
+    with_originals,
+)
+from pkgupdate.git.whole_merge import Files, WholeMerge
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.three_way import Winner
 from pkgupdate.package.model.subpackages import find_kptfile
-from pkgupdate.package.tree import DiskTree, FileState, Tree
+from pkgupdate.package.tree import DiskTree, Tree
 from pkgupdate.secrets.printable import printable
 from pkgupdate.settings.config import load_config
 from pkgupdate.settings.policy_file import POLICY_FILES
@@ -243,18 +248,28 @@ class _Resolver:
         search = DeletionSearch(self._git, self.state, package, inner, policy)
         site, open_paths = site_among(package, self.readings.ours.entries), self.readings.open_paths
 
-        def changed_files(tree: GitTree, *sides: str) -> Iterator[dict[str, FileState | None]]:
-            deletions = [d for d in search.undone_in(tree) if self._is_error(d.finding, package)]
-            for side in sides:
-                files = with_deletions(tree.own_files(package, inner), deletions, side)
-                yield {site.path(name): state for name, state in files.items()}
+        def deletions_in(tree: GitTree) -> list[UndoneDeletion]:
+            return [d for d in search.undone_in(tree) if self._is_error(d.finding, package)]
+
+        def changed(tree: GitTree, deletions: list[UndoneDeletion], side: str) -> Files:
+            return by_path(with_deletions(tree.own_files(package, inner), deletions, side))
+
+        def by_path(files: Files) -> Files:
+            return {site.path(name): state for name, state in files.items()}
 
         theirs, ours = self.readings
-        originals, local = changed_files(ours, "original", "local")
-        [upstream] = changed_files(theirs, "upstream")
+        deletions = deletions_in(ours)
         # The merge base has the resource in a different file, but the question has to show it.
-        self.base = self.base.with_files({p: originals[p] for p in originals.keys() - open_paths})
-        self.readings = Readings(theirs.with_files(upstream), ours.with_files(local))
+        originals = changed(ours, deletions, "original")
+        # A file with other conflicts needs the rest of its base for those.
+        base = self.base.with_files(
+            by_path(with_originals(self.base.own_files(package, inner), deletions))
+        )
+        self.base = base.with_files({p: originals[p] for p in originals.keys() - open_paths})
+        self.readings = Readings(
+            theirs.with_files(changed(theirs, deletions_in(theirs), "upstream")),
+            ours.with_files(changed(ours, deletions, "local")),
+        )
 
     def _update_kept_resources(self, package: str, policy: Policy) -> None:
         if self.state.sides is None:

@@ -58,6 +58,16 @@ def with_deletions(
     return replace_documents(files, replacements)
 
 
+def with_originals(base: Tree, deletions: Iterable[UndoneDeletion]) -> dict[str, FileState | None]:
+    """Return the changed files of a merge base that has the move, as after an earlier pick."""
+    in_base = (
+        deletion._replace(copy=copy)
+        for deletion in deletions
+        for copy in copies_by_resource(base, [deletion.copy.file])[deletion.resource]
+    )
+    return with_deletions(base, in_base, "original")
+
+
 @dataclass(frozen=True, slots=True)
 class DeletionSearch:
     """The search in one package. inner: the folders of its subpackages."""

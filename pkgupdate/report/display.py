@@ -400,12 +400,12 @@ def without_common_lines(values: Sequence[MaybeValue]) -> list[MaybeValue]:
     texts = [value.split("\n") for value in values if isinstance(value, str)]
     if not any(len(lines) > 1 for lines in texts) or len(texts) < 2:
         return list(values)
+    if any(isinstance(side, Missing) for side in values[1:]):
+        return list(values)
     if texts.count(texts[0]) == len(texts):  # they differ only in hidden values
         from pkgupdate.secrets.documents import HIDDEN
 
         return [HIDDEN if isinstance(value, str) else value for value in values]
-    if any(isinstance(side, Missing) for side in values[1:]):
-        return list(values)
     start = common_prefix_length([lines[:-1] for lines in texts])
     end = common_prefix_length([lines[start:][::-1] for lines in texts])
     return [

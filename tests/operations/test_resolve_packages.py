@@ -209,6 +209,25 @@ def test_deletion_undone_before_a_stop_is_repaired_without_asking_again(fork, us
     assert manifests() == {"all.yaml": config_map("a", k="ours")} and len(user.questions) == 1
 
 
+def test_question_after_an_earlier_pick_shows_the_edit_of_the_moved_resource(fork, user):
+    def first(k):
+        return config_map("a", k=k, x=1, y=2, z=3)
+
+    def with_web(k, web):
+        return f"{first(k)}---\n{config_map('web', k=web)}"
+
+    stays = config_map("b", k=0)
+    base = {"a.yaml": first(0), "b.yaml": f"{stays}---\n{config_map('web', k=0)}"}
+    diverge(fork, base, {"a.yaml": with_web(0, "edited"), "b.yaml": stays}, {})
+    fork.edit({"a.yaml": first("ours"), "b.yaml": stays})
+    git(fork.local, "switch", "-q", "other")
+    git(fork.local, "commit", "-q", "--amend", "-m", "move web")
+    fork.edit({"a.yaml": with_web("theirs", "edited")})
+    git(fork.local, "switch", "-q", "main")
+    user.git("cherry-pick", "main..other")
+    assert "k: edited" in user.questions[-1] and "k: 0" in user.questions[-1]
+
+
 def test_rebase_with_a_stop_does_not_report_what_the_branch_had_already(fork, user):
     move_before_a_collision(fork, {"x.yaml": config_map("b", k=1), "y.yaml": config_map("b", k=2)})
     user.git("rebase", "other")
