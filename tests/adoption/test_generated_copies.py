@@ -283,6 +283,7 @@ def test_a_search_for_a_charts_version_that_ends_early_leaves_a_doubt(
         "show crds acme/app",
     ],
 )
+@pytest.mark.sweep(2)
 def test_the_scans_command_tracks_helms_output_in_one_file(
     fork, tmp_path, charts, monkeypatch, command
 ):

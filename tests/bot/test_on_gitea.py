@@ -61,6 +61,7 @@ def test_clean_releases_merge_and_the_others_wait(runner, gitea):
     assert proposed["title"] == "Update p from v1.1.0 to v2.0.1"
 
 
+@pytest.mark.full
 def test_a_squashed_commit_names_the_version_that_it_brings(runner, gitea):
     for version in ("v1.0.1", "v1.0.2"):
         runner.publish(version)
@@ -72,6 +73,7 @@ def test_a_squashed_commit_names_the_version_that_it_brings(runner, gitea):
     assert message.startswith("Update p from v1.0.0 to v1.0.2")
 
 
+@pytest.mark.full
 def test_a_failure_to_renew_the_schedule_is_no_hold(runner, gitea, monkeypatch):
     send, methods = rest.Api._send, []
 

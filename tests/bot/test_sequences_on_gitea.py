@@ -197,7 +197,7 @@ class OnGitea(World):
         self.ask(f"pulls/{request.number}", "PATCH", state="closed")
 
 
-BY_DEFAULT = [("each-release", 4), ("fleet", 7)]
+BY_DEFAULT = [("each-release", 4)]
 CASES = [
     *product(["each", "release", "fleet"], SEEDS),
     *zip(cycle(["each-release", "release-each"]), SEEDS),

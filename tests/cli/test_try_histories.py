@@ -67,6 +67,7 @@ def test_every_command_works_and_all_ways_to_update_agree(history):
 
 
 @pytest.mark.slow
+@pytest.mark.full
 def test_an_internal_error_and_a_different_result_are_found(history):
     planted = {"tree": "crash", "apply": "do_nothing"}
     only = ("--command", "tree", "--command", "apply")

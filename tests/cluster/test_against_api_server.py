@@ -45,6 +45,7 @@ def verdicts(server, topics, prefix):
 @pytest.mark.slow
 @pytest.mark.timeout(600)
 @pytest.mark.parametrize("file", [EDITS.name, "more-valid-edits.yaml"])
+@pytest.mark.sweep(1)
 def test_warnings_agree_with_the_api_server(api_server, file):
     topics = yaml.safe_load(EDITS.with_name(file).read_text())
     reasons = (api_server.validate(edited(t, edit)) for t in topics for edit in ({}, *t["edits"]))

@@ -98,6 +98,7 @@ def test_clean_updates_merge_and_a_declined_one_stays_closed(
     assert gitea.ask("team-2/pulls?state=open") == []
 
 
+@pytest.mark.full
 def test_a_fleet_rolls_back_as_the_manual_says(fleet, gitea, run, monkeypatch):
     monkeypatch.setenv("GITEA_TOKEN", gitea.new_token())
     inventory = fleet.file.read_text().replace(f"{BASE}/team", gitea.address("team")[:-4])

@@ -12,10 +12,20 @@ from tests.support import conda_programs
 
 CASES = Path(__file__).parents[2] / "testdata" / "cases"
 SCRIPTS = sorted(CASES.glob("*/*.sh"))
+# Each takes five to ten times as long as most scripts.
+LONG = {
+    "background-maintenance-fails-job",
+    "clean-label-on-review-commit",
+    "followers-times-leaders",
+    "render-time-stops-patch",
+}
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("script", SCRIPTS, ids=lambda script: script.stem)
+@pytest.mark.parametrize(
+    "script",
+    [pytest.param(s, id=s.stem, marks=[pytest.mark.full] * (s.stem in LONG)) for s in SCRIPTS],
+)
 def test_the_user_gets_what_the_script_expects(script, tmp_path, processes):
     program = tmp_path / "pkgupdate"
     program.write_text(f'#!/bin/sh\nexec {shlex.quote(sys.executable)} -m pkgupdate "$@"\n')

@@ -111,6 +111,7 @@ def chosen_by_front_ends(fork, folders, version_at, monkeypatch):
 @pytest.mark.slow
 @pytest.mark.timeout(400)
 @pytest.mark.parametrize("path", ["", "/a.yaml"], ids=["folder", "file"])
+@pytest.mark.sweep(1)
 def test_front_ends_agree_on_a_git_upstream(fork, monkeypatch, path):
     first = release(fork, monkeypatch, STAYS)
     for kind, ref in {"tag": "v1.0.0", "branch": "main", "commit": first}.items():

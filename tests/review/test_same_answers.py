@@ -166,6 +166,7 @@ def browser():
 
 
 @pytest.mark.parametrize("seed", range(3))
+@pytest.mark.sweep(1)
 def test_every_front_end_writes_what_it_offered(seed, fork, browser, monkeypatch, tmp_path):
     rng = random.Random(seed)
     original, upstream, local = generate(rng)

@@ -219,6 +219,7 @@ LARGE: dict[str, Callable[[], Texts]] = {
 @pytest.mark.parametrize("name", LARGE)
 @pytest.mark.slow
 @pytest.mark.sweep(6)
+@pytest.mark.sweep(3)
 def test_merging_large_documents_terminates(name: str) -> None:
     texts = LARGE[name]()
     result = merged(texts, "a.txt" if "lines" in name else "a.yaml")

@@ -106,6 +106,7 @@ def test_masking_hides_and_restores_every_secret(seed):
 
 
 @pytest.mark.parametrize("seed", [0, *(pytest.param(n, marks=pytest.mark.slow) for n in (1, 2))])
+@pytest.mark.sweep(1)
 def test_no_output_or_committed_metadata_has_a_secret(fork, tmp_path, seed):
     (old, first), (new, second), (ours, third) = (planted(seed, n) for n in (1, 2, 3))
     write_files(tmp_path / "1", old)

@@ -44,6 +44,7 @@ def team(new_team):
 
 
 @pytest.mark.parametrize("means", ROLLBACKS)
+@pytest.mark.sweep(2)
 def test_a_rollback_needs_a_review_and_a_retry_waits_again(team, means):
     team.copies.commit(ROLLBACKS[means])
     team.wait(10)
@@ -130,6 +131,7 @@ STOPS = {
 
 
 @pytest.mark.parametrize("means", STOPS)
+@pytest.mark.sweep(2)
 def test_the_wait_starts_when_staging_applies_the_version(team, means):
     path, text, objection = STOPS[means]
     team.git("reset", "--hard", team.start)

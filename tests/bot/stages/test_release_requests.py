@@ -82,6 +82,7 @@ def test_a_patch_merges_beside_a_waiting_minor_release(team):
 
 
 @changes_of_mode
+@pytest.mark.sweep(2)
 def test_a_decline_outlives_a_change_of_mode(team, before, after):
     team.mode = before
     team.host.close(request_of(EU, team.run_bot()))
@@ -90,6 +91,7 @@ def test_a_decline_outlives_a_change_of_mode(team, before, after):
 
 
 @changes_of_mode
+@pytest.mark.sweep(2)
 def test_a_hold_outlives_a_change_of_mode(team, before, after):
     team.mode = before
     team.host.change(request_of(EU, team.run_bot()).id, is_draft=True)
@@ -99,6 +101,7 @@ def test_a_hold_outlives_a_change_of_mode(team, before, after):
 
 
 @changes_of_mode
+@pytest.mark.sweep(2)
 def test_a_reviewers_commit_outlives_a_change_of_mode(team, before, after):
     team.mode = before
     request = request_of(EU, team.run_bot())

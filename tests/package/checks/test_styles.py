@@ -36,7 +36,7 @@ def test_every_case_of_the_checks_has_the_same_findings_in_each_style():
     tests = Path(__file__).parents[2]
     cases = [tests / "package/checks", tests / "verdict/test_strict.py"]
     options = ["-p", "tests.support.every_style", "-q", "-m", "not slow and not integration"]
-    options += ["--every", str(rounds(1, default=5))]
+    options += ["--every", str(rounds(1, default=10))]
     done = subprocess.run(
         [sys.executable, "-m", "pytest", *options, *cases],
         cwd=tests.parent,

@@ -135,7 +135,7 @@ class Model:
         for n in range(SEEDS)
     ],
 )
-@pytest.mark.sweep(2)
+@pytest.mark.sweep(1)
 def test_an_update_touches_only_its_own_and_drops_nothing_silently(copies, seed):
     model, written = Model(copies, seed), 0
     for round_ in range(3):

@@ -114,7 +114,7 @@ def random_versions(chance):
     return old, package(steps, **resources)
 
 
-@pytest.mark.parametrize("seed", seeds(60, default=3))
+@pytest.mark.parametrize("seed", seeds(60, default=1))
 def test_the_invariants_hold_for_generated_packages(tmp_path, run, seed):
     release = Release(tmp_path, run, *random_versions(random.Random(seed)))
     unedited = release.update(release.deployed, "--render")

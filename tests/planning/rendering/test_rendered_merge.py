@@ -181,6 +181,7 @@ def loses_setting(before, after):
 
 @pytest.mark.integration
 @pytest.mark.parametrize("seeds", [range(8), pytest.param(range(8, 60), marks=pytest.mark.slow)])
+@pytest.mark.sweep(1)
 def test_an_update_equals_a_fresh_render_or_is_not_clean(seeds):
     clean = total = 0
     for seed in seeds:

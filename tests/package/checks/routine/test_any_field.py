@@ -88,6 +88,7 @@ def wrongly_clean(document):
 
 @pytest.mark.integration
 @pytest.mark.parametrize("name", FILES)
+@pytest.mark.sweep(4)
 def test_one_changed_field_is_clean_only_if_it_is_routine(name):
     documents = yaml.safe_load_all((MANIFESTS / f"{name}.yaml").read_text())
     for document in (d for d in documents if isinstance(d, dict) and "kind" in d):
