@@ -25,6 +25,7 @@ from pkgupdate.git.process import Git, work_tree_root
 from pkgupdate.git.readings import unstaged_paths
 from pkgupdate.git.resolve import (
     blocking_findings,
+    outdated_resources,
     resolve_without_questions,
     undone_deletions,
     wrongly_merged_files,
@@ -138,6 +139,7 @@ def _check_package(
     text = "Git merged this file alone, and so undid an edit of one branch"
     names = wrongly_merged_files(root, state, package, inner)
     problems = [PackageProblem(Code.LEFTOVER, name, 0, text) for name in names]
+    problems += outdated_resources(root, state, package)
     findings, others = apply_finding_rules(problems, folder, package)
     return findings, warnings + others
 

@@ -152,6 +152,22 @@ def wrongly_merged_files(root: Path, state: MergeState, package: str, inner: Set
     return sorted(site.stored_name(path.removeprefix(site.path(""))) for path in paths)
 
 
+def outdated_resources(root: Path, state: MergeState, package: str) -> list[PackageProblem]:
+    """Report the staged files in which `resolve` would update a resource that the user kept."""
+    if state.sides is None:
+        return []
+    staged = state.index.subtree(package)
+    packages: Sides[Tree] = state.sides.map(lambda tree: tree.subtree(package))
+    try:
+        policy = _branch_policy(root / package, read_settings(Git(root)))
+        files = update_kept_resources(root / package, staged, staged, packages, policy)
+    except (PkgUpdateError, UncheckedMerge):
+        return []  # `resolve` could not repair it either
+    text = "a resource that one branch deleted was kept, but it is not at the locked version"
+    names = sorted(differing_paths(staged, staged.with_files(files)))
+    return [PackageProblem(Code.LEFTOVER, name, 0, text) for name in names]
+
+
 class _Resolver:
     """Improves the readings of the work tree, package by package."""
 
@@ -274,7 +290,8 @@ class _Resolver:
     def _update_kept_resources(self, package: str, policy: Policy) -> None:
         if self.state.sides is None:
             return
-        packages: Sides[Tree] = self.state.sides.map(lambda tree: tree.subtree(package))
+        sides = self.state.sides._replace(original=self.base)
+        packages: Sides[Tree] = sides.map(lambda tree: tree.subtree(package))
         site = site_among(package, self.readings.ours.entries)
 
         def updated(reading: GitTree, other: GitTree) -> GitTree:

@@ -351,6 +351,60 @@ def test_kept_resource_that_the_updated_branch_deleted_gets_the_new_version(fork
     assert len(user.questions) == 1
 
 
+def test_resource_kept_by_hand_stops_the_commit_until_it_is_updated(fork, user):
+    edit_what_is_updated_and_deleted(fork)
+    try_git("merge", "other")
+    git(fork.local, "add", "p")
+    user.git("commit", "--no-edit")
+    assert manifests() == {"web.yaml": config_map("web", image=2, x="ours")}
+    assert not user.questions and not git(fork.local, "status", "-s")
+
+
+def test_resource_that_is_kept_and_edited_by_hand_stays_as_it_is(fork, user):
+    edit_what_is_updated_and_deleted(fork)
+    try_git("merge", "other")
+    Path("p/web.yaml").write_text(config_map("web", image=1, x="by hand"))
+    git(fork.local, "add", "p")
+    git(fork.local, *user.resolve())
+    assert manifests() == {"web.yaml": config_map("web", image=1, x="by hand")}
+
+
+def test_resource_added_inside_a_conflict_needs_no_upstream(fork, user, monkeypatch, tmp_path):
+    for number in (1, 2):
+        fork.release({"web.yaml": config_map("web", image=number)}, f"v{number}.0.0")
+    fork.get("v1.0.0")
+    git(fork.local, "switch", "-qc", "other")
+    fork.ok("update", "p@v2.0.0", "--commit")
+    fork.edit({"own.yaml": config_map("a", k="theirs")})
+    git(fork.local, "switch", "-q", "main")
+    fork.edit({"own.yaml": f"{config_map('a', k='ours')}---\n{config_map('b', other=1)}"})
+    monkeypatch.setenv("PKGUPDATE_CACHE_DIR", str(tmp_path / "empty"))
+    shutil.rmtree(fork.upstream)
+    try_git("-c", "merge.pkgupdate.driver=git merge-file %A %O %B", "merge", "other")
+    done = fork.run("resolve")
+    assert "warning" not in done.out + done.err
+
+
+def test_kept_secret_whose_new_value_was_deleted_with_it_gets_a_warning(fork, user, tmp_path):
+    def secret(*keys):
+        head = "apiVersion: v1\nkind: Secret\nmetadata:\n  name: db\nstringData:\n"
+        return head + "".join(f"  {key}: {key}-Zx81kQp7Lm\n" for key in keys)
+
+    output = tmp_path / "all.yaml"
+    output.write_text(f"{config_map(k=0)}---\n{secret('old')}")
+    fork.ok("get", "--from", str(output), "p@1")
+    fork.edit({})
+    git(fork.local, "switch", "-qc", "other")
+    output.write_text(f"{config_map(k=0)}---\n{secret('old', 'new')}")
+    fork.ok("update", "p@2", "--from", str(output), "--commit")
+    fork.edit({"all.yaml": fork.read("all.yaml").partition("---\n")[0]})
+    git(fork.local, "switch", "-q", "main")
+    fork.edit({"all.yaml": fork.read("all.yaml") + "type: Opaque\n"})
+    try_git("merge", "other")
+    done = fork.run("resolve")
+    assert "its new secret is unknown, so it stays at the earlier version" in done.out + done.err
+
+
 def test_kept_resource_that_cannot_be_updated_gets_a_warning(fork, user, monkeypatch, tmp_path):
     edit_what_is_updated_and_deleted(fork)
     monkeypatch.setenv("PKGUPDATE_CACHE_DIR", str(tmp_path / "empty"))
