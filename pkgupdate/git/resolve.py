@@ -31,7 +31,7 @@ from pkgupdate.git.readings import (
     resolved_without_staging,
     write_readings,
 )
-from pkgupdate.git.repairs import merge_duplicate, restore_functions
+from pkgupdate.git.repairs import copies_by_resource, merge_duplicate, restore_functions
 from pkgupdate.git.two_updates import UnsettledLock
 from pkgupdate.git.undone_deletions import (
     DeletionSearch,
@@ -251,7 +251,9 @@ class _Resolver:
         for finding in self._findings(tree, package, inner):
             if finding.code is Code.DUPLICATE_RESOURCE:
                 ours = own_files(self.state.before)
-                files = merge_duplicate(own_files(tree), finding, base, ours, winner, policy)
+                earlier_base = self._base_of_earlier_pick(finding.resource, package, inner)
+                original = base if earlier_base is None else earlier_base
+                files = merge_duplicate(own_files(tree), finding, original, ours, winner, policy)
             elif finding.code is Code.LOST_FUNCTION and sides:
                 versions = Sides(base, own_files(sides.upstream), own_files(sides.local))
                 files = restore_functions(own_files(tree), versions)
@@ -259,6 +261,17 @@ class _Resolver:
                 continue
             tree = tree.with_files({site.path(name): state for name, state in files.items()})
         return tree
+
+    def _base_of_earlier_pick(self, resource: str, package: str, inner: Set[str]) -> Tree | None:
+        """Return the base of all picks, if one before the last stop duplicated this resource.
+
+        The later picks' base has that pick's copy, whose values would then lose without a question.
+        """
+        replay = self.state.commits.replay
+        ours = self.state.ours.own_files(package, inner)
+        if replay and len(copies_by_resource(ours, ours.entries)[resource]) > 1:
+            return self.state.replays[replay].original.own_files(package, inner)
+        return None
 
     def _redo_deletions(self, package: str, inner: Set[str], policy: Policy) -> None:
         search = DeletionSearch(self._git, self.state, package, inner, policy)

@@ -184,15 +184,19 @@ def test_clean_rebase_or_cherry_pick_reports_once_and_can_be_repaired(fork, user
     assert all(line in merged for line in ("level: warn", "ours: 1", "theirs: 1"))
 
 
-def test_duplicate_from_an_earlier_pick_is_repaired_when_a_later_one_stops(fork, user):
+@pytest.mark.parametrize("command", ["cherry-pick main..other", "rebase main other"])
+def test_duplicate_from_an_earlier_pick_is_asked_about_after_a_stop(fork, user, command):
     base, ours = {"a.yaml": config_map("a", k=0)}, {"a.yaml": config_map("a", k="ours")}
-    diverge(fork, base, {"x.yaml": config_map(k=1)}, {"y.yaml": config_map(k=1), **ours})
+    diverge(fork, base, {"x.yaml": config_map(k="x")}, {"y.yaml": config_map(k="y"), **ours})
     git(fork.local, "switch", "-q", "other")
     git(fork.local, "commit", "-q", "--amend", "-m", "add x")  # picks are found by their subject
     fork.edit({"a.yaml": config_map("a", k="theirs")})
+    fork.edit({"later.yaml": config_map("later", k=1)})
+    git(fork.local, "commit", "-q", "--amend", "-m", "add later")
     git(fork.local, "switch", "-q", "main")
-    user.git("cherry-pick", "main..other")
-    assert manifests() == {"y.yaml": config_map(k=1), **ours}
+    user.git(*command.split())
+    assert sorted(manifests()) == ["a.yaml", "later.yaml", "y.yaml"]
+    assert sum("k: x" in question and "k: y" in question for question in user.questions) == 1
 
 
 def move_before_a_collision(fork, theirs=()):
