@@ -18,6 +18,7 @@ from pkgupdate.package.model.manifests import split_manifests
 from pkgupdate.package.model.resource_changes import is_deployed
 from pkgupdate.package.model.sources import is_below, parent_folders, path_in
 from pkgupdate.references.fields import evaluate_condition
+from pkgupdate.references.index import Manifest
 
 _CHECKED_BY_VALUE: Final = frozenset({FUNCTION, "set-namespace"})
 """Other detectors compare what these functions would write, so they warn only if it differs."""
@@ -35,10 +36,8 @@ def unapplied_generators(ctx: CheckContext) -> Iterator[Finding]:
         if not mutators or kptfile not in ctx.local.paths:
             continue
         new_mutators = mutators - mutator_names(ctx.local, kptfile)
-        undeployed = (old for old in ctx.changed_resources.removed if is_below(old.file, folder))
-        removed = [old for old in undeployed if not became_local_config(old, ctx.result)]
-        if (new_mutators or mutators) <= {*profiles.names("pipeline_edits", "in_place")}:
-            removed = []
+        only_edit = (new_mutators or mutators) <= {*profiles.names("pipeline_edits", "in_place")}
+        removed = [] if only_edit else _removed_resources(ctx, folder)
         if new_mutators:
             cause = f"the new function {', '.join(sorted(new_mutators))} has not run"
         elif removed and (inputs := _new_generator_inputs(ctx, folder)):
@@ -51,6 +50,12 @@ def unapplied_generators(ctx: CheckContext) -> Iterator[Finding]:
             yield Finding(Place(kptfile), f"{cause}; its output may replace the removed {first}")
         elif is_rendered:
             yield Finding(Place(kptfile), f"{cause}, but the package is committed rendered")
+
+
+def _removed_resources(ctx: CheckContext, folder: str) -> list[Manifest]:
+    """A resource that only became local config is still there, so no output replaces it."""
+    undeployed = (old for old in ctx.changed_resources.removed if is_below(old.file, folder))
+    return [old for old in undeployed if not became_local_config(old, ctx.result)]
 
 
 def _new_generator_inputs(ctx: CheckContext, folder: str) -> list[str]:
