@@ -29,6 +29,7 @@ _GITHEAD = regex(r"GITHEAD_([0-9a-f]{40,64})")
 SQUASHED_COMMIT = regex(r"(?m)^commit ([0-9a-f]{40,64})$")
 _REBASE_STEP = regex(r"(?:rebase|pull)\b.*? \((\w+)\): ")
 _PLAIN_MOVES = ("commit", "checkout", "reset")
+_CLEAN_PICK, _STOPPED_PICK = "cherry-pick: ", "commit (cherry-pick): "
 _REFLOG_LENGTH = 1000
 _STASHES_SEARCHED = 20
 _STASH_SEARCH_SECONDS = 20
@@ -123,10 +124,11 @@ def merge_in_progress(git: Git) -> MergeCommits | None:
 def merge_to_resolve(git: Git) -> MergeCommits | None:
     """Return the merge in progress, or else the rebase or cherry-pick that has just made HEAD."""
     commits = merge_in_progress(git)
-    if commits and commits.operation is Operation.CHERRY_PICK:
-        earlier = _finished_cherry_pick(git)
-        if earlier and earlier.theirs:
-            return commits._replace(replay=Replay(earlier.base, earlier.theirs[0], earlier.ours))
+    is_cherry_pick = commits and commits.operation is Operation.CHERRY_PICK
+    if commits and is_cherry_pick and (earlier := _finished_cherry_pick(git)):
+        # Picks whose originals are unknown, as of `cherry-pick A C`, have an empty base.
+        base, theirs = (earlier.base, earlier.theirs[0]) if earlier.theirs else ("", "")
+        return commits._replace(replay=Replay(base, theirs, earlier.ours))
     if commits and (commits.theirs or commits.operation is Operation.UNKNOWN):
         return commits
     if rebased := finished_rebase(git):
@@ -171,13 +173,14 @@ def _head_before_rebase(git: Git, onto: str) -> str | None:
 
 def _finished_cherry_pick(git: Git) -> MergeCommits | None:
     moves = read_reflog(git)
-    count = len([*takewhile(lambda move: move.message.startswith("cherry-pick: "), moves)])
-    if not 0 < count < len(moves):
+    picks = [*takewhile(lambda move: move.message.startswith((_CLEAN_PICK, _STOPPED_PICK)), moves)]
+    if not 0 < len(picks) < len(moves):
         return None
+    count = len([*takewhile(lambda move: move.message.startswith(_CLEAN_PICK), picks)])
     [(_, last)] = _authorships(git, "-1", "HEAD")
     others = _authorships(git, f"--since=@{last.split()[0]}", "--all", "--not", "HEAD")
     tips = [commit for commit, authorship in others if authorship == last]
-    return _last_picks(git, Operation.CHERRY_PICK, moves[count].commit, count, tips)
+    return _last_picks(git, Operation.CHERRY_PICK, moves[len(picks)].commit, count, tips)
 
 
 def _last_picks(

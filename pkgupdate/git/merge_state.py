@@ -69,6 +69,12 @@ class MergeState:
         return self.start or self.ours
 
     @property
+    def first_base(self) -> GitTree:
+        """The base of the first pick, or no files if that is unknown."""
+        replay = self.commits.replay
+        return self.replays[replay].original if replay else self.base.only(())
+
+    @property
     def sides(self) -> Sides[GitTree] | None:
         """The base, theirs and ours, if exactly two sides are known."""
         return Sides(self.base, self.theirs[0], self.ours) if len(self.theirs) == 1 else None

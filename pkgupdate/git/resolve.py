@@ -175,7 +175,8 @@ class _Resolver:
         self._root, self.state, self._git = root, state, Git(root)
         self.settings = read_settings(self._git)
         self.readings, self._resolved = read_work_tree(self._git, state)
-        self.base, self.done = state.base, Resolution()
+        self.base = state.base if state.sides else state.first_base
+        self.done = Resolution()
         self._merged_with_parent: set[str] = set()
 
     def resolve_package(self, package: str, inner: Set[str]) -> None:
@@ -247,12 +248,14 @@ class _Resolver:
             return tree.own_files(package, inner)
 
         site, sides = site_among(package, tree.entries), self.state.sides
-        base = own_files(self.base if sides else tree.only(()))
+        base, before_last_picks = own_files(self.base), own_files(self.state.ours)
         for finding in self._findings(tree, package, inner):
             if finding.code is Code.DUPLICATE_RESOURCE:
                 ours = own_files(self.state.before)
-                earlier_base = self._base_of_earlier_pick(finding.resource, package, inner)
-                original = base if earlier_base is None else earlier_base
+                copies = copies_by_resource(before_last_picks, before_last_picks.entries)
+                # The last picks' base has an earlier pick's copy, whose values would lose silently.
+                is_from_earlier_pick = len(copies[finding.resource]) > 1
+                original = own_files(self.state.first_base) if is_from_earlier_pick else base
                 files = merge_duplicate(own_files(tree), finding, original, ours, winner, policy)
             elif finding.code is Code.LOST_FUNCTION and sides:
                 versions = Sides(base, own_files(sides.upstream), own_files(sides.local))
@@ -261,17 +264,6 @@ class _Resolver:
                 continue
             tree = tree.with_files({site.path(name): state for name, state in files.items()})
         return tree
-
-    def _base_of_earlier_pick(self, resource: str, package: str, inner: Set[str]) -> Tree | None:
-        """Return the base of all picks, if one before the last stop duplicated this resource.
-
-        The later picks' base has that pick's copy, whose values would then lose without a question.
-        """
-        replay = self.state.commits.replay
-        ours = self.state.ours.own_files(package, inner)
-        if replay and len(copies_by_resource(ours, ours.entries)[resource]) > 1:
-            return self.state.replays[replay].original.own_files(package, inner)
-        return None
 
     def _redo_deletions(self, package: str, inner: Set[str], policy: Policy) -> None:
         search = DeletionSearch(self._git, self.state, package, inner, policy)

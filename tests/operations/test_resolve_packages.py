@@ -199,6 +199,54 @@ def test_duplicate_from_an_earlier_pick_is_asked_about_after_a_stop(fork, user, 
     assert sum("k: x" in question and "k: y" in question for question in user.questions) == 1
 
 
+def commit_picks(fork, *picks):
+    """Add commits to `other`. Each has its own subject, by which `resolve` finds its original."""
+    git(fork.local, "switch", "-q", "other")
+    for number, files in enumerate(picks):
+        fork.edit(files)
+        git(fork.local, "commit", "-q", "--amend", "-m", f"pick {number}")
+    git(fork.local, "switch", "-q", "main")
+
+
+def duplicate_before_a_collision(fork):
+    ours = {"y.yaml": config_map(k="y"), "a.yaml": config_map("a", k="ours")}
+    diverge(fork, {"a.yaml": config_map("a", k=0)}, {"x.yaml": config_map(k="x")}, ours)
+    others = ({f"{name}.yaml": config_map(name, **{name: 1})} for name in ("b", "c"))
+    commit_picks(fork, *others, {"a.yaml": config_map("a", k="theirs")})
+
+
+def test_duplicate_is_asked_about_if_the_picks_leave_out_a_commit(fork, user):
+    duplicate_before_a_collision(fork)
+    user.git("cherry-pick", "other~3", "other~1", "other")
+    assert sorted(manifests()) == ["a.yaml", "c.yaml", "y.yaml"]
+    assert sum("k: x" in question and "k: y" in question for question in user.questions) == 1
+
+
+@pytest.mark.parametrize("later_picks", [[], [{"x.yaml": config_map(k="x", later=1)}]])
+def test_duplicate_is_asked_about_after_a_pick_that_was_resolved_by_hand(fork, user, later_picks):
+    duplicate_before_a_collision(fork)
+    git(fork.local, "switch", "-q", "other")
+    for files in later_picks:
+        fork.edit(files)
+    git(fork.local, "switch", "-q", "main")
+    try_git("cherry-pick", "main..other")
+    git(fork.local, "checkout", "other", "p/a.yaml")
+    assert not try_git("cherry-pick", "--continue")[0]
+    assert user.resolve() == ["commit"] and "x.yaml" not in manifests()
+    [question] = user.questions
+    assert "k: x" in question and "k: y" in question and "original" not in question
+
+
+def test_two_moves_keep_both_edits_if_the_last_pick_of_a_rebase_stops(fork, user):
+    base = {"all.yaml": f"{OTHERS}---\n{config_map(x=0, old=0)}", "z.yaml": config_map("z", k=0)}
+    theirs = {"all.yaml": OTHERS, "x.yaml": config_map(x=0)}
+    ours = {"all.yaml": OTHERS, "y.yaml": config_map(x=1, old=0), "z.yaml": config_map("z", k=1)}
+    diverge(fork, base, theirs, ours)
+    commit_picks(fork, {"z.yaml": config_map("z", k=2)})
+    user.git("rebase", "main", "other")
+    assert manifests()["y.yaml"] == config_map(x=1) and len(user.questions) == 1
+
+
 def move_before_a_collision(fork, theirs=()):
     base = {"all.yaml": f"{config_map('a', k=0)}---\n{config_map(k=0)}"}
     moved = {"all.yaml": config_map("a", k=0), "moved.yaml": config_map(k=0), **dict(theirs)}
