@@ -64,8 +64,8 @@ class PackageProblem:
 
     @property
     def identity_key(self) -> tuple[str, str, str]:
-        """Identifies a finding across versions."""
-        return self.code, self.file, self.message
+        """Identifies a finding across versions, even if a duplicate's other copy has moved."""
+        return self.code, self.file, self.resource or self.message
 
 
 class _OutputEntry(NamedTuple):

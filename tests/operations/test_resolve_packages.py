@@ -237,6 +237,13 @@ def test_duplicate_is_asked_about_after_a_pick_that_was_resolved_by_hand(fork, u
     assert "k: x" in question and "k: y" in question and "original" not in question
 
 
+def test_repair_can_be_committed_beside_a_duplicate_that_a_branch_already_had(fork, user):
+    theirs = {"x.yaml": config_map(k="x"), "y.yaml": config_map(k="y")}
+    diverge(fork, {}, theirs, {"a.yaml": config_map(k="a")})
+    user.git("rebase", "other")
+    assert sorted(manifests()) == ["x.yaml", "y.yaml"] and not git(fork.local, "status", "-s")
+
+
 def test_two_moves_keep_both_edits_if_the_last_pick_of_a_rebase_stops(fork, user):
     base = {"all.yaml": f"{OTHERS}---\n{config_map(x=0, old=0)}", "z.yaml": config_map("z", k=0)}
     theirs = {"all.yaml": OTHERS, "x.yaml": config_map(x=0)}
