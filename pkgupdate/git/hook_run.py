@@ -77,7 +77,7 @@ def check_staged_merge(root: Path, commits: MergeCommits) -> HookOutcome:
         return outcome
     state = MergeState.read(git, commits)
     for package, inner in state.touched_packages().items():
-        findings, warnings = _check_package(root, state, package, inner)
+        findings, warnings = _check_package(root, state, package, inner, outcome.notes)
         if not findings and state.sides and not commits.may_include_staged_changes:
             warnings += _merge_warnings(root, state, package, inner, outcome.notes)
         outcome.findings += [finding for finding in findings if finding not in outcome.findings]
@@ -124,7 +124,7 @@ def _fix_and_check(root: Path, commits: MergeCommits) -> HookOutcome:
 
 
 def _check_package(
-    root: Path, state: MergeState, package: str, inner: set[str]
+    root: Path, state: MergeState, package: str, inner: set[str], notes: list[str]
 ) -> tuple[list[PackageProblem], list[MergeWarning]]:
     """Return the findings that block the commit, and those that the policy reduces to warnings."""
     folder = root / package
@@ -139,7 +139,7 @@ def _check_package(
     text = "Git merged this file alone, and so undid an edit of one branch"
     names = wrongly_merged_files(root, state, package, inner)
     problems = [PackageProblem(Code.LEFTOVER, name, 0, text) for name in names]
-    problems += outdated_resources(root, state, package)
+    problems += outdated_resources(root, state, package, notes)
     findings, others = apply_finding_rules(problems, folder, package)
     return findings, warnings + others
 

@@ -5,18 +5,19 @@
 
 Otherwise `web` would stay at 1.0, and what 1.2 changed in it would count as local edits for ever.
 That includes a `web` that the user has kept by hand, unless they edited it further.
+If it cannot be updated, or is a file without resources, the user gets a warning instead.
 """
 
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Iterable, Set
+from collections.abc import Iterable
 from pathlib import Path
+from typing import NamedTuple
 
 from pkgupdate.git.leftovers import changes_between_versions
 from pkgupdate.git.line_merge import has_same_documents
 from pkgupdate.git.locked_versions import locked_commit, locked_upstream_trees
-from pkgupdate.git.merge_search import UncheckedMerge
 from pkgupdate.git.repairs import Copy, copies_by_resource, replace_documents
 from pkgupdate.merge.policy import OnConflict, Policy
 from pkgupdate.merge.sides import Sides
@@ -26,10 +27,17 @@ from pkgupdate.planning.tracking.package import LocalPackage
 from pkgupdate.planning.trees import changed_paths, changed_tree
 
 
+class KeptUpdate(NamedTuple):
+    """files: those that change. obstacles: why a resource or file stays at the earlier version."""
+
+    files: dict[str, FileState | None]
+    obstacles: dict[str, str]
+
+
 def update_kept_resources(
     root: Path, reading: Tree, other_reading: Tree, packages: Sides[Tree], policy: Policy
-) -> dict[str, FileState | None]:
-    """Return the changed files of one reading. This may fetch, and raises UncheckedMerge.
+) -> KeptUpdate:
+    """Update one reading. This may fetch.
 
     other_reading: the same as `reading` if no conflict is open.
     packages: at the merge base and on the two branches.
@@ -38,24 +46,38 @@ def update_kept_resources(
     lock = locked_commit(find_kptfile(reading))
     has_lock = [locked_commit(find_kptfile(branch)) == lock for branch in (theirs, ours)]
     if lock is None or has_lock.count(True) != 1:
-        return {}
+        return KeptUpdate({}, {})
     behind, updated = (ours, theirs) if has_lock[0] else (theirs, ours)
-    if not (kept := _kept_resources(reading, other_reading, Sides(base, behind, updated))):
-        return {}
+    kept = _kept_resources(reading, other_reading, Sides(base, behind, updated))
+    kept_files = _kept_files_without_resources(reading, Sides(base, behind, updated))
+    if not (kept or kept_files):
+        return KeptUpdate({}, {})
 
     branches = Sides(behind, behind, updated)  # the merge base's version is not needed
     if not (versions := locked_upstream_trees(branches, [reading, *packages], offline=False)):
-        raise UncheckedMerge("a branch deleted an edited resource, and a version is unavailable")
+        return KeptUpdate({}, dict.fromkeys([*kept, *kept_files], "a version is unavailable"))
     package = LocalPackage(root).with_files(reading)
     changes = changes_between_versions(package, *versions[1:], OnConflict.LOCAL, policy)
-    # Only these resources are taken, since the others are at the locked version already.
-    merged = _single_copies(changed_tree(reading, changes), [change.path for change in changes])
-    if _has_unknown_secret(kept.keys() - merged.keys(), *versions[1:]):
-        raise UncheckedMerge("a branch deleted an edited resource, and its new secret is unknown")
+    changed = [change.path for change in changes]
+    # Only the kept resources are taken, since the others are at the locked version already.
+    merged = _single_copies(changed_tree(reading, changes), changed)
+    obstacles = {name: "it is not a resource" for name in kept_files if name in changed}
     replacements: dict[str, dict[int, str | None]] = defaultdict(dict)
-    for resource in kept.keys() & merged.keys():
-        replacements[kept[resource].file][kept[resource].number] = merged[resource].text
-    return replace_documents(reading, replacements)
+    for resource, copy in kept.items():
+        if resource in merged:
+            replacements[copy.file][copy.number] = merged[resource].text
+        elif copy.file in changed:
+            obstacles[resource] = "upstream renamed or removed it"
+        elif _has_unknown_secret(resource, *versions[1:]):
+            obstacles[resource] = "its new secret is unknown"
+    return KeptUpdate(replace_documents(reading, replacements), obstacles)
+
+
+def _kept_files_without_resources(reading: Tree, branches: Sides[Tree]) -> list[str]:
+    base, behind, updated = branches
+    deleted = base.entries.keys() - updated.entries.keys()
+    names = (deleted & reading.entries.keys()).difference(changed_paths(reading, behind))
+    return [name for name in sorted(names) if not copies_by_resource(reading, [name])]
 
 
 def _kept_resources(reading: Tree, other_reading: Tree, branches: Sides[Tree]) -> dict[str, Copy]:
@@ -84,16 +106,15 @@ def _kept_resources(reading: Tree, other_reading: Tree, branches: Sides[Tree]) -
     return {resource: copies[resource] for resource in filter(is_pending, deleted)}
 
 
-def _has_unknown_secret(resources: Set[str], old: Tree, new: Tree) -> bool:
+def _has_unknown_secret(resource: str, old: Tree, new: Tree) -> bool:
     """A stored base masks secrets, so a value that the update brought was deleted with it."""
     from pkgupdate.sources.masking import PLACEHOLDER
 
     def placeholders(version: Tree) -> set[str]:
-        copies = copies_by_resource(version, version.entries)
-        texts = (copy.text for resource in resources for copy in copies[resource])
-        return {placeholder for text in texts for placeholder in PLACEHOLDER.findall(text)}
+        copies = copies_by_resource(version, version.entries)[resource]
+        return {placeholder for copy in copies for placeholder in PLACEHOLDER.findall(copy.text)}
 
-    return bool(resources and placeholders(new) - placeholders(old))
+    return bool(placeholders(new) - placeholders(old))
 
 
 def _single_copies(files: Tree, names: Iterable[str]) -> dict[str, Copy]:

@@ -17,7 +17,7 @@ from pkgupdate.git.branch_merge import adapt_rules_to_branch_merge
 from pkgupdate.git.checks import apply_finding_rules, check_merge, path_for_user
 from pkgupdate.git.driver import Settings, read_settings
 from pkgupdate.git.findings import Code, PackageProblem
-from pkgupdate.git.kept_resources import update_kept_resources
+from pkgupdate.git.kept_resources import KeptUpdate, update_kept_resources
 from pkgupdate.git.leftovers import chart_update_steps, remove_leftovers
 from pkgupdate.git.markers import MarkerForm
 from pkgupdate.git.merge_commits import MergeCommits, merge_to_resolve
@@ -152,20 +152,36 @@ def wrongly_merged_files(root: Path, state: MergeState, package: str, inner: Set
     return sorted(site.stored_name(path.removeprefix(site.path(""))) for path in paths)
 
 
-def outdated_resources(root: Path, state: MergeState, package: str) -> list[PackageProblem]:
-    """Report the staged files in which `resolve` would update a resource that the user kept."""
+def outdated_resources(
+    root: Path, state: MergeState, package: str, notes: list[str]
+) -> list[PackageProblem]:
+    """Report the staged files in which `resolve` would update a resource that the user kept.
+
+    notes: gets a warning for each that it cannot update.
+    """
     if state.sides is None:
         return []
     staged = state.index.subtree(package)
     packages: Sides[Tree] = state.sides.map(lambda tree: tree.subtree(package))
     try:
         policy = _branch_policy(root / package, read_settings(Git(root)))
-        files = update_kept_resources(root / package, staged, staged, packages, policy)
-    except (PkgUpdateError, UncheckedMerge):
+        update = update_kept_resources(root / package, staged, staged, packages, policy)
+    except PkgUpdateError:
         return []  # `resolve` could not repair it either
+    notes += _obstacle_warnings(package, update)
     text = "a resource that one branch deleted was kept, but it is not at the locked version"
-    names = sorted(differing_paths(staged, staged.with_files(files)))
+    names = sorted(differing_paths(staged, staged.with_files(update.files)))
     return [PackageProblem(Code.LEFTOVER, name, 0, text) for name in names]
+
+
+def _obstacle_warnings(package: str, update: KeptUpdate) -> list[str]:
+    return [
+        printable(
+            f"warning: {package or '.'}: the updated branch deleted {name}, and {obstacle}, "
+            "so it stays at the earlier version if you keep it; then update it by hand"
+        )
+        for name, obstacle in update.obstacles.items()
+    ]
 
 
 class _Resolver:
@@ -207,10 +223,7 @@ class _Resolver:
             )
         )
         self._redo_deletions(package, inner, policy)
-        try:
-            self._update_kept_resources(package, policy)
-        except UncheckedMerge as error:
-            self._warn(package, f"{error}, so it stays at the earlier version if you keep it")
+        self._update_kept_resources(package, policy)
         if changed := _changed_files(before, self.readings):
             self.done.packages.append(package)
             self.done.files |= changed
@@ -301,8 +314,10 @@ class _Resolver:
 
         def updated(reading: GitTree, other: GitTree) -> GitTree:
             own, others = reading.subtree(package), other.subtree(package)
-            files = update_kept_resources(self._root / package, own, others, packages, policy)
-            return reading.with_files({site.path(name): state for name, state in files.items()})
+            update = update_kept_resources(self._root / package, own, others, packages, policy)
+            warnings = _obstacle_warnings(package, update)
+            self.done.notes += [warning for warning in warnings if warning not in self.done.notes]
+            return reading.with_files({site.path(name): new for name, new in update.files.items()})
 
         theirs, ours = self.readings
         self.readings = Readings(updated(theirs, ours), updated(ours, theirs))

@@ -473,6 +473,46 @@ def test_kept_resource_that_cannot_be_updated_gets_a_warning(fork, user, monkeyp
     assert "stays at the earlier version if you keep it" in done.out + done.err
 
 
+def keep_after_update(fork, old, new):
+    """Merge a branch that updated to `new` and then deleted the files, which `main` has edited."""
+    fork.release({"rest.yaml": config_map("rest", k=0), **old}, "v1.0.0")
+    fork.release(new, "v2.0.0")
+    fork.get("v1.0.0")
+    git(fork.local, "switch", "-qc", "other")
+    fork.ok("update", "p@v2.0.0", "--commit")
+    fork.edit({name: None for name in old if Path("p", name).exists()})
+    git(fork.local, "switch", "-q", "main")
+    fork.edit({name: fork.read(name).replace("x: 0", "x: ours") for name in old})
+    try_git("merge", "other")
+
+
+def test_kept_file_and_renamed_resource_get_warnings_and_the_rest_is_updated(fork, user):
+    def version(number):
+        data = {f"key{key}": "value" for key in range(12)}
+        return {
+            "app.conf": f"image: {number}\n\n\n\nx: 0\n",
+            "db.yaml": config_map(f"db{number}", **data, x=0),
+            "web.yaml": config_map("web", image=number, x=0),
+        }
+
+    keep_after_update(fork, version(1), version(2))
+    git(fork.local, "add", "p")
+    resolved = fork.run("resolve").err
+    status, committed = try_git("commit", "--no-edit")
+    assert not status and "image: 2\n  x: ours" in fork.read("web.yaml")
+    for output in (" ".join(resolved.split()), " ".join(committed.split())):
+        assert output.count("app.conf, and it is not a resource") == 1
+        assert output.count("db1, and upstream renamed") == 1
+
+
+def test_kept_file_that_upstream_left_alone_or_removed_gets_no_warning(fork, user):
+    old = {"same.conf": "x: 0\n", "gone.conf": "a: b\nx: 0\n", "web.yaml": config_map("web", x=0)}
+    keep_after_update(fork, old, {"gone.conf": None, "web.yaml": None})
+    git(fork.local, "add", "p")
+    status, output = try_git("commit", "--no-edit")
+    assert not status and "earlier version" not in output
+
+
 def test_edit_that_equals_the_losing_version_is_no_leftover(fork, user):
     versions = [{"a.yaml": config_map(image=1, x=x)} for x in ("old", "new", "old")]
     update_twice(fork, versions, before_ours=versions[1])
