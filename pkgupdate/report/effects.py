@@ -273,6 +273,8 @@ def _is_routine(decision: Decision) -> bool:
     from pkgupdate.package.checks.routine.table import is_only_counted
 
     old, new = decision.local, decision.result
+    if decision.subject in COMMENTS and decision.is_secret:
+        return False  # the comment is hidden, and may be one that a program reads
     if decision.subject in COMMENTS or differs_only_in_comments(old, new):
         return directives(old) == directives(new)
     _, resource, path = resource_location(decision)

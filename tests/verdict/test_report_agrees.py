@@ -77,6 +77,7 @@ def test_a_constraint_stops_a_patch_only_when_it_is_added(constraint):
 
 CRD = yaml.safe_dump(pool_crd(size={"type": "integer"}))
 LISTED = yaml.safe_dump({"apiVersion": "v1", "kind": "List", "items": [yaml.safe_load(CRD)]})
+SECRET = resource("app", "stringData:\n  a: b # kpt-set: ${a}\n", kind="Secret")
 SETTINGS = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a}\ndata:\n  a: b # old\n"
 
 
@@ -93,6 +94,7 @@ SETTINGS = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a}\ndata:\n  a: b 
         (LISTED, "metadata:", "metadata:\n    labels: {version: a}", False),
         (SETTINGS, "# old", "# kpt-set: ${a}", True),
         (SETTINGS, "# old", "# new", False),
+        (SECRET, " # kpt-set: ${a}", "", True),
     ],
     ids=lambda value: str(value)[-20:],
 )
