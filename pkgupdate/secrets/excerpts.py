@@ -14,7 +14,6 @@ In a template without a Secret, a string in an action is secret only near a cred
 
 from __future__ import annotations
 
-import re
 from bisect import bisect_right
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Iterator
@@ -22,22 +21,17 @@ from itertools import accumulate
 from typing import Final
 
 from pkgupdate.document.template_tags import TAG
-from pkgupdate.secrets.credentials import BOOLEAN, password_name_pattern
+from pkgupdate.secrets.credentials import BOOLEAN
 from pkgupdate.secrets.documents import holds_secret, secret_spans
 from pkgupdate.secrets.lines import Span, looks_secret
 from pkgupdate.secrets.printable import replace_spans
+from pkgupdate.secrets.template_literals import literals_in_action, literals_near_credential_names
 from pkgupdate.util.regex import regex
 
-_LITERAL: Final = regex(
-    r"(\b(?:include|template|define)\s+)?"
-    r"""(?:"((?:[^"\\]|\\.)*+)"|`([^`]*+)`|'([^']*+)'|\b(\d{4,}+)\b)"""
-)
-"""A string or a long number in an action. With the first group, it is the name of a template."""
 _DEFINE: Final = regex(r"\{\{-?\s*define\b")
 _BOOLEAN_VALUE: Final = regex(rf"""[ \t]*+['"]?{BOOLEAN}""")
 _KEY: Final = regex(r"""[ \t]*+(?:- +)*+['"]?[\w./-]++['"]?:(?!\S)""")
 _WORDS: Final = regex(r"\w(?:.*\S)?")
-_COMMENT: Final = regex(r"\{\{-?\s*/\*|\{#")
 
 
 class Excerpts:
@@ -64,7 +58,7 @@ class Excerpts:
         elif has_secret_document(text):
             return None
         elif (spans := secret_spans(text)) is not None:
-            spans += _literals_near_credential_names(text)
+            spans += literals_near_credential_names(text)
         return None if spans is None else cls(text, spans)
 
     def mask(self, excerpt: str, label: Callable[[str], str]) -> str:
@@ -87,29 +81,8 @@ def _spans_in_secret_template(text: str) -> list[Span] | None:
     in_fields = secret_spans(text, is_example=True)
     if in_fields is None:
         return None
-    in_actions = (span for tag in TAG.finditer(text) for span in _literals_in_action(tag))
+    in_actions = (span for tag in TAG.finditer(text) for span in literals_in_action(tag))
     return [*in_fields, *in_actions, *_text_outside_fields(text)]
-
-
-def _literals_near_credential_names(text: str) -> Iterator[Span]:
-    """The name is on the action's line, or ends the line before, as `define "db.password"` does."""
-    near_name = re.compile(rf"(?i){password_name_pattern()}\b(?:[^\w\n]*+\n)?.*+\Z")
-    for tag in TAG.finditer(text):
-        line_break = text.rfind("\n", 0, tag.start())
-        start_of_line_before = text.rfind("\n", 0, max(line_break, 0)) + 1
-        if near_name.search(text, start_of_line_before, tag.end()):
-            yield from _literals_in_action(tag)
-
-
-def _literals_in_action(tag: re.Match[str]) -> Iterator[Span]:
-    """`{{ $key := "s3cret" }}` has a secret, and `{{ include "app.name" . }}` has none."""
-    if _COMMENT.match(tag[0]):
-        yield tag.span()
-        return
-    for literal in _LITERAL.finditer(tag.string, *tag.span()):
-        is_template_name = literal[1] is not None
-        if not is_template_name:
-            yield literal.span(literal.lastindex or 0)
 
 
 def _text_outside_fields(text: str) -> Iterator[Span]:

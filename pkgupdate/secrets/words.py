@@ -8,7 +8,7 @@ from collections.abc import Iterable, Iterator
 from typing import Final
 
 from pkgupdate.document.encoding import decode_lenient
-from pkgupdate.secrets.documents import Mask, secret_spans
+from pkgupdate.secrets.documents import hide_secrets, secret_spans
 from pkgupdate.secrets.lines import unescape_text
 from pkgupdate.util.regex import regex
 from pkgupdate.util.text_cache import once_per_text
@@ -33,7 +33,8 @@ def secret_words(files: Iterable[bytes], secret_files: Iterable[bytes] = ()) -> 
 @once_per_text
 def _masked_words(content: bytes) -> set[str]:
     text = decode_lenient(content)
-    shown = Mask().mask_text(text)
+    # Not `Mask`, which would also hide the error messages that a chart builds with `printf`.
+    shown = hide_secrets(text)
     if shown == text:
         return set()
     values = (text[start:end] for start, end in secret_spans(text) or ())

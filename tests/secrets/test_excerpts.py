@@ -73,6 +73,27 @@ def test_only_the_secret_values_are_masked(template, lines, masked):
 )
 def test_a_default_password_is_masked_outside_a_secret(lines):
     assert shown_collision(HELPER, lines).upstream == lines.replace("pearl", "(hidden 1)")
+    template = HELPER.replace("LINES", lines)
+    shown = Mask().mask_text(template)  # as in a diff, an HTML report and the review page
+    assert shown == template.replace("pearl", "(hidden 1)")
+
+
+def test_masking_a_masked_template_keeps_its_labels():
+    line = 'password: {{ .Values.a | default "(hidden 2)" }}\n'
+    assert Mask().mask_text(line) == line
+
+
+@pytest.mark.parametrize(
+    "line",
+    [
+        'password: {{ required "Set the password" .Values.password }}\n',
+        '{{- fail "Set either a password or a token" }}\n',
+        "a: token " + "word " * 50 + '{{ default "web" .b }}\n',
+    ],
+)
+def test_messages_and_distant_literals_are_shown(line):
+    template = HELPER.replace("LINES", line)
+    assert Mask().mask_text(template) == template
 
 
 def test_a_secret_template_that_is_valid_yaml_is_masked_too():
