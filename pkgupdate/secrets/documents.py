@@ -45,7 +45,6 @@ from pkgupdate.secrets.lines import (
     unescape_text,
 )
 from pkgupdate.secrets.printable import redact, replace_spans
-from pkgupdate.secrets.template_literals import literals_near_credential_names
 from pkgupdate.util.lines import lines_of
 from pkgupdate.util.text_cache import once_per_text
 
@@ -263,6 +262,8 @@ class Mask:
 
     def mask_text(self, text: str) -> str:
         """Return the text with a label for everything secret in it."""
+        from pkgupdate.secrets.template_literals import literals_near_credential_names
+
         shown = _Redactor(self.label).redact_text(text)
         literals = list(literals_near_credential_names(shown))
         return replace_spans(shown, literals, self.label) if literals else shown
