@@ -11,7 +11,7 @@ If it cannot be updated, or is a file without resources, the user gets a warning
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Iterable
+from collections.abc import Iterable, Set
 from pathlib import Path
 from typing import NamedTuple
 
@@ -48,13 +48,14 @@ def update_kept_resources(
     if lock is None or has_lock.count(True) != 1:
         return KeptUpdate({}, {})
     behind, updated = (ours, theirs) if has_lock[0] else (theirs, ours)
-    kept = _kept_resources(reading, other_reading, Sides(base, behind, updated))
-    kept_files = _kept_files_without_resources(reading, Sides(base, behind, updated))
+    branches = Sides(base, behind, updated)
+    kept = _kept_resources(reading, other_reading, branches)
+    kept_files = _kept_files_without_resources(reading, branches)
     if not (kept or kept_files):
         return KeptUpdate({}, {})
 
-    branches = Sides(behind, behind, updated)  # the merge base's version is not needed
-    if not (versions := locked_upstream_trees(branches, [reading, *packages], offline=False)):
+    locked = Sides(behind, behind, updated)  # the merge base's version is not needed
+    if not (versions := locked_upstream_trees(locked, [reading, *packages], offline=False)):
         return KeptUpdate({}, dict.fromkeys([*kept, *kept_files], "a version is unavailable"))
     package = LocalPackage(root).with_files(reading)
     changes = changes_between_versions(package, *versions[1:], OnConflict.LOCAL, policy)
@@ -62,13 +63,14 @@ def update_kept_resources(
     # Only the kept resources are taken, since the others are at the locked version already.
     merged = _single_copies(changed_tree(reading, changes), changed)
     obstacles = {name: "it is not a resource" for name in kept_files if name in changed}
+    with_unknown_secret = _with_unknown_secret(kept.keys() - merged.keys(), *versions[1:])
     replacements: dict[str, dict[int, str | None]] = defaultdict(dict)
     for resource, copy in kept.items():
         if resource in merged:
             replacements[copy.file][copy.number] = merged[resource].text
         elif copy.file in changed:
             obstacles[resource] = "upstream renamed or removed it"
-        elif _has_unknown_secret(resource, *versions[1:]):
+        elif resource in with_unknown_secret:
             obstacles[resource] = "its new secret is unknown"
     return KeptUpdate(replace_documents(reading, replacements), obstacles)
 
@@ -106,15 +108,17 @@ def _kept_resources(reading: Tree, other_reading: Tree, branches: Sides[Tree]) -
     return {resource: copies[resource] for resource in filter(is_pending, deleted)}
 
 
-def _has_unknown_secret(resource: str, old: Tree, new: Tree) -> bool:
+def _with_unknown_secret(resources: Set[str], old: Tree, new: Tree) -> set[str]:
     """A stored base masks secrets, so a value that the update brought was deleted with it."""
     from pkgupdate.sources.masking import PLACEHOLDER
 
-    def placeholders(version: Tree) -> set[str]:
-        copies = copies_by_resource(version, version.entries)[resource]
+    def placeholders(copies: Iterable[Copy]) -> set[str]:
         return {placeholder for copy in copies for placeholder in PLACEHOLDER.findall(copy.text)}
 
-    return bool(placeholders(new) - placeholders(old))
+    if not resources:
+        return set()
+    before, after = (copies_by_resource(version, version.entries) for version in (old, new))
+    return {name for name in resources if placeholders(after[name]) - placeholders(before[name])}
 
 
 def _single_copies(files: Tree, names: Iterable[str]) -> dict[str, Copy]:

@@ -9,6 +9,7 @@ import os
 from collections.abc import Callable, Sequence, Set
 from contextlib import suppress
 from dataclasses import dataclass, field
+from functools import cache
 from pathlib import Path
 
 from pkgupdate.advice import shell_line
@@ -175,13 +176,15 @@ def outdated_resources(
 
 
 def _obstacle_warnings(package: str, update: KeptUpdate) -> list[str]:
+    result = "so it stays at the earlier version if you keep it; then update it by hand"
     return [
-        printable(
-            f"warning: {package or '.'}: the updated branch deleted {name}, and {obstacle}, "
-            "so it stays at the earlier version if you keep it; then update it by hand"
-        )
+        _warning(package, f"the updated branch deleted {name}, and {obstacle}, {result}")
         for name, obstacle in update.obstacles.items()
     ]
+
+
+def _warning(package: str, text: str) -> str:
+    return printable(f"warning: {package or '.'}: {text}")
 
 
 class _Resolver:
@@ -229,7 +232,7 @@ class _Resolver:
             self.done.files |= changed
 
     def _warn(self, package: str, text: str) -> None:
-        self.done.notes.append(printable(f"warning: {package or '.'}: {text}"))
+        self.done.notes.append(_warning(package, text))
 
     def _merge_as_whole(self, package: str, inner: Set[str]) -> None:
         merge = _whole_merge(self._root, self.state, package, inner, self.readings, self.settings)
@@ -262,12 +265,14 @@ class _Resolver:
 
         site, sides = site_among(package, tree.entries), self.state.sides
         base, before_last_picks = own_files(self.base), own_files(self.state.ours)
+        earlier_copies = cache(
+            lambda: copies_by_resource(before_last_picks, before_last_picks.entries)
+        )
         for finding in self._findings(tree, package, inner):
             if finding.code is Code.DUPLICATE_RESOURCE:
                 ours = own_files(self.state.before)
-                copies = copies_by_resource(before_last_picks, before_last_picks.entries)
                 # The last picks' base has an earlier pick's copy, whose values would lose silently.
-                is_from_earlier_pick = len(copies[finding.resource]) > 1
+                is_from_earlier_pick = len(earlier_copies()[finding.resource]) > 1
                 original = own_files(self.state.first_base) if is_from_earlier_pick else base
                 files = merge_duplicate(own_files(tree), finding, original, ours, winner, policy)
             elif finding.code is Code.LOST_FUNCTION and sides:
