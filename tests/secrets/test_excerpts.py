@@ -10,6 +10,7 @@ from pkgupdate.package.tree import MemoryTree
 from pkgupdate.report.report import report_items
 from pkgupdate.secrets.documents import HIDDEN, Mask
 from pkgupdate.secrets.excerpts import Excerpts
+from pkgupdate.secrets.words import secret_words
 
 HELPER = '{{- define "app.pod" }}\nname: {{ .Release.Name }}\nLINES{{- end }}\n'
 SECRET = (
@@ -94,6 +95,11 @@ def test_masking_a_masked_template_keeps_its_labels():
 def test_messages_and_distant_literals_are_shown(line):
     template = HELPER.replace("LINES", line)
     assert Mask().mask_text(template) == template
+
+
+def test_a_charts_own_error_message_is_not_masked_in_the_output_of_helm():
+    line = '{{- fail (printf "choose either %s or password" .Values.a) }}\n'
+    assert secret_words([HELPER.replace("LINES", line).encode()]) == set()
 
 
 def test_a_secret_template_that_is_valid_yaml_is_masked_too():
