@@ -61,6 +61,8 @@ class Subject(StrEnum):
 
 MOVED_OUT: Final = "moved out of the package"
 """The note on a resource or file that only seems to be deleted locally."""
+NO_EFFECT: Final = "no longer takes effect"
+"""Ends the note on a collision that local wins, if something else overrides the value."""
 WHOLES: Final = frozenset({Subject.RESOURCE, Subject.FILE, Subject.PACKAGE})
 
 
@@ -295,6 +297,11 @@ class Decision(NamedTuple):
     def is_beside_merge(self) -> bool:
         """Whether neither side made this change. `upstream` then holds the new value too."""
         return self.rule in (Rule.RENDERED, Rule.CUSTOMIZED)
+
+    @property
+    def is_overridden(self) -> bool:
+        """Whether local wins this collision, but a different field overrides the edit."""
+        return NO_EFFECT in self.note
 
     @property
     def is_whole(self) -> bool:

@@ -295,7 +295,7 @@ def _collision_row(group: Sequence[Item], page: Page, names: Names) -> list[Text
     """Render a collision in one or two lines; return nothing for multi-line values."""
     decision = group[0].decision
     is_visible = has_values(decision) and not differs_only_in_hidden_values(decision)
-    if not is_visible or decision.rule is Rule.PIPELINE_REPLACED:
+    if not is_visible or decision.rule is Rule.PIPELINE_REPLACED or decision.is_overridden:
         return []
     found = compared_values(group[0])
     texts = value_lines(decision, found)

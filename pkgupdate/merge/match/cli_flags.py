@@ -71,6 +71,20 @@ def _flag_key(item: Value) -> str:
     return name and f"--{name.replace('_', '-')}{sign}{entry}"
 
 
+def flag_setting(flag: str) -> tuple[str, str]:
+    """Return the normalized name of a flag, and its value.
+
+    >>> flag_setting("-log_dir=/a=b"), flag_setting("--tls"), flag_setting("--no-tls")
+    (('--log-dir', '/a=b'), ('--tls', 'true'), ('--tls', '--no-tls'))
+    """
+    name, sign, value = flag.partition("=")
+    plain_name = _flag_key(f"{name}=_")
+    if sign:
+        return plain_name, value
+    key = _flag_key(flag) or plain_name
+    return key, "true" if key == plain_name else flag
+
+
 def may_take_value(items: list[Value], index: int) -> bool:
     """Return whether an item is a bare flag followed by a scalar that is not a flag."""
     if not is_flag(item := items[index]) or "=" in item or index + 1 == len(items):

@@ -38,7 +38,10 @@ MAX_VERSIONS = 8
 
 
 class Finding(NamedTuple):
-    """A problem that a check found. `decision` is an existing decision that it explains."""
+    """A problem that a check found. `decision` is an existing decision that it explains.
+
+    caveats: notes for decisions that would mislead without this warning.
+    """
 
     place: Place
     message: str
@@ -47,6 +50,7 @@ class Finding(NamedTuple):
     hint: str = ""
     brief: str = ""
     related: str = ""
+    caveats: tuple[tuple[Decision, str], ...] = ()
 
 
 class ChangedDocuments(NamedTuple):

@@ -8,12 +8,14 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import Any
 
+from pkgupdate.document.merge_comment import is_fetched_copy
 from pkgupdate.kptfile import is_kptfile
 from pkgupdate.merge.decisions import Kind, Rule
 from pkgupdate.package.checks.context import CheckContext, kustomization_index
 from pkgupdate.package.model.manifests import split_manifests
 from pkgupdate.references.fields import field_values, value_at_path
 from pkgupdate.references.index import ReferenceIndex
+from pkgupdate.util.file_names import MANIFEST_SUFFIXES
 from pkgupdate.util.limits import MIN_PARALLEL_CHARACTERS
 
 Precondition = Callable[[CheckContext], bool]
@@ -35,6 +37,18 @@ def writes_word_in_customized_package(*words: str) -> Precondition:
         any(word in new.text for new in ctx.changed_documents.after for word in words)
         and bool(ctx.customized_files)
     )
+
+
+def changes_edited_package(ctx: CheckContext) -> bool:
+    """Require a manifest that may have local edits, and a change to more than images."""
+
+    def may_be_edited(path: str) -> bool:
+        if path not in ctx.results:  # to know, it would have to be read
+            return True
+        return not is_fetched_copy(ctx.local.text(path), ctx.original.text(path))
+
+    manifests = (path for path in ctx.customized_files if path.endswith(MANIFEST_SUFFIXES))
+    return any(map(may_be_edited, manifests)) and bool(ctx.changed_documents.after)
 
 
 def edits_kind(*kinds: str) -> Precondition:

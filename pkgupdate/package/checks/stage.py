@@ -48,7 +48,7 @@ def run_checks(ctx: CheckContext, stats: Stats) -> PackageMerge:
     """Return the merge with the findings of all checks, its decisions sorted by location."""
     leading: list[Decision] = []
     trailing: list[Decision] = []
-    notes = {}
+    notes: dict[int, str] = {}
     warnings = [
         MergeWarning(d.check, d.file, d.resource, d.path, d.note) for d in ctx.decisions if d.check
     ]
@@ -58,6 +58,10 @@ def run_checks(ctx: CheckContext, stats: Stats) -> PackageMerge:
             location = place.file, place.resource, finding.path
             warning = MergeWarning(check, *location, message, finding.hint)
             warnings.append(warning._replace(brief=finding.brief, related=finding.related))
+        for decision, caveat in finding.caveats:
+            earlier = notes.get(id(decision), decision.note)
+            if caveat not in earlier:  # several containers may lose one edit
+                notes[id(decision)] = "; ".join(filter(None, (earlier, caveat)))
         if about:
             notes[id(about)] = "; ".join(filter(None, (about.note, message)))
         elif (note := probe.note) and getattr(ctx.policy.refinements, note.feature):

@@ -34,6 +34,7 @@ from pkgupdate.report.grouping import (
 from pkgupdate.report.markup import (
     escape,
     escape_name,
+    escape_prose,
     fold,
     inline_code,
     table_lines,
@@ -94,7 +95,7 @@ def collision_actions(collisions: Iterable[Item], names: Names, hint: str = "") 
 
 def _risk_key(item: Item) -> tuple[bool, bool, int]:
     """Put lost edits first, and last the edits that stay where upstream has nothing."""
-    is_kept = item.winner == "local"
+    is_kept = item.winner == "local" and not item.decision.is_overridden
     return is_kept, is_kept and isinstance(item.decision.upstream, Missing), urgency_key(item)
 
 
@@ -108,7 +109,7 @@ def _name_folded(collisions: Mapping[str, Item]) -> Iterator[str]:
     """Say where the other collisions are, and who won them."""
     places_by_lead = defaultdict(list)
     for place, item in collisions.items():
-        winner = compared_values(item).winner
+        winner = "" if item.decision.is_overridden else compared_values(item).winner
         places_by_lead[_FOLDED_LEADS.get(winner, "More collisions")].append(place)
     for lead, places in places_by_lead.items():
         omitted = len(places) - _MAX_FOLDED_PLACES
@@ -121,6 +122,8 @@ def _outcome(item: Item) -> str:
     decision = item.decision
     winner, values = compared_values(item)
     is_kept = winner == "local"
+    if decision.is_overridden:
+        return f"yours stays in the file, but **{escape_prose(decision.note)}.**"
     if is_kept and decision.is_whole and decision.rule is Rule.DELETE_EDIT:
         return "**stays because you edited it,** although upstream removes it."
     is_visible = has_values(decision) and not differs_only_in_hidden_values(decision)

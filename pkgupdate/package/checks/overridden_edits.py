@@ -1,0 +1,318 @@
+"""Warn about local edits that the merge keeps, but that no longer take effect.
+
+The team changed, added or removed a setting, and the container got the result:
+
+    the team                          then upstream                          result
+    sets `--port` in `command`        sets it in `args`                      a warning
+    sets the pod's `runAsUser`        sets the container's                   a warning
+    removes a variable from `env`     moves it into a ConfigMap              a warning
+    edits a ConfigMap of `envFrom`    no longer references the ConfigMap     a warning
+    edits any resource                repeats it in a later file             a warning
+    sets `--port` in `command`        sets the same port in `args`           nothing
+    sets `--port` in `args`           changes it there, and wins             only the collision
+
+An edit whose text the update replaces is the merge's to report, as in the last row.
+"""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Iterator, Sequence
+from typing import Any, Final, NamedTuple
+
+from pkgupdate import profiles
+from pkgupdate.document.stream import Part
+from pkgupdate.field_paths import Keyed, Path
+from pkgupdate.merge.decisions import NO_EFFECT, Decision, Kind, Subject
+from pkgupdate.merge.sides import Sides
+from pkgupdate.package.checks.context import CheckContext, Finding, place_of
+from pkgupdate.package.load.normalize import without_fetch_metadata
+from pkgupdate.package.model.applied import AppliedResources
+from pkgupdate.package.model.container_settings import (
+    Assignment,
+    Container,
+    containers_of,
+    data_entries,
+    flag_syntax,
+)
+from pkgupdate.package.model.identity import Identity, document_identity, identity_when_fetched
+from pkgupdate.references.fields import field_values, find_fields
+from pkgupdate.references.index import Manifest
+from pkgupdate.references.mentions import mentions_name
+from pkgupdate.secrets.documents import HIDDEN, hide_secrets, secret_locations
+from pkgupdate.secrets.printable import redact
+
+_MAX_VALUE: Final = 80
+"""The longest value that a warning shows in full."""
+
+
+class _Versions:
+    """The original, upstream, local and merged resources."""
+
+    def __init__(self, ctx: CheckContext) -> None:
+        self.sides = Sides(ctx.original, ctx.upstream, ctx.local).map(AppliedResources)
+        self.result = AppliedResources(ctx.result)
+        self._merges = {
+            (local.path, local.identity): merged
+            for merged in ctx.merged
+            if (local := merged.unit.local)
+        }
+
+    def counterpart(self, local: Manifest, version: AppliedResources) -> Manifest | None:
+        """Return another version of a local resource, which either side may have renamed."""
+        identity = Identity(*local.key)
+        identities, files = [identity, identity_when_fetched(local.part, identity)], {local.file}
+        if merged := self._merges.get((local.file, identity)):
+            identities += [side.identity for side in merged.unit if side]
+            identities.append(document_identity(Part(merged.text or "", merged.path, 1)))
+            files |= {merged.path, *(side.path for side in merged.unit if side)}
+        return version.counterpart(list(filter(None, identities)), files)
+
+
+class _History(NamedTuple):
+    """The assignments of one setting in a container, before and after the update."""
+
+    original: Sequence[Assignment]
+    local: Sequence[Assignment]
+    result: Sequence[Assignment]
+
+
+def _winner(assignments: Sequence[Assignment]) -> Assignment | None:
+    return next((a for a in reversed(assignments) if a.value is not None), None)
+
+
+def _value(assignment: Assignment | None) -> Any:
+    return assignment.value if assignment else None
+
+
+def overridden_settings(ctx: CheckContext) -> Iterator[Finding]:
+    """Report edited flags, variables and security fields that a container no longer gets."""
+    versions = _Versions(ctx)
+    for workload in _affected_workloads(ctx, versions.sides.local):
+        original, upstream, result = (
+            containers_of(versions.counterpart(workload, version), version)
+            for version in (versions.sides.original, versions.sides.upstream, versions.result)
+        )
+        for key, local in containers_of(workload, versions.sides.local).items():
+            if key in original and key in result:
+                sides = Sides(original[key], upstream.get(key, result[key]), local)
+                yield from _lost_edits(ctx, sides, result[key])
+
+
+def _affected_workloads(ctx: CheckContext, local: AppliedResources) -> list[Manifest]:
+    """Return the local workloads that change, or that may read a key which is new."""
+    restructured = ctx.restructured_resources
+    changed = [old for old, _ in restructured if old] + list(ctx.changed_resources.removed)
+    for old, new in restructured:
+        is_config = new.kind in ("ConfigMap", "Secret")
+        if is_config and data_entries(new).keys() - (data_entries(old) if old else ()):
+            changed += local.mentioning(new.name)
+    workloads = {(m.file, m.key): m for m in changed if "containers" in m.text}
+    return [m for m in workloads.values() if local.includes(m) and not ctx.is_ignored(m.file)]
+
+
+def _lost_edits(ctx: CheckContext, sides: Sides[Container], result: Container) -> Iterator[Finding]:
+    syntax = flag_syntax(sides)
+    before, after = sides.local.assignments(syntax), result.assignments(syntax)
+    changed = [
+        setting
+        for setting in before | after
+        if _value(_winner(before.get(setting, ()))) != _value(_winner(after.get(setting, ())))
+    ]
+    unedited = sides.original.assignments(syntax) if changed else {}
+    for setting in changed:
+        history = _History(*(side.get(setting, ()) for side in (unedited, before, after)))
+        original, local, now = map(_winner, history)
+        edit = local or original
+        if not edit or _value(local) == _value(original) or _is_restored(history):
+            continue
+        if local:
+            is_lost = _is_overridden(local, history) or _is_unread(local, now, sides, result)
+        else:
+            is_lost = not _comes_from_elsewhere(edit, sides.local)
+        if is_lost:
+            finding = _describe_loss(result.data["name"], local, now, edit)
+            yield _with_collisions(finding, ctx, edit, (sides.local, result))
+
+
+def _is_restored(history: _History) -> bool:
+    """Return whether the merge undid a local removal, which a collision or a rule then shows."""
+    original, _, now = map(_winner, history)
+    if not original or not now or original.place != now.place:
+        return False
+    return all(assignment.place != now.place for assignment in history.local)
+
+
+def _is_overridden(local: Assignment, history: _History) -> bool:
+    return any((a.origin, a.value) == (local.origin, local.value) for a in history.result)
+
+
+def _is_unread(
+    local: Assignment, now: Assignment | None, sides: Sides[Container], result: Container
+) -> bool:
+    """Return whether the edit is still in its ConfigMap or Secret, which upstream disconnected."""
+    if not local.is_imported or not sides.original.references(local.holder):
+        return False
+    holder = result.resources.find(local.holder.kind, local.holder.name, result.workload)
+    if not holder or (local.path, local.value) not in data_entries(holder).values():
+        return False
+    # Without the variable, the program may get the value from a volume or from the API.
+    return bool(now) or not _is_referenced(holder, result)
+
+
+def _is_referenced(resource: Manifest, container: Container) -> bool:
+    values = field_values(container.data, "command.*", "args.*", "env.*.value")
+    if any(mentions_name(str(value), resource.name) for value in values):
+        return True
+    # `find_references` would leave out the optional ones.
+    rows = [r for r in profiles.rows("references", "reference") if r.get("to") == resource.kind]
+    return any(
+        resource.name in field_values(reference, row.get("name", ""))
+        for owner in container.resources.mentioning(resource.name)
+        for row in rows
+        for _, reference in owner.values_matching_rule(row)
+    )
+
+
+def _comes_from_elsewhere(original: Assignment, local: Container) -> bool:
+    """Return whether the team provides the ConfigMap or Secret itself, with unknown keys."""
+    holder = original.holder
+    if not original.is_imported or not local.references(holder):
+        return False
+    return local.resources.find(holder.kind, holder.name, local.workload) is None
+
+
+def _describe_loss(
+    container: str, local: Assignment | None, now: Assignment | None, edit: Assignment
+) -> Finding:
+    """edit: the local assignment, or the original one that the team removed."""
+    is_secret = any(a.holder.kind == "Secret" for a in (edit, now) if a)
+    if now is None:
+        message = (
+            f"container `{container}` no longer gets your {_show(edit, is_secret)}: "
+            f"nothing references this {edit.holder.kind} now"
+        )
+        hint = "If the new version still has this setting, repeat your edit in `env`."
+        return Finding(place_of(edit.holder), message, edit.path, hint=hint)
+    message = f"container `{container}` now gets {_show(now, is_secret)} from {_where(now)}"
+    if local:
+        message += f", instead of your {_show(local, is_secret)} in {_where(local)}"
+        hint = f"Repeat your edit in {_where(now)}."
+    else:
+        message += f", although you removed it from {_where(edit)}"
+        hint = f"Remove it from {_where(now)} too."
+    return Finding(place_of(now.holder), message, now.path, hint=hint)
+
+
+def _where(assignment: Assignment) -> str:
+    if assignment.is_imported:
+        return f"{assignment.holder.kind} `{assignment.holder.name}`"
+    return str(assignment.origin["called"])
+
+
+def _show(assignment: Assignment, is_secret: bool) -> str:
+    """Write a setting with its value, unless that is secret."""
+    if assignment.flag:
+        return f"`{_one_line(assignment.flag)}`"
+    name = assignment.setting.name
+    # Either the variable's name or the key that it reads may show that it is a password.
+    value = hide_secrets(hide_secrets(assignment.value, (name,)), assignment.path[-1:])
+    sign = "=" if assignment.setting.sort == "variable" else ": "
+    return f"`{name}{sign}{HIDDEN if is_secret else _one_line(value)}`"
+
+
+def _one_line(value: Any) -> str:
+    is_plain = isinstance(value, str) and "\n" not in value
+    text = redact(value if is_plain else json.dumps(value, ensure_ascii=False, default=str))
+    return text if len(text) <= _MAX_VALUE else f"{text[:_MAX_VALUE]}…"
+
+
+def _with_collisions(
+    finding: Finding, ctx: CheckContext, edit: Assignment, containers: Sequence[Container]
+) -> Finding:
+    """Correct each collision that says that the edit wins."""
+    owners = [edit.holder] if edit.is_imported else [c.workload for c in containers]
+    name = edit.flag.replace(" ", "=").partition("=")[0] or edit.setting.name
+    note = f"your edit of `{_one_line(name)}` {NO_EFFECT}"
+    won = (d for d in _local_wins(ctx, owners, edit.path) if _may_concern(d, edit, name))
+    return finding._replace(caveats=tuple((decision, note) for decision in won))
+
+
+def _local_wins(ctx: CheckContext, owners: Sequence[Manifest], path: Path) -> Iterator[Decision]:
+    """Yield the collisions at, above or below a path that upstream did not win."""
+    for decision in ctx.decisions:
+        if decision.kind is not Kind.COLLISION or decision.result == decision.upstream:
+            continue
+        is_in_owner = any(
+            decision.resource == owner.id and owner.file in (decision.file, decision.new_path)
+            for owner in owners
+        )
+        overlaps = all(ours == theirs for ours, theirs in zip(path, decision.path, strict=False))
+        if is_in_owner and overlaps and decision.subject in (Subject.VALUE, Subject.RESOURCE):
+            yield decision
+
+
+def _may_concern(collision: Decision, edit: Assignment, name: str) -> bool:
+    """Return false for a collision on a different flag of the same list."""
+    if not edit.flag or len(collision.path) <= len(edit.path):
+        return True
+    words = (str(collision.local), str(collision.original))
+    return any(mentions_name(word, name) or word == edit.value for word in words)
+
+
+def overriding_copies(ctx: CheckContext) -> Iterator[Finding]:
+    """Report edits of a resource that `kubectl apply` now overwrites with a later copy."""
+    versions = _Versions(ctx)
+    edited = AppliedResources(ctx.local.for_files(ctx.customized_files))
+    arrivals = [
+        new
+        for old, new in ctx.changed_resources.added_and_edited
+        if not old or old.file != new.file
+    ]
+    for arrival in {(m.file, m.key): m for m in arrivals}.values():
+        if not edited.copies(arrival):  # spares reading the rest of the package
+            continue
+        before, after = versions.sides.local.copies(arrival), versions.result.copies(arrival)
+        if not before or len(after) < 2 or after[-1].file != arrival.file:
+            continue
+        local, last = before[-1], after[-1]
+        if last.file == local.file and len(after) == len(before):
+            continue
+        original = versions.counterpart(local, versions.sides.original)
+        kept = next((copy for copy in after if copy.file == local.file), after[-2])
+        if original:
+            yield from _overwritten_fields(ctx, original, local, kept, last)
+
+
+def _overwritten_fields(
+    ctx: CheckContext, original: Manifest, local: Manifest, kept: Manifest, last: Manifest
+) -> Iterator[Finding]:
+    """kept: the local copy after the merge. last: the copy that wins."""
+    unedited, before, merged, now = map(_leaves, (original, local, kept, last))
+    secrets = secret_locations(m.data for m in (original, local, last))
+    for path in unedited | before:
+        is_edited = unedited.get(path) != before.get(path)
+        if not is_edited or now.get(path) in (before.get(path), merged.get(path)):
+            continue
+        effect = "leaves this field out"
+        if path in now:
+            effect = f"sets this to `{_one_line(hide_secrets(now[path], path, secrets))}`"
+        message = f"`kubectl apply` reads this copy after your edit in {kept.file}, and it {effect}"
+        hint = "Repeat your edit in the later copy, or delete one of the two."
+        note = f"your edit {NO_EFFECT}"
+        caveats = tuple((won, note) for won in _local_wins(ctx, (local, kept), path))
+        yield Finding(place_of(last), message, path, hint=hint, caveats=caveats)
+
+
+def _leaves(resource: Manifest) -> dict[Path, Any]:
+    """Return the scalars of a resource, and as one value each list whose items have no names."""
+    leaves: dict[Path, Any] = {}
+    data = without_fetch_metadata(resource.data)
+    for path, value in find_fields(data, "**.*"):
+        if any(path[:length] in leaves for length in range(len(path))):
+            continue
+        items = find_fields(value, "*") if isinstance(value, list) else ()
+        has_named_items = all(isinstance(at[-1], Keyed) for at, _ in items)
+        if not isinstance(value, dict | list) or not has_named_items:
+            leaves[path] = value
+    return leaves
