@@ -17,6 +17,7 @@ An edit whose text the update replaces is the merge's to report, as in the last 
 from __future__ import annotations
 
 import json
+import posixpath
 from collections.abc import Iterator, Sequence
 from typing import Any, Final, NamedTuple
 
@@ -194,7 +195,9 @@ def _describe_loss(
         )
         hint = "If the new version still has this setting, repeat your edit in `env`."
         return Finding(place_of(edit.holder), message, edit.path, hint=hint)
-    message = f"container `{container}` now gets {_show(now, is_secret)} from {_where(now)}"
+    # In a workload, the field path names the container.
+    who = f"container `{container}`" if now.is_imported else "the container"
+    message = f"{who} now gets {_show(now, is_secret)} from {_where(now)}"
     if local:
         message += f", instead of your {_show(local, is_secret)} in {_where(local)}"
         hint = f"Repeat your edit in {_where(now)}."
@@ -264,20 +267,18 @@ def overriding_copies(ctx: CheckContext) -> Iterator[Finding]:
     """Report edits of a resource that `kubectl apply` now overwrites with a later copy."""
     versions = _Versions(ctx)
     edited = AppliedResources(ctx.local.for_files(ctx.customized_files))
-    arrivals = [
-        new
+    arrivals = {
+        (posixpath.dirname(new.file), new.cluster_key): new
         for old, new in ctx.changed_resources.added_and_edited
         if not old or old.file != new.file
-    ]
-    for arrival in {(m.file, m.key): m for m in arrivals}.values():
-        if not edited.copies(arrival):  # spares reading the rest of the package
-            continue
+    }
+    for arrival in filter(edited.copies, arrivals.values()):
         before, after = versions.sides.local.copies(arrival), versions.result.copies(arrival)
-        if not before or len(after) < 2 or after[-1].file != arrival.file:
+        if not before or len(after) < 2:
             continue
         local, last = before[-1], after[-1]
         if last.file == local.file and len(after) == len(before):
-            continue
+            continue  # the same copy still wins
         original = versions.counterpart(local, versions.sides.original)
         kept = next((copy for copy in after if copy.file == local.file), after[-2])
         if original:

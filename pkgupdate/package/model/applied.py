@@ -21,7 +21,9 @@ class AppliedResources:
     def __init__(self, index: ReferenceIndex) -> None:
         self.index = index
         self._patch_files = cache(lambda: patch_files(index.paths, index.text))
+        self._manifest_files = [path for path in index.paths if path.endswith(MANIFEST_SUFFIXES)]
         self._mentioning = cache(self._index_of_files_with)
+        self._resources_in = cache(self._read_folder)
 
     def includes(self, manifest: Manifest) -> bool:
         """Return whether a document is a whole resource."""
@@ -32,15 +34,16 @@ class AppliedResources:
         return [m for m in self._mentioning(name).manifests if name in m.text and self.includes(m)]
 
     def _index_of_files_with(self, name: str) -> ReferenceIndex:
-        paths = (path for path in self.index.paths if path.endswith(MANIFEST_SUFFIXES))
-        return self.index.for_files(path for path in paths if name in self.index.text(path))
+        return self.index.for_files(p for p in self._manifest_files if name in self.index.text(p))
 
     def find(self, kind: str, name: str, user: Manifest) -> Manifest | None:
         """Return the resource that `user` references; None if it is missing or ambiguous."""
         namesakes = self._mentioning(name).find_by_name(kind, name, user.namespace)
         namesakes = list(filter(self.includes, namesakes))
-        neighbours = [m for m in namesakes if _folder(m) == _folder(user)]
-        return self._only_or_last(neighbours or namesakes)
+        # Upstreams often offer several complete variants in one folder, of which a team applies one.
+        in_file = [m for m in namesakes if m.file == user.file]
+        in_folder = [m for m in namesakes if _folder(m) == _folder(user)]
+        return self._only_or_last(in_file or in_folder or namesakes)
 
     def counterpart(self, like: Sequence[Identity], files: Collection[str]) -> Manifest | None:
         """Return this version of a resource, which is probably in one of `files`.
@@ -58,20 +61,24 @@ class AppliedResources:
     def _only_or_last(self, namesakes: Sequence[Manifest]) -> Manifest | None:
         if len(namesakes) == 1:
             return namesakes[0]
-        are_copies = namesakes and set(namesakes) <= set(self.copies(namesakes[0]))
+        are_copies = namesakes and {*namesakes} <= {*self.copies(namesakes[0])}
         return namesakes[-1] if are_copies else None
 
     def copies(self, resource: Manifest) -> list[Manifest]:
         """Return the copies that `kubectl apply` reads from a resource's folder, in its order."""
-        folder = _folder(resource)
         if not self._is_applied_as_written(resource.file):
             return []
-        return [
-            other
-            for other in self._mentioning(resource.name).find_by_name(resource.kind, resource.name)
-            if other.cluster_key == resource.cluster_key and _folder(other) == folder
-            if is_deployed(other)
-        ]
+        return self._resources_in(_folder(resource)).get(resource.cluster_key, [])
+
+    def _read_folder(self, folder: str) -> dict[tuple[str, ...], list[Manifest]]:
+        files = (path for path in self._manifest_files if posixpath.dirname(path) == folder)
+        manifests = self.index.for_files(files).manifests
+        if any(m.group in profiles.names("deployment", "loader_group") for m in manifests):
+            return {}
+        by_identity: dict[tuple[str, ...], list[Manifest]] = {}
+        for manifest in filter(is_deployed, manifests):
+            by_identity.setdefault(manifest.cluster_key, []).append(manifest)
+        return by_identity
 
     def _is_applied_as_written(self, file: str) -> bool:
         builder_files = profiles.names("precedence", "builder_file")

@@ -56,6 +56,10 @@ def from_key(key):
     return [{"name": "A", "valueFrom": {"configMapKeyRef": reference}}]
 
 
+def variant(file, files):
+    return {file: "---\n".join(files.values())}
+
+
 def found(original, upstream, local, policy=None):
     warnings = merge(original, upstream, local, policy).warnings
     return [warning for warning in warnings if warning.check == "stale-override"]
@@ -65,6 +69,9 @@ READER = web(envFrom=reads("settings"))
 SECRET_READER = web(envFrom=[{"secretRef": {"name": "keys"}}])
 VOLUME = {"volumes": [{"name": "files", "configMap": {"name": "settings", "optional": True}}]}
 KUSTOMIZATION = {"kustomization.yaml": "resources: [settings.yaml]\n"}
+SUITE = {
+    "suite.yaml": "apiVersion: test.gatekeeper.sh/v1alpha1\nkind: Suite\nmetadata: {name: s}\n"
+}
 LOCAL_CONFIG = "  annotations: {config.kubernetes.io/local-config: 'true'}\ndata:"
 
 # The original, upstream and local versions, the message, and the place that the hint names.
@@ -73,7 +80,7 @@ LOST = {
         web(command=["/app", "--port=1"]),
         web(args=["--port=1"]),
         web(command=["/app", "--port=2"]),
-        "container `app` now gets `--port=1` from `args`, instead of your `--port=2` in `command`",
+        "the container now gets `--port=1` from `args`, instead of your `--port=2` in `command`",
         "`args`",
     ),
     "a flag in a different spelling": (
@@ -161,9 +168,16 @@ LOST = {
         "reads this copy after your edit in settings.yaml, and it sets this to `1`",
         "the later copy",
     ),
+    "the folder has a second variant": (
+        variant("a.yaml", READER | config(A="1")) | variant("b.yaml", config(A="1")),
+        variant("a.yaml", web(env=env(A="1")) | config(A="1")) | variant("b.yaml", config(A="1")),
+        variant("a.yaml", READER | config(A="2")) | variant("b.yaml", config(A="1")),
+        "instead of your `A=2`",
+        "`env`",
+    ),
     "the same file repeats the resource": (
         config(A="1"),
-        {"settings.yaml": "---\n".join([*config(A="1").values(), *config(A="1", B="1").values()])},
+        variant("settings.yaml", config(A="1") | config(file="copy", A="1", B="1")),
         config(A="1", C="2"),
         "it leaves this field out",
         "the later copy",
@@ -253,6 +267,16 @@ QUIET = {
         config(A="1") | KUSTOMIZATION,
         config(A="1") | KUSTOMIZATION | config(file="x.yaml", A="1"),
         config(A="2") | KUSTOMIZATION,
+    ),
+    "a tool loads the files one by one": (
+        config(A="1") | SUITE,
+        config(A="1") | SUITE | config(file="x.yaml", A="1"),
+        config(A="2") | SUITE,
+    ),
+    "the files are examples": (
+        config(file="examples/a.yaml", A="1"),
+        config(file="examples/a.yaml", A="1") | config(file="examples/b.yaml", A="1"),
+        config(file="examples/a.yaml", A="2"),
     ),
     "the copy is local config": (
         config(A="1"),
