@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections import defaultdict
+from collections import Counter, defaultdict
 from collections.abc import Callable, Iterable, Mapping, Sequence, Set
 from dataclasses import dataclass, field
 from functools import cache, cached_property
@@ -21,6 +21,7 @@ from pkgupdate.package.model.file_types import is_kustomization
 from pkgupdate.package.model.manifests import split_manifests
 from pkgupdate.package.model.resource_changes import ResourceChanges, resource_changes
 from pkgupdate.profiles import Row
+from pkgupdate.references.fields import find_fields
 from pkgupdate.references.index import Manifest, ReferenceIndex
 
 if TYPE_CHECKING:
@@ -163,6 +164,27 @@ class CheckContext:
             (old, new)
             for old, new in self.changed_resources.added_and_edited
             if not old or not _have_same_structure(old, new)
+        ]
+
+    @cached_property
+    def arriving_resources(self) -> Sequence[Manifest]:
+        """The resources that the update adds to a file, also by moving or repeating them."""
+        sides = [side.for_files(self.changed_files).manifests for side in (self.local, self.result)]
+        before, after = (Counter((m.file, m.key) for m in side if m.name) for side in sides)
+        arrivals = after - before
+        return [manifest for manifest in sides[1] if (manifest.file, manifest.key) in arrivals]
+
+    @cached_property
+    def configs_with_new_keys(self) -> Sequence[Manifest]:
+        """The ConfigMaps and Secrets that the update adds, or adds a key to."""
+
+        def keys(manifest: Manifest | None) -> set[Path]:
+            return {path for path, _ in find_fields(manifest.data, "*.*")} if manifest else set()
+
+        return [
+            new
+            for old, new in self.restructured_resources
+            if new.kind in ("ConfigMap", "Secret") and keys(new) - keys(old)
         ]
 
     @cached_property

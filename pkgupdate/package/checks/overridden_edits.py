@@ -24,7 +24,7 @@ from typing import Any, Final, NamedTuple
 from pkgupdate import profiles
 from pkgupdate.document.stream import Part
 from pkgupdate.field_paths import Keyed, Path
-from pkgupdate.merge.decisions import NO_EFFECT, Decision, Kind, Subject
+from pkgupdate.merge.decisions import NO_EFFECT, Decision, Kind, Subject, list_item_resource
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.checks.context import CheckContext, Finding, place_of
 from pkgupdate.package.load.normalize import without_fetch_metadata
@@ -102,12 +102,10 @@ def overridden_settings(ctx: CheckContext) -> Iterator[Finding]:
 
 def _affected_workloads(ctx: CheckContext, local: AppliedResources) -> list[Manifest]:
     """Return the local workloads that change, or that may read a key which is new."""
-    restructured = ctx.restructured_resources
-    changed = [old for old, _ in restructured if old] + list(ctx.changed_resources.removed)
-    for old, new in restructured:
-        is_config = new.kind in ("ConfigMap", "Secret")
-        if is_config and data_entries(new).keys() - (data_entries(old) if old else ()):
-            changed += local.mentioning(new.name)
+    changed = [old for old, _ in ctx.restructured_resources if old]
+    changed += ctx.changed_resources.removed  # upstream may have renamed them
+    for config in ctx.configs_with_new_keys:
+        changed += local.mentioning(config.name)
     workloads = {(m.file, m.key): m for m in changed if "containers" in m.text}
     return [m for m in workloads.values() if local.includes(m) and not ctx.is_ignored(m.file)]
 
@@ -246,18 +244,20 @@ def _local_wins(ctx: CheckContext, owners: Sequence[Manifest], path: Path) -> It
     for decision in ctx.decisions:
         if decision.kind is not Kind.COLLISION or decision.result == decision.upstream:
             continue
+        item = list_item_resource(decision.path)
+        resource, field = (item, decision.path[2:]) if item else (decision.resource, decision.path)
         is_in_owner = any(
-            decision.resource == owner.id and owner.file in (decision.file, decision.new_path)
+            resource == owner.id and owner.file in (decision.file, decision.new_path)
             for owner in owners
         )
-        overlaps = all(ours == theirs for ours, theirs in zip(path, decision.path, strict=False))
+        overlaps = all(ours == theirs for ours, theirs in zip(path, field, strict=False))
         if is_in_owner and overlaps and decision.subject in (Subject.VALUE, Subject.RESOURCE):
             yield decision
 
 
 def _may_concern(collision: Decision, edit: Assignment, name: str) -> bool:
     """Return false for a collision on a different flag of the same list."""
-    if not edit.flag or len(collision.path) <= len(edit.path):
+    if not edit.flag or edit.path[-1] not in collision.path[:-1]:
         return True
     words = (str(collision.local), str(collision.original))
     return any(mentions_name(word, name) or word == edit.value for word in words)
@@ -267,11 +267,7 @@ def overriding_copies(ctx: CheckContext) -> Iterator[Finding]:
     """Report edits of a resource that `kubectl apply` now overwrites with a later copy."""
     versions = _Versions(ctx)
     edited = AppliedResources(ctx.local.for_files(ctx.customized_files))
-    arrivals = {
-        (posixpath.dirname(new.file), new.cluster_key): new
-        for old, new in ctx.changed_resources.added_and_edited
-        if not old or old.file != new.file
-    }
+    arrivals = {(posixpath.dirname(m.file), m.cluster_key): m for m in ctx.arriving_resources}
     for arrival in filter(edited.copies, arrivals.values()):
         before, after = versions.sides.local.copies(arrival), versions.result.copies(arrival)
         if not before or len(after) < 2:

@@ -5,7 +5,7 @@ A test may ask whether a word occurs in a text, but not where: that depends on t
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from typing import Any
 
 from pkgupdate.document.merge_comment import is_fetched_copy
@@ -39,16 +39,28 @@ def writes_word_in_customized_package(*words: str) -> Precondition:
     )
 
 
-def changes_edited_package(ctx: CheckContext) -> bool:
-    """Require a manifest that may have local edits, and a change to more than images."""
+def may_override_settings(ctx: CheckContext) -> bool:
+    """Require a changed workload or a new key, and local edits in what a container may read."""
+    workloads = [old for old in ctx.changed_documents.before if "containers" in old.text]
+    reads_other_files = any(word in old.text for old in workloads for word in ("envFrom", "KeyRef"))
+    if reads_other_files or ctx.configs_with_new_keys:
+        return _may_have_edits(ctx, ctx.customized_files)
+    return _may_have_edits(ctx, (old.file for old in workloads))
 
-    def may_be_edited(path: str) -> bool:
-        if path not in ctx.results:  # to know, it would have to be read
-            return True
-        return not is_fetched_copy(ctx.local.text(path), ctx.original.text(path))
 
-    manifests = (path for path in ctx.customized_files if path.endswith(MANIFEST_SUFFIXES))
-    return any(map(may_be_edited, manifests)) and bool(ctx.changed_documents.after)
+def may_override_resources(ctx: CheckContext) -> bool:
+    """Require a resource that is new in its file, and local edits."""
+    return bool(ctx.arriving_resources) and _may_have_edits(ctx, ctx.customized_files)
+
+
+def _may_have_edits(ctx: CheckContext, paths: Iterable[str]) -> bool:
+    """Files that the update leaves alone are not read, so their merge comments count as edits."""
+    return any(
+        path not in ctx.results
+        or not is_fetched_copy(ctx.local.text(path), ctx.original.text(path))
+        for path in paths
+        if path.endswith(MANIFEST_SUFFIXES)
+    )
 
 
 def edits_kind(*kinds: str) -> Precondition:

@@ -115,8 +115,8 @@ CHECKS: Final[Mapping[str, Sequence[Probe]]] = {
         Probe("helm_values.unused_values", when.touches_values),
         Probe("patches.dangling_replica_overrides", when.removes_resources),
         Probe("function_targets.unmatched_functions", when.has_own_pipeline),
-        Probe("overridden_edits.overridden_settings", when.changes_edited_package),
-        Probe("overridden_edits.overriding_copies", when.changes_edited_package),
+        Probe("overridden_edits.overridden_settings", when.may_override_settings),
+        Probe("overridden_edits.overriding_copies", when.may_override_resources),
     ],
     "delete-hook": [],  # these four come from rendering a source
     "generated-value": [],

@@ -40,7 +40,7 @@ class AppliedResources:
         """Return the resource that `user` references; None if it is missing or ambiguous."""
         namesakes = self._mentioning(name).find_by_name(kind, name, user.namespace)
         namesakes = list(filter(self.includes, namesakes))
-        # Upstreams often offer several complete variants in one folder, of which a team applies one.
+        # A folder often has several complete variants, of which a team applies one.
         in_file = [m for m in namesakes if m.file == user.file]
         in_folder = [m for m in namesakes if _folder(m) == _folder(user)]
         return self._only_or_last(in_file or in_folder or namesakes)

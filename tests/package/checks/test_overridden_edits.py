@@ -168,6 +168,13 @@ LOST = {
         "reads this copy after your edit in settings.yaml, and it sets this to `1`",
         "the later copy",
     ),
+    "the edited copy moves before the other": (
+        config(file="m.yaml", A="1") | config(file="z.yaml", A="1", B="1"),
+        config(file="m.yaml", A="1") | config(file="a.yaml", A="1", B="1"),
+        config(file="m.yaml", A="1") | config(file="z.yaml", A="2", B="1"),
+        "after your edit in a.yaml",
+        "the later copy",
+    ),
     "the folder has a second variant": (
         variant("a.yaml", READER | config(A="1")) | variant("b.yaml", config(A="1")),
         variant("a.yaml", web(env=env(A="1")) | config(A="1")) | variant("b.yaml", config(A="1")),
@@ -380,6 +387,15 @@ def test_the_collision_says_that_the_winning_edit_has_no_effect(render, other_co
         assert "Yours also stays" not in unfolded
     else:
         assert "your edit of `--port` no longer takes effect" in unfolded
+
+
+def test_a_collision_in_a_list_item_gets_the_note():
+    def as_list(files):
+        items = [yaml.safe_load(text) for text in files.values()]
+        return {"all.yaml": yaml.safe_dump({"apiVersion": "v1", "kind": "List", "items": items})}
+
+    [collision] = collisions(merge(*map(as_list, LOST["a flag moves to args"][:3])))
+    assert collision.is_overridden
 
 
 def test_a_collision_on_a_different_flag_gets_no_note():
