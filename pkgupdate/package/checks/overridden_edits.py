@@ -18,7 +18,7 @@ from __future__ import annotations
 
 import json
 import posixpath
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from typing import Any, Final, NamedTuple
 
 from pkgupdate import profiles
@@ -125,13 +125,17 @@ def _lost_edits(ctx: CheckContext, sides: Sides[Container], result: Container) -
         edit = local or original
         if not edit or _value(local) == _value(original) or _is_restored(history):
             continue
+        owners = [edit.holder] if edit.is_imported else [sides.local.workload, result.workload]
+        collisions = [d for d in _collisions_at(ctx, owners, edit.path) if _may_concern(d, edit)]
         if local:
             is_lost = _is_overridden(local, history) or _is_unread(local, now, sides, result)
         else:
-            is_lost = not _comes_from_elsewhere(edit, sides.local)
+            is_reported = any(map(_upstream_wins, collisions))
+            is_lost = not is_reported and not _comes_from_elsewhere(edit, sides.local)
         if is_lost:
             finding = _describe_loss(result.data["name"], local, now, edit)
-            yield _with_collisions(finding, ctx, edit, (sides.local, result))
+            caveats = _caveats(collisions, f"your edit of `{_one_line(_label(edit))}`")
+            yield finding._replace(caveats=caveats)
 
 
 def _is_restored(history: _History) -> bool:
@@ -228,21 +232,24 @@ def _one_line(value: Any) -> str:
     return text if len(text) <= _MAX_VALUE else f"{text[:_MAX_VALUE]}…"
 
 
-def _with_collisions(
-    finding: Finding, ctx: CheckContext, edit: Assignment, containers: Sequence[Container]
-) -> Finding:
+def _label(assignment: Assignment) -> str:
+    """Return a setting's name as it is written."""
+    return assignment.flag.replace(" ", "=").partition("=")[0] or assignment.setting.name
+
+
+def _caveats(collisions: Iterable[Decision], edit: str) -> tuple[tuple[Decision, str], ...]:
     """Correct each collision that says that the edit wins."""
-    owners = [edit.holder] if edit.is_imported else [c.workload for c in containers]
-    name = edit.flag.replace(" ", "=").partition("=")[0] or edit.setting.name
-    note = f"your edit of `{_one_line(name)}` {NO_EFFECT}"
-    won = (d for d in _local_wins(ctx, owners, edit.path) if _may_concern(d, edit, name))
-    return finding._replace(caveats=tuple((decision, note) for decision in won))
+    return tuple((d, f"{edit} {NO_EFFECT}") for d in collisions if not _upstream_wins(d))
 
 
-def _local_wins(ctx: CheckContext, owners: Sequence[Manifest], path: Path) -> Iterator[Decision]:
-    """Yield the collisions at, above or below a path that upstream did not win."""
+def _upstream_wins(collision: Decision) -> bool:
+    return collision.result == collision.upstream
+
+
+def _collisions_at(ctx: CheckContext, owners: Sequence[Manifest], path: Path) -> Iterator[Decision]:
+    """Yield the collisions at, above or below a path."""
     for decision in ctx.decisions:
-        if decision.kind is not Kind.COLLISION or decision.result == decision.upstream:
+        if decision.kind is not Kind.COLLISION:
             continue
         item = list_item_resource(decision.path)
         resource, field = (item, decision.path[2:]) if item else (decision.resource, decision.path)
@@ -255,12 +262,12 @@ def _local_wins(ctx: CheckContext, owners: Sequence[Manifest], path: Path) -> It
             yield decision
 
 
-def _may_concern(collision: Decision, edit: Assignment, name: str) -> bool:
+def _may_concern(collision: Decision, edit: Assignment) -> bool:
     """Return false for a collision on a different flag of the same list."""
     if not edit.flag or edit.path[-1] not in collision.path[:-1]:
         return True
     words = (str(collision.local), str(collision.original))
-    return any(mentions_name(word, name) or word == edit.value for word in words)
+    return any(mentions_name(word, _label(edit)) or word == edit.value for word in words)
 
 
 def overriding_copies(ctx: CheckContext) -> Iterator[Finding]:
@@ -273,8 +280,6 @@ def overriding_copies(ctx: CheckContext) -> Iterator[Finding]:
         if not before or len(after) < 2:
             continue
         local, last = before[-1], after[-1]
-        if last.file == local.file and len(after) == len(before):
-            continue  # the same copy still wins
         original = versions.counterpart(local, versions.sides.original)
         kept = next((copy for copy in after if copy.file == local.file), after[-2])
         if original:
@@ -296,8 +301,7 @@ def _overwritten_fields(
             effect = f"sets this to `{_one_line(hide_secrets(now[path], path, secrets))}`"
         message = f"`kubectl apply` reads this copy after your edit in {kept.file}, and it {effect}"
         hint = "Repeat your edit in the later copy, or delete one of the two."
-        note = f"your edit {NO_EFFECT}"
-        caveats = tuple((won, note) for won in _local_wins(ctx, (local, kept), path))
+        caveats = _caveats(_collisions_at(ctx, (local, kept), path), "your edit")
         yield Finding(place_of(last), message, path, hint=hint, caveats=caveats)
 
 

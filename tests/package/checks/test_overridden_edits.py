@@ -9,11 +9,13 @@ import pytest
 import yaml
 
 from pkgupdate.merge.policy import OnConflict, Policy
+from pkgupdate.merge.sides import Sides
 from pkgupdate.package.checks import overridden_edits
+from pkgupdate.package.package_merge import check_result
 from pkgupdate.report.markdown import render_markdown
 from pkgupdate.report.report import make_report
 from pkgupdate.report.text import render_text
-from tests.package.support import collisions, merge, texts
+from tests.package.support import collisions, merge, texts, tree
 from tests.support.seeds import seeds
 
 
@@ -72,6 +74,7 @@ KUSTOMIZATION = {"kustomization.yaml": "resources: [settings.yaml]\n"}
 SUITE = {
     "suite.yaml": "apiVersion: test.gatekeeper.sh/v1alpha1\nkind: Suite\nmetadata: {name: s}\n"
 }
+PATCHED = {"kustomization.yaml": "patches: [path: web.yaml]\n"}
 LOCAL_CONFIG = "  annotations: {config.kubernetes.io/local-config: 'true'}\ndata:"
 
 # The original, upstream and local versions, the message, and the place that the hint names.
@@ -280,6 +283,22 @@ QUIET = {
         config(A="1") | SUITE | config(file="x.yaml", A="1"),
         config(A="2") | SUITE,
     ),
+    "the copy has the value that won the collision": (
+        config(A="1"),
+        config(A="3") | config(file="x.yaml", A="3"),
+        config(A="2"),
+    ),
+    "upstream wins against a reference to the team's ConfigMap": (
+        web(env=env(A="1")),
+        web(env=env(A="3")),
+        web(env=from_key("a")) | config(a="2"),
+    ),
+    "the workload is a patch": (web() | PATCHED, web(**user(1)) | PATCHED, web(user(2)) | PATCHED),
+    "the value of a flag is in the next list": (
+        web(command=["/app", "--port"], args=["1"]),
+        web(command=["/app", "--port"], args=["1", "--tls"]),
+        web(command=["/app", "--port"], args=["2"]),
+    ),
     "the files are examples": (
         config(file="examples/a.yaml", A="1"),
         config(file="examples/a.yaml", A="1") | config(file="examples/b.yaml", A="1"),
@@ -317,6 +336,28 @@ def test_a_removal_that_upstream_visibly_wins_is_only_a_collision():
     policy = Policy(on_conflict=OnConflict.UPSTREAM)
     assert collisions(merge(*versions, policy))
     assert found(*versions, policy) == []
+
+
+def test_a_removal_that_a_strategy_undoes_is_not_reported():
+    original, upstream = web(env=env(A="1", B="1")), web(env=env(A="1", B="2"))
+    sides = Sides(original, upstream, web(env=env(B="1"))).map(tree)
+    assert check_result(sides, sides.upstream, Policy()) == []
+
+
+def test_an_ignored_workload_is_not_checked():
+    versions = LOST["only a later ConfigMap changes"][:3]
+    assert found(*(files | {".krmignore": "web.yaml\n"} for files in versions)) == []
+
+
+def test_a_list_that_upstream_visibly_wins_is_only_a_collision():
+    result = merge(
+        web(command=["/app", "--port=1"]),
+        web(args=["--port=1"]),
+        web(command=["/app"]),
+        Policy(on_conflict=OnConflict.UPSTREAM),
+    )
+    assert [collision.is_overridden for collision in collisions(result)] == [False]
+    assert result.warnings == []
 
 
 SECRETS = {
