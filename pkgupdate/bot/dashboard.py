@@ -10,8 +10,8 @@ from __future__ import annotations
 import re
 import time
 from collections import defaultdict
-from collections.abc import Iterable, Iterator, Mapping, Sequence
-from functools import cache
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from functools import cache, partial
 from pathlib import Path
 from typing import Final, NamedTuple
 
@@ -25,7 +25,7 @@ from pkgupdate.bot.dashboard_entries import (
     entry_for_update,
 )
 from pkgupdate.bot.description import BODY_LIMIT, shorten
-from pkgupdate.bot.hosts.host import Host, Issue
+from pkgupdate.bot.hosts.host import Host, Issue, PullRequest
 from pkgupdate.bot.records import key_of
 from pkgupdate.bot.stage_table import stages_section
 from pkgupdate.bot.summary import Outcome, version_text
@@ -59,6 +59,13 @@ class _Row(NamedTuple):
     entry: Entry
     since: int
     is_due: bool
+
+
+class _Unmerged(NamedTuple):
+    """A clean pull request. is_blocked: waiting will not merge it."""
+
+    entry: Entry
+    is_blocked: bool = False
 
 
 class Dashboard(NamedTuple):
@@ -116,25 +123,30 @@ class Dashboard(NamedTuple):
         return None, {}
 
     def _rows(self, outcomes: Sequence[Outcome], known: Mapping[str, int]) -> Iterator[_Row]:
-        now, explain_stuck_merge = int(time.time()), cache(self._explain_stuck_merge)
+        now = int(time.time())
+        explain_merge = cache(partial(self._explain_merge, cache(self.host.open_requests)))
         for outcome in outcomes:
             entry = entry_for(outcome)
             # The last run may have had a runner whose clock is ahead of this one's.
             since = min(known.get(_key(outcome, entry.need), now), now)
             is_due = entry.need in _DUE_AFTER and now - since >= _DUE_AFTER[entry.need]
-            if is_due and entry.need is Need.MERGE:
-                entry = explain_stuck_merge(outcome.url)
+            if entry.need is Need.MERGE:
+                unmerged = explain_merge(outcome.url)
+                is_due |= unmerged.is_blocked
+                entry = unmerged.entry if is_due else entry
             yield _Row(outcome, entry, since, is_due)
 
-    def _explain_stuck_merge(self, url: str) -> Entry:
+    def _explain_merge(self, open_requests: Callable[[], list[PullRequest]], url: str) -> _Unmerged:
         cause, step = "it is clean, but not merged", "look at the pull request's checks"
         try:
-            for request in self.host.open_requests():
+            for request in open_requests():
                 if request.url == url:
-                    return entry_for_stuck_merge(self.host.read_checks(request))
+                    checks = self.host.read_checks(request)
+                    is_blocked = bool(checks.blocking([*checks.failed, *checks.manual]))
+                    return _Unmerged(entry_for_stuck_merge(checks), is_blocked)
         except PkgUpdateError as error:  # the hint names the permission that the token lacks
             cause, step = f"{cause}; {error.what}", error.hint or step
-        return Entry(Need.MERGE, cause, step)
+        return _Unmerged(Entry(Need.MERGE, cause, step))
 
 
 def _find_issue(issues: Sequence[Issue], job_key: str) -> tuple[Issue | None, dict[str, int]]:
@@ -182,7 +194,8 @@ def _render(
         lines += [*table_lines(head, (_due_cells(own, log_url) for own in _joined(due))), ""]
     if folder := path_in_repository(Path()):
         lines += [f"The job runs in {inline_code(folder)}. Run this page's commands there.", ""]
-    lines += stages_section([row.outcome for row in rows])
+    stuck = {row.outcome for row in due if row.entry.need is Need.MERGE}
+    lines += stages_section([row.outcome for row in rows], stuck)
     lines += [_last_run_line(), ""]
     for title, needs in _FOLDS.items():
         if folded := [row for row in rows if not row.is_due and row.entry.need in needs]:

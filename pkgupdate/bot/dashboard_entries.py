@@ -4,13 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from enum import StrEnum
-from fnmatch import fnmatchcase
 from pathlib import Path
 from typing import Final, NamedTuple
 
 from pkgupdate.advice import command, update_of_several
+from pkgupdate.bot.checks import Checks
 from pkgupdate.bot.description import verdict_of
-from pkgupdate.bot.hosts.host import Checks
 from pkgupdate.bot.merging import name_checks
 from pkgupdate.bot.records import RETRY
 from pkgupdate.bot.states import UpdateState
@@ -132,12 +131,14 @@ def _entry_without_update(outcome: Outcome) -> Entry:
 
 def entry_for_stuck_merge(checks: Checks) -> Entry:
     """Name what keeps the host from merging a clean update."""
-    missing = [r for r in checks.required if not _has_match(r, checks.started)]
     start = "run the workflow for pull requests, and use a token whose pushes start workflows"
     if checks.failed:
         cause, step = f"{name_checks(checks.failed)} failed", "fix the check, or run it again"
-    elif missing:
-        cause, step = f"{name_checks(missing)} never started", start
+    elif checks.manual:
+        cause = f"a person must start or approve {name_checks(checks.manual)}"
+        step = "do so, or make the job optional"
+    elif checks.missing:
+        cause, step = f"{name_checks(checks.missing)} never started", start
     elif checks.running:
         cause = f"{name_checks(checks.running)} did not finish"
         step = "see whether a runner is online"
@@ -146,7 +147,3 @@ def entry_for_stuck_merge(checks: Checks) -> Entry:
     else:
         cause, step = "its checks passed", "look for a missing approval or a branch rule"
     return Entry(Need.MERGE, f"it is clean, but not merged: {cause}", step)
-
-
-def _has_match(required: str, names: Sequence[str]) -> bool:
-    return required in names or any(fnmatchcase(name, required) for name in names)

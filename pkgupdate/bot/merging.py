@@ -5,7 +5,7 @@ A host that requires no check merges at once, so there the bot waits for the che
     the host requires checks    the commit's checks                   result
     yes                         any                                   merge; the host waits
     no                          all passed                            merge
-    no                          one failed, or runs                   wait for a later run
+    no                          one is not green                      wait for a later run
     no                          a usual one has not started           wait, for six hours at most
     no                          none, and the repository has CI       wait
     no                          none, and the repository has no CI    merge
@@ -19,7 +19,8 @@ from collections.abc import Callable, Sequence
 from functools import cache, cached_property
 from typing import Final, NamedTuple
 
-from pkgupdate.bot.hosts.host import Checks, Host, PullRequest
+from pkgupdate.bot.checks import Checks
+from pkgupdate.bot.hosts.host import Host, PullRequest
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.util.listing import abbreviate_names
 
@@ -64,6 +65,8 @@ class MergeGate:
         checks = self._host.read_checks(request)
         if checks.failed:
             return f"{name_checks(checks.failed)} failed"
+        if checks.manual:
+            return f"a person must start or approve {name_checks(checks.manual)}"
         if checks.running:
             return f"{name_checks(checks.running)} did not finish"
         if not checks.passed:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Container, Iterable, Iterator, Sequence
 
 from pkgupdate.bot.states import UpdateState
 from pkgupdate.bot.summary import Outcome
@@ -13,19 +13,19 @@ from pkgupdate.secrets.printable import printable
 from pkgupdate.util.listing import abbreviate_names
 
 
-def stages_section(outcomes: Sequence[Outcome]) -> list[str]:
-    """Return its lines; none if nothing is known about stages."""
+def stages_section(outcomes: Sequence[Outcome], stuck: Container[Outcome] = ()) -> list[str]:
+    """Return its lines; none if nothing is known about stages. stuck: clean, but not merging."""
     routes = {o.folder: o.route for o in outcomes if o.route and not o.route.after}
     unstaged = [
         f"- {inline_code(folder)} {escape_prose(printable(route.text))}."
         for folder, route in routes.items()
         if route.text
     ]
-    lines = [*_table(outcomes), *(["Not staged:", "", *unstaged, ""] if unstaged else [])]
+    lines = [*_table(outcomes, stuck), *(["Not staged:", "", *unstaged, ""] if unstaged else [])]
     return ["### Stages", "", *lines] if lines else []
 
 
-def _table(outcomes: Iterable[Outcome]) -> list[str]:
+def _table(outcomes: Iterable[Outcome], stuck: Container[Outcome]) -> list[str]:
     """Return a row for each add-on."""
     staged = sorted((o for o in outcomes if o.stage), key=lambda o: (o.depth or 0, o.stage))
     by_addon = defaultdict(list)
@@ -38,24 +38,25 @@ def _table(outcomes: Iterable[Outcome]) -> list[str]:
     rows = []
     for addon, copies in by_addon.items():
         newest = next((o.choice.newest for o in copies if o.choice and o.choice.newest), "")
-        cells = (_cell([o for o in copies if o.stage == stage]) for stage in stages)
+        cells = (_cell([o for o in copies if o.stage == stage], stuck) for stage in stages)
         rows.append((escape(addon.name), escape(short_ref(newest)), *cells))
     head = ("add-on", "newest", *map(escape, stages))
     return [*table_lines(head, sorted(rows)), ""] if rows else []
 
 
-def _cell(copies: Sequence[Outcome]) -> str:
+def _cell(copies: Sequence[Outcome], stuck: Container[Outcome]) -> str:
     versions = [*dict.fromkeys(escape(short_ref(outcome.version)) for outcome in copies)]
-    states = [*dict.fromkeys(state for outcome in copies for state in _state(outcome))]
+    states = [*dict.fromkeys(state for o in copies for state in _state(o, is_stuck=o in stuck))]
     return "; ".join(filter(None, (abbreviate_names(versions), abbreviate_names(states))))
 
 
-def _state(outcome: Outcome) -> Iterator[str]:
+def _state(outcome: Outcome, *, is_stuck: bool) -> Iterator[str]:
     if outcome.state is UpdateState.FAILED:
         yield "its update failed"
     elif outcome.report:
         version = escape(short_ref(outcome.on_branch or outcome.report.packages[0].to_ref))
-        state = f"[{outcome.state}](<{outcome.url}>)" if outcome.url else outcome.state
+        word = "blocked" if is_stuck else outcome.state
+        state = f"[{word}](<{outcome.url}>)" if outcome.url else word
         yield f"{version} is {state}"
     elif outcome.held_back:
         yield escape_prose(outcome.held_back.partition("; ")[0])

@@ -113,16 +113,19 @@ def render_summary(outcomes: Sequence[Outcome], notes: Sequence[str] = ()) -> st
 def _render_table(outcomes: Sequence[Outcome]) -> str:
     if not outcomes:
         return "No package with an upstream was found.\n"
-    numbers = Counter(outcome.state for outcome in outcomes)
-    packages = {outcome.folder for outcome in outcomes}
-    states = ", ".join(
-        f"{numbers[state]} {state}" for state in _MOST_URGENT_FIRST if numbers[state]
-    )
-    sentence = f"{count(len(packages), 'package')}: {states}."
-    if set(numbers) == {UpdateState.CURRENT}:
+    sentence = _tally([outcome for outcome in outcomes if not outcome.is_patch], "package")
+    if patches := [outcome for outcome in outcomes if outcome.is_patch]:
+        sentence += f" {_tally(patches, 'separate patch update')}"
+    if all(outcome.state is UpdateState.CURRENT for outcome in outcomes):
         sentence = "All packages are up to date."
     table = table_lines(("package", "version", "result", "reason"), map(_cells, outcomes))
     return "\n".join([sentence, "", *table, ""])
+
+
+def _tally(outcomes: Sequence[Outcome], noun: str) -> str:
+    numbers = Counter(outcome.state for outcome in outcomes)
+    states = (f"{numbers[state]} {state}" for state in _MOST_URGENT_FIRST if numbers[state])
+    return f"{count(len(outcomes), noun)}: {', '.join(states)}."
 
 
 def version_text(outcome: Outcome) -> str:

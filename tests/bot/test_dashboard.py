@@ -5,8 +5,9 @@ import time
 import pytest
 
 from pkgupdate.bot import dashboard
+from pkgupdate.bot.checks import Checks, Result, judge
 from pkgupdate.bot.dashboard_entries import entry_for_stuck_merge
-from pkgupdate.bot.hosts.host import Checks, host_error
+from pkgupdate.bot.hosts.host import host_error
 from tests.support.example import git
 from tests.support.forks import POLICY, config_map
 from tests.support.gitea_server import running_gitea
@@ -176,12 +177,30 @@ def test_without_permission_the_job_says_so_and_goes_on(runner, host, monkeypatc
         ({"a": "failure", "b": "queued"}, ["c"], "the check `a` failed"),
         ({"ci / lint": "success"}, ["ci / *", "e2e"], "the check `e2e` never started"),
         ({"a": "pending", "b": "queued"}, [], "the checks `a`, `b` did not finish"),
+        ({"a": "manual", "b": "created"}, [], "a person must start or approve the check `a`"),
         ({}, [], "no check has started"),
         ({"test [3.11]": "success"}, ["test [3.11]"], "its checks passed"),
     ],
 )
 def test_a_stuck_merge_names_its_check(states, required, cause):
-    assert entry_for_stuck_merge(Checks.from_states(states.items(), required)).cause.endswith(cause)
+    checks = judge((Result(*item) for item in states.items()), required)
+    assert entry_for_stuck_merge(checks).cause.endswith(cause)
+
+
+@pytest.mark.parametrize(
+    ("checks", "needs_person"),
+    [
+        pytest.param(Checks(failed=["unit"]), True, id="failed"),
+        pytest.param(Checks(manual=["unit"]), True, id="manual"),
+        pytest.param(Checks(running=["unit"]), False, id="running"),
+        pytest.param(Checks(failed=["unit"], required=["lint"]), False, id="not required"),
+    ],
+)
+def test_a_check_that_blocks_a_merge_needs_a_person_at_once(runner, host, checks, needs_person):
+    runner.publish("v1.0.1")
+    host.checks = checks
+    runner.job(*WORDS)
+    assert ("the check `unit`" in unfolded(host.issues[0].body)) is needs_person
 
 
 @pytest.mark.slow

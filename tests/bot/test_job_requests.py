@@ -220,7 +220,8 @@ def test_a_strict_package_takes_one_minor_version_at_a_time_and_still_gets_patch
     for version in ("v1.0.1", "v1.1.0", "v1.1.1", "v1.2.0"):
         runner.publish(version)
     summary = runner.job(AUTO)
-    assert "1 package: 1 in review, 1 merging." in summary and "v1.2.0 follows later" in summary
+    assert "1 package: 1 in review. 1 separate patch update: 1 merging." in summary
+    assert "v1.2.0 follows later" in summary
     assert open_titles(host) == {
         "up-p": "Update p from v1.0.0 to v1.1.1",
         "up-p.patch": "Update p from v1.0.0 to v1.0.1",

@@ -7,15 +7,17 @@ import time
 
 import pytest
 
+from pkgupdate.bot.checks import Checks, Result, judge
 from pkgupdate.bot.configured_ci import has_checks
 from pkgupdate.bot.hosts.github import GitHub
-from pkgupdate.bot.hosts.host import Checks, Description, PullRequest
+from pkgupdate.bot.hosts.host import Description, PullRequest
 from pkgupdate.bot.merging import CloneFacts
 from pkgupdate.bot.publish import publish
 from pkgupdate.bot.reconcile import Propose
 from pkgupdate.bot.records import Record
+from pkgupdate.errors import PkgUpdateError
 from pkgupdate.onboarding.job_templates import render_template
-from tests.bot.hosts.free_plans import FreeGitHub, FreeGitLab, Request, github_run
+from tests.bot.hosts.free_plans import FreeGitHub, FreeGitLab, Request, Run, github_run
 from tests.support.auto_merge import AUTO
 from tests.support.example import git
 from tests.support.forks import config_map
@@ -67,6 +69,43 @@ def test_a_commit_merges_exactly_in_the_first_run_after_all_checks_passed(plan, 
     assert sum(request.is_merged for request in server.requests) > 1
 
 
+def is_green(runs):
+    """State the rule from the commit's history, apart from how the bot groups results."""
+    latest, cancelled = {}, set()
+    for run in runs:
+        for job, state in run.jobs.items():
+            if state == "canceled":
+                cancelled.add((run.workflow, job))
+            elif state != "skipped":
+                latest[run.workflow, job, run.event] = state
+    has_ended = all(run.state != "pending" for run in runs)
+    are_forgiven = cancelled <= {(workflow, job) for workflow, job, _ in latest}
+    return has_ended and are_forgiven and set(latest.values()) <= {"success"}
+
+
+def random_run(number, chance):
+    """A host cancels all that is left of a run, so no job of it is pending or fails later."""
+    ending = chance.choices(["failed", "canceled", "pending", "success"], [3, 3, 1, 3])[0]
+    states = chance.choices(["success", "skipped", ending], [2, 1, 2], k=2)
+    if ending == "canceled":
+        states = [chance.choice(["canceled", "skipped"]), "canceled"]
+    jobs = dict(zip(("lint", "unit"), states, strict=True))
+    return Run(number, jobs, chance.choice([1, 1, 2]), chance.choice(["push", "push", "request"]))
+
+
+@every_plan
+@pytest.mark.parametrize("seed", seeds(100, default=3))
+def test_a_commit_with_several_runs_merges_exactly_if_all_that_ran_is_green(plan, seed):
+    chance, verdicts = random.Random(seed), set()
+    for _ in range(60):
+        server = PLANS[plan]()
+        run_bot(server, "c")
+        server.runs["c"] = runs = [random_run(n + 1, chance) for n in range(chance.randint(1, 4))]
+        assert bool(run_bot(server, "c").merged) == is_green(runs), runs
+        verdicts.add(is_green(runs))
+    assert verdicts == {True, False}
+
+
 @every_plan
 def test_a_repository_without_ci_merges_in_the_same_run(plan):
     assert run_bot(PLANS[plan](), "c", has_ci=False).merged
@@ -113,6 +152,9 @@ def test_a_usual_check_that_never_starts_delays_a_green_commit_only_for_hours(pl
         (github_run("ci", "failure", suite=2), True, True),
         (github_run("ci", "cancelled", suite=2), True, True),
         (github_run("ci", "failure", suite=2, event="push"), True, False),
+        (github_run("ci", "cancelled", suite=2, event="push"), True, True),
+        (github_run("ci", "failure", suite=2) | {"run_started_at": "repeated"}, True, False),
+        (github_run("ci", None, suite=2), False, False),
         (github_run("ci", "cancelled", suite=2, workflow=2), True, False),
         (github_run("e2e", None, suite=2, workflow=2), False, False),
         (github_run("e2e", "startup_failure", suite=2, workflow=2), False, False),
@@ -121,7 +163,7 @@ def test_a_usual_check_that_never_starts_delays_a_green_commit_only_for_hours(pl
 def test_on_github_the_newest_run_of_each_workflow_counts(
     reads_check_runs, other, has_jobs, is_green
 ):
-    workflows = [github_run("ci", "success"), other]
+    workflows = [github_run("ci", "success", suite=3), other]
     jobs = workflows if has_jobs else workflows[:1]
     assert is_green_on_github(workflows, jobs, reads_check_runs) is is_green
 
@@ -133,20 +175,35 @@ def test_on_github_a_run_that_a_label_skips_replaces_nothing(reads_check_runs, e
     assert is_green_on_github(runs, runs, reads_check_runs) is (earlier == "success")
 
 
-def is_green_on_github(workflows, jobs, reads_check_runs):
-    answer = json.dumps({"workflow_runs": workflows, "check_runs": jobs, "statuses": []})
-
+def checks_on_github(workflows, jobs, reads_check_runs, merge_state="CLEAN"):
     def gh(command, _stdin):
         path = " ".join(command)
-        return "/rules/" in path or ("check-runs" in path and not reads_check_runs), answer
+        own = [job for job in jobs if f"runs/{job['id']}/" in path]
+        answer = {"workflow_runs": workflows, "check_runs": jobs, "jobs": own, "statuses": []}
+        is_refused = "/rules/" in path or ("check-runs" in path and not reads_check_runs)
+        return is_refused, merge_state if "pr view" in path else json.dumps(answer)
 
-    checks = GitHub("h/o/r", gh).read_checks(PullRequest("1", commit="c"))
-    return not checks.failed and not checks.running
+    return GitHub("h/o/r", gh).read_checks(PullRequest("1", commit="c"))
+
+
+def is_green_on_github(*arguments):
+    return not checks_on_github(*arguments).unfinished_or_failed
+
+
+def test_without_check_runs_a_job_may_fail_if_its_workflow_passes():
+    assert is_green_on_github([github_run("ci", "success")], [github_run("a", "failure")], False)
+
+
+def test_without_check_runs_a_cancelled_job_leaves_the_checks_of_apps_unknown():
+    runs = [github_run("ci", "success"), github_run("ci", "cancelled", suite=2, event="push")]
+    with pytest.raises(PkgUpdateError) as raised:
+        checks_on_github(runs, runs, False, "UNSTABLE")
+    assert "a token that can read check runs" in raised.value.hint
 
 
 def test_a_passed_check_hides_no_failed_one_of_the_same_name():
-    states = [("build", "success"), ("build", "failure"), ("build", "success")]
-    assert Checks.from_states(states).failed == ["build"]
+    states = ("success", "failure", "success")
+    assert judge(Result("build", state) for state in states).failed == ["build"]
 
 
 def test_auto_merge_of_an_earlier_commit_ends_if_checks_are_no_longer_required(runner, host):

@@ -1,11 +1,13 @@
 """Follow an upstream's releases unattended, on a real Gitea with a required check."""
 
+import os
 import time
 import urllib.request
 
 import pytest
 
 from pkgupdate.bot.hosts import rest
+from pkgupdate.bot.hosts.gitea import Gitea
 from pkgupdate.bot.runner import job_url
 from tests.support.example import git
 from tests.support.gitea_server import running_gitea
@@ -27,6 +29,28 @@ def gitea(runner, tmp_path, monkeypatch):
         monkeypatch.setenv("GITHUB_REPOSITORY", "bob/config")
         monkeypatch.setenv("GH_TOKEN", gitea.new_token())
         yield gitea
+
+
+def test_a_skipped_run_hides_no_failure_and_a_cancelled_twin_is_forgiven(runner, gitea):
+    runner.publish("v1.0.1")
+    runner.job()
+    host = Gitea(f"http://127.0.0.1:{gitea.port}/api/v1", "bob/config", os.environ["GH_TOKEN"])
+    (request,) = host.open_requests()
+
+    def failed_after(run, event, state, description=""):
+        job = {"context": f"test / unit ({event})", "target_url": f"/runs/{run}/jobs/0"}
+        gitea.ask(f"config/statuses/{request.commit}", state="pending", **job)
+        gitea.ask(f"config/statuses/{request.commit}", state=state, description=description, **job)
+        checks = host.read_checks(request)
+        assert not checks.running
+        return len(checks.failed)
+
+    assert failed_after(1, "pull_request", "failure") == 1
+    assert failed_after(2, "pull_request", "success", "Has been skipped") == 1
+    assert failed_after(3, "push", "failure", "Has been cancelled") == 2
+    assert failed_after(4, "pull_request", "success") == 0
+    gitea.pass_check("config", 1)
+    assert "1 merged" in runner.job(AUTO)
 
 
 def test_clean_releases_merge_and_the_others_wait(runner, gitea):

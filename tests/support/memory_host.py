@@ -1,6 +1,7 @@
 """A Git host that keeps its pull requests in a list."""
 
-from pkgupdate.bot.hosts.host import Checks, Issue, PullRequest, outdated_labels
+from pkgupdate.bot.checks import Checks
+from pkgupdate.bot.hosts.host import Issue, PullRequest, outdated_labels
 
 
 class MemoryHost:

@@ -11,13 +11,13 @@ from itertools import islice
 from typing import Any, Final, Literal
 from urllib.parse import quote
 
+from pkgupdate.bot.checks import CANCELLED, SKIPPED, Checks, Result, judge
 from pkgupdate.bot.hosts import rest
 from pkgupdate.bot.hosts.host import (
     DASHBOARD_LABEL,
     LABEL_COLORS,
     TOKEN_SECRET,
     AutoMergeLeftOff,
-    Checks,
     Description,
     Issue,
     PullRequest,
@@ -28,11 +28,15 @@ from pkgupdate.bot.hosts.host import (
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.upstream.hosts import Prerequisite
 from pkgupdate.util.durations import unix_time
+from pkgupdate.util.regex import regex
 
 _SCHEDULED: Final = "pull_scheduled_merge"
 _CANCELLED: Final = "pull_cancel_scheduled_merge"
 _CHECKING_CONFLICTS: Final = "try again later"
 """Each merge into the target branch starts that check again for the other pull requests."""
+_ACTIONS_JOB: Final = regex(r"(?P<job>.+ / .+) \((?P<event>\w+)\)")
+_STATES_OF_ACTIONS: Final = {"Has been cancelled": CANCELLED, "Has been skipped": SKIPPED}
+"""By description. The status of such a job may be a plain failure or success."""
 _MAX_CLOSED: Final = 1000
 """The API cannot filter by head branch, so only the latest closed pull requests are read."""
 
@@ -118,13 +122,14 @@ class Gitea:
 
     @expected_answer("enable auto-merge")
     def enable_auto_merge(self, request: PullRequest, commit: str, method: str) -> bool:
-        """Merge now if no check is required, or else schedule the merge."""
+        """Merge now if no required check is outstanding, or else schedule the merge."""
         action, path = "enable auto-merge", f"/pulls/{request.id}"
         self._require_head(path, commit)
         fields = {"Do": method, "head_commit_id": commit}
-        # Forgejo looks at a schedule only when a check ends or a review arrives. By now, all checks
-        # have ended, so a schedule helps only if the merge is refused for a missing approval.
-        if not self.requires_checks(request.base) and self._merge_now(path, fields):
+        # Forgejo looks at a schedule only when a check ends or a review arrives. Once the checks
+        # have ended, a schedule helps only if the merge is refused for a missing approval.
+        is_checked = self._has_passed_required_checks(request._replace(commit=commit))
+        if is_checked and self._merge_now(path, fields):
             return True
         schedule = partial(
             self._api.call,
@@ -144,6 +149,12 @@ class Gitea:
                     error.code, error.what, why=error.why, hint=error.hint
                 ) from error
         return bool(self._api.call(action, "GET", path)["merged"])
+
+    def _has_passed_required_checks(self, request: PullRequest) -> bool:
+        if not self.requires_checks(request.base):
+            return True
+        checks = self.read_checks(request)
+        return not (checks.missing or checks.blocking(checks.unfinished_or_failed))
 
     def _merge_now(self, path: str, fields: Mapping[str, str]) -> bool:
         """Return False if a rule of the branch refuses it."""
@@ -183,10 +194,12 @@ class Gitea:
     def read_checks(self, request: PullRequest) -> Checks:
         """Read the commit's statuses. Unlike a protection rule, a branch needs no admin to read."""
         action = "read the checks"
-        path = f"/commits/{request.commit}/status?limit=50"
-        statuses = self._api.pages(action, path, key="statuses")
-        states = [(status["context"], status["status"]) for status in statuses]
-        return Checks.from_states(states, self._required_checks(action, request.base))
+        statuses = self._pages(action, f"/commits/{request.commit}/statuses?")
+        # The listing has every state that a run went through. Each run has its own address.
+        in_order = sorted(statuses, key=lambda status: status["id"])
+        last_of_run = {(status["context"], status["target_url"]): status for status in in_order}
+        results = map(_read_result, last_of_run.values())
+        return judge(results, self._required_checks(action, request.base))
 
     @expected_answer("read the branch")
     def requires_checks(self, branch: str) -> bool:
@@ -253,6 +266,17 @@ class Gitea:
 
     def _pages(self, action: str, path: str) -> Iterator[Any]:
         return self._api.pages(action, f"{path}limit=50")
+
+
+def _read_result(status: Mapping[str, Any]) -> Result:
+    name, state = status["context"], status["status"]
+    actions_job = _ACTIONS_JOB.fullmatch(name)
+    if not actions_job:
+        return Result(name, state, order=status["id"])
+    state = _STATES_OF_ACTIONS.get(status["description"], state)
+    return Result(
+        name, state, event=actions_job["event"], order=status["id"], job=actions_job["job"]
+    )
 
 
 @expected_answer("list pull requests")

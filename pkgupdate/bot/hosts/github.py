@@ -11,13 +11,13 @@ from itertools import count
 from typing import Any, Final
 from urllib.parse import quote, urlsplit
 
+from pkgupdate.bot.checks import Checks, Result, judge
 from pkgupdate.bot.hosts import rest
 from pkgupdate.bot.hosts.commands import last_lines, run_command
 from pkgupdate.bot.hosts.host import (
     DASHBOARD_LABEL,
     LABEL_COLORS,
     TOKEN_SECRET,
-    Checks,
     Description,
     Issue,
     PullRequest,
@@ -51,6 +51,10 @@ _NO_AUTO_MERGE: Final = regex(r"(?i)auto.merge is not allowed|branch rules not c
 """`gh` asks for auto-merge until GitHub has found that a pull request can be merged."""
 _PAGE: Final = 100
 _CHECKS_HINT: Final = "give the token read access to Actions and Commit statuses"
+_APPS_HINT: Final = (
+    "run the cancelled job again; or use a token that can read check runs, "
+    "such as an app's or a classic one"
+)
 
 
 class GitHub:
@@ -172,34 +176,46 @@ class GitHub:
     def read_checks(self, request: PullRequest) -> Checks:
         """Read check runs and statuses. A token that may not read check runs may read workflows."""
         commit = f"commits/{request.commit}"
+        listed = self._listing(f"{commit}/status?", "statuses")
+        results = [Result(status["context"], status["state"]) for status in listed]
         try:
             check_runs = self._listing(f"{commit}/check-runs?", "check_runs")
         except PkgUpdateError:
-            # Workflows have other names than their checks, so the required ones say nothing here.
-            states, required = self._workflow_states(request), []
+            results += self._results_of_actions(request)
+            results += self._results_of_apps(request, results)
         else:
             workflows = []
             with suppress(PkgUpdateError):  # an app may read checks, but not Actions
                 workflows = self._workflow_runs(request)
-            states = _states_of_runs(check_runs, workflows)
-            required = self._required_checks(request.base)
-        statuses = self._listing(f"{commit}/status?", "statuses")
-        states += [(status["context"], status["state"]) for status in statuses]
-        return Checks.from_states(states, required)
+            results += _results_of_check_runs(check_runs, _summaries_by_suite(workflows))
+        return judge(results, self._required_checks(request.base))
 
     def _workflow_runs(self, request: PullRequest) -> list[Any]:
         return self._listing(f"actions/runs?head_sha={request.commit}&", "workflow_runs")
 
-    def _workflow_states(self, request: PullRequest) -> list[tuple[str, str]]:
-        """Of the check runs of apps, such a token sees only whether all have passed."""
-        states = _states_of_runs([], self._workflow_runs(request))
-        workflows = Checks.from_states(states)
-        if request.state == "open" and not (workflows.failed or workflows.running):
-            field = ("--json", "mergeStateStatus", "--jq", ".mergeStateStatus")
-            status = self._gh("read the checks", "pr", "view", request.id, *field).strip()
-            if status == "UNSTABLE" or (status == "UNKNOWN" and states):
-                states.append(("of an app", "pending"))
-        return states
+    def _results_of_actions(self, request: PullRequest) -> list[Result]:
+        runs = self._workflow_runs(request)
+        summaries = _summaries_by_suite(runs)
+        results = list(summaries.values())
+        for run in runs:
+            for job in self._listing(f"actions/runs/{run['id']}/jobs?", "jobs"):
+                may_fail = (job["conclusion"], run["conclusion"]) == ("failure", "success")
+                if not may_fail:
+                    results.append(_result_of_job(job, summaries[run["check_suite_id"]]))
+        return results
+
+    def _results_of_apps(self, request: PullRequest, known: Sequence[Result]) -> list[Result]:
+        """A token that cannot read check runs sees only whether all checks have passed."""
+        if request.state != "open" or judge(known).unfinished_or_failed:
+            return []
+        action, field = "read the checks", "mergeStateStatus"
+        words = ("pr", "view", request.id, "--json", field, "--jq", f".{field}")
+        status = self._gh(action, *words).strip()
+        if status == "UNSTABLE" and any(result.is_cancelled for result in known):
+            why = "a cancelled job hides whether the checks of apps have passed"
+            raise host_error(action, why, _APPS_HINT)
+        is_pending = status == "UNSTABLE" or (status == "UNKNOWN" and known)
+        return [Result("of an app", "pending")] if is_pending else []
 
     def _listing(self, path: str, key: str) -> list[Any]:
         """Read all pages of checks. path: ends where a parameter can be added."""
@@ -297,23 +313,37 @@ def _is_persons_stop(event: Mapping[str, str | None]) -> bool:
     return not reason or "manual" in reason or "dequeued" in reason
 
 
-def _states_of_runs(check_runs: Sequence[Any], workflows: Sequence[Any]) -> list[tuple[str, str]]:
-    """Return each check's name and state. workflows: the commit's workflow runs, the newest first.
+def _summaries_by_suite(workflow_runs: Sequence[Any]) -> dict[int, Result]:
+    """A workflow has no jobs that it has yet to start, and none if its file is invalid."""
+    # A run that is repeated keeps its id, and gets a new start time.
+    in_order = sorted(workflow_runs, key=lambda run: (run.get("run_started_at") or "", run["id"]))
+    return {
+        run["check_suite_id"]: Result(
+            run["name"],
+            run["conclusion"] or run["status"],
+            workflow=run["workflow_id"],
+            event=(run["event"], run.get("head_branch")),
+            order=order,
+            is_summary=True,
+        )
+        for order, run in enumerate(in_order)
+    }
 
-    Editing or labelling a pull request can run a workflow again. The commit keeps the failed or
-    cancelled jobs of the earlier run, which no longer count, unless the later one was skipped.
-    """
-    ran = [run for run in workflows if run["conclusion"] != "skipped"]
-    newest = {(run["workflow_id"], run["event"]): run for run in reversed(ran)}.values()
-    replaced = {run["check_suite_id"] for run in ran if run not in newest}
-    current = [run for run in workflows if run["check_suite_id"] not in replaced]
-    jobs = [run for run in check_runs if run["check_suite"]["id"] not in replaced]
-    # A workflow has no check runs for the jobs that it has yet to start, or if its file is invalid.
-    suites = {job["check_suite"]["id"] for job in jobs}
-    unlisted = [
-        run for run in current if not run["conclusion"] or run["check_suite_id"] not in suites
-    ]
-    return [(run["name"], run["conclusion"] or run["status"]) for run in (*jobs, *unlisted)]
+
+def _results_of_check_runs(
+    check_runs: Sequence[Any], summaries: Mapping[int, Result]
+) -> list[Result]:
+    results = list(summaries.values())
+    for job in check_runs:
+        suite = job["check_suite"]["id"]
+        run = summaries.get(suite) or Result("", "", workflow=("suite", suite))
+        results.append(_result_of_job(job, run))
+    return results
+
+
+def _result_of_job(job: Mapping[str, Any], run: Result) -> Result:
+    state = job["conclusion"] or job["status"]
+    return run._replace(name=job["name"], state=state, is_summary=False)
 
 
 def _read_issue(data: Mapping[str, Any]) -> Issue:

@@ -9,9 +9,10 @@ from itertools import islice
 from typing import Any, Final, Literal
 from urllib.parse import quote, urlencode
 
+from pkgupdate.bot.checks import Checks, judge
+from pkgupdate.bot.hosts import gitlab_pipelines
 from pkgupdate.bot.hosts.host import (
     DASHBOARD_LABEL,
-    Checks,
     Description,
     Issue,
     PullRequest,
@@ -139,21 +140,10 @@ class GitLab:
         if _read_request(self._api.call(action, "GET", path)).may_auto_merge:
             raise host_error(action, "GitLab left it enabled")
 
-    @expected_answer("read the pipeline")
+    @expected_answer(gitlab_pipelines.ACTION)
     def read_checks(self, request: PullRequest) -> Checks:
-        """Read the jobs of the head pipeline, which may have run on a merge commit."""
-        action = "read the pipeline"
-        pipeline = self._api.call(action, "GET", _path(request)).get("head_pipeline")
-        if not pipeline or _is_for_earlier_commit(pipeline, request):
-            return Checks()
-        path = f"/pipelines/{pipeline['id']}/jobs?per_page={_PAGE}"
-        jobs = self._api.pages(action, path, _PAGE - 1)
-        states = [(job["name"], job["status"]) for job in jobs if not job.get("allow_failure")]
-        of_jobs = Checks.from_states(states)
-        if of_jobs.failed or of_jobs.running:
-            return of_jobs
-        # Child pipelines and the statuses of other services are not among the jobs.
-        return Checks.from_states([*states, ("pipeline", pipeline["status"])])
+        """Read every pipeline and status of the head."""
+        return judge(gitlab_pipelines.CommitPipelines(self._api, request).results())
 
     @expected_answer("read the settings")
     def requires_checks(self, branch: str) -> bool:
@@ -214,12 +204,6 @@ class GitLab:
         reopening = {} if issue.is_open else {"state_event": "reopen"}
         self._api.call(action, "PUT", f"/issues/{issue.id}", fields | reopening)
         return issue.url
-
-
-def _is_for_earlier_commit(pipeline: Mapping[str, Any], request: PullRequest) -> bool:
-    """A pipeline for merged results runs on a commit of its own."""
-    is_for_merged_results = pipeline.get("ref", "").endswith(("/merge", "/train"))
-    return not is_for_merged_results and pipeline.get("sha", request.commit) != request.commit
 
 
 def _read_issue(data: Mapping[str, Any]) -> Issue:

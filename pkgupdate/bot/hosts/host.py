@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterator
 from contextlib import contextmanager
 from typing import Final, Literal, NamedTuple, Protocol
 
+from pkgupdate.bot.checks import Checks
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.settings.table import parse_boolean
 from pkgupdate.upstream.hosts import Prerequisite
@@ -21,11 +22,6 @@ TOKEN_SECRET: Final = "UPDATE_TOKEN"
 """The Actions secret from which the workflows of `setup` take their token."""
 _USUAL_HINT: Final = (
     "check the token's permissions and the repository's merge settings, then run again"
-)
-_PASSED_STATES: Final = ("success", "neutral", "skipped")
-_FAILED_STATES: Final = (
-    *("failure", "failed", "error", "warning", "timed_out", "startup_failure"),
-    *("cancelled", "canceled", "action_required", "stale"),
 )
 
 
@@ -75,34 +71,6 @@ class Issue(NamedTuple):
     title: str
     body: str
     is_open: bool
-
-
-class Checks(NamedTuple):
-    """The names of a commit's checks. required: globs, as far as the host shows them."""
-
-    failed: Sequence[str] = ()
-    running: Sequence[str] = ()
-    passed: Sequence[str] = ()
-    required: Sequence[str] = ()
-
-    @classmethod
-    def from_states(cls, states: Iterable[tuple[str, str]], required: Sequence[str] = ()) -> Checks:
-        """Sort checks by their state, in the words of any host.
-
-        Two workflows may each have a check of one name. The worst of their states counts.
-        """
-        by_name: dict[str, list[str]] = {}
-        for name, state in states:
-            by_name.setdefault(name, []).append(state)
-        failed = [name for name, own in by_name.items() if any(s in _FAILED_STATES for s in own)]
-        passed = [name for name, own in by_name.items() if all(s in _PASSED_STATES for s in own)]
-        running = [name for name in by_name if name not in (*failed, *passed)]
-        return cls(failed, running, passed, required)
-
-    @property
-    def started(self) -> tuple[str, ...]:
-        """All that the host has reported."""
-        return (*self.failed, *self.running, *self.passed)
 
 
 class AutoMergeLeftOff(PkgUpdateError):

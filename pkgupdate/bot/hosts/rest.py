@@ -84,17 +84,13 @@ class Api:
             except ValueError as error:  # its text may quote the token
                 raise host_error(action, "the address, token or answer is malformed") from error
 
-    def pages(
-        self, action: str, path: str, last_size: int = 0, *, key: str | None = None
-    ) -> Iterator[Any]:
+    def pages(self, action: str, path: str, last_size: int = 0) -> Iterator[Any]:
         """Yield the items of a listing. A page of at most `last_size` items is the last.
 
         path: has a query, to which the page's number is added.
-        key: the field that has the items, if the answer is not simply their list.
         """
         for page in count(1):
-            answer = self.call(action, "GET", f"{path}&page={page}")
-            items = (answer[key] if key else answer) or []
+            items = self.call(action, "GET", f"{path}&page={page}") or []
             if not isinstance(items, list) or page > _MAX_PAGES:
                 raise host_error(action, "the host's answer is not a list that ends")
             yield from filter(None, items)

@@ -114,7 +114,7 @@ class ImmutableFieldCheck(NamedTuple):
             if new.kind not in row["kinds"] or not old.has_keys_required_by_rule(row):
                 continue
             for path, message in _immutable_field_changes(old, new, row):
-                yield Finding(place_of(new), message, path, hint=row.get("hint", ""))
+                yield Finding(place_of(new), message, path, hint=_hint(row, new))
 
     def _is_hook_of_chart(self, resource: Manifest) -> bool:
         """Helm runs the hooks of a chart, but not those of rendered manifests."""
@@ -136,12 +136,18 @@ def _without_recreation(change: Finding, violations: list[Finding]) -> Finding:
 
 def _is_always_recreated(old: Manifest, new: Manifest) -> bool:
     """Return whether any deployer creates a new object instead of changing the old one."""
-    if old.kind == "Job":
-        # The admission Jobs of ingress-nginx have a TTL of 0, so the cluster has deleted them.
-        ttl = value_at_path(old.data, "spec.ttlSecondsAfterFinished")
-        if isinstance(ttl, int) and ttl <= MAX_EXPIRED_TTL:
-            return True
-    return is_marked(new, "recreated")
+    return _expires_soon(old) or is_marked(new, "recreated")
+
+
+def _expires_soon(resource: Manifest) -> bool:
+    """The admission Jobs of ingress-nginx have a TTL of 0, so the cluster has deleted them."""
+    ttl = value_at_path(resource.data, "spec.ttlSecondsAfterFinished")
+    return resource.kind == "Job" and isinstance(ttl, int) and ttl <= MAX_EXPIRED_TTL
+
+
+def _hint(row: Row, new: Manifest) -> str:
+    ttl_advice = "" if _expires_soon(new) else row.get("hint_without_ttl", "")
+    return " ".join(filter(None, (row.get("hint", ""), ttl_advice)))
 
 
 def _immutable_field_changes(old: Manifest, new: Manifest, row: Row) -> Iterator[tuple[Path, str]]:

@@ -1,6 +1,7 @@
 """GitHub and GitLab without required checks, for one branch. Both merge whenever they are asked."""
 
 import json
+import random
 import re
 from dataclasses import dataclass, field
 from itertools import pairwise
@@ -15,7 +16,7 @@ UPGRADE = True, "gh: Upgrade to GitHub Pro or make this repository public. (HTTP
 
 def github_run(name, conclusion, suite=1, workflow=1, event="pull_request"):
     """Has the fields of both a check run and a workflow run."""
-    state = {"name": name, "status": "queued", "conclusion": conclusion}
+    state = {"id": suite, "name": name, "status": "queued", "conclusion": conclusion}
     suite = {"check_suite": {"id": suite}, "check_suite_id": suite}
     return state | suite | {"workflow_id": workflow, "event": event}
 
@@ -29,18 +30,48 @@ class Request:
 
 
 @dataclass
+class Run:
+    """A workflow run or a pipeline. On GitLab, any workflow but 1 is a child pipeline.
+
+    id: higher for a later run. jobs: each is pending, success, failed, skipped or canceled.
+    """
+
+    id: int
+    jobs: dict[str, str]
+    workflow: int = 1
+    event: str = "push"
+
+    @property
+    def state(self):
+        worst_first = ("pending", "failed", "canceled", "success", "skipped")
+        return min(self.jobs.values(), key=worst_first.index)
+
+
+def shuffled(items):
+    return random.Random(repr(items)).sample(items, len(items))
+
+
+@dataclass
 class FreePlan:
-    """checks: the state of each started check, by commit: pending, success or failed."""
+    """checks: the state of each started check, by commit: pending, success or failed.
+
+    runs: further runs, by commit. They are listed in no particular order.
+    """
 
     head: str = ""
     requests: list[Request] = field(default_factory=list)
     checks: dict[str, dict[str, str]] = field(default_factory=dict)
+    runs: dict[str, list[Run]] = field(default_factory=dict)
     refused: tuple[str, ...] = ()
 
     def push(self, _branch, commit):
         self.head = commit
         for request in self.requests:
             request.commit = request.commit if request.is_merged else commit
+
+    def all_runs(self, commit):
+        lint = self.checks.get(commit, {}).get("lint")
+        return [*self.runs.get(commit, ()), *([Run(0, {"lint": lint})] if lint else ())]
 
     def numbered(self, state):
         rows = reversed(list(enumerate(self.requests)))
@@ -100,19 +131,30 @@ class FreeGitHub(FreePlan):
         if any(part in path for part in self.refused):
             return FORBIDDEN
         commit = re.search(r"(?:commits/|head_sha=)(\w+)|$", path)[1]
-        checks = self.checks.get(commit, {})
-        states = {name: state.replace("failed", "failure") for name, state in checks.items()}
-        runs = [
-            github_run(name, None if s == "pending" else s)
-            for name, s in states.items()
-            if name == "lint"
-        ]
-        statuses = [{"context": name, "state": s} for name, s in states.items() if name != "lint"]
-        return False, json.dumps({"check_runs": runs, "workflow_runs": runs, "statuses": statuses})
+        if run_id := re.search(r"runs/(\d+)/jobs|$", path)[1]:
+            (run,) = (run for run in self.all_runs(self._listed_commit) if run.id == int(run_id))
+            return False, json.dumps({"jobs": self._jobs(run)})
+        self._listed_commit = commit
+        runs, checks = self.all_runs(commit), self.checks.get(commit, {})
+        answer = {
+            "check_runs": shuffled([job for run in runs for job in self._jobs(run)]),
+            "workflow_runs": shuffled([self._reported("ci", run.state, run) for run in runs]),
+            "statuses": [{"context": n, "state": s} for n, s in checks.items() if n != "lint"],
+        }
+        return False, json.dumps(answer)
+
+    def _jobs(self, run):
+        return [self._reported(name, state, run) for name, state in run.jobs.items()]
+
+    def _reported(self, name, state, run):
+        conclusion = {"pending": None, "failed": "failure", "canceled": "cancelled"}.get(
+            state, state
+        )
+        return github_run(name, conclusion, run.id, run.workflow, run.event)
 
 
 class FreeGitLab(FreePlan):
-    """Until a pipeline starts for a new commit, the head pipeline is the previous commit's."""
+    """The first check is a job, and the others are the statuses of another service."""
 
     def connect(self):
         host = GitLab("https://h/api/v4", "5", "token")
@@ -124,8 +166,15 @@ class FreeGitLab(FreePlan):
         parts = path.split("/")[1:]
         if not parts:
             return {"only_allow_merge_if_pipeline_succeeds": False}
+        if parts == ["pipelines"]:
+            self._listed_commit = parse_qs(query)["sha"][0]
+            return shuffled([self._pipeline(run) for run in self._runs().values()])
         if parts[0] == "pipelines":
-            return [{"name": name, "status": s} for name, s in self.checks[parts[1]].items()]
+            return self._of_pipeline(int(parts[1]), parts[2])
+        if parts[-1] == "statuses":
+            checks = self.checks.get(parts[2], {})
+            outside = [{"id": -1, "name": n, "status": s} for n, s in checks.items() if n != "lint"]
+            return [*outside, *(job for run in self._runs().values() for job in self._jobs(run))]
         if len(parts) == 1 and method == "GET":
             state = parse_qs(query)["state"][0].replace("opened", "open")
             return [self._described(number) for number, _ in self.numbered(state)]
@@ -133,7 +182,7 @@ class FreeGitLab(FreePlan):
             self.requests.append(Request(self.head, data["title"], data["description"]))
             return self._described(len(self.requests) - 1)
         number = int(parts[1])
-        if parts[-1] == "notes":
+        if parts[-1] in ("notes", "pipelines"):
             return []
         if parts[-1] == "merge":
             self.merge(number, data["sha"])
@@ -142,12 +191,28 @@ class FreeGitLab(FreePlan):
             request.title, request.body = data["title"], data["description"]
         return self._described(number)
 
+    def _runs(self):
+        return {run.id: run for run in self.all_runs(self._listed_commit)}
+
+    def _pipeline(self, run):
+        status = run.state if run.workflow == 1 else "success"
+        return {"id": run.id, "status": status, "source": f"{run.event}{run.workflow}", "ref": "up"}
+
+    def _jobs(self, run):
+        jobs = run.jobs.items()
+        return [{"id": f"{run.id} {name}", "name": name, "status": state} for name, state in jobs]
+
+    def _of_pipeline(self, number, listing):
+        """A child has the negative of its parent's id."""
+        run = self._runs()[abs(number)]
+        if run.workflow == 1 or number < 0:
+            return self._jobs(run) if listing == "jobs" else []
+        child = {"id": -number, "status": run.state}
+        trigger = {"id": number, "name": "child", "status": "success", "downstream_pipeline": child}
+        return [] if listing == "jobs" else [trigger]
+
     def _described(self, number):
         request = self.requests[number]
-        started = [commit for commit, checks in self.checks.items() if checks]
-        built = request.commit if request.commit in started else next(reversed(started), None)
-        states = set(self.checks.get(built, {}).values())
-        status = next((state for state in ("pending", "failed") if state in states), "success")
         return {
             "iid": number,
             "state": "merged" if request.is_merged else "opened",
@@ -156,5 +221,4 @@ class FreeGitLab(FreePlan):
             "source_branch": "up",
             "target_branch": "main",
             "sha": request.commit,
-            "head_pipeline": built and {"id": built, "sha": built, "status": status},
         }

@@ -125,15 +125,13 @@ def test_gitlab_is_asked_again_until_it_has_checked_the_merge_request(monkeypatc
     assert seen[1][1].items() >= {"sha": "abc", "squash": True, "auto_merge": True}.items()
 
 
-def test_gitlab_reopens_the_dashboard_and_names_failed_jobs():
+def test_gitlab_reopens_the_dashboard():
     issue = {"iid": 4, "web_url": "u", "title": "T", "description": None, "state": "closed"}
-    jobs = [{"name": name, "status": "failed", "allow_failure": name == "b"} for name in "ab"]
-    answers = [issue], issue, issue, {"head_pipeline": {"id": 9, "status": "failed"}}, jobs
+    answers = [issue], issue, issue
     with api(*((200, answer) for answer in answers)) as (url, seen):
         host = GitLab(url, "5", "t")
         (closed,) = host.dashboard_issues()
         assert host.save_dashboard(None, "T", "B") == host.save_dashboard(closed, "T", "B") == "u"
-        assert host.read_checks(OPEN).failed == ["a"]
     text = {"title": "T", "description": "B"}
     assert seen[1:3] == [
         ("POST /projects/5/issues", text | {"labels": "pkgupdate:dashboard"}),
@@ -278,14 +276,22 @@ def test_gitea_is_asked_to_merge_again_while_it_checks_for_conflicts(monkeypatch
     assert seen[2][1] == seen[3][1] == {"Do": "squash", "head_commit_id": "abc"}
 
 
+def test_forgejo_is_told_to_merge_if_the_required_checks_have_already_passed():
+    branch = (200, {"enable_status_check": True, "status_check_contexts": ["c*"]})
+    passed = (200, [{"id": 1, "context": "ci", "status": "success", "target_url": ""}])
+    with api((200, gitea_request(3)), branch, passed, (200, []), branch, (200, {})) as (url, seen):
+        assert Gitea(url, "o/r", "t").enable_auto_merge(OPEN, "abc", "squash")
+    assert seen[-1][1] == {"Do": "squash", "head_commit_id": "abc"}
+
+
 @pytest.mark.parametrize("refusal", [403, 404])
 def test_gitea_does_not_renew_a_schedule_that_it_could_not_cancel(refusal):
     head = (200, gitea_request(3))
     branch = (200, {"enable_status_check": True, "status_check_contexts": ["ci"]})
-    with api(head, branch, (409, {}), (refusal, {}), head) as (url, seen):
+    with api(head, branch, (200, []), branch, (409, {}), (refusal, {}), head) as (url, seen):
         request = OPEN._replace(may_auto_merge=True)
         assert not Gitea(url, "o/r", "t").enable_auto_merge(request, "abc", "squash")
-    assert [call.split()[0] for call, _ in seen] == ["GET", "GET", "POST", "DELETE", "GET"]
+    assert [call.split()[0] for call, _ in seen] == [*["GET"] * 4, "POST", "DELETE", "GET"]
 
 
 @pytest.mark.parametrize("status", [301, 302, 307, 308])

@@ -5,9 +5,10 @@ from pathlib import Path
 
 import pytest
 
+from pkgupdate.bot.checks import Checks
 from pkgupdate.bot.hosts import rate_limit
 from pkgupdate.bot.hosts.connect import CONNECTORS, Repository
-from pkgupdate.bot.hosts.host import Checks, Description
+from pkgupdate.bot.hosts.host import Description
 from pkgupdate.bot.hosts.rate_limit import RateLimit
 from pkgupdate.upstream.hosts import Prerequisite
 from tests.bot.hosts.free_plans import github_run
@@ -174,7 +175,9 @@ def test_the_dashboard_is_written_and_checks_are_read(host, stand_in):
         ("issues/create", {"title": "T", "body": "B", "labels": ["pkgupdate:dashboard"]}),
         ("issues/update", {"title": "T", "body": "B", "state": "open"}),
     ]
-    assert host.read_checks(*host.open_requests()) == (["lint"], ["ci"], [], ["ci", "e2e"])
+    assert host.read_checks(*host.open_requests()) == Checks(
+        ["lint"], ["ci"], [], ["ci", "e2e"], []
+    )
 
 
 @pytest.mark.parametrize("host", JOBS, indirect=True, ids="-".join)
@@ -188,13 +191,13 @@ def test_checks_are_read(host, stand_in):
     stand_in.answers |= {
         "checks/list-for-ref": {"check_runs": [run]},
         "actions/list-workflow-runs-for-repo": {"workflow_runs": [run]},
+        "actions/list-jobs-for-workflow-run": {"jobs": [run]},
         "repos/get-branch-rules": [rule],
         "repos/get-combined-status-for-ref": {"statuses": [{"context": "ci", "state": "pending"}]},
     }
-    states = {"build": "failure", "ci": "pending"}
-    assert host.read_checks(request) == Checks.from_states(states.items(), ["scan"])
+    assert host.read_checks(request) == Checks(["build"], ["ci"], [], ["scan"], [])
     stand_in.refused.add("checks/list-for-ref")
-    assert host.read_checks(request) == Checks.from_states(states.items(), [])
+    assert host.read_checks(request) == Checks(["build"], ["ci"], [], ["scan"], [])
 
 
 def test_prerequisites_are_read_as_far_as_the_token_allows(host, stand_in):
@@ -238,6 +241,7 @@ def test_on_the_free_plan_no_check_is_required_and_gh_merges_without_auto_merge(
     run = github_run("build", "success")
     stand_in.answers |= {
         "actions/list-workflow-runs-for-repo": {"workflow_runs": [run]},
+        "actions/list-jobs-for-workflow-run": {"jobs": [run]},
         "repos/get-combined-status-for-ref": {"statuses": []},
     }
     (request,) = host.open_requests()
@@ -245,6 +249,6 @@ def test_on_the_free_plan_no_check_is_required_and_gh_merges_without_auto_merge(
     stand_in.data["node"]["mergeStateStatus"] = "UNSTABLE"
     assert host.read_checks(request).running == ["of an app"]
     stand_in.data["node"]["mergeStateStatus"] = "CLEAN"
-    assert host.read_checks(request) == Checks([], [], ["build"], [])
+    assert host.read_checks(request) == Checks([], [], ["build"], [], [])
     host.enable_auto_merge(request, COMMIT, "squash")
     assert [name for name, _ in stand_in.changes] == ["mergePullRequest"]

@@ -9,6 +9,7 @@ import pytest
 
 from pkgupdate.advice import PKG
 from pkgupdate.bot import description, job_requests
+from pkgupdate.bot.checks import Checks
 from pkgupdate.bot.records import record_of, with_record
 from pkgupdate.merge.warnings import HINTS, MergeWarning
 from pkgupdate.report.markup import count_words
@@ -51,6 +52,9 @@ def test_each_stage_gets_one_pull_request(new_team):
     calls = len(team.host.calls)
     team.run_bot()
     assert len(team.host.calls) == calls
+    team.host.checks = Checks(failed=["unit"])
+    team.run_bot()
+    assert "v1.0.1 is [blocked](<pulls/1>)" in team.dashboard and "merging" not in team.dashboard
 
 
 def test_a_new_later_stage_leaves_the_pull_request_of_the_earlier_one(team):

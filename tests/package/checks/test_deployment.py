@@ -14,7 +14,7 @@ from pkgupdate.merge.warnings import HINTS
 from pkgupdate.package.checks.registry import CHECKS
 from pkgupdate.package.package_merge import check_result
 from pkgupdate.settings.policy_file import parse_policy
-from tests.package.support import CASES, resource, tree
+from tests.package.support import CASES, merge, resource, tree
 from tests.support.merge_warnings import SELECTOR, VOLUME, make_resource, pod, warnings_for
 from tests.support.valid_edits import EDITS, dump, edited
 
@@ -313,3 +313,11 @@ def test_unchanged_files_are_not_parsed(monkeypatch):
     sides = (text, text + "      serviceAccountName: web\n", text + "  paused: true\n")
     assert not warnings_for(*(others | {"a.yaml": side} for side in sides))
     assert "a.yaml" in parsed and parsed.isdisjoint(others)
+
+
+@pytest.mark.parametrize(("ttl", "is_advised"), [(0, False), (86400, True)])
+def test_a_ttl_is_not_advised_for_a_job_that_the_update_gives_a_short_one(ttl, is_advised):
+    old = make_resource("Job", body="spec: {template: {a: old}}")
+    new = make_resource("Job", body=f"spec: {{ttlSecondsAfterFinished: {ttl}, template: {{a: b}}}}")
+    (warning,) = merge({"a.yaml": old}, {"a.yaml": new}, {"a.yaml": old}).warnings
+    assert ("ttlSecondsAfterFinished: 600" in warning.hint) is is_advised
