@@ -10,7 +10,7 @@ from typing import Final
 from pkgupdate.adoption.features import resource_keys_in_text
 from pkgupdate.adoption.mentions import UNKNOWN_VERSION, Source
 from pkgupdate.adoption.proposals import Evidence, Proposal
-from pkgupdate.adoption.rendered_file import output_of_file
+from pkgupdate.adoption.rendered_file import output_of_file, release_namespace
 from pkgupdate.adoption.repeats import is_repeat, separate_copies
 from pkgupdate.adoption.well_known import (
     Recognition,
@@ -197,12 +197,12 @@ def _proposal(
         # Other people's charts, such as kube-prometheus-stack, run the same images.
         if posixpath.basename(upstream.chart) != chart.name:
             return None
-        caveat = (
-            f"rendered from the chart {chart.name}; add the --namespace and --values that were used"
-        )
+        namespace = release_namespace(map(read, sorted(files)))
+        unknown = "--values" if namespace else "--namespace and --values"
+        caveat = f"rendered from the chart {chart.name}; add the {unknown} that were used"
         outputs = {output_of_file(read(file)) for file in files}
         path = min(files) if len(files) == 1 else path
-        source = _chart_source(upstream.chart, chart)
+        source = _chart_source(upstream.chart, chart, namespace)
         return Proposal(path, source, evidence, files, () if outputs == {"crds"} else (caveat,))
     first, *variants = upstream.addresses(recognition.version or UNKNOWN_VERSION)
     source = Source(
@@ -227,6 +227,7 @@ def _proposal(
     return Proposal(path, source, evidence, files, caveats, has_variants, repository=repository)
 
 
-def _chart_source(address: str, chart: RenderedChart) -> Source:
-    options = (("--release", chart.release),) if chart.release else ()
+def _chart_source(address: str, chart: RenderedChart, namespace: str) -> Source:
+    values = {"--release": chart.release, "--namespace": namespace}
+    options = tuple((option, value) for option, value in values.items() if value)
     return Source("chart", f"{address}@{chart.version or UNKNOWN_VERSION}", options)

@@ -2,9 +2,15 @@
 
 from __future__ import annotations
 
+from collections import Counter
+from collections.abc import Iterable
+from contextlib import suppress
 from typing import Final, NamedTuple
 
 from pkgupdate.adoption.features import resource_keys_in_text
+from pkgupdate.document.stream import Stream
+from pkgupdate.errors import DocumentError
+from pkgupdate.references.fields import value_at_path
 from pkgupdate.util.regex import regex
 
 _CRD: Final = "CustomResourceDefinition"
@@ -26,6 +32,21 @@ def source_comments(text: str) -> list[SourceComment]:
         SourceComment(comment["chart"] or "", comment["folder"] == "templates")
         for comment in _SOURCE_COMMENT.finditer(text)
     ]
+
+
+def release_namespace(texts: Iterable[str]) -> str:
+    """Return the namespace of most rendered resources; empty if none has a majority.
+
+    A chart may put a few of them elsewhere, such as a RoleBinding into `kube-system`.
+    """
+    namespaces: Counter[str] = Counter()
+    for text in texts:
+        with suppress(DocumentError):
+            for part in Stream(text).parts:
+                data = None if part.is_empty else part.document.data
+                if isinstance(namespace := value_at_path(data, "metadata.namespace"), str):
+                    namespaces[namespace] += 1
+    return next((name for name, n in namespaces.items() if 2 * n > namespaces.total()), "")
 
 
 def output_of_file(text: str) -> str:

@@ -60,7 +60,9 @@ def _is_idle_hook(hook: str) -> bool:
 def run_command(words: list[str]) -> int:
     """Parse and run a command. The caller reports its errors."""
     from pkgupdate.cli.app import build_root_command
+    from pkgupdate.cli.completion import bash_words_joined
 
     options = {"prog_name": "pkgupdate", "standalone_mode": False}
-    code = build_root_command().main(args=words, **options, obj=tuple(words))
+    with bash_words_joined():
+        code = build_root_command().main(args=words, **options, obj=tuple(words))
     return code if isinstance(code, int) else 0

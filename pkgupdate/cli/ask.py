@@ -49,6 +49,7 @@ from pkgupdate.review.answers import (
     can_share_answer,
     enclosing_list,
     initial_edit_value,
+    is_protectable,
     read_value,
 )
 from pkgupdate.review.questions import KEYS, SIDE_NAMES, Question, questions_about
@@ -322,6 +323,9 @@ class Prompt:
             self.dialog.write(f"  protects {what}")
         return _Answer(decision, "protect")
 
+    def _offers_protection(self, question: Question) -> bool:
+        return self.can_protect and is_protectable(question.decision)
+
     def _keys(self, question: Question) -> str:
         labels = _labels(question)
         has_branches = question.side_names != SIDE_NAMES
@@ -331,7 +335,7 @@ class Prompt:
             "b[o]th": "both" in question.offers,
             "[e]dit": allows_custom_value(question.decision),
             "[s]kip, [b]ack, [d]iff": True,
-            "[p]rotect": self.can_protect,
+            "[p]rotect": self._offers_protection(question),
         }
         offered = [key for key, is_offered in keys.items() if is_offered]
         return f"  {', '.join(offered)}, [q]uit, [?]: "
@@ -341,7 +345,7 @@ class Prompt:
             _HELP.format(skipped=self.skipped, **_labels(question)): True,
             _BOTH_HELP: "both" in question.offers,
             _EDIT_HELP: allows_custom_value(question.decision),
-            _PROTECT_HELP: self.can_protect,
+            _PROTECT_HELP: self._offers_protection(question),
             _JUMP_HELP: total > 1,
             _QUIT_HELP: True,
             _LEAVE_HELP: self.can_leave,

@@ -5,8 +5,11 @@ This runs on every Tab press, so it uses no network and avoids slow imports.
 
 from __future__ import annotations
 
+import io
 import os
+import sys
 from collections.abc import Iterator
+from contextlib import contextmanager, redirect_stdout
 from pathlib import Path
 
 from pkgupdate.errors import PkgUpdateError, UpstreamError
@@ -31,6 +34,30 @@ def complete_target(incomplete: str) -> list[str]:
     if ref is None:
         return complete_package(incomplete)
     return [f"{folder}@{name}" for name in _cached_refs(Path(folder)) if name.startswith(ref)]
+
+
+@contextmanager
+def bash_words_joined() -> Iterator[None]:
+    """Let Typer complete `app@v1`, which bash by default passes as `app`, `@` and `v1`.
+
+    Bash then replaces only the text from the `@` on, so the completions lose their package.
+    """
+    words, position = os.environ.get("COMP_WORDS", "").split("\n"), os.environ.get("COMP_CWORD", "")
+    typed = words[: int(position) + 1] if position.isdecimal() else []
+    if os.environ.get("_PKGUPDATE_COMPLETE") != "complete_bash" or "@" not in typed[-2:]:
+        yield
+        return
+    at = max(index for index, word in enumerate(typed) if word == "@")
+    package = typed[at - 1]
+    os.environ["COMP_WORDS"] = "\n".join([*typed[: at - 1], "".join(typed[at - 1 :])])
+    os.environ["COMP_CWORD"] = str(at - 1)
+    completions = io.StringIO()
+    try:
+        with redirect_stdout(completions):
+            yield
+    finally:  # Typer exits
+        lines = completions.getvalue().splitlines(keepends=True)
+        sys.stdout.writelines(line.removeprefix(package) for line in lines)
 
 
 def _complete_package_paths(incomplete: str) -> Iterator[str]:

@@ -216,10 +216,19 @@ EXAMPLES: Final[dict[str, tuple[tuple[str, str], ...]]] = {
 """Each command's example arguments, with their purpose."""
 
 _EVERYWHERE: Final = "Global options"
-_COMMON_SHARED: Final = ("--on-conflict", "--protect", "--allow-dirty", "--values", "--verbose")
+_COMMON_SHARED: Final = (
+    "--on-conflict",
+    "--protect",
+    "--allow-dirty",
+    "--render",
+    "--values",
+    "--verbose",
+)
 """The shared options that `-h` shows."""
 _RARE: Final = ("--accept-upstream", "--moved", "--install-completion", "--show-completion")
 """The options of single commands that `-h` omits."""
+_LONG_PAGE: Final = 20
+"""With more options than this, `--help` mentions `-h`."""
 _VARIABLES: Final = {setting.name: [setting.env_variable] for setting in SETTINGS} | {
     "color": ["NO_COLOR", "FORCE_COLOR"],
     "pager": ["PKGUPDATE_PAGER", "PAGER"],
@@ -281,6 +290,9 @@ def write_options(command: Any, context: Any, formatter: Any) -> None:
     if command.is_brief:
         formatter.write_paragraph()
         formatter.write_text(f"`{context.command_path} --help` lists everything.")
+    elif sum(map(len, sections.values())) > _LONG_PAGE:  # the end is what stays on the screen
+        formatter.write_paragraph()
+        formatter.write_text(f"`{context.command_path} -h` lists only the common options.")
 
 
 def _in_help_order(parameters: list[Any]) -> list[Any]:

@@ -6,13 +6,13 @@ import json
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
-from itertools import groupby
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
 from pkgupdate.advice import command
 from pkgupdate.document.values import MaybeValue, Missing, to_plain
 from pkgupdate.field_paths import Foreign
+from pkgupdate.inspect.layout_differences import separate_layout
 from pkgupdate.merge.decisions import WHOLES, Decision, Subject
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.policy_rules import KEEP_LOCAL
@@ -231,9 +231,25 @@ def difference_as_json(difference: Difference) -> dict[str, Any]:
 
 
 def difference_lines(found: Sequence[Difference], style: Style = unstyled) -> Iterator[str]:
-    """Yield the lines of all differences, grouped by resource."""
-    for (file, resource), group in groupby(found, lambda d: (d.place.file, d.place.resource)):
-        members = list(group)
+    """Yield the edits, and then count the differences in layout."""
+    layout = separate_layout(found)
+    yield from _edit_lines(layout.edits, style)
+    for file, number in layout.moves.items():
+        sign = style(_SIGNS["moved"], _COLORS["moved"])
+        yield f"{sign} {count(number, 'resource')} moved to {printable(file)}"
+    if layout.source_comments:
+        sign = style(_SIGNS["changed"], _COLORS["changed"])
+        yield f"{sign} {count(layout.source_comments, '`# Source:` comment')} of Helm"
+
+
+def _edit_lines(edits: Sequence[Difference], style: Style) -> Iterator[str]:
+    """Group by resource. Those with changed values come first."""
+    groups: dict[tuple[str, str], list[Difference]] = {}
+    for difference in edits:
+        groups.setdefault((difference.place.file, difference.place.resource), []).append(difference)
+    in_order = sorted(groups, key=lambda key: not any(d.changes_data for d in groups[key]))
+    for file, resource in in_order:
+        members = groups[file, resource]
         head = " ".join(printable(part) for part in (file, resource) if part)
         if len(members) == 1 and not members[0].place.path:
             yield from _two_way_lines(members[0], head, style)
@@ -338,7 +354,19 @@ def _not_compared_note(directory: str, versions: ComparedVersions) -> str:
 
 
 def _summary_line(found: Found) -> str:
-    return f"{format_difference_counts(_total_difference_counts(found)).capitalize()}."
+    every = [difference for differences in found.values() for difference in differences]
+    return f"{summarize_differences(every).capitalize()}."
+
+
+def summarize_differences(found: Sequence[Difference]) -> str:
+    """Format as ``2 differences in 1 resource, and 17 in layout``."""
+    edits = separate_layout(found).edits
+    text, in_layout = format_difference_counts(count_differences(edits)), len(found) - len(edits)
+    if not in_layout:
+        return text
+    if not edits:
+        return f"{count(in_layout, 'difference')} in layout"
+    return f"{text}, and {in_layout} in layout"
 
 
 def format_difference_counts(size: Extent) -> str:

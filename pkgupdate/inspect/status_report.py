@@ -12,7 +12,7 @@ from pkgupdate.inspect.differences import (
     count_differences,
     difference_as_json,
     difference_lines,
-    format_difference_counts,
+    summarize_differences,
 )
 from pkgupdate.inspect.status import PackageStatus, has_unknown_form
 from pkgupdate.journal.stopped_walk import StoppedWalk
@@ -134,11 +134,7 @@ def _table_row(status: PackageStatus) -> tuple[str, ...]:
         lock.commit[:_COMMIT] if lock else _NONE,
         _format_newest(status),
         "?" if status.commits_behind is None else status.behind_text,
-        "?"
-        if changes is None
-        else _NONE
-        if not changes
-        else format_difference_counts(count_differences(changes)),
+        "?" if changes is None else _NONE if not changes else summarize_differences(changes),
     )
 
 
@@ -213,7 +209,7 @@ def _outdated_lines(status: PackageStatus, style: Style) -> Iterator[str]:
         old, new = short_ref(lock.ref or lock.commit), newest.ref
         if old == new:
             old, new = (f"{old} ({c[:_COMMIT]})" for c in (lock.commit, newest.commit))
-        yield f"{style('Update', 'title')} {name} {printable(f'{old} → {new}')} ({commits})"
+        yield printable(f"{name} is behind: {old} → {new} ({commits})")
         if mismatch := status.mismatch:
             yield f"  {mismatch.problem}"
     elif status.held_back:

@@ -37,7 +37,7 @@ from pkgupdate.merge.decisions import Kind
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.three_way import Winner, decide_three_way
 
-_NOT_PINNED = ("updateStrategy", "preserveExplicitNull")
+_NOT_PINNED = ("updateStrategy", "preserveExplicitNull", "preserveNulls")
 """Fields of `upstream` that are not part of the pin."""
 
 IsAncestor = Callable[[str, str, str], bool]

@@ -60,6 +60,8 @@ _OUTSIDE_PIPELINE: Final = {
         "renderStatus": None,
     },
 }
+_UNRELEASED: Final = {("upstream", "ref"): dict, ("upstream", "preserveNulls"): object}
+"""Fields of kpt's newest source, with their types. A `ref` that is no map belongs in `git`."""
 _KPTFILE: Final = {
     **dict.fromkeys(("apiVersion", "kind", *_OUTSIDE_PIPELINE)),
     "pipeline": {section: [None] for section in SECTIONS},
@@ -169,6 +171,9 @@ def _shape_problems(value: Value, shape: Any, name: str) -> Iterator[Problem]:
         for key, item in zip(map(key_text, value), value.values(), strict=True):
             if key in shape or "*" in shape:
                 yield from _shape_problems(item, shape.get(key, str), key)
+            elif isinstance(item, _UNRELEASED.get((name, key), ())):
+                message = f"{name} has the unknown field {key!r}"
+                yield Problem(message, "unknown-field", may_be_new=True)
             else:
                 yield _unknown_field_problem(key, shape, name)
     elif isinstance(shape, list):

@@ -130,7 +130,7 @@ def _group_entries(entries: Iterable[Entry]) -> Iterator[_Line]:
     def grouping_key(line: _Line) -> tuple[object, ...]:
         topic, name, change, decision, _ = line[0]
         if topic in (Topic.ADDED, Topic.REMOVED):  # variant files repeat one resource
-            return change, len(line), line[0].resource_id or name
+            return change, len(line) if change.what else 0, line[0].resource_id or name
         # Equal line counts do not make two changes identical.
         is_named = topic is not Topic.ROUTINE and decision.is_whole and change.is_counted
         return change, 0 if is_crd(decision) else len(line), name if is_named else ""
@@ -185,9 +185,13 @@ def _make_section(title: str, lines: Sequence[_Line], limit: int | None = None) 
     by_names: dict[tuple[Name, ...], list[Change]] = defaultdict(list)
     for line in lines[:limit]:
         names, change = _entry_names(line), line[0].change
-        # All decisions on a CRD share its summary.
-        if (repeats := len(line) // len(names)) > 1 and not is_crd(line[0].decision):
-            change = change._replace(what=f"{repeats} × {change.what or 'document'}")
+        # All decisions on a CRD share its summary. A resource that a file has twice is named once.
+        if (
+            (repeats := len(line) // len(names)) > 1
+            and change.what
+            and not is_crd(line[0].decision)
+        ):
+            change = change._replace(what=f"{repeats} × {change.what}")
         by_names[names].append(change)
     rows = [Row(names, tuple(changes)) for names, changes in by_names.items()]
     total = sum(map(len, lines))

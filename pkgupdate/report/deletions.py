@@ -10,12 +10,12 @@ from typing import Final, NamedTuple
 from pkgupdate import profiles
 from pkgupdate.planning.record import Caution, ClusterObject
 
-TITLE: Final = "Left in the cluster"
-EXPLANATION: Final = "unless your deployer prunes, delete these after you apply the update"
-CUSTOM_RISK: Final = "its controller may delete what it manages, such as a database"
-_KUSTOMIZED_ADVICE: Final = (
-    "a kustomization may rename these or use them as patches, so compare its builds first"
+_DELETE_HEADING: Final = (
+    "Left in the cluster: unless your deployer prunes, delete these after you apply the update"
 )
+_KUSTOMIZED_HEADING: Final = "Check before you delete: a kustomization may rename or patch these"
+_KEEP_HEADING: Final = "Keep in the cluster: the update removes these, but they are still in use"
+CUSTOM_RISK: Final = "its controller may delete what it manages, such as a database"
 _ORDER: Final = (
     Caution.NONE,
     Caution.CUSTOM,
@@ -26,18 +26,33 @@ _ORDER: Final = (
 
 
 class DeletionStep(NamedTuple):
-    """Advice on some objects: their `command`, or only their `names` if none would be safe."""
+    """Advice on some objects: their `command`, or only their `names` if none would be safe.
 
-    advice: str
+    remark: what the heading does not say about them.
+    """
+
+    heading: str
+    remark: str = ""
     command: str = ""
     names: str = ""
 
     @property
+    def line(self) -> str:
+        """The step below its heading."""
+        return "   # ".join(filter(None, (self.command or self.names, self.remark)))
+
+    @property
     def shell_line(self) -> str:
-        """The step with its advice as a comment."""
-        if self.command:
-            return f"{self.command}   # {self.advice}"
-        return f"# {self.advice}: {self.names}"
+        """The step among other commands, without a heading above it."""
+        return self.line if self.command else f"# {self.heading}: {self.line}"
+
+
+def steps_by_heading(deletions: Iterable[ClusterObject]) -> dict[str, list[DeletionStep]]:
+    """Return the `deletion_steps` in groups."""
+    groups: dict[str, list[DeletionStep]] = defaultdict(list)
+    for step in deletion_steps(deletions):
+        groups[step.heading].append(step)
+    return groups
 
 
 def deletion_steps(deletions: Iterable[ClusterObject]) -> Iterator[DeletionStep]:
@@ -52,13 +67,12 @@ def deletion_steps(deletions: Iterable[ClusterObject]) -> Iterator[DeletionStep]
     for (risk, is_kustomized), objects in groups.items():
         if is_kustomized:
             names = ", ".join(sorted(map(_name_with_namespace, objects)))
-            yield DeletionStep("; ".join(filter(None, (risk, _KUSTOMIZED_ADVICE))), names=names)
+            yield DeletionStep(_KUSTOMIZED_HEADING, risk, names=names)
         else:
-            advice = risk or "removes what the package no longer has"
-            yield DeletionStep(advice, delete_command(objects))
+            remark = risk or "removes what the package no longer has"
+            yield DeletionStep(_DELETE_HEADING, remark, delete_command(objects))
     if in_use:
-        advice = "removed from the package but still in use, so keep in the cluster"
-        yield DeletionStep(advice, names=join(sorted(map(_kubectl_name, in_use))))
+        yield DeletionStep(_KEEP_HEADING, names=join(sorted(map(_kubectl_name, in_use))))
 
 
 def effect_of_deleting(kind: str) -> str:

@@ -127,13 +127,13 @@ def group_collisions(items: Iterable[Item]) -> list[list[Item]]:
 
 def collision_location(group: Sequence[Item], names: Names) -> tuple[tuple[Name, ...], str]:
     """Return the resources of a group of collisions, and the name of their field."""
-    members = tuple(names.name_of(item.decision) for item in group)
+    members = tuple(dict.fromkeys(names.name_of(item.decision) for item in group))
     decision = group[0].decision
     if not decision.path:
         return members, ""
     if len({short_field_name(item.decision) for item in group}) == 1:
         return members, short_field_name(decision)
-    return tuple(dict.fromkeys(members)), f"{embedded_key(decision)} in {len(group)} places"
+    return members, f"{embedded_key(decision)} in {len(group)} places"
 
 
 def withheld_and_note_sections(report: Report, names: Names) -> Iterator[Section]:

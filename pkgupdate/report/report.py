@@ -215,8 +215,11 @@ def release_notes_lines(report: Report, folder: str = "") -> Iterator[str]:
         place = "/".join(filter(None, (folder, package.directory)))
         label = f"release notes{place and f' of {place}'}"
         if package.release_notes:
-            paths = ", ".join(f"{n.program} {n.path}".lstrip() for n in package.release_notes)
-            yield printable(f"{label}: {paths}")
+            files = ", ".join(
+                f"{note.program} {note.path}{note.url and f' ({note.url})'}".lstrip()
+                for note in package.release_notes
+            )
+            yield printable(f"upstream's {label}: {files}")
         for missing in package.missing_notes:
             # Many packages never have notes. That matters only if a reader could look for them.
             if package.release_notes or missing.url:

@@ -193,13 +193,13 @@ def _render_withheld_and_notes(report: Report, page: Page, elsewhere: str) -> It
 
 
 def _render_deletions(report: Report, page: Page) -> Iterator[Text]:
-    from pkgupdate.report.deletions import EXPLANATION, TITLE, deletion_steps
+    from pkgupdate.report.deletions import steps_by_heading
 
-    # After an update from a source other than Git, the next steps have them, in their order.
-    lines = [step.shell_line for step in deletion_steps(report.deletions)]
-    if lines := [line for line in lines if line not in report.next_steps]:
-        yield from _wrap_lines([f"{TITLE}: {EXPLANATION}"], "bold", page)
-    yield from (Text(f"  {printable(line)}") for line in lines)  # unwrapped, to be copied
+    for heading, steps in steps_by_heading(report.deletions).items():
+        # After an update from a source other than Git, the next steps have them, in their order.
+        if lines := [step.line for step in steps if step.shell_line not in report.next_steps]:
+            yield from _wrap_lines([heading], "bold", page)
+        yield from (Text(f"  {printable(line)}") for line in lines)  # unwrapped, to be copied
 
 
 def _render_breaking_items(package: PackageRecord, page: Page) -> Iterator[Text]:
@@ -540,7 +540,8 @@ def _format_group_members(names: Sequence[Name], room: int) -> Text:
     text = f"in {first}"
     for number, name in enumerate(others, 1):
         more = f", {name}"
-        if len(text + more) + len(" and 99 more") > room:
+        rest = "" if number == len(others) else " and 99 more"
+        if len(text + more + rest) > room:
             return Text(f"{text} and {len(names) - number} more", "dim")
         text += more
     return Text(text, "dim")

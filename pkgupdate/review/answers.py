@@ -13,7 +13,7 @@ from pkgupdate.errors import DocumentError
 from pkgupdate.field_paths import Path, format_path, positional_segments
 from pkgupdate.merge.decisions import Choice, Decision, DecisionKey, FreeValue, Subject
 from pkgupdate.merge.policy import Target
-from pkgupdate.merge.protection_targets import decision_to_protect
+from pkgupdate.merge.protection_targets import decision_to_protect, protection_target
 from pkgupdate.report.message import winner_name
 
 _INT_OR_STRING: Final = ("port", "targetPort", "maxSurge", "maxUnavailable", "minAvailable")
@@ -44,6 +44,11 @@ def enclosing_list(target: Target) -> Target | None:
     """
     positions = positional_segments(target.path)
     return target._replace(path=target.path[: positions[0]]) if positions else None
+
+
+def is_protectable(decision: Decision) -> bool:
+    """Return whether the answer `protect` works, and so is offered."""
+    return enclosing_list(protection_target(decision)) is None
 
 
 def advice_to_protect_list(target: Target, package: PurePath | None) -> str:

@@ -32,7 +32,7 @@ from pkgupdate.errors import PkgUpdateError, UsageError
 from pkgupdate.merge.decisions import Decision, DecisionKey, FreeValue, Kind
 from pkgupdate.report.display import as_yaml
 from pkgupdate.report.report import Report
-from pkgupdate.review.answers import allows_custom_value, read_value
+from pkgupdate.review.answers import allows_custom_value, is_protectable, read_value
 from pkgupdate.review.content import element_id
 from pkgupdate.review.deciding import Answer, MergePending, Review
 from pkgupdate.review.page import read_asset, summary_blocks, template_environment
@@ -436,7 +436,7 @@ class ReviewServer:
             "offered_lines": question.offered_lines(_OFFERED_LINES) if collides else {},
             "warning": self._protection_warning if choice == "protect" else "",
             "can_edit": allows_custom_value(decision) and not is_long,
-            "can_protect": self._can_protect,
+            "can_protect": self._can_protect and is_protectable(decision),
             "is_in_text": decision.text is not None,
             "alike": len(self._review.similar_collisions(decision))
             if collides and not self._rest

@@ -17,7 +17,9 @@ def test_short_help_fits_on_a_screen(run, monkeypatch):
     out = run("update", "-h").out
     assert len(out.splitlines()) <= 45
     assert "--on-conflict" in out and "update --help" in out and "--walk" not in out
-    assert "--walk" in run("update", "--help").out
+    assert "--render" in out
+    long_page = run("update", "--help").out
+    assert "--walk" in long_page and "`pkgupdate update -h`" in long_page.splitlines()[-1]
 
 
 @pytest.mark.parametrize("library", ["jinja2", "starlette", "uvicorn"])

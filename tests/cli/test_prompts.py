@@ -929,3 +929,14 @@ def test_edited_plan_is_applied_as_stored(
     assert run("apply", plan).code == 0
     assert (nested / "db" / "c.yaml").read_text() == CONFIG.format("db", 2, 3)
     assert (nested / "c.yaml").read_text() == CONFIG.format("app", 2, 2)
+
+
+@pytest.mark.parametrize(
+    ("field", "is_offered"), [("args: [--port={}]", False), ("image: a{}", True)]
+)
+def test_protect_is_offered_only_where_it_works(field, is_offered):
+    pod = "apiVersion: v1\nkind: Pod\nmetadata:\n  name: a\nspec:\n  containers:\n  - name: a\n    "
+    versions = tuple(f"{pod}{field.format(number)}\n" for number in range(3))
+    talk = Talk("u")
+    ask.prompt_for_decisions(merge_trees(trees({"a.yaml": versions})).decisions, talk.dialog, [])
+    assert ("[p]rotect" in "".join(talk.shown)) is is_offered

@@ -67,7 +67,7 @@ def test_status_markdown_is_a_table(web: Path, run: Run) -> None:
 
 
 def test_outdated_lists_only_packages_that_are_behind(web: Path, run: Run) -> None:
-    assert run("outdated").out == "Update web v1.0.0 → v1.1.0 (1 commit)\n"
+    assert run("outdated").out == "web is behind: v1.0.0 → v1.1.0 (1 commit)\n"
     assert set(packages(run("outdated", "--format=json"))) == {"web"}
     assert run("update", "web@v1.1.0").code == 0
     assert run("outdated").out == "Everything is up to date.\n"

@@ -145,3 +145,26 @@ def test_an_object_without_a_namespace_is_in_that_of_its_own_chart():
     removed = {"a.yaml": config_map("a", x=1), "db/b.yaml": config_map("b", x=1)}
     deletions = find_deletions(package(kptfiles | removed), package(kptfiles))
     assert {old.name: old.namespace for old in deletions} == {"a": "shop", "b": "data"}
+
+
+@pytest.mark.parametrize("form", ["text", "markdown"])
+def test_objects_without_a_command_are_not_under_the_heading_that_says_delete(fork, form):
+    fork.edit({"kustomization.yaml": "namePrefix: prod-\nresources: [cm.yaml]\n"})
+    fork.release({"agent.yaml": None}, "v1.0.1")
+    report = fork.ok("update", "p@v1.0.1", f"--format={form}")
+    assert "Check before you delete: a kustomization" in report and "delete these" not in report
+
+
+@pytest.mark.parametrize("is_edited", [False, True])
+def test_a_resource_that_a_file_holds_twice_is_named_once(fork, is_edited):
+    def files(copies, size):
+        twins = f"---\n{config_map('twin', size=size)}" * copies
+        return {f"{name}.yaml": config_map(name, a=1) + twins for name in "xyz"}
+
+    fork.release(files(2, "small"), "v1.0.1")
+    fork.ok("update", "p@v1.0.1", "--commit")
+    fork.edit(files(2, "large") if is_edited else {})
+    fork.release(files(0, ""), "v1.0.2")
+    report = fork.ok("update", "p@v1.0.2")
+    assert "3 × ConfigMap twin" in report and "in x.yaml, y.yaml, z.yaml" in report
+    assert "× document" not in report

@@ -18,10 +18,9 @@ from pkgupdate.cli.options import RememberOption, package_settings, run_options
 from pkgupdate.cli.source_options import ChartOption, source_input
 from pkgupdate.errors import UsageError
 from pkgupdate.inspect.differences import (
-    count_differences,
     difference_as_json,
     difference_lines,
-    format_difference_counts,
+    summarize_differences,
 )
 from pkgupdate.journal.journal import apply_changes
 from pkgupdate.operations.adopt.copy import Adoption
@@ -184,11 +183,7 @@ def _report_lines(found: Adoption, dry_run: bool, remember: bool) -> Iterator[st
         heading = "Remembered rules" if remember else "Rules that --remember would store"
         yield "\n" + console.style(f"{heading}:", "title")
         yield from (f"  {printable(redact(rule))}" for rule in found.rules.describe())
-    size = (
-        format_difference_counts(count_differences(found.local_changes))
-        if found.local_changes
-        else "none"
-    )
+    size = summarize_differences(found.local_changes) if found.local_changes else "none"
     yield "\n" + console.style(f"Local changes: {size}", "title")
     lines = list(difference_lines(found.local_changes, console.style))
     if len(lines) > _MAX_LINES and not console.is_verbose():

@@ -6,6 +6,7 @@ import posixpath
 from functools import partial
 
 from pkgupdate.adoption.features import is_manifest
+from pkgupdate.adoption.rendered_file import release_namespace
 from pkgupdate.adoption.well_known import Recognition, recognize, rendered_chart
 from pkgupdate.advice import command
 from pkgupdate.document.encoding import decode
@@ -26,10 +27,20 @@ def known_addresses(copy: LocalCopy, original: str | None) -> tuple[list[str], s
         is_own = known and posixpath.basename(known.chart) == chart.name
         address = known.chart if known and is_own else f"REPOSITORY_URL/{chart.name}"
         source, release = f"{address}@{chart.version or 'VERSION'}", chart.release or "NAME"
+        namespace = release_namespace(own_texts) or "NAMESPACE"
         raise UsageError(
             "usage",
             f"{copy.path} was rendered from the chart {chart.name}",
-            hint=adopt("--chart", source, "--release", release, "--values", "FILE"),
+            hint=adopt(
+                "--chart",
+                source,
+                "--release",
+                release,
+                "--namespace",
+                namespace,
+                "--values",
+                "FILE",
+            ),
         )
     if known is None:
         names = " and ".join(each.upstream.name for each in found)

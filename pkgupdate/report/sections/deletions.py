@@ -9,7 +9,12 @@ from typing import Final
 from pkgupdate.merge.resource_id import CRD_KIND
 from pkgupdate.planning.record import Caution, ClusterObject
 from pkgupdate.references.importance import is_workload
-from pkgupdate.report.deletions import CUSTOM_RISK, EXPLANATION, deletion_steps, effect_of_deleting
+from pkgupdate.report.deletions import (
+    CUSTOM_RISK,
+    DeletionStep,
+    effect_of_deleting,
+    steps_by_heading,
+)
 from pkgupdate.report.display import count
 from pkgupdate.report.markup import escape, fold, inline_code, omitted_count_line
 from pkgupdate.report.report import Report
@@ -48,15 +53,17 @@ def render_delete_commands(report: Report) -> str:
     """Render the fold with the `kubectl delete` commands."""
     if not report.deletions:
         return ""
-    lines = []
-    steps = list(deletion_steps(report.deletions[:_MAX_COMMANDED]))
-    for step in steps:
-        advice = step.advice[0].upper() + step.advice[1:]
-        lines.append(f"- {escape(advice)}: {inline_code(step.command or step.names)}")
-    lines += omitted_count_line(len(report.deletions) - _MAX_COMMANDED)
+    blocks = []
+    for heading, steps in steps_by_heading(report.deletions[:_MAX_COMMANDED]).items():
+        blocks += [f"{heading}.", "\n".join(map(_step_item, steps))]
+    blocks += omitted_count_line(len(report.deletions) - _MAX_COMMANDED)
     summary = f"Commands for the {count(len(report.deletions), 'object')} left in the cluster"
-    has_commands = any(step.command for step in steps)
-    return fold(summary, [f"{EXPLANATION.capitalize()}." if has_commands else "", "\n".join(lines)])
+    return fold(summary, blocks)
+
+
+def _step_item(step: DeletionStep) -> str:
+    remark = step.remark and f"{escape(step.remark[0].upper() + step.remark[1:])}: "
+    return f"- {remark}{inline_code(step.command or step.names)}"
 
 
 def _sentence(caution: Caution, objects: Sequence[ClusterObject], names: str) -> str:

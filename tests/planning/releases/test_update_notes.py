@@ -35,7 +35,7 @@ def test_every_format_shows_the_notes_and_the_verdict_ignores_them(fork):
         {"path": "docs/upgrade.md", "text": BREAKING.strip(), "url": "", "program": ""}
     ]
     assert report["verdict"]["status"] == "clean"
-    assert "release notes: docs/upgrade.md\n" in preview(fork)
+    assert "upstream's release notes: docs/upgrade.md" in preview(fork)
     markdown = preview(fork, "--format=markdown")
     assert "> - Empty every kettle." in markdown
     assert not [live for live in ("#7", "@ann", " <img", "\n/merge") if live in markdown]

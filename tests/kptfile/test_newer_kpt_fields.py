@@ -1,0 +1,28 @@
+"""The fields of `upstream` that only kpt's newest source has."""
+
+import pytest
+
+from pkgupdate.kptfile.validation import kptfile_problems
+from tests.support.command_fixtures import isolated_home, run  # noqa: F401
+from tests.support.forks import Fork, config_map
+
+FIELDS = "  ref:\n    name: catalog.app.v1\n  preserveNulls: true\n"
+
+
+def test_check_passes_and_an_update_keeps_them(tmp_path, run, monkeypatch, processes):  # noqa: F811
+    fork = Fork(tmp_path, run)
+    monkeypatch.chdir(fork.local)
+    fork.release({"cm.yaml": config_map(a=1)}, "v1")
+    fork.get("v1")
+    fork.edit({"Kptfile": fork.read("Kptfile").replace("upstream:\n", f"upstream:\n{FIELDS}")})
+    fork.release({"cm.yaml": config_map(a=2)}, "v2")
+    fork.ok("update", "p@v2")
+    assert FIELDS in fork.read("Kptfile") and "a: 2" in fork.read("cm.yaml")
+    fork.ok("check", "p")
+
+
+@pytest.mark.parametrize(("ref", "may_be_new"), [({"name": "a"}, True), ("v1", False)])
+def test_a_git_ref_outside_git_is_still_misplaced(ref, may_be_new):
+    kptfile = {"apiVersion": "kpt.dev/v1", "upstream": {"ref": ref}}
+    (problem,) = kptfile_problems(kptfile, lambda _: True)
+    assert problem.may_be_new is may_be_new
