@@ -237,7 +237,7 @@ def test_a_hold_follows_a_patch_to_its_own_branch(runner, host):
     assert "1 merging" in runner.job(AUTO)
     host.cancel_auto_merge(0)
     runner.release({"README.md": "2"}, "v1.1.0")
-    assert "2 in review" in runner.job(AUTO)
+    assert runner.job(AUTO).count(": 1 in review.") == 2
 
 
 def test_the_summary_says_if_auto_merge_relies_on_the_default_verdict(runner):

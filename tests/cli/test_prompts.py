@@ -938,5 +938,7 @@ def test_protect_is_offered_only_where_it_works(field, is_offered):
     pod = "apiVersion: v1\nkind: Pod\nmetadata:\n  name: a\nspec:\n  containers:\n  - name: a\n    "
     versions = tuple(f"{pod}{field.format(number)}\n" for number in range(3))
     talk = Talk("u")
-    ask.prompt_for_decisions(merge_trees(trees({"a.yaml": versions})).decisions, talk.dialog, [])
+    ask.prompt_for_decisions(
+        merge_trees(trees({"a.yaml": versions}), policy=Policy()).decisions, talk.dialog, []
+    )
     assert ("[p]rotect" in "".join(talk.shown)) is is_offered
