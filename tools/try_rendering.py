@@ -116,9 +116,11 @@ def isolate(home):
         os.environ |= {f"GIT_{role}_NAME": "tester", f"GIT_{role}_EMAIL": "tester@example.org"}
 
 
-def judge(release):
+def judge(release, *, routes):
     """Return the violations of each invariant, and the update of the unedited copy."""
     unedited = release.update(release.deployed, "--render")
+    if routes:
+        return {"same files": release.route_problems()}, unedited
     return {
         "fresh render": release.unedited_problems(unedited),
         "edit": release.edit_problems(unedited),
@@ -135,7 +137,8 @@ def try_commit(options, run, commit, package):
         work = Path(options.keep or scratch).absolute() / commit[:8] / package
         shutil.rmtree(work, ignore_errors=True)
         try:
-            problems, update = judge(Release(work, run, *versions, scripts=scripts))
+            release = Release(work, run, *versions, scripts=scripts)
+            problems, update = judge(release, routes=options.routes)
         except NotRendered:
             return None
         except AssertionError as error:
@@ -147,6 +150,10 @@ def try_commit(options, run, commit, package):
         print(f"  violates {name}: {problems[name][:3]}")
     for loss in update.losses:
         print(f"  warns: {loss['file']} {loss['path']}: {loss['message']}")
+    counted = {"with collisions": release.collided, "review without advice": release.unadvised}
+    if release.unadvised:
+        print("  a plain update needs a review, but does not advise the render that it lacks")
+    violated += [name for name in counted if counted[name]]
     return [*violated, *["loss warnings"] * len(update.losses)]
 
 
@@ -174,6 +181,7 @@ def main():
     parser.add_argument("--packages", default="", help="a regular expression for their folders")
     parser.add_argument("--keep", help="a folder in which to leave the packages")
     parser.add_argument("--own-step", action="store_true")
+    parser.add_argument("--routes", action="store_true", help="compare the ways to the new version")
     options = parser.parse_args()
     run = run_here
     if options.command:

@@ -26,7 +26,7 @@ A package is a folder of manifests copied from an upstream source. Its Kptfile, 
 """
 _CONTEXT = {"help_option_names": ["-h", "--help"]}
 
-_WITHOUT_VALUE = {"update": ("--walk", "--render"), "plan": ("--render",)}
+_WITHOUT_VALUE = {"update": ("--walk", "--render"), "plan": ("--render",), "choose": ("--render",)}
 """Each command's options that default to `true` when given without a value."""
 
 

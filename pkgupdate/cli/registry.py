@@ -57,7 +57,9 @@ COMMANDS: dict[str, CommandEntry] = {
     ),
     "undo": CommandEntry(_COMMANDS + "recover:undo", "Revert the last update of a package."),
     "choose": CommandEntry(
-        _COMMANDS + "choose:choose", "Revisit the collisions of the last update.", ("policy",)
+        _COMMANDS + "choose:choose",
+        "Revisit the collisions of the last update.",
+        ("policy", "render", "function"),
     ),
     "render": CommandEntry(
         _COMMANDS + "render:render", "Run the functions of a package's pipeline.", ("function",)

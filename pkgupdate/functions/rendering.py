@@ -26,8 +26,10 @@ from pkgupdate.functions.failures import (
     function_failed_error,
     without_secrets,
 )
-from pkgupdate.functions.resources import FileResource, Resources
+from pkgupdate.functions.requirements import missing_starlark
+from pkgupdate.functions.resources import FileResource, Resources, replace_files
 from pkgupdate.functions.selection import evaluate_when_condition, is_selected, scalar_text
+from pkgupdate.functions.step_edits import StepEdit, edits_of_step
 from pkgupdate.functions.steps import PipelineStep, steps_in_order
 from pkgupdate.kptfile import is_kptfile
 from pkgupdate.kptfile.functions import fields_not_built_in, is_restricted
@@ -55,6 +57,7 @@ class Rendering:
     substituted: the built-in version that ran, by the function and version that were asked for.
     warnings: the validators that failed.
     inputs, outputs: the resources before and after. An output's `origin` is its input's position.
+    edits: what each mutator changed or generated, in their order.
     """
 
     changes: list[FileChange] = field(default_factory=list)
@@ -64,11 +67,18 @@ class Rendering:
     warnings: list[MergeWarning] = field(default_factory=list)
     inputs: list[FileResource] = field(default_factory=list, repr=False)
     outputs: list[FileResource] = field(default_factory=list, repr=False)
+    edits: list[StepEdit] = field(default_factory=list, repr=False, kw_only=True)
 
     @property
     def changed_paths(self) -> set[str]:
         """The files that the mutators add, change or remove."""
         return {change.path for change in self.changes}
+
+    def applied_to(self, tree: Tree) -> Tree:
+        """Return the files that were rendered, with the changes."""
+        return replace_files(
+            tree, {c.path: c.after.content if c.after else None for c in self.changes}
+        )
 
     @property
     def left_out(self) -> list[str]:
@@ -90,7 +100,7 @@ class Rendering:
     def notes(self) -> list[NamedNote]:
         """Notes for the report."""
         ran = ", ".join(dict.fromkeys(self.ran))
-        notes = [NamedNote(Note.RENDERED, f"rendered by {ran}")] if self.changes else []
+        notes = [NamedNote(Note.RENDERED, f"rendered by {ran}")] if self.changes and ran else []
         for image, version in self.substituted.items():
             text = f"{image} cannot run on this machine, so the built-in {version} ran instead"
             notes.append(NamedNote(Note.LATEST_FUNCTION_SUBSTITUTED, text))
@@ -99,6 +109,8 @@ class Rendering:
             notes.append(NamedNote(Note.FUNCTION_SKIPPED, text))
         for name in dict.fromkeys(s.name for s in self.skipped if s.section == "validators"):
             text = f"skipped the validator {name}: it cannot run on this machine"
+            if extra := name == "starlark" and missing_starlark():
+                text += f" without {extra}"
             notes.append(NamedNote(Note.VALIDATOR_SKIPPED, text))
         return notes
 
@@ -138,12 +150,14 @@ def render(
     runner = _StepRunner(configs, external, mirrors, substitutes_versions, runs_scripts)
     for step in steps:
         is_validator = step.section == "validators"
+        before = [replace(item) for item in resources.items]
         try:
             if is_validator:  # it gets a copy, because its changes do not count
                 runner.run(step, Resources(resources.edited_tree()))
             elif after := runner.run(step, resources):
                 resources = after
                 result.ran.append(step.name)
+                result.edits += edits_of_step(step, before, after.items)
         except PackageError as error:
             if error.code in _CANNOT_RUN and (best_effort or is_validator):
                 result.skipped.append(step)

@@ -9,15 +9,14 @@ import sys
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from functools import lru_cache
-from importlib.util import find_spec
 from posixpath import join, normpath
 from typing import Final
 
 from pkgupdate.document.document import Document
 from pkgupdate.document.values import from_plain
 from pkgupdate.document.write.render import block_lines
-from pkgupdate.errors import install_hint
 from pkgupdate.functions.failures import InvalidConfig, ScriptFailed, Unsupported
+from pkgupdate.functions.requirements import missing_starlark
 from pkgupdate.functions.resources import FileResource, Resources
 from pkgupdate.functions.selection import identifying_fields, map_at_path
 from pkgupdate.functions.starlark_process import OUT_OF_TIME
@@ -48,8 +47,8 @@ def run_script(
     source = config.get("source") or map_at_path(config, "data").get("source")
     if not source or not isinstance(source, str):
         raise InvalidConfig("it has no source")
-    if not find_spec("starlark_go"):
-        raise Unsupported(f"it needs the `starlark` extra ({install_hint('starlark-go')})")
+    if extra := missing_starlark():
+        raise Unsupported(f"it needs {extra}")
     items = [item for item in items if not is_policy_file(item.path)]
     inputs = {str(number): item for number, item in enumerate(items)}
     sent = {number: _with_location(item, number, directory) for number, item in inputs.items()}

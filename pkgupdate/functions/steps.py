@@ -54,6 +54,12 @@ class PipelineStep(NamedTuple):
         return function_short_name({key: self.entry.get(key, "") for key in ("image", "exec")})
 
     @property
+    def label(self) -> str:
+        """Its function, with what distinguishes it from other steps of that function."""
+        detail = self.entry.get("name") or self.config_file
+        return f"{self.name} ({detail})" if detail else self.name
+
+    @property
     def config_file(self) -> str:
         """The file that `configPath` references; empty if there is none."""
         path = self.entry.get("configPath")

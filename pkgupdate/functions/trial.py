@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence, Set
+from collections.abc import Callable, Iterator, Mapping, Sequence, Set
 from contextlib import suppress
 from functools import cached_property
 
@@ -25,6 +25,7 @@ class Trial:
     """The mutators of a package, tried before and after an update.
 
     originals: the merge base of each merged package, by directory.
+    first_files: returns the files that the copy had from the start, if that is known.
     """
 
     def __init__(
@@ -34,10 +35,12 @@ class Trial:
         after: Tree,
         changes: Sequence[FileChange],
         mirrors: Sequence[str],
+        *,
+        first_files: Callable[[], Set[str] | None] = lambda: None,
     ) -> None:
         self._originals, self._before, self._after = originals, before, after
         self._changes = {change.path: change for change in changes if not is_kptfile(change.path)}
-        self._mirrors = mirrors
+        self._mirrors, self._first_files = mirrors, first_files
 
     def leftovers(self, *, is_strict: bool) -> tuple[list[str], list[str]]:
         """Return the files that a render would now change, and the functions that were not tried.
@@ -60,11 +63,7 @@ class Trial:
             pending, untried = set(), ["the pipeline"] if self._changes else []
         if not (pending or untried):
             return [], []
-        is_rendered = None
-        with suppress(PkgUpdateError):
-            is_rendered = self._is_rendered()
-            if is_rendered is None and self._may_hold_untried_output():
-                is_rendered = True
+        is_rendered = self._may_be_rendered
         if is_rendered or (is_strict and is_rendered is None):
             # The update is not why these need a render, but it may have added a second cause.
             unrelated = self._pending_before - (self._changes.keys() if is_strict else set())
@@ -76,6 +75,88 @@ class Trial:
         # The functions had nothing to do so far, as when upstream commits their output too.
         has_new_function = {step.name for step in steps} - {step.name for step in old_steps}
         return [] if has_new_function else sorted(pending & self._changes.keys()), []
+
+    def steps_with_old_output(
+        self, upstreams: Mapping[str, Tree], *, is_strict: bool
+    ) -> list[PipelineStep]:
+        """Return the steps that the update removes, changes or reorders, if their output may stay.
+
+        Built-in steps are tried on both versions. Beside any other, only the pipeline can show it.
+        upstreams: the new version of each merged package, by directory.
+        """
+        try:
+            old_steps, steps = steps_in_order(self._before), steps_in_order(self._after)
+            outdated = _outdated_steps(old_steps, steps, self._changed_data)
+            if not outdated:
+                return []
+            untried = self._run_before.skipped
+            stale = self._writers_of_stale_output(_resource_files(upstreams), outdated)
+            # A script may have worked on what a removed built-in step wrote, and so hides that.
+            names = {step.name for step in steps}
+            unknown = [s for s in outdated if s in untried or (untried and s.name not in names)]
+            unknown = [step for step in unknown if self._selects_a_resource(step)]
+        except PkgUpdateError:  # `leftovers` reports a pipeline that cannot be tried
+            return []
+        if unknown and (self._may_be_rendered or (is_strict and self._may_be_rendered is None)):
+            stale += unknown
+        return [step for step in outdated if step in stale]
+
+    def _writers_of_stale_output(
+        self, upstream: Tree, steps: Sequence[PipelineStep]
+    ) -> list[PipelineStep]:
+        """Return the steps that wrote a value which no render replaces, and a fresh one lacks."""
+        from pkgupdate.package.comparison import diff_trees
+        from pkgupdate.package.difference_index import DifferenceIndex, location_of
+
+        old_run = self._run_on_original
+        paths = {edit.after.path for edit in old_run.edits if edit.step in steps}
+        paths = {path for path in paths if not is_kptfile(path)}
+        if not paths:
+            return []
+        fresh, rendered_again = (
+            render(tree, self._after, best_effort=True, mirrors=self._mirrors).applied_to(tree)
+            for tree in (upstream, self._after)
+        )
+        old_output = FilteredTree(old_run.applied_to(self._original), paths.__contains__)
+        written, different, replaced = (
+            DifferenceIndex(diff_trees(old_output, FilteredTree(tree, paths.__contains__)))
+            for tree in (self._original, fresh, rendered_again)
+        )
+        stale = [
+            difference.place
+            for difference in different
+            if difference.changes_data and not difference.place.is_whole
+            if written.around(location_of(difference))
+            if not replaced.touches(location_of(difference))
+        ]
+        edits = (edit for edit in old_run.edits if edit.step in steps)
+        return [
+            edit.step
+            for edit in edits
+            if any(place.file == edit.after.path and edit.writes(place.path) for place in stale)
+        ]
+
+    @cached_property
+    def _changed_data(self) -> set[str]:
+        """The config files of the old steps whose data the update changes."""
+        configs = {step.config_file for step in steps_in_order(self._before)} & self._changes.keys()
+
+        def data(tree: Tree, path: str) -> list[Map]:
+            return [item.read() for item in read_items(tree, path)]
+
+        return {path for path in configs if data(self._before, path) != data(self._after, path)}
+
+    def _selects_a_resource(self, step: PipelineStep) -> bool:
+        return any(_selects(step, item) for item in Resources(self._before).items)
+
+    @cached_property
+    def _may_be_rendered(self) -> bool | None:
+        is_rendered = None
+        with suppress(PkgUpdateError):
+            is_rendered = self._is_rendered()
+            if is_rendered is None and self._may_hold_untried_output():
+                is_rendered = True
+        return is_rendered
 
     @property
     def may_repeat_steps(self) -> bool:
@@ -90,6 +171,8 @@ class Trial:
         """
         pending = self._pending_before - self._changed_by_every_render
         rendered = (self._run_on_original.changed_paths & self._before.entries.keys()) - pending
+        if pending and (first_files := self._first_files()) is not None:
+            pending &= first_files  # a plain update adds files as they are, also to a rendered copy
         if rendered:
             return True if len(rendered) >= len(pending) else None
         if self._has_render_record():
@@ -145,13 +228,7 @@ class Trial:
 
     @cached_property
     def _original(self) -> Tree:
-        files = {
-            path_in(directory, path): tree.read(path)
-            for directory, tree in self._originals.items()
-            for path, entry in tree.entries.items()
-            if entry.kind.is_file and file_type(path) is Route.RESOURCES
-        }
-        return MemoryTree(files)
+        return _resource_files(self._originals)
 
     @cached_property
     def _run_on_original(self) -> Rendering:
@@ -196,6 +273,28 @@ def try_steps(
     if not any(s.name == "apply-replacements" or reads_package(s.entry) for s in steps):
         tree = _only_files(tree, paths | {step.config_file for step in steps})
     return render(tree, best_effort=True, steps=steps, mirrors=mirrors) if steps else Rendering()
+
+
+def _outdated_steps(
+    old_steps: Sequence[PipelineStep], steps: Sequence[PipelineStep], changed_configs: Set[str]
+) -> list[PipelineStep]:
+    """Return the old steps that are gone, changed, or in another order."""
+    entries = [(step.kptfile, step.entry) for step in steps]
+    kept = [step for step in old_steps if (step.kptfile, step.entry) in entries]
+    order = [entries.index((step.kptfile, step.entry)) for step in kept]
+    if order != sorted(order):
+        return list(old_steps)
+    return [step for step in old_steps if step not in kept or step.config_file in changed_configs]
+
+
+def _resource_files(packages: Mapping[str, Tree]) -> Tree:
+    files = {
+        path_in(directory, path): tree.read(path)
+        for directory, tree in packages.items()
+        for path, entry in tree.entries.items()
+        if entry.kind.is_file and file_type(path) is Route.RESOURCES
+    }
+    return MemoryTree(files)
 
 
 def _selects(step: PipelineStep, item: FileResource) -> bool:

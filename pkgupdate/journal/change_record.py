@@ -1,8 +1,8 @@
 """The journal record of one change: the content of every file before and after.
 
-The first line is a JSON object (format, purpose, id, directories, entries). The file contents
-follow; each entry gives their offset, length and SHA-256. Because the record is a single file, one
-rename begins or finishes a change.
+The first line is a JSON object (format, purpose, id, directories, entries, options). The file
+contents follow; each entry gives their offset, length and SHA-256. Because the record is a single
+file, one rename begins or finishes a change. Format 1 has no options.
 """
 
 from __future__ import annotations
@@ -25,8 +25,9 @@ from pkgupdate.package.upstream_paths import path_problem, shorten_path
 if TYPE_CHECKING:
     from pkgupdate.package.changes import FileChange
     from pkgupdate.package.tree import FileState
+    from pkgupdate.settings.merge_options import MergeOptions
 
-_FORMAT = 1
+_FORMAT = 2
 
 
 class ChangePurpose(StrEnum):
@@ -64,12 +65,14 @@ class ChangeRecord:
     entries: in the order in which they are applied.
     directories: permission bits of the parents of all entries, as far as they exist before.
     id: names the temporary files of this change.
+    options: those of an update; None if they are unknown, or if the change is no update.
     """
 
     purpose: ChangePurpose
     id: str
     directories: dict[str, int]
     entries: tuple[PathChange, ...]
+    options: MergeOptions | None = None
 
     def temporary_name(self, path: str) -> str:
         """Return the name of the temporary file beside `path`."""
@@ -136,6 +139,7 @@ def combine_records(
     return replace(
         earlier,
         directories=earlier.directories | others,
+        options=earlier.options if later.options is None else later.options,
         entries=tuple(
             sorted(
                 (e for e in entries.values() if e.changes_file or e.between), key=_entry_sort_key
@@ -207,6 +211,7 @@ def encode_record(record: ChangeRecord) -> bytes:
         "purpose": record.purpose,
         "id": record.id,
         "directories": record.directories,
+        "options": record.options,
         "entries": [
             {
                 "path": e.path,
@@ -238,7 +243,7 @@ def decode_record(data: bytes, *, file: str = "the journal") -> ChangeRecord:
         head = json.loads(line)
         if head["format"] > _FORMAT:
             raise newer_format_error("the journal", file, head["format"])
-        if head["format"] != _FORMAT:
+        if head["format"] not in (1, _FORMAT):
             raise ValueError(f"format {head['format']} is not known to this version")
         entries = tuple(
             PathChange(
@@ -249,9 +254,10 @@ def decode_record(data: bytes, *, file: str = "the journal") -> ChangeRecord:
             )
             for e in head["entries"]
         )
-        return ChangeRecord(
-            ChangePurpose(head["purpose"]), head["id"], head["directories"], entries
-        )
+        stored = head.get("options")
+        options = None if stored is None else tuple((str(k), str(v)) for k, v in stored)
+        purpose = ChangePurpose(head["purpose"])
+        return ChangeRecord(purpose, head["id"], head["directories"], entries, options)
     except (ValueError, KeyError, TypeError) as e:
         raise ApplyError(
             "journal-broken",

@@ -57,6 +57,7 @@ from pkgupdate.util.locks import open_file
 if TYPE_CHECKING:
     from pkgupdate.merge.policy import Target
     from pkgupdate.package.changes import FileChange
+    from pkgupdate.settings.merge_options import MergeOptions
 
 _NEW, _UNDO, _WALK = "pending.new", "undo", "walk"
 _MAX_NAMES = 10
@@ -72,12 +73,18 @@ class Recovery(StrEnum):
 
 
 def apply_changes(
-    root: Path, changes: Iterable[FileChange], *, amends: bool = False, is_step: bool = False
+    root: Path,
+    changes: Iterable[FileChange],
+    *,
+    amends: bool = False,
+    is_step: bool = False,
+    options: MergeOptions | None = None,
 ) -> None:
     """Apply `changes` to the package at `root` atomically.
 
     amends: the changes extend the last update, and `undo` reverts both.
     is_step: the changes are a step of the walk started by `begin_walk`.
+    options: those of the update that made the changes.
 
     Raises ApplyError `file-changed` (since planning), `apply-failed` (the package was restored),
     `rollback-failed` (`recover` is needed), `update-pending`, `package-locked` or `state-unusable`,
@@ -97,6 +104,7 @@ def apply_changes(
             )
         except ChangedError as e:
             raise _file_changed_error(str(e)) from e
+        record = replace(record, options=options)
         targets = {
             parent for e in record.entries if e.after for parent in parent_directories(e.path)
         }
@@ -135,6 +143,11 @@ def last_update_contents(root: Path, *, whole_walk: bool = False) -> dict[str, t
         )
         for path, before, after, more in _last_record(root, whole_walk=whole_walk).entries
     }
+
+
+def last_update_options(root: Path) -> MergeOptions | None:
+    """Return the options of the last update, if it recorded them. Raises as `undo_changes`."""
+    return _last_record(root, whole_walk=False).options
 
 
 def _last_record(root: Path, *, whole_walk: bool) -> ChangeRecord:

@@ -39,13 +39,20 @@ HINTS: Final = {
     "broken-file": "Fix the file before you deploy it.",
     "local-template": "Edit the line if the template should render it differently.",
     "permissions": "Review the merged rules and subjects.",
-    "heuristic-match": "If they are not the same, update again with `--matching exact`.",
+    "heuristic-match": (
+        "If they are not the same, use `--matching exact`. "
+        f"Once an update is written: `{command('choose', PKG, '--matching', 'exact')}`."
+    ),
     "possible-rename": "If they are the same, move the edits over and keep only one.",
     "possible-duplicate": "Keep both only if they do different jobs, and check their order.",
     "stale-copy": "Repeat the changes in the copy if it needs them.",
     "unmirrored-image": f"Use your mirror and commit; {_REMEMBER}",
     "unlisted-file": "List it in a kustomization, or delete it.",
     "version-downgrade": "Keep the local value, or use --prefer-newer.",
+    "new-setter": (
+        "Set your own value. "
+        f"If you commit rendered files, commit it, and run `{command('update', PKG, '--render')}`."
+    ),
     "render-pending": (
         f"Run `{command('render', PKG)}`, which overwrites the fields that the pipeline sets."
     ),

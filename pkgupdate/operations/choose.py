@@ -2,16 +2,20 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from functools import partial
 from pathlib import Path
+from typing import Any
 
-from pkgupdate.advice import command, shell_line
+from pkgupdate.advice import PKG, command, shell_line
 from pkgupdate.field_paths import format_path
+from pkgupdate.functions.requirements import requirements_sentence
 from pkgupdate.journal.journal import apply_changes
+from pkgupdate.kptfile import KPTFILE
 from pkgupdate.merge.decisions import Choices
 from pkgupdate.merge.policy import Target
 from pkgupdate.merge.protection_targets import protection_target
+from pkgupdate.merge.warnings import MergeWarning
 from pkgupdate.operations.next_steps import git_prefix_and_paths
 from pkgupdate.package.changes import FileChange
 from pkgupdate.planning.last_update import LastUpdate
@@ -25,7 +29,7 @@ def amend_last_update(
 ) -> list[FileChange]:
     """Write answers and protections. One `undo` reverts them with an update from the journal."""
     changes = add_protection_changes(root, last.changes_for_answers(answers), protected)
-    apply_changes(root, changes, amends=not last.commit)
+    apply_changes(root, changes, amends=not last.commit, options=last.options)
     if protected:
         store_schema(root)
     return changes
@@ -42,13 +46,48 @@ def suggest_commit_commands(root: Path, last: LastUpdate) -> tuple[str, ...]:
     )
 
 
-def list_collisions(last: LastUpdate, root: Path) -> Report:
-    """Report the current state of each collision, and the options that change it."""
+def unknown_options_warning(
+    last: LastUpdate, flags: Mapping[str, Any], *, is_written: bool
+) -> MergeWarning:
+    """Say that the pipeline did not run, and how to repeat this command if the update ran it."""
+    again = f"{command('choose', PKG, '--render')} {shell_line(*_flag_words(flags))}".rstrip()
+    advice = f"run `{again}`"
+    if is_written and last.commit:
+        advice = f"run `{command('undo', PKG)} && {again}`"
+    elif is_written:  # `undo` would revert the update too
+        advice = f"commit, and run `{command('update', PKG, '--render')}`"
+    message = "the options of this update are not on record here, so it was repeated unrendered"
+    hint = f"If you commit rendered files, {advice}.{requirements_sentence(last.before)}"
+    return MergeWarning("render-pending", KPTFILE, "", (), message, hint)
+
+
+def _flag_words(flags: Mapping[str, Any]) -> Iterator[str]:
+    for name, value in flags.items():
+        flag = name.replace("_", "-")
+        if isinstance(value, bool):
+            yield f"--{flag}" if value else f"--no-{flag}"
+        elif name == "render":  # its value is optional, so it needs the equals sign
+            yield "--render" if value == "true" else f"--render={value}"
+        else:
+            for text in value if isinstance(value, list | tuple) else [value]:
+                yield from (f"--{flag}", str(text))
+
+
+def list_collisions(
+    last: LastUpdate,
+    root: Path,
+    warnings: Sequence[MergeWarning] = (),
+    flags: Mapping[str, Any] | None = None,
+) -> Report:
+    """Report the current state of each collision, and the options that change it.
+
+    flags: what each advised command needs too.
+    """
     plan = last.current_plan({})
     last.attach_commit_origins(plan)
     questions = [place for decision in plan.collisions for place in decision.questions]
     lost = [place for place in questions if place.result != place.local]
-    choose, steps = partial(command, "choose", root), []
+    choose, steps = partial(command, "choose", root, *_flag_words(flags or {})), []
     if lost:
         resource, path, _ = protection_target(lost[0])
         place = f"{resource}:{format_path(path)}" if path else resource
@@ -60,5 +99,11 @@ def list_collisions(last: LastUpdate, root: Path) -> Report:
         )
     standing = "nothing collided in the last update"
     return make_report(
-        "choose", plan.collisions, [], next_steps=steps, standing=standing, root=root
+        "choose",
+        plan.collisions,
+        [],
+        next_steps=steps,
+        standing=standing,
+        warnings=warnings,
+        root=root,
     )

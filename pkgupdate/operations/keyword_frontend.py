@@ -57,6 +57,8 @@ class KeywordFrontend:
         } | {"walk": "false"}
         self._filters = {name: given[name] for name in _FILTERS if name in given}
         self._overrides: dict[str, Any] = {"strategy": strategy} if strategy else {}
+        if policy or strategy:  # `choose` could not repeat these
+            self._overrides["options"] = None
         self.source = source_input_from_options(given)
         self.request = UpdateRequest(
             applies_limits=True,

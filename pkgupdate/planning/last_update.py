@@ -6,9 +6,11 @@ difference that the new answers make is merged into them, which preserves those 
 
 from __future__ import annotations
 
+from collections import deque
 from contextlib import suppress
 from dataclasses import replace
 from functools import cached_property
+from operator import eq
 from pathlib import Path
 from typing import TYPE_CHECKING, Final
 
@@ -34,8 +36,10 @@ from pkgupdate.package.model.subpackages import find_kptfile
 from pkgupdate.package.package_merge import merge_trees
 from pkgupdate.package.tree import DiskTree, MemoryTree, Tree, read_file_state
 from pkgupdate.planning.origins import attach_origin
-from pkgupdate.planning.plan import Plan, plan_tree
-from pkgupdate.planning.previous_files import find_last_update
+from pkgupdate.planning.package_plan import Plan
+from pkgupdate.planning.planned_tree import plan_tree
+from pkgupdate.planning.previous_files import UpdateRecord, find_last_update
+from pkgupdate.planning.rendering.mutators import may_have_mutators
 from pkgupdate.planning.repositories import Repositories
 from pkgupdate.planning.resource_merge import merge_with_settings
 from pkgupdate.planning.trees import changed_tree
@@ -43,14 +47,17 @@ from pkgupdate.planning.update_options import PackageSettings, RunOptions, Updat
 from pkgupdate.planning.versions.next_version import followed_renames
 from pkgupdate.provenance.lookup import trace_package
 from pkgupdate.provenance.marks import origins_at_path
+from pkgupdate.settings.merge_options import ACCEPT_UPSTREAM, ORIGINAL, MergeOptions
 from pkgupdate.util.lines import lines_of
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator
 
     from pkgupdate.merge.decisions import Choice, Choices, Decision, DecisionKey
+    from pkgupdate.merge.warnings import MergeWarning
     from pkgupdate.package.changes import PackageMerge
 
+_KEPT_PLANS: Final = 4
 _DELETED_LOCALLY: Final = [True, True, False]
 """Presence in the original, upstream and local versions after a local deletion."""
 
@@ -58,14 +65,26 @@ _DELETED_LOCALLY: Final = [True, True, False]
 class LastUpdate:
     """The last update of the package at `root`.
 
-    settings: as for an update; the policy's choices are ignored. before: the pre-update files.
+    settings: those that it was made with; the policy's choices are ignored.
+    record: the result of `find_last_update`, if the caller has it. before: the pre-update files.
     commit: the commit that the update was rebuilt from; empty if the journal has it.
     Raises ApplyError `nothing-to-choose` if no update is on record, PackageError `kptfile-broken`.
     """
 
-    def __init__(self, root: Path, settings: PackageSettings, run: RunOptions) -> None:
+    def __init__(
+        self,
+        root: Path,
+        settings: PackageSettings,
+        run: RunOptions,
+        *,
+        record: UpdateRecord | None = None,
+    ) -> None:
         self._root, self._now = root, DiskTree(root)
-        changes, self.commit = find_last_update(root, self._now)
+        self._record = record or find_last_update(root, self._now)
+        self._as_made = self
+        self._plans: deque[tuple[Policy, Plan]] = deque(maxlen=_KEPT_PLANS)
+        changes, self.commit, options = self._record
+        recorded = dict(options or ())
         self.before = changed_tree(self._now, changes)
         kptfile = read_kptfile(self._now.read(KPTFILE))
         moved = followed_renames(find_kptfile(self.before), kptfile)
@@ -76,7 +95,39 @@ class LastUpdate:
             ref=kptfile.require_lock().commit,
             recorded=self._now,
             moved=moved,
+            original=recorded.get(ORIGINAL),
+            accept_upstream=ACCEPT_UPSTREAM in recorded,
         )
+
+    def with_settings(self, settings: PackageSettings) -> LastUpdate:
+        """Return the update as other settings make it. Its changes include that difference."""
+        other = LastUpdate(self._root, settings, self._run, record=self._record)
+        other._as_made = self
+        return other
+
+    @property
+    def has_other_settings(self) -> bool:
+        """Whether it comes from `with_settings`."""
+        return self._as_made is not self
+
+    @property
+    def has_pipeline(self) -> bool:
+        """Whether the package has mutators, or had some before the update."""
+        return may_have_mutators(self.before) or may_have_mutators(self._now)
+
+    @property
+    def options(self) -> MergeOptions | None:
+        """What the journal must record after a change; None if nothing more is known."""
+        recorded, current = self._record.options, self._settings.options
+        if recorded is None or current is None or not self.has_other_settings:
+            return None
+        return (*current, *(pair for pair in recorded if pair[0] in (ORIGINAL, ACCEPT_UPSTREAM)))
+
+    def new_warnings(self, answers: Choices) -> list[MergeWarning]:
+        """Return the warnings that the update gives only with these answers and settings."""
+        known = {w._replace(hint="") for w in self._as_made.plan(self.current_answers).warnings}
+        warnings = self.plan({**self.current_answers, **answers}).warnings
+        return [w._replace(is_fatal=False) for w in warnings if w._replace(hint="") not in known]
 
     def plan(self, choices: Choices) -> Plan:
         """Plan the update with these answers. Raises as `plan_tree`.
@@ -166,6 +217,8 @@ class LastUpdate:
     @cached_property
     def current_answers(self) -> Choices:
         """The answers implied by the current files, where they differ from the default result."""
+        if self.has_other_settings:
+            return self._as_made.current_answers
         found: dict[DecisionKey, Choice] = {}
         as_text, as_yaml = PackageVersion(self._now, Stats()), LocalVersion(self._now, Stats())
         plan = self.plan({})
@@ -204,7 +257,8 @@ class LastUpdate:
         decided = {q.key: q for q in questions}
         by_rule = {(q.key, q.rule): q for q in questions}  # a move has two decisions per key
         found: dict[DecisionKey, Choice] = {}
-        for before in (q for d in self.plan({}).decisions for q in d.questions):
+        asked = [q for d in self.plan({}).decisions for q in d.questions]
+        for before in asked:
             around = before._replace(path=before.text or before.path, subject=Subject.VALUE)
             now = (
                 by_rule.get((before.key, before.rule))
@@ -219,6 +273,11 @@ class LastUpdate:
                     found[before.key] = "local" if is_local else "upstream"
             elif now._replace(edits=()) != before._replace(edits=()):
                 found[before.key] = "upstream" if now.result == now.upstream else "local"
+        if self._settings.render and policy.on_conflict is not OnConflict.RULES:
+            # Another setting gives other output, which may collide with further edits.
+            side: Choice = "local" if policy.on_conflict is OnConflict.LOCAL else "upstream"
+            further = {q.key for d in other.collisions for q in d.questions if not q.ruling}
+            found |= dict.fromkeys(further - {q.key for q in asked}, side)
         return found
 
     def _current_hunk_text(self, files: PackageVersion, decision: Decision) -> MaybeValue | None:
@@ -243,9 +302,15 @@ class LastUpdate:
         return changed_tree(self.before, plan.changes)
 
     def _plan_with_policy(self, policy: Policy) -> Plan:
-        settings = self._settings._replace(policy=policy)
-        with Repositories(self._run) as repositories:
-            return plan_tree(self.before, settings, self._request, repositories)
+        """One command needs most plans several times, and each may run the whole pipeline."""
+        plan = next((plan for known, plan in self._plans if known == policy), None)
+        if plan is None:
+            settings = self._settings._replace(policy=policy)
+            with Repositories(self._run) as repositories:
+                plan = plan_tree(self.before, settings, self._request, repositories)
+            self._plans.append((replace(policy, choices=dict(policy.choices)), plan))
+        # Callers replace the decisions.
+        return replace(plan, packages=[replace(package) for package in plan.packages])
 
     def changes_for_answers(self, answers: Choices) -> list[FileChange]:
         """Return the changes that apply these answers to the current files."""
@@ -254,7 +319,8 @@ class LastUpdate:
 
     def _replanned_changes(self, answers: Choices) -> list[FileChange] | None:
         """Return what the update would have written; None if those files were edited since."""
-        plans = (self.plan(self.current_answers), self.plan({**self.current_answers, **answers}))
+        current = self.current_answers
+        plans = (self._as_made.plan(current), self.plan({**current, **answers}))
         old, new = ({change.path: change.after for change in plan.changes} for plan in plans)
         paths = {path for path in {*old, *new} if old.get(path, False) != new.get(path, False)}
         answered = (d for d in plans[1].decisions if any(q.key in answers for q in d.questions))
@@ -275,17 +341,40 @@ class LastUpdate:
         # Against a side, a value with lines of both would look like a later edit.
         typed = ((key, self.current_answers.get(key)) for key in answers)
         others |= {key: now._replace(text="") for key, now in typed if isinstance(now, FreeValue)}
-        plan = self.plan({key: _choice_without_text(choice) for key, choice in answers.items()})
+        # A rendered value may depend on several settings, and so on the earlier answers too.
+        has_side_effects = bool(self._settings.render) or self.has_other_settings
+        current = self.current_answers if has_side_effects else {}
+        earlier, wanted = (
+            {key: _choice_without_text(choice) for key, choice in choices.items()}
+            for choices in (current, answers)
+        )
+        plan = self.plan(earlier | wanted)
         without, with_them = (
             changed_tree(self.before, changes)
-            for changes in (self.plan(others).changes, plan.changes)
+            for changes in (self._as_made.plan(earlier | others).changes, plan.changes)
         )
-        sides = Sides(without, with_them, self._now)
-        merge = merge_trees(sides, policy=Policy(on_conflict=OnConflict.UPSTREAM))
+        sides, policy = Sides(without, with_them, self._now), Policy(OnConflict.UPSTREAM)
+        merge = merge_trees(sides, policy=policy)
+        if has_side_effects and (kept := _edits_beside_answers(merge, plan, answers)):
+            merge = merge_trees(sides, policy=replace(policy, choices=kept))
         now, results = PackageVersion(self._now, Stats()), {c.path: c.after for c in merge.changes}
         write_manual_values(results, now, [d.as_merged for d in plan.decisions], answers)
         changes = (FileChange(path, now.file_state(path), after) for path, after in results.items())
         return [change for change in changes if change.before != change.after]
+
+
+def _edits_beside_answers(merge: PackageMerge, plan: Plan, answers: Choices) -> Choices:
+    """An answer replaces a later edit of its own value, but not one of a value that follows it."""
+    answered = [q for d in plan.decisions for q in d.questions if q.key in answers]
+
+    def is_answered(place: Decision) -> bool:
+        return any(
+            place.file in (q.file, q.new_path) and all(map(eq, place.path, q.path))
+            for q in answered
+        )
+
+    collisions = (q for d in merge.decisions if d.kind is Kind.COLLISION for q in d.questions)
+    return {place.key: "local" for place in collisions if not is_answered(place)}
 
 
 def _with_current_result(decision: Decision, directory: str, standing: Choices) -> Decision:

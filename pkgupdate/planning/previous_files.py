@@ -9,21 +9,26 @@ from typing import NamedTuple, TypeAlias
 
 from pkgupdate.advice import command
 from pkgupdate.errors import ApplyError, PkgUpdateError
-from pkgupdate.journal.journal import undo_changes
+from pkgupdate.journal.journal import can_undo, last_update_options, undo_changes
 from pkgupdate.kptfile import KPTFILE, is_kptfile
 from pkgupdate.kptfile.kptfile import LockSection, read_kptfile
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.tree import Tree
 from pkgupdate.planning.checkout import Checkout
+from pkgupdate.settings.merge_options import ORIGINAL, MergeOptions
 
 _Locks: TypeAlias = Mapping[str, LockSection | None]
 
 
 class UpdateRecord(NamedTuple):
-    """The changes that revert an update. commit: the update's commit, if Git supplied them."""
+    """The changes that revert an update.
+
+    commit: the update's commit, if Git supplied them. options: None unless the journal has them.
+    """
 
     changes: list[FileChange]
     commit: str = ""
+    options: MergeOptions | None = None
 
 
 def find_last_update(root: Path, now: Tree) -> UpdateRecord:
@@ -31,23 +36,26 @@ def find_last_update(root: Path, now: Tree) -> UpdateRecord:
 
     A clone has no journal, and after a pull or a switch the journal describes a different update.
     """
-    locks = {path: _parse_lock(now.read(path)) for path in now.entries if is_kptfile(path)}
+    locks = {path: parse_lock(now.read(path)) for path in now.entries if is_kptfile(path)}
     try:
-        changes = undo_changes(root)
+        changes, options = undo_changes(root), last_update_options(root)
     except ApplyError as error:
         if error.code != "nothing-to-undo":
             raise
-        changes = []
+        changes, options = [], None
     kptfiles = [change for change in changes if change.path in locks]
-    old = {c.path: _parse_lock(c.after.content if c.after else None) for c in kptfiles}
-    new = {c.path: _parse_lock(c.before.content if c.before else None) for c in kptfiles}
+    old = {c.path: parse_lock(c.after.content if c.after else None) for c in kptfiles}
+    new = {c.path: parse_lock(c.before.content if c.before else None) for c in kptfiles}
     if _moves_locks_to_current(locks, old, new):
-        return UpdateRecord(changes)
+        return UpdateRecord(changes, options=options)
     keeps_locks = bool(changes) and old == new  # as after `render` or `update --original`
+    is_merged_again = ORIGINAL in dict(options or ())
+    if keeps_locks and is_merged_again and can_undo(root):
+        return UpdateRecord(changes, options=options)
     checkout = Checkout(root)
     for commit in checkout.commits_changing(locks):
         old, new = (
-            {path: _parse_lock(checkout.committed_content(revision, path)) for path in locks}
+            {path: parse_lock(checkout.committed_content(revision, path)) for path in locks}
             for revision in (f"{commit}^", commit)
         )
         if not old.get(KPTFILE):
@@ -56,7 +64,7 @@ def find_last_update(root: Path, now: Tree) -> UpdateRecord:
         if _moves_locks_to_current(locks, {path: lock for path, lock in old.items() if lock}, new):
             return UpdateRecord(checkout.changes_to_restore(f"{commit}^"), commit)
     if keeps_locks:
-        return UpdateRecord(changes)
+        return UpdateRecord(changes, options=options)
     hint = f"check for a newer version: {command('outdated', root)}"
     if checkout.is_shallow():
         hint = "this clone is shallow; fetch the history: git fetch --unshallow"
@@ -73,7 +81,8 @@ def _moves_locks_to_current(current: _Locks, old: _Locks, new: _Locks) -> bool:
     return bool(moved) and all(new[path] == current[path] for path in moved)
 
 
-def _parse_lock(content: bytes | None) -> LockSection | None:
+def parse_lock(content: bytes | None) -> LockSection | None:
+    """Return the lock of a Kptfile; None if it is missing or broken."""
     with suppress(PkgUpdateError):
         return read_kptfile(content).lock if content else None
     return None

@@ -34,6 +34,7 @@ from pkgupdate.releases.project import (
     ReleaseNote,
     UnreadNotes,
 )
+from pkgupdate.settings.merge_options import MergeOptions
 from pkgupdate.settings.policy_file import POLICY_FILE
 from pkgupdate.upstream.web_pages import comparison_url
 from pkgupdate.util.package_site import PackageSite
@@ -72,6 +73,7 @@ class PackageRecord(NamedTuple):
     repo: without credentials. upstream_directory: where the package is in it.
     from_ref, from_commit: the old lock; empty if there was none. to_ref, to_commit: the new lock.
     newer: a later version, if the package is up to date; None if the tags cannot be ordered.
+    is_newer_unknown: upstream's versions could not be listed, so `newer` proves nothing.
     has_new_values: the same Helm rendered the same chart, so only its values can differ.
     from_version, to_version: the release at each commit, if its ref does not name it.
     release_notes: None if none were searched for.
@@ -109,6 +111,7 @@ class PackageRecord(NamedTuple):
     steps: Annotated[int, Fact(first)] = 1
     newest: Annotated[str, Fact(first)] = ""
     missing_notes: Annotated[tuple[MissingNotes, ...], Fact(union)] = ()
+    is_newer_unknown: Annotated[bool, Fact(last)] = False
 
     @property
     def release_url(self) -> str:
@@ -278,6 +281,7 @@ class UpdateRecord:
     policy_file: that of the root package before the update, where waivers belong.
     effect: an `Effect`. It is only examined if the number of a version may need a review.
     undeployed_images: the new images of the files that are in no build, as `name:tag`.
+    options: those that shaped the files, for the journal; None if they are unknown.
     """
 
     directory: Annotated[str, Fact(first, is_stored=False)] = ""
@@ -293,6 +297,7 @@ class UpdateRecord:
     effect: Annotated[str, Fact(_total_effect)] = Effect.OTHER.value
     shares_folder: Annotated[bool, Fact(first, is_stored=False)] = False
     undeployed_images: Annotated[tuple[str, ...], Fact(union)] = ()
+    options: Annotated[MergeOptions | None, Fact(last)] = None
 
     @property
     def site(self) -> PackageSite:

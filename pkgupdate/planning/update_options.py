@@ -9,11 +9,13 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 from pkgupdate.errors import UsageError
 from pkgupdate.merge.policy import Policy
 from pkgupdate.settings.config import Config, VersionSettings, load_config
+from pkgupdate.settings.merge_options import MergeOptions, options_of
 from pkgupdate.verdict.rules import VerdictRules
 
 if TYPE_CHECKING:
     from pkgupdate.functions.kpt_render import RenderSettings
-    from pkgupdate.merge.decisions import Choices
+    from pkgupdate.merge.decisions import Choices, Decision
+    from pkgupdate.merge.warnings import MergeWarning
     from pkgupdate.package.changes import FileChange, PackageMerge
     from pkgupdate.package.tree import Tree
     from pkgupdate.planning.tracking.package import Package
@@ -94,6 +96,7 @@ class PackageSettings(NamedTuple):
     build: False notes that builds were skipped; None does not look for any.
     customize: the rules of the package's policy and its parents. None means that the parents are
         unknown, so the rules that the Kptfile records take their place.
+    options: what the journal records of these settings; None if no options can express them.
     """
 
     policy: Policy = Policy()
@@ -114,6 +117,7 @@ class PackageSettings(NamedTuple):
     build_all: bool = False
     subject_prefix: str = ""
     function_mirrors: tuple[str, ...] = ()
+    options: MergeOptions | None = None
 
     @property
     def prereleases(self) -> bool:
@@ -155,7 +159,21 @@ class PackageSettings(NamedTuple):
             build=config["build"],
             build_all=config["build_all"],
             subject_prefix=config["subject_prefix"] or "",
+            options=options_of(config),
         )
+
+
+class DeferredRender(NamedTuple):
+    """What `--render` would have added to the last update, as far as no later edit overrides it.
+
+    collisions, warnings: what that update would then have reported about the changed files.
+    rendered_with: a tree with that update's settings, if the package has others now.
+    """
+
+    changes: Sequence[FileChange]
+    collisions: Sequence[Decision]
+    warnings: Sequence[MergeWarning]
+    rendered_with: Tree | None
 
 
 class UpdateRequest(NamedTuple):
@@ -180,6 +198,7 @@ class UpdateRequest(NamedTuple):
     is_one_of_several: the run has other packages, to which a protection may belong.
     trace_kept: attribute kept local values to commits, in addition to collisions.
     trace_all: attribute every decision. trace_sources: also identify values from upstream.
+    deferred: is applied first, if the package stays at its version.
     """
 
     ref: str | None = None
@@ -202,6 +221,7 @@ class UpdateRequest(NamedTuple):
     trace_sources: bool = False
     package: Package | None = None
     pending: Sequence[Path] = ()
+    deferred: DeferredRender | None = None
 
 
 def _render_settings(config: Config) -> RenderSettings | None:

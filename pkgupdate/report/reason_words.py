@@ -45,6 +45,7 @@ PLAIN_WORDS: Final[dict[str, str]] = {
     "stale-copy": "a copied resource that lacks upstream's changes",
     "version-downgrade": "a version that goes down",
     "permissions": "RBAC rules that both sides changed",
+    "new-setter": "a new setter that you have not filled in",
     "validator-failed": "a validator that failed",
     "broken-file": "a file that is no longer valid",
     "unlisted-file": "a file that no kustomization lists",

@@ -236,7 +236,8 @@ def package_line(package: PackageRecord, dry_run: bool = False) -> str:
     name = package.directory or package.name
     if before == after:
         newer = f"; {package.newer} is available" if package.newer else ""
-        state = "is at" if package.newer is None else "is up to date with"
+        may_be_behind = package.newer is None or package.is_newer_unknown
+        state = "is at" if may_be_behind else "is up to date with"
         return printable(f"{name} {state} {after[0]} ({after[1]}){newer}")
     if not package.from_commit:
         verb, (ref, commit) = "Get", after
@@ -608,6 +609,8 @@ def _describe_up_to_date(plan: Plan) -> tuple[str, str]:
         return f"the package stays at {package.to_ref} for now.", ""
     if any(note.name is Note.TAG_FAMILY_ABANDONED for note in plan.notes) and not package.newer:
         return f"the package is at {package.to_ref}, the last tag of its form.", ""
+    if package.record.is_newer_unknown:
+        return f"the package is at {package.to_ref}; its newer versions could not be listed.", ""
     if package.newer is None:
         return f"the package is at {package.to_ref}; {FORM_UNKNOWN}", ""
     if package.newer:

@@ -60,6 +60,8 @@ class Config:
     customize: Customization | None = None
     """None if the settings were loaded for no particular package."""
     user_file: SettingsFile | None = None
+    filters: tuple[tuple[str, str], ...] = ()
+    """`protect`, `scope`, `where` and `keep_local` as they were given, by name."""
 
     def __getitem__(self, name: str) -> Any:
         return self.values[name].value
@@ -182,6 +184,11 @@ def load_config(
     for limit in fields(LIMITS):
         setattr(LIMITS, limit.name, values[limit.name].value)
     own_scope = tuple(map(parse_target, scope))
+    filters = [*(("protect", text) for text in protect), *(("scope", text) for text in scope)]
+    if where:
+        filters.append(("where", where))
+    if keep_local:
+        filters.append(("keep_local", "true"))
     return Config(
         values,
         protected=tuple(t for p in policies for t in p.protected)
@@ -196,6 +203,7 @@ def load_config(
         ),
         customize=inherited_rules(p.customize for p in policies) if is_for_package else None,
         user_file=user,
+        filters=tuple(filters),
     )
 
 

@@ -15,7 +15,9 @@ from pkgupdate.errors import PackageError
 from pkgupdate.functions import starlark
 from pkgupdate.functions.invocation import Invocation
 from pkgupdate.functions.kpt_render import RenderSettings, run_pipelines
+from pkgupdate.functions.rendering import Rendering
 from pkgupdate.functions.starlark_modules import module_functions
+from pkgupdate.functions.steps import PipelineStep
 from pkgupdate.package.tree import MemoryTree
 from pkgupdate.planning.trees import changed_tree
 from tests.support import conda_programs
@@ -258,8 +260,15 @@ def test_what_is_not_built_in_goes_to_kpt(source, why):
 
 
 def test_a_missing_interpreter_is_named(monkeypatch):
-    monkeypatch.setattr(starlark, "find_spec", lambda name: None)
+    monkeypatch.setattr("pkgupdate.functions.requirements.find_spec", lambda name: None)
     assert "pip install starlark-go" in failure("", code="function-unknown")
+
+
+def test_the_note_on_a_skipped_validator_names_the_missing_interpreter(monkeypatch):
+    monkeypatch.setattr("pkgupdate.functions.requirements.find_spec", lambda name: None)
+    step = PipelineStep("Kptfile", 0, {"image": "starlark:v0.5.0"}, "", "validators")
+    (note,) = Rendering(skipped=[step]).notes
+    assert "pip install starlark-go" in note and note.name.cause == "validator-skipped"
 
 
 def test_load_takes_an_alias_over_several_lines():

@@ -14,6 +14,7 @@ from pathlib import Path
 import pytest
 import yaml
 
+from pkgupdate.errors import UpstreamError
 from pkgupdate.package.tree import DiskTree
 from pkgupdate.sources.addresses import parse_source
 from pkgupdate.sources.base_file import parse_base
@@ -334,8 +335,16 @@ def test_release_assets_take_versions_from_tags(fork, monkeypatch):
     )
     fork.ok("get", "https://github.com/o/r/releases/download/v1.0.0/a.yaml", "p")
     assert "v1.0.0 → v1.1.0 (1 version)" in fork.ok("outdated", "p")
+    assert "v1.1.0 is out" in fork.ok("update", "p", "--allow-dirty")
     fork.ok("update", "p@latest", "--allow-dirty")
     assert "download/v1.1.0/a.yaml" in fork.read("a.yaml")
+
+    def fail(_):
+        raise UpstreamError("repo-unreachable", "the host is down")
+
+    monkeypatch.setattr("pkgupdate.sources.url.UrlSource.versions", fail)
+    out = fork.ok("update", "p", "--allow-dirty")
+    assert "could not be listed" in out and "up to date" not in out
 
 
 @pytest.mark.parametrize(

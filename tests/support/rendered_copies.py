@@ -32,6 +32,7 @@ RENAME = f"""{EACH_DEPLOYED}\
   if "plantedImage" in r and not r["metadata"]["name"].endswith("-own"):
     r["metadata"]["name"] += "-own"
 """
+VALUE = re.compile(rb"( +(?!image|kind|configPath|fieldPath)[\w./-]+: )([\w./-]+)((?: #.*)?)")
 EDIT = b"teamNote: kept\n"
 
 
@@ -50,6 +51,19 @@ class Update(NamedTuple):
     @property
     def is_clean(self):
         return self.report["verdict"]["status"] == "clean"
+
+    @property
+    def has_collisions(self):
+        return any(decision["kind"] == "collision" for decision in self.report["decisions"])
+
+    @property
+    def advises_render(self):
+        advice = [*self.report["notes"], *(warning["hint"] for warning in self.report["warnings"])]
+        return any(re.search(r"--render|pkgupdate render", text) for text in advice)
+
+    @property
+    def advises_only_render(self):
+        return self.advises_render and "--render" not in json.dumps(self.report)
 
     @property
     def losses(self):
@@ -94,6 +108,29 @@ def lasting_resources(old, new):
     return [path for path in paths if kind(old[path]) and kind(old[path]) == kind(new[path])]
 
 
+def replaced_lines(old, new):
+    """Return for each file the first line with a plain value that the new version replaces."""
+    found = []
+    for path in sorted(old.keys() & new.keys()):
+        if path.endswith((".yaml", "Kptfile")):
+            lines, kept = old[path].splitlines(), set(new[path].splitlines())
+            values = (VALUE.fullmatch(line) for line in lines if line not in kept)
+            found += [(path, value) for value in values if value and value[1] in new[path]][:1]
+    return found
+
+
+def with_other_values(files, lines):
+    """Return the files that have one of these lines, with a third value there."""
+    edited = {}
+    for path, line in lines:
+        if line[0] + b"\n" in files.get(path, b""):
+            value = line[2] + (b"7" if line[2].isdigit() else b"-ours")
+            edited[path] = files[path].replace(
+                line[0] + b"\n", line[1] + value + line[3] + b"\n", 1
+            )
+    return edited
+
+
 def add_script(package, name, source):
     """Append a step to a package's pipeline."""
     metadata = {"name": name, "annotations": {"config.kubernetes.io/local-config": "true"}}
@@ -119,6 +156,7 @@ class Release:
         self.work, self.run, self.name, self.scripts = work, run, name, dict(scripts)
         self.old, self.new = old, new
         self._numbers, self._setters = count(), None
+        self.unadvised, self.collided = [], False
         self._upstream = work / "up.git"
         self._upstream.mkdir(parents=True)
         git(self._upstream, "init", "-q")
@@ -133,13 +171,14 @@ class Release:
         commit(self._upstream)
         git(self._upstream, "tag", tag)
 
-    def deploy(self, tag, scripts=()):
+    def deploy(self, tag, scripts=(), colliding=()):
         """Fetch, configure and render a version in a new repository, and return the package."""
         package = self.work / f"team{next(self._numbers)}" / self.name
         package.parent.mkdir()
         git(package.parent, "init", "-q")
         self._require("get", f"file://{self._upstream}/package@{tag}", package, "--for-deployment")
         self._set_setters(package / "setters.yaml")
+        write_files(package, with_other_values(read_folder(package), colliding))
         for name, source in (self.scripts | dict(scripts)).items():
             add_script(package, name, source)
         self._require("render", package)
@@ -160,8 +199,7 @@ class Release:
 
     def update(self, package, *options, tag="v1.0.1", edits=()):
         """Update a duplicate of a package, after committing some edits to it."""
-        copy = self.work / f"team{next(self._numbers)}" / self.name
-        shutil.copytree(package.parent, copy.parent, symlinks=True)
+        copy = self._duplicate(package)
         write_files(copy, dict(edits))
         commit(copy.parent)
         before = read_folder(copy)
@@ -222,6 +260,78 @@ class Release:
         if not update.is_clean or not self._is_settled(self.deployed):
             return []
         return [] if self._is_settled(update.folder) else ["a clean update leaves work to a render"]
+
+    def route_problems(self):
+        """Every way to the new version gives the same files, also in a clone without a journal."""
+        lines = replaced_lines(self.old, self.new)
+        resources = set(lasting_resources(self.old, self.new))
+        # A team changes its settings before it renders, and edits resources afterwards.
+        package = self.deploy("v1.0.0", colliding=[e for e in lines if e[0] not in resources])
+        by_hand = [edit for edit in lines if edit[0] in resources]
+        write_files(package, with_other_values(read_folder(package), by_hand))
+        commit(package.parent)
+        problems = []
+
+        def compare(route, folder, direct):
+            differing = differing_files(read_folder(folder), direct.after)
+            problems.extend(f"{route}: {path}" for path in differing)
+
+        for options in ((), ("--render",)):
+            direct = self.update(package, *options)
+            compare(f"plan {options}", self._plan_and_apply(package, options), direct)
+            sides = ("local", "upstream") if direct.has_collisions else ()
+            self.collided |= direct.has_collisions
+            for side in sides:
+                decided = self.update(package, *options, "--on-conflict", side)
+                for place, folder in self._same_and_fresh_clone(direct.folder):
+                    report = self._json("choose", folder, "--on-conflict", side)
+                    if options and place == "clone":
+                        self._follow_choose_advice(folder, side, report)
+                    compare(f"choose {side} {options} in the {place}", folder, decided)
+            if not options:
+                plain = direct
+        for place, folder in self._same_and_fresh_clone(plain.folder):
+            if plain.advises_only_render:
+                self._json("render", folder)
+            elif plain.advises_render:
+                self._json("update", folder, "--render", "--no-build")
+            elif not plain.is_clean and differing_files(plain.after, direct.after):
+                self.unadvised.append(place)
+                self._json("update", folder, "--render", "--no-build")
+            compare(f"plain, then its advice in the {place}", folder, direct)
+        return problems
+
+    def _plan_and_apply(self, package, options):
+        copy = self._duplicate(package)
+        plan = copy.parent.with_suffix(".json")
+        self._json("plan", f"{copy}@v1.0.1", "--no-build", "--output", plan, *options)
+        self._json("apply", plan)
+        return copy
+
+    def _same_and_fresh_clone(self, package):
+        for place in ("same clone", "clone"):
+            copy = self._duplicate(package)
+            commit(copy.parent)
+            if place == "clone":
+                shutil.rmtree(copy.parent / ".git/pkgupdate")
+            yield place, copy
+
+    def _follow_choose_advice(self, package, side, report):
+        hints = [warning["hint"] for warning in report.get("warnings", ())]
+        assert not report or any(f"--render --on-conflict {side}" in hint for hint in hints), hints
+        if any("pkgupdate undo" in hint for hint in hints):
+            assert self.run("undo", package).code == 0
+        self._json("choose", package, "--on-conflict", side, "--render")
+
+    def _json(self, *words):
+        done = self.run(*words, "--format=json")
+        assert done.code == 0, done.err or done.out
+        return json.loads(done.out or "{}")
+
+    def _duplicate(self, package):
+        copy = self.work / f"team{next(self._numbers)}" / self.name
+        shutil.copytree(package.parent, copy.parent, symlinks=True)
+        return copy
 
     def _is_settled(self, package):
         return self.run("render", package, "--dry-run", "--exit-code").code == 0

@@ -2,13 +2,15 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from dataclasses import replace
 from functools import partial
 from pathlib import Path
-from typing import Annotated
+from typing import Annotated, Any, Final
 
 import typer
 
+from pkgupdate.advice import readdress
 from pkgupdate.cli import ask, console, output
 from pkgupdate.cli.completion import complete_package
 from pkgupdate.cli.options import (
@@ -23,16 +25,29 @@ from pkgupdate.cli.terminal import read_local_file
 from pkgupdate.journal.journal import can_undo
 from pkgupdate.merge.decisions import DecisionKey
 from pkgupdate.merge.policy import Target
-from pkgupdate.operations.choose import amend_last_update, list_collisions, suggest_commit_commands
+from pkgupdate.merge.warnings import MergeWarning
+from pkgupdate.operations.choose import (
+    amend_last_update,
+    list_collisions,
+    suggest_commit_commands,
+    unknown_options_warning,
+)
 from pkgupdate.operations.next_steps import next_steps
 from pkgupdate.operations.target import enclosing_package
+from pkgupdate.package.tree import DiskTree
 from pkgupdate.planning.last_update import LastUpdate
 from pkgupdate.planning.plan import lock_and_recover
 from pkgupdate.planning.policy.policies import protection_notes
+from pkgupdate.planning.previous_files import UpdateRecord, find_last_update
 from pkgupdate.planning.update_options import PackageSettings
 from pkgupdate.report.report import make_report
 from pkgupdate.review.answers import edit_value_from_result
 from pkgupdate.settings.collision_handling import collision_handling
+from pkgupdate.settings.merge_options import RESTRUCTURING, with_flags
+from pkgupdate.verdict.notes import Note
+
+_RENDER_FLAGS: Final = frozenset({"render", "allow_exec"})
+"""These answer no collision."""
 
 
 def choose(
@@ -49,20 +64,34 @@ def choose(
 
     Prompts for new answers, unless an option such as --on-conflict or --protect supplies them.
     Without a terminal or such an option, it only lists the collisions. Your later edits are kept.
-    An update that was committed elsewhere, such as in CI, is rebuilt from Git history.
+    The update is repeated with its own options, such as --render and --scope. One that was
+    committed elsewhere, such as in CI, is rebuilt from Git history: add --render if it had that.
     """
     root = enclosing_package(package)
     protected: dict[DecisionKey, Target] = {}
     flags = given_flags(context)
     handling = collision_handling(flags.get("on_conflict", "rules"), can_prompt=False)
-    is_asked = handling.refuses or not flags
+    is_asked = handling.refuses or flags.keys() <= _RENDER_FLAGS
     with lock_and_recover(root):
-        config = load_settings(context, root, None if is_asked else {})
-        last = LastUpdate(root, PackageSettings.from_config(config), run_options(context))
-        if is_asked and not console.is_interactive():
-            output.print_report(list_collisions(last, root), form)
-            return
-        if is_asked:
+        record = find_last_update(root, DiskTree(root))
+
+        def settings_with(given: Mapping[str, Any]) -> PackageSettings:
+            config = load_settings(context, root, with_flags(record.options, given))
+            return PackageSettings.from_config(config)
+
+        as_made, wanted = _flags_as_made_and_wanted(flags, record, is_asked=is_asked)
+        made_with, repeated_with = settings_with(as_made), settings_with(wanted)
+        last = LastUpdate(root, made_with, run_options(context), record=record)
+        if _restructuring(made_with) != _restructuring(repeated_with):
+            last = last.with_settings(repeated_with)
+        is_render_known = record.options is not None or "render" in flags or made_with.render
+
+        def caveats(*, is_written: bool = False) -> list[MergeWarning]:
+            if is_render_known or not last.has_pipeline:
+                return []
+            return [unknown_options_warning(last, flags, is_written=is_written)]
+
+        if is_asked and console.is_interactive():
             plan, answers = revise_decisions(
                 last.current_plan,
                 ask.terminal_dialog(),
@@ -72,16 +101,29 @@ def choose(
                 is_done=True,
                 package=root,
             )
+        elif is_asked:
+            repeated = {name: flags[name] for name in flags if name in _RENDER_FLAGS}
+            output.print_report(list_collisions(last, root, caveats(), repeated), form)
+            return
         else:
-            answers = last.answers_from_policy(load_settings(context, root).policy())
+            answers = last.answers_from_policy(settings_with(flags).policy)
             plan = last.plan(answers)
-        if not answers:
+        if not (answers or last.has_other_settings):
             console.print_note(
                 "nothing was chosen" if is_asked else "these options change no decision"
             )
+            for warning in caveats():
+                console.print_note(readdress(f"warning: {warning.text}. {warning.hint}", root))
             return
         notes = protection_notes(root, [*protected.values()])
+        notes += (
+            note for note in plan.notes if note.name is Note.FUNCTION_SKIPPED and made_with.render
+        )
+        warnings = (
+            last.new_warnings(answers) if last.has_pipeline or last.has_other_settings else []
+        )
         changes = amend_last_update(root, last, answers, [*protected.values()])
+        warnings = caveats(is_written=bool(changes)) or warnings
     steps: tuple[str, ...] = ()
     if changes and last.commit:
         steps = suggest_commit_commands(root, last)
@@ -91,6 +133,32 @@ def choose(
             has_undo=can_undo(root),
             undone="the update and your answers",
         )
-    report = make_report("choose", plan.decisions, changes, notes=notes, next_steps=steps)
-    chosen = tuple(item for item in report.items if item.decision.key in answers)
-    output.print_report(replace(report, items=chosen), form)
+    report = make_report(
+        "choose",
+        plan.decisions,
+        changes,
+        notes=notes,
+        next_steps=steps,
+        warnings=warnings,
+        root=root,
+    )
+    if not last.has_other_settings:  # which may change any decision
+        chosen = tuple(item for item in report.items if item.decision.key in answers)
+        report = replace(report, items=chosen)
+    output.print_report(report, form)
+
+
+def _flags_as_made_and_wanted(
+    flags: Mapping[str, Any], record: UpdateRecord, *, is_asked: bool
+) -> tuple[dict[str, Any], dict[str, Any]]:
+    """Return what is added to the recorded options to rebuild the update, and to repeat it."""
+    as_made = {name: flags[name] for name in flags if name == "allow_exec"}
+    if is_asked:  # the other flags then only decide what is asked
+        as_made = {name: flags[name] for name in flags if name not in RESTRUCTURING}
+    if record.options is None and "render" in flags:  # the user says how it was made
+        as_made["render"] = flags["render"]
+    return as_made, as_made | {name: flags[name] for name in RESTRUCTURING if name in flags}
+
+
+def _restructuring(settings: PackageSettings) -> list[tuple[str, str]]:
+    return [option for option in settings.options or () if option[0] in RESTRUCTURING]

@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING, Annotated, Any
 import typer
 
 from pkgupdate.cli import console
-from pkgupdate.cli.options import Format, package_settings, target_argument
+from pkgupdate.cli.options import Format, given_flags, load_settings, target_argument
 from pkgupdate.cli.plan_place import PLAN_FILE, PlanOutputOption, resolve_plan_path
 from pkgupdate.errors import UsageError
 from pkgupdate.operations.target import split_target
@@ -63,9 +63,14 @@ def review(
     if last and ref:
         raise UsageError("usage", "--last takes no ref: it reviews a finished update")
     if last:
-        message = review_last_update(
-            package_settings(context, root), ui.run, root, show, shows_secrets=show_secrets
-        )
+        from pkgupdate.package.tree import DiskTree
+        from pkgupdate.planning.previous_files import find_last_update
+        from pkgupdate.planning.update_options import PackageSettings
+        from pkgupdate.settings.merge_options import with_flags
+
+        flags = with_flags(find_last_update(root, DiskTree(root)).options, given_flags(context))
+        settings = PackageSettings.from_config(load_settings(context, root, flags))
+        message = review_last_update(settings, ui.run, root, show, shows_secrets=show_secrets)
         console.print_result(f"{message or 'Nothing was chosen.'}\n")
     elif report := review_update(ui, root, ref, output, stored, show, shows_secrets=show_secrets):
         print_report(report, Format.TEXT)

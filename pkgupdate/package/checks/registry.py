@@ -156,6 +156,7 @@ CHECKS: Final[Mapping[str, Sequence[Probe]]] = {
         Probe("unlisted.manifests_omitted_by_upstream", when.adds_files),
     ],
     "version-downgrade": [Probe("versions.version_downgrades", when.has_collisions)],
+    "new-setter": [Probe("new_setters.unfilled_setters", when.has_mutators)],
     "render-pending": [
         Probe("functions.unapplied_setters", when.changes_files, _SETTERS),
         Probe("functions.unapplied_namespace", when.changes_file_with_word("name"), _NAMESPACE),

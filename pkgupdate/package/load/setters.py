@@ -351,6 +351,19 @@ class PackageSetters:
             runs = self._without_unapplied_values(package, runs)
         return runs[::-1]
 
+    def config_file_of(self, name: str, path: str) -> str:
+        """Return the file whose value of a setter wins in a path, by its name after the merge."""
+        for directory in reversed((*ancestors(path), "")):
+            own = self._package_setters(directory)
+            if own and name in own.merged:
+                kptfile = path_in(directory, KPTFILE)
+                with suppress(DocumentError):
+                    location = _locate_setters(self._sources.upstream, kptfile)
+                    return self._files.get(directory) or (
+                        location.place.file if location else kptfile
+                    )
+        return KPTFILE
+
     def has_rendered_values(self, package: str) -> bool | None:
         """Return whether local files have the customized setter values; None if none is used."""
         run = self._package_setters(package)

@@ -15,9 +15,7 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
-from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.field_paths import positional_segments
-from pkgupdate.kptfile import is_kptfile
 from pkgupdate.merge.resource_id import CRD_KIND
 from pkgupdate.merge.warnings import MergeWarning, apply_warning_rules
 from pkgupdate.package.model.file_types import is_lfs_pointer
@@ -27,6 +25,7 @@ from pkgupdate.planning.findings.review_reasons import (
     with_findings_of_builds,
 )
 from pkgupdate.planning.policy.policy_notes import ineffective_policy_notes
+from pkgupdate.planning.rendering.mutators import may_have_mutators
 from pkgupdate.planning.tracking.version_labels import stale_label_notes
 from pkgupdate.secrets.printable import printable
 from pkgupdate.verdict.notes import NamedNote, Note
@@ -56,7 +55,7 @@ def check_files(
 ) -> None:
     """Add the notes, warnings and reasons for a review that follow from the changed files."""
     _check_version_labels(plan, workspace, log)
-    _try_pipelines(plan, workspace, log.originals, settings)
+    _try_pipelines(plan, workspace, log, settings)
     _check_changes(plan, workspace, settings, request)
     _check_crd_users(plan, package, settings)
 
@@ -103,15 +102,14 @@ def _check_version_labels(plan: Plan, workspace: Workspace, log: MergeLog) -> No
 
 
 def _try_pipelines(
-    plan: Plan, workspace: Workspace, originals: Mapping[str, Tree], settings: PackageSettings
+    plan: Plan, workspace: Workspace, log: MergeLog, settings: PackageSettings
 ) -> None:
     if settings.render:  # the pipelines have really run
         return
-    # A search suffices: it only spares packages without a pipeline the imports.
-    if any("mutators" in decode_lenient(workspace.read(p)) for p in workspace if is_kptfile(p)):
+    if may_have_mutators(workspace.tree("")) or may_have_mutators(workspace.on_disk):
         from pkgupdate.planning.rendering.unrendered import report_pending_render
 
-        report_pending_render(plan, workspace, originals, settings)
+        report_pending_render(plan, workspace, log, settings)
 
 
 def _check_changes(

@@ -26,7 +26,6 @@ from typing import Final
 from pkgupdate.advice import PKG, command
 from pkgupdate.errors import PackageError, PkgUpdateError
 from pkgupdate.functions.kpt_render import run_validators
-from pkgupdate.functions.resources import FileResource
 from pkgupdate.kptfile import KPTFILE, is_kptfile
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.warnings import MergeWarning, apply_warning_rules
@@ -39,7 +38,7 @@ from pkgupdate.planning.merging import MergeLog
 from pkgupdate.planning.package_plan import PackagePlan, Plan
 from pkgupdate.planning.policy.policies import policy_for_subdirectory
 from pkgupdate.planning.rendering.render_losses import Losses
-from pkgupdate.planning.rendering.render_once import RenderedOnce, render_once
+from pkgupdate.planning.rendering.render_once import RenderedOnce, Repetition, render_once
 from pkgupdate.planning.rendering.rendered_merge import (
     CHECK,
     FUNCTION_FAILURES,
@@ -56,8 +55,8 @@ from pkgupdate.planning.update_options import PackageSettings
 MAX_COMMITS: Final = 10
 """How many commits are searched for the settings that wrote a value."""
 _UNSAFE: Final = (
-    "a step changes this resource again on every run, and may have run on your edit already; "
-    "it was merged, but not rendered"
+    "{step} changes this {what} again on every run, and may have run on your edit already; "
+    "the resource was merged, but not rendered"
 )
 _RENDER_ELSEWHERE: Final = (
     f"Commit this update, and run `{command('update', PKG, '--render')}` on a machine "
@@ -82,8 +81,8 @@ class LastRender:
         self._plan, self._local, self._root, self._log = plan, local, root, log
         self._render, self._policy = settings.render, settings.policy
         self._merged = self._own_files(plan.changes)
-        # What changed `customize` rules do was asked for, and so is no loss.
-        self._before = self._own_files(log.by_rules)
+        # What changed `customize` rules do was asked for, and a deferred render reports its losses.
+        self._before = self._own_files([*log.deferred, *log.by_rules])
 
     def render(self) -> list[FileChange]:
         """Run the pipelines, add what they report to the plan, and return their changes."""
@@ -96,7 +95,7 @@ class LastRender:
         changes = changes_between(self._merged, tree)
         run = replace(
             run,
-            changes=[*self._log.caught_up, *changes],
+            changes=[*self._log.deferred, *self._log.caught_up, *changes],
             skipped=run.skipped + validation.skipped,
             substituted=run.substituted | validation.substituted,
         )
@@ -162,7 +161,7 @@ class LastRender:
             _replace_package(original, directory, sides.local, sides.original)
             _replace_package(upstream, directory, sides.local, sides.upstream)
         fetched = Sides(original.tree(""), upstream.tree(""), self._before)
-        local = render_local(fetched.original, fetched.local, self._render)
+        local = render_local(fetched.original, fetched.local, self._render, self._log.history)
         rendered = RenderedVersion.render_if_possible(fetched.upstream, self._render, self._merged)
         return RenderedMerge(fetched, local._replace(files=self._before), rendered, None)
 
@@ -213,8 +212,12 @@ class LastRender:
         return view.with_function_configs(view.tree)
 
 
-def _unsafe_warning(resource: FileResource) -> MergeWarning:
-    return MergeWarning(CHECK, resource.path, str(resource.identity), (), _UNSAFE, _MAKE_IDEMPOTENT)
+def _unsafe_warning(repetition: Repetition) -> MergeWarning:
+    resource, steps, field = repetition
+    step = f"the step {steps}" if steps else "a step"
+    message = _UNSAFE.format(step=step, what="field" if field else "resource")
+    place = resource.path, str(resource.identity), field
+    return MergeWarning(CHECK, *place, message, _MAKE_IDEMPOTENT)
 
 
 def _replace_package(workspace: Workspace, directory: str, local: Tree, version: Tree) -> None:

@@ -36,6 +36,7 @@ from pkgupdate.document.values import MISSING, MaybeValue, Typed, to_plain
 from pkgupdate.errors import PackageError
 from pkgupdate.field_paths import format_path, positional_segments
 from pkgupdate.functions.kpt_render import RenderSettings
+from pkgupdate.functions.step_edits import name_writers
 from pkgupdate.functions.steps import steps_in_order
 from pkgupdate.kptfile import is_kptfile
 from pkgupdate.merge.decisions import Decision, Kind, Rule
@@ -192,9 +193,21 @@ class Losses:
         what = _field_or_resource(change)
         was_upstreams = not self._default_original.lacks(location_of(change))
         if change.after is MISSING and was_upstreams:
-            what += "'s successor"
+            return _warning(change, self._describe_missed_successor(change), _NO_EFFECT)
         message = f"your step or setting of the pipeline no longer applies to this {what}"
         return _warning(change, message, _NO_EFFECT)
+
+    def _describe_missed_successor(self, removal: Difference) -> str:
+        location = location_of(removal)
+        written = [d.place.path for d in self._default_original.within(location)]
+        field = next((path for path in written if path != location.path), location.path)
+        edits = (e for e in self._merge.local.original.run.edits if e.after.path == location.file)
+        steps = name_writers(edits, field)
+        step = f"your step or setting of {steps}" if steps else "your step or setting"
+        inner = format_path(field[len(location.path) :])
+        what = "item" if location.path else "resource"
+        effect = f"sets {inner} in" if inner else "changes"
+        return f"{step} {effect} this {what}, but no longer applies to its successor"
 
     # Hand edits
 

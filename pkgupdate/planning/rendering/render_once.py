@@ -24,14 +24,17 @@ from typing import Final, NamedTuple
 
 from pkgupdate.document.document import Document
 from pkgupdate.document.merge_comment import read_merge_comment
+from pkgupdate.document.values import MISSING
 from pkgupdate.document.write.apply import apply_edits
 from pkgupdate.errors import DocumentError, PackageError
+from pkgupdate.field_paths import Path
 from pkgupdate.functions.kpt_render import RenderSettings, run_pipelines
 from pkgupdate.functions.rendering import Rendering
 from pkgupdate.functions.resources import FileResource, Position, Resources, written_over
+from pkgupdate.functions.step_edits import changed_fields, name_writers
 from pkgupdate.functions.steps import steps_in_order
 from pkgupdate.kptfile import is_kptfile
-from pkgupdate.merge.decisions import Kind, Place, collect_edits
+from pkgupdate.merge.decisions import Decision, Kind, Place, collect_edits
 from pkgupdate.merge.policy import OnConflict, Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.walk import merge_documents
@@ -44,6 +47,14 @@ from pkgupdate.schema import SchemaSet
 _EDITS_STAY: Final = Policy(on_conflict=OnConflict.LOCAL)
 
 
+class Repetition(NamedTuple):
+    """A resource that each run changes again. steps: their names. field: empty for all of it."""
+
+    resource: FileResource
+    steps: str
+    field: Path
+
+
 class RenderedOnce(NamedTuple):
     """The files after a render.
 
@@ -52,7 +63,7 @@ class RenderedOnce(NamedTuple):
 
     tree: Tree
     run: Rendering
-    unsafe: Sequence[FileResource] = ()
+    unsafe: Sequence[Repetition] = ()
 
 
 def render_once(
@@ -76,11 +87,14 @@ def render_once(
         return RenderedOnce(rendered, run)
 
     try:
-        second, _ = _new_results(_Unrendered(rendered, unrendered.undone), render)
+        second, second_run = _new_results(_Unrendered(rendered, unrendered.undone), render)
     except PackageError:
         # A script fails on its own output, as `pop` does. It does not say on which resource.
-        return RenderedOnce(files, run, [*first.changed.values(), *first.added])
-    unsafe = _remove_repeated_results(first, second, once)
+        before = {item.position: item for item in Resources(files).items}
+        changed = (_repetition(item, before[at], item, run) for at, item in first.changed.items())
+        added = (_repetition(item, None, item, run) for item in first.added)
+        return RenderedOnce(files, run, [*changed, *added])
+    unsafe = _remove_repeated_results(first, second, once, second_run)
     if unsafe:
         rendered = first.applied_to(files).edited_tree()
     return RenderedOnce(rendered, run, unsafe)
@@ -123,22 +137,36 @@ class _Results:
 
 
 def _remove_repeated_results(
-    first: _Results, second: _Results, once: Resources
-) -> list[FileResource]:
+    first: _Results, second: _Results, once: Resources, second_run: Rendering
+) -> list[Repetition]:
     """Take out of `first` what the second run changed again, and return those resources.
 
     once: the resources after the first run. Their origins are the positions before it.
     """
-    origins = {item.position: item.origin for item in once.items}
-    changed_again = {origins[position] for position in second.changed}
-    positions = [position for position in first.changed if position in changed_again]
-    repeated = [first.changed.pop(position) for position in positions]
+    after_first = {item.position: item for item in once.items}
+    changed_again = {after_first[at].origin: item for at, item in second.changed.items()}
+    repeated = []
+    for position in [position for position in first.changed if position in changed_again]:
+        result = first.changed.pop(position)
+        repeated.append(_repetition(result, result, changed_again[position], second_run))
     # A script that copies each resource also copies the copies. A generated resource has no origin.
     generates_again = bool(second.added) or None in changed_again
     if generates_again:
-        repeated += first.added
+        generators = name_writers(edit for edit in second_run.edits if edit.before is None)
+        repeated += (Repetition(item, generators, ()) for item in first.added)
         first.added = []
     return repeated
+
+
+def _repetition(
+    resource: FileResource, before: FileResource | None, after: FileResource, run: Rendering
+) -> Repetition:
+    """Find the first field that a run changed in a resource, and the steps that wrote it."""
+    field = next(changed_fields(before.read(), after.read()), ()) if before else ()
+    in_file = [edit for edit in run.edits if edit.after.path == after.path]
+    of_resource = [edit for edit in in_file if edit.after.identity == after.identity]
+    steps = name_writers(of_resource, field) or name_writers(in_file, field)
+    return Repetition(resource, steps, field)
 
 
 class _Unrendered:
@@ -184,14 +212,28 @@ def _undo_change(item: FileResource, source: FileResource, rendered: FileResourc
     sides: Sides[Document | None] = Sides(rendered.document, source.document, item.document)
     try:
         decisions = merge_documents(sides, Place(item.path), schema, _EDITS_STAY)
-        item.set_text(apply_edits(item.document, collect_edits(decisions)))
+        kept = _lists_with_unmatched_output(decisions)
+        reverts = [d for d in decisions if not any(d.path[: len(at)] == at for at in kept)]
+        item.set_text(apply_edits(item.document, collect_edits(reverts)))
     except DocumentError:  # the whole resource then counts as an edit
         return Output(item, edited)
-    if any(decision.kind is Kind.COLLISION for decision in decisions):
+    if kept or any(decision.kind is Kind.COLLISION for decision in decisions):
         # An edited output stays, such as a sidecar with a local tag. The step then appends a second
         # sidecar, and the second run must not hide that by reverting it.
         return Output(item, edited)
     return Output(source, rendered)
+
+
+def _lists_with_unmatched_output(decisions: Sequence[Decision]) -> set[Path]:
+    """Return the lists in which reverting would add an item beside its edited or deleted form.
+
+    If a step writes the key of an item, reverting removes one item and adds another. The merge
+    cannot see that they are the same, and so does not remove one that was edited locally.
+    """
+    items = [d for d in decisions if d.path and not isinstance(d.path[-1], str)]
+    gaining = {d.path[:-1] for d in items if d.kind is Kind.APPLIED and d.local is MISSING}
+    outputs = (d for d in items if d.upstream is MISSING and d.original is not MISSING)
+    return gaining & {d.path[:-1] for d in outputs if d.kind is not Kind.APPLIED}
 
 
 def _new_results(unrendered: _Unrendered, render: RenderSettings) -> tuple[_Results, Rendering]:

@@ -38,6 +38,7 @@ from pkgupdate.package.load.normalize import is_file_unchanged
 from pkgupdate.package.model.sources import PackageVersion
 from pkgupdate.package.tree import FileState, Tree, read_file_state
 from pkgupdate.package.write_check import check_write
+from pkgupdate.planning.rendering.copy_history import CopyHistory
 from pkgupdate.planning.rendering.render_once import render_once, without_output
 from pkgupdate.planning.rendering.rendered_version import RenderedVersion, with_merge_comments
 from pkgupdate.planning.resource_merge import MergeSettings
@@ -136,10 +137,14 @@ class RenderedMerge:
 
 
 def render_sides(
-    sides: Sides[Tree], render: RenderSettings, merge: Strategy, settings: MergeSettings
+    sides: Sides[Tree],
+    render: RenderSettings,
+    merge: Strategy,
+    settings: MergeSettings,
+    history: CopyHistory,
 ) -> RenderedMerge:
     """Render the three trees. Raises what `run_pipelines` and the strategy raise."""
-    local = render_local(sides.original, sides.local, render)
+    local = render_local(sides.original, sides.local, render, history)
     unrendered = _merge_without_output(sides, local, merge, settings)
     try:
         fresh = RenderedVersion.render(unrendered, render)
@@ -164,10 +169,15 @@ def _merge_without_output(
     return changed_tree(edited, merged.changes)
 
 
-def render_local(fetched: Tree, files: Tree, render: RenderSettings) -> LocalRender:
+def render_local(
+    fetched: Tree, files: Tree, render: RenderSettings, history: CopyHistory
+) -> LocalRender:
     """Render the original and the local files. Raises PackageError if a function cannot start."""
+    if history.rendered_with:  # the merge then replaces that output, as if upstream had changed it
+        earlier = RenderedVersion.render_if_possible(fetched, render, history.rendered_with)
+        return LocalRender(earlier, files, may_repeat=True)
     original = RenderedVersion.render_if_possible(fetched, render, files)
-    may_have_output = not _was_never_rendered(files, original)
+    may_have_output = not _was_never_rendered(files, original, history)
     try:
         once = render_once(files, original, render, may_repeat=may_have_output)
     except PackageError as error:
@@ -189,11 +199,16 @@ def _may_read_lock(files: Tree) -> bool:
     return any("upstream" in text or "configRef" in text for text in texts)
 
 
-def _was_never_rendered(files: Tree, original: RenderedVersion) -> bool:
-    """Return whether a file that the pipeline changes is as fetched, and none has its output."""
+def _was_never_rendered(files: Tree, original: RenderedVersion, history: CopyHistory) -> bool:
+    """Return whether a file that the pipeline changes is as fetched, and none has its output.
+
+    A plain update adds files as they are, also to a rendered copy. So those prove nothing.
+    """
     to_render = (change.path for change in original.run.changes if change.before)
-    has_file_as_fetched = any(_have_same_data(original.source, files, [p]) for p in to_render)
-    return has_file_as_fetched and not changed_paths(files, without_output(files, original))
+    as_fetched = {path for path in to_render if _have_same_data(original.source, files, [path])}
+    if not as_fetched or changed_paths(files, without_output(files, original)):
+        return False
+    return not as_fetched.isdisjoint(history.first_files or ())
 
 
 def _have_same_data(one: Tree, other: Tree, paths: Iterable[str]) -> bool:

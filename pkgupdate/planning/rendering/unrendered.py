@@ -5,28 +5,32 @@
     the update brings                           the plan gets
     a resource that set-annotations changes     the warning `render-pending` for its file
     a resource that a script selects            a note that the script did not run
+    a pipeline without a step that wrote here   the warning `render-pending` for the Kptfile
 
 The hint of each `render-pending` warning, including those from the merge, depends on the pipeline:
 
     situation                                   advice
     every step was tried, and is idempotent     `render`
     a step may change its own output            `update --render`
+    an old step's output may stay               `update --render`
     upstream won a collision on a setting       `choose` first, then one of the above
 """
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Sequence
 from typing import Final
 
 from pkgupdate.advice import PKG, command
 from pkgupdate.errors import PackageError
-from pkgupdate.functions.steps import steps_in_order
+from pkgupdate.functions.requirements import requirements_sentence
+from pkgupdate.functions.steps import PipelineStep, steps_in_order
 from pkgupdate.functions.trial import Trial
 from pkgupdate.kptfile import is_kptfile
 from pkgupdate.merge.decisions import Decision
-from pkgupdate.merge.warnings import MergeWarning, apply_warning_rules
+from pkgupdate.merge.warnings import HINTS, MergeWarning, apply_warning_rules
 from pkgupdate.package.tree import Tree
+from pkgupdate.planning.merging import MergeLog
 from pkgupdate.planning.package_plan import Plan
 from pkgupdate.planning.trees import Workspace
 from pkgupdate.planning.update_options import PackageSettings
@@ -44,44 +48,69 @@ _THEN_RENDER: Final = (
 )
 _RENDER_ONCE: Final = (
     f"Commit this update, and run `{command('update', PKG, '--render')}`. "
-    "Unlike `render`, it runs no step on that step's own output."
+    "Unlike `render`, it removes old output, and runs no step on that step's own output."
 )
 
 
 def report_pending_render(
-    plan: Plan, workspace: Workspace, originals: Mapping[str, Tree], settings: PackageSettings
+    plan: Plan, workspace: Workspace, log: MergeLog, settings: PackageSettings
 ) -> None:
-    """Add the warnings and the note to the plan. originals: the merge bases, by directory."""
+    """Add the warnings and the note to the plan."""
     local, result = workspace.on_disk, workspace.tree("")
-    trial = Trial(originals, local, result, workspace.changes(), settings.function_mirrors)
+    mirrors = settings.function_mirrors
+    trial = Trial(
+        log.originals,
+        local,
+        result,
+        workspace.changes(),
+        mirrors,
+        first_files=lambda: log.history.first_files,
+    )
+    upstreams = {directory: sides.upstream for directory, sides in log.sides.items()}
+    outdated = trial.steps_with_old_output(upstreams, is_strict=settings.is_strict)
     paths, untried = trial.leftovers(is_strict=settings.is_strict)
 
     reported = {warning.file for warning in plan.warnings if warning.check == PENDING_CHECK}
     unreported = (path for path in paths if path not in reported)
     warnings = (MergeWarning(PENDING_CHECK, path, "", (), _PENDING) for path in unreported)
     plan.packages[0].warnings += apply_warning_rules(warnings, settings.policy)
+    # What a render overwrites, or what the note names, is reported already.
+    is_reported = any(warning.check == PENDING_CHECK for warning in plan.warnings)
+    if not is_reported:
+        warnings = (_old_output_warning(step) for step in outdated if step.name not in untried)
+        plan.packages[0].warnings += apply_warning_rules(warnings, settings.policy)
+    needs = requirements_sentence(result, mirrors)
     if untried:
         # The KRM function gets this note too, and has no `--render`.
         text = f"{', '.join(untried)} did not run on upstream's changes; `update --render` runs it"
+        text += needs and f".{needs.removesuffix('.')}"
         plan.notes.append(NamedNote(Note.FUNCTION_SKIPPED, printable(text)))
 
     if any(warning.check == PENDING_CHECK for warning in plan.warnings):
-        _correct_hints(plan, local, trial)
+        needs_update = bool(outdated) or trial.may_repeat_steps
+        _correct_hints(plan, local, needs, needs_update=needs_update)
 
 
-def _correct_hints(plan: Plan, local: Tree, trial: Trial) -> None:
+def _old_output_warning(step: PipelineStep) -> MergeWarning:
+    message = f"upstream removed or changed the step {step.label}, whose old output may remain"
+    return MergeWarning(PENDING_CHECK, step.kptfile, "", (), message)
+
+
+def _correct_hints(plan: Plan, local: Tree, needs: str, *, needs_update: bool) -> None:
     """Replace the usual advice to run `render`, where that would do harm."""
     # A render would spread upstream's value to every resource that has the local one.
     lost_setting = _upstream_won_setting(plan.collisions, local)
-    if lost_setting and trial.may_repeat_steps:
+    if lost_setting and needs_update:
         hint = f"{_CHOOSE_FIRST} {_RENDER_ONCE}"
     elif lost_setting:
         hint = f"{_CHOOSE_FIRST} {_THEN_RENDER}"
-    elif trial.may_repeat_steps:
+    elif needs_update:
         hint = _RENDER_ONCE
+    elif needs:
+        hint = HINTS[PENDING_CHECK]
     else:
         return
-    advise_on_pending_render(plan, hint)
+    advise_on_pending_render(plan, hint + needs)
 
 
 def advise_on_pending_render(plan: Plan, hint: str) -> None:

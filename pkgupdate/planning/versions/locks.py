@@ -153,15 +153,15 @@ def newer_ref(
     *,
     prereleases: bool,
 ) -> str | None:
-    """Return a later version to suggest, if any; None if the tags cannot be ordered."""
+    """Return a later version to suggest, if any; None if the tags cannot be ordered.
+
+    Raises UpstreamError if the versions cannot be listed.
+    """
     if resolved.kind != "tag" or resolved.passed_over:
         return ""
     if is_unversioned_tag(resolved.ref):
         return None
-    try:
-        newest = upstream.newest_ref(wanted, directory, fetched=lock, prereleases=prereleases)
-    except UpstreamError:
-        return ""
+    newest = upstream.newest_ref(wanted, directory, fetched=lock, prereleases=prereleases)
     return newest.ref if newest.commit != resolved.commit else ""
 
 

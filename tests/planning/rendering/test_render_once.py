@@ -89,8 +89,8 @@ def as_text(data):
     return yaml.safe_dump(deepcopy(data), sort_keys=False).encode()
 
 
-def random_versions(chance):
-    unused = chance.sample([*SCRIPTS, *BUILT_IN], len(SCRIPTS) + len(BUILT_IN))
+def random_versions(chance, names=(*SCRIPTS, *BUILT_IN)):
+    unused = chance.sample(names, len(names))
     steps = [unused.pop() for _ in range(chance.randint(1, 3))]
     resources = {name: deployment(f"example-{name}", f"{name}:1") for name in ("web", "jobs")}
     resources["menu"] = resource("v1", "ConfigMap", "menu", data={"soup": "leek"})
@@ -99,7 +99,7 @@ def random_versions(chance):
         match change:
             case 0:
                 steps.remove(chance.choice(steps))
-            case 1:
+            case 1 if unused:
                 steps.insert(chance.randint(0, len(steps)), unused.pop())
             case 2:
                 steps.reverse()
@@ -122,6 +122,21 @@ def test_the_invariants_hold_for_generated_packages(tmp_path, run, seed):
     assert release.edit_problems(unedited) == []
     assert release.planted_loss_problems() == []
     assert release.plain_update_problems() == []
+
+
+@pytest.mark.slow
+@pytest.mark.timeout(600)
+@pytest.mark.parametrize("seed", seeds(24, default=1))
+def test_every_way_to_a_version_gives_the_same_files(tmp_path, run, seed):
+    chance = random.Random(seed)
+    has_scripts = seed % 3 == 2  # each run of a script starts a process
+    old, new = random_versions(chance) if has_scripts else random_versions(chance, [*BUILT_IN])
+    # Upstream also changes a setting, a script or a value, each of which the team has edited too.
+    for before, after in ((b"desk: front", b"desk: back"), (b'"mirror/"', b'"cache/"')):
+        if chance.random() < 0.7:
+            new = {path: text.replace(before, after) for path, text in new.items()}
+    new["menu.yaml"] = new["menu.yaml"].replace(b"leek", b"pea")
+    assert Release(tmp_path, run, old, new).route_problems() == []
 
 
 @pytest.fixture

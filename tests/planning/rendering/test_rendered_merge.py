@@ -636,8 +636,10 @@ def test_a_local_step_should_reach_the_successor_of_an_item(sources, names, warn
 
     steps = [{"image": "starlark:v0.5.0", "configMap": {"source": source}} for source in sources]
     local = rendered(version(["log", "web"], *steps))
-    _, findings = update(version(["log", "web"]), version(names), local)
-    assert findings == ["render-differs"] * warns
+    settings = PackageSettings(render=BUILT_IN)
+    _, plan = planned(version(["log", "web"]), version(names), local, settings)
+    assert (plan.collisions, [w.check for w in plan.warnings]) == ([], ["render-differs"] * warns)
+    assert all("of starlark sets tty in this item" in w.message for w in plan.warnings)
 
 
 def test_a_pipeline_that_only_the_update_breaks_is_an_error():

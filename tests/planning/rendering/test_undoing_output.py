@@ -67,7 +67,7 @@ def test_a_local_resource_is_not_copied_if_each_run_would_copy_the_copy():
     files = package(COPY, own=sized("own"))
     once = render_once(files, RenderedVersion(package(COPY)), RENDER)
     assert sizes(once.tree) == sizes(files)
-    assert [item.identity.name for item in once.unsafe] == ["own-copy"]
+    assert [(r.resource.identity.name, r.steps) for r in once.unsafe] == [("own-copy", "starlark")]
 
 
 def test_a_resource_in_a_different_file_matches_only_if_it_is_the_only_one():

@@ -1,0 +1,124 @@
+"""Compute an update plan in memory. `plan_tree` is the main path of an update."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from functools import partial
+from pathlib import Path
+from typing import TYPE_CHECKING
+
+from pkgupdate.package.tree import Tree
+from pkgupdate.planning.package_plan import Plan
+from pkgupdate.planning.policy.policies import add_subpackage_protections
+from pkgupdate.planning.policy.policy_changes import settle_policy_files
+from pkgupdate.planning.trees import Workspace
+from pkgupdate.planning.update_options import PackageSettings, UpdateRequest
+from pkgupdate.settings.merge_options import ACCEPT_UPSTREAM, ORIGINAL, MergeOptions
+from pkgupdate.upstream.remote import is_non_git_source
+from pkgupdate.util.garbage import collect_after
+
+if TYPE_CHECKING:
+    from pkgupdate.package.changes import FileChange
+    from pkgupdate.planning.findings.deployment import CheckBuilds
+    from pkgupdate.planning.merging import Narrow
+    from pkgupdate.planning.repositories import Repositories
+
+
+def plan_tree(
+    tree: Tree,
+    settings: PackageSettings,
+    request: UpdateRequest,
+    repositories: Repositories,
+    narrow: Narrow = lambda directory, sides: sides,
+    *,
+    check_builds: CheckBuilds | None = None,
+) -> Plan:
+    """Plan the update of a package given as a tree.
+
+    tree: has a Kptfile at its root.
+    check_builds: builds what uses the package; None if there is no repository around it.
+    Raises the package and upstream errors of `plan_update`, and OSError for unreadable files.
+    """
+    from pkgupdate.planning.package_walk import NestedPackages
+    from pkgupdate.planning.planner import Planner
+
+    # A subpackage may be merged with its parent, so its protections must be known beforehand.
+    settings = settings._replace(policy=add_subpackage_protections(settings.policy, tree))
+
+    # Fetch, customise and merge each package. The result is only in the workspace.
+    workspace = Workspace(tree)
+    if request.deferred:
+        workspace.add_changes("", request.deferred.changes)
+    planner = Planner(workspace, repositories, settings, request, narrow)
+    packages = NestedPackages(planner, strategy=settings.strategy, recurse=settings.recurse)
+    packages.merge_all(request.ref or None)
+    plan = Plan(Path(), packages.plans, [], planner.notes, verdict_rules=settings.verdict_rules)
+    plan.subject_prefix = settings.subject_prefix
+    if request.deferred:
+        plan.packages[0].decisions += request.deferred.collisions
+    plan.found = replace(plan.found, options=_options_to_record(plan, settings, request))
+    log, merged = planner.merger.log, workspace.changes()
+
+    def show_step(step: str, detail: str) -> None:
+        if repositories.run.progress:
+            repositories.run.progress(f"{step} {plan.packages[0].name}: {detail}")
+
+    # Render after the last merge, because a parent's pipeline also runs on its subpackages.
+    plan.changes, last_render = merged, None
+    if settings.render:
+        from pkgupdate.planning.rendering.last_render import LastRender
+
+        show_step("rendering", f"{len(tree.entries):,} files")
+        last_render = LastRender(plan, tree, planner.package(""), log, settings)
+        workspace.add_changes("", last_render.render())
+        plan.changes = workspace.changes()
+    collect_after(sum(len(change.after.content) for change in plan.changes if change.after))
+
+    # Guard the policy after rendering, because a function could weaken it as a merge could.
+    settle_policy_files(plan, tree, planner.package(""), has_policy=bool(settings.policy_files))
+
+    # The files are final now. Where more than a merge changed them, compare them with the disk.
+    if rewritten := log.prepared | _paths_that_differ(merged, plan.changes):
+        from pkgupdate.planning.accounting import account_for_changes
+
+        account_for_changes(plan, tree, log, rewritten)
+    if not plan.changes:
+        return plan
+
+    # The checks come after that, because they judge the final files and decisions.
+    show_step("checking", f"{len(plan.changes):,} changed files")
+    if last_render:
+        last_render.check(request.root)
+    if request.deferred:
+        known = set(plan.warnings)
+        plan.packages[0].warnings += (w for w in request.deferred.warnings if w not in known)
+    from pkgupdate.planning.findings.plan_checks import check_files, check_users
+
+    check_files(plan, workspace, planner.package(""), log, settings, request)
+
+    # Build last, because the output of a build can confirm or clear a warning about the files.
+    if check_builds and settings.build is not None and not log.is_partial:
+        show_build = partial(show_step, "building what uses")
+        check_users(plan, tree, request.package, log.originals, check_builds, show_build)
+    show_step("preparing the report of", f"{len(plan.changes):,} changed files")
+    return plan
+
+
+def _options_to_record(
+    plan: Plan, settings: PackageSettings, request: UpdateRequest
+) -> MergeOptions | None:
+    if settings.options is None:
+        return None
+    root, options = plan.packages[0], list(settings.options)
+    # Another version of a download is not cached, so `choose` could not merge with it again.
+    if request.original is not None and not is_non_git_source(root.repo):
+        options.append((ORIGINAL, root.from_commit))  # a branch may move
+    if request.accept_upstream:
+        options.append((ACCEPT_UPSTREAM, "true"))
+    return tuple(options)
+
+
+def _paths_that_differ(one: list[FileChange], other: list[FileChange]) -> set[str]:
+    before, after = ({change.path: change.after for change in changes} for changes in (one, other))
+    changed = {path for path in before.keys() & after.keys() if before[path] != after[path]}
+    return changed | (before.keys() ^ after.keys())

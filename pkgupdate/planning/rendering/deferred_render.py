@@ -1,0 +1,177 @@
+"""Let `update --render` finish an update that was made without `--render`.
+
+Such an update leaves the old pipeline's output in the files, where it looks like a hand edit. To
+recognise it, the update is planned again with and without rendering. The difference is then
+rebased onto each later commit, whose edits win. A step set `hostNetwork`, and upstream removed it:
+
+    the update was   later commits                            result
+    plain            none, or edits of other fields           the field is removed
+    plain            render; then add the field by hand       it stays
+    rendered         any                                      nothing is deferred
+
+The usual render of an up-to-date package follows, with today's settings.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Iterator, Set
+from dataclasses import replace
+from itertools import chain, takewhile
+from typing import Final
+
+from pkgupdate.errors import ApplyError, PackageError, UpstreamError
+from pkgupdate.functions.resources import Resources
+from pkgupdate.functions.steps import steps_in_order
+from pkgupdate.kptfile import KPTFILE, is_kptfile
+from pkgupdate.kptfile.kptfile import LockSection
+from pkgupdate.merge.decisions import Choice, Choices, DecisionKey
+from pkgupdate.merge.policy import OnConflict, Policy
+from pkgupdate.merge.sides import Sides
+from pkgupdate.merge.warnings import MergeWarning, apply_warning_rules, rules_enabling_only
+from pkgupdate.package.comparison import diff_changes
+from pkgupdate.package.package_merge import merge_trees
+from pkgupdate.package.tree import Tree
+from pkgupdate.patch.kubernetes_data import is_local_config
+from pkgupdate.planning.checkout import Checkout
+from pkgupdate.planning.last_update import LastUpdate
+from pkgupdate.planning.package_plan import Plan
+from pkgupdate.planning.previous_files import UpdateRecord, find_last_update, parse_lock
+from pkgupdate.planning.rendering.mutators import may_have_mutators
+from pkgupdate.planning.rendering.rendered_merge import CHECK
+from pkgupdate.planning.repositories import Repositories
+from pkgupdate.planning.trees import changed_tree, changes_between
+from pkgupdate.planning.update_options import DeferredRender, PackageSettings, UpdateRequest
+from pkgupdate.secrets.printable import printable
+from pkgupdate.settings.merge_options import is_rendered, load_with_options
+from pkgupdate.verdict.notes import NamedNote, Note
+
+_LATER_EDITS_STAY: Final = Policy(OnConflict.LOCAL, warning_rules=rules_enabling_only())
+_MAY_REMAIN: Final = "if the last update was not rendered, the old pipeline's output may remain: "
+
+
+def with_deferred_render(
+    plan: Plan,
+    checkout: Checkout,
+    settings: PackageSettings,
+    request: UpdateRequest,
+    repositories: Repositories,
+    plan_for: Callable[[UpdateRequest], Plan],
+) -> Plan:
+    """Return a new plan if the last update left something to render, and otherwise this one."""
+    assert request.root
+    root, now = request.root, checkout.files
+    try:
+        record = find_last_update(root, now)
+    except ApplyError:
+        if may_have_mutators(now) and checkout.is_shallow():
+            _note_unknown_output(plan, "this clone is shallow; run `git fetch --unshallow`")
+        return plan
+    if not _may_have_left_output(record, now):
+        return plan
+
+    made_with = settings
+    if record.options is not None:
+        made_with = PackageSettings.from_config(load_with_options(root, record.options))
+    plain = LastUpdate(root, made_with._replace(render=None), repositories.run, record=record)
+    # A step that upstream has removed must not fail this run for want of a container.
+    render = settings.render and settings.render._replace(best_effort=True)
+    rendering = plain.with_settings(made_with._replace(render=render))
+    try:
+        deferred = _deferred_render(plain, rendering, checkout, settings.policy)
+    except (PackageError, UpstreamError) as error:
+        _note_unknown_output(plan, f"it cannot be repeated ({error.what})")
+        return plan
+    if deferred.changes:
+        return plan_for(request._replace(deferred=deferred))
+    for warning in deferred.warnings:  # as warnings, they would last until the next version
+        _note_unknown_output(plan, warning.message)
+    return plan
+
+
+def _may_have_left_output(record: UpdateRecord, now: Tree) -> bool:
+    before = changed_tree(now, record.changes)
+    if is_rendered(record.options) or KPTFILE not in before.entries:
+        return False
+    is_update = bool(record.commit) or record.options is not None or _lock(before) != _lock(now)
+    return is_update and (may_have_mutators(before) or may_have_mutators(now))
+
+
+def _deferred_render(
+    plain: LastUpdate, rendering: LastUpdate, checkout: Checkout, policy: Policy
+) -> DeferredRender:
+    """policy: that of this run, which decides whatever the plain update did not."""
+    answers = plain.current_answers
+    plain_plan, rendered_plan = plain.plan(answers), rendering.plan(answers)
+    reported = {q.key for decision in plain_plan.collisions for q in decision.questions}
+    if further := _further_answers(rendered_plan, reported, policy):
+        rendered_plan = rendering.plan({**answers, **further})
+    merged = changed_tree(plain.before, plain_plan.changes)
+    rendered = changed_tree(plain.before, rendered_plan.changes)
+    now = checkout.files
+    limited = replace(_LATER_EDITS_STAY, protected=policy.protected, scope=policy.scope)
+    result = _rebase(merged, rendered, _later_versions(checkout), now, limited)
+    changes = changes_between(now, result)
+    if not any(difference.changes_data for difference in diff_changes(changes)):
+        changes = []
+
+    files = {change.path for change in changes}
+    in_files = (decision for decision in rendered_plan.collisions if decision.file in files)
+    collisions = [d for d in in_files if any(q.key not in reported for q in d.questions)]
+    warned = {warning._replace(hint="") for warning in plain_plan.warnings}
+    new_warnings = (w for w in rendered_plan.warnings if w._replace(hint="") not in warned)
+    relevant = (w for w in new_warnings if w.file in files or _is_about_unrecognized_output(w))
+    warnings = apply_warning_rules(relevant, policy)
+    has_other_settings = bool(changes) and _settings(rendered) != _settings(result)
+    return DeferredRender(changes, collisions, warnings, rendered if has_other_settings else None)
+
+
+def _further_answers(rendered: Plan, reported: Set[DecisionKey], policy: Policy) -> Choices:
+    """Return this run's answers to the collisions that only rendering causes."""
+    keys = {q.key for d in rendered.collisions for q in d.questions if q.key not in reported}
+    answers = {key: choice for key, choice in policy.choices.items() if key in keys}
+    if policy.on_conflict is OnConflict.RULES:
+        return answers
+    side: Choice = "local" if policy.on_conflict is OnConflict.LOCAL else "upstream"
+    return dict.fromkeys(keys, side) | answers
+
+
+def _is_about_unrecognized_output(warning: MergeWarning) -> bool:
+    return (warning.check, warning.file, warning.resource) == (CHECK, KPTFILE, "")
+
+
+def _rebase(base: Tree, changed: Tree, commits: Iterable[Tree], now: Tree, policy: Policy) -> Tree:
+    """Carry the change from `base` to `changed` through the commits, and return `now` with it."""
+    for version in chain(commits, [now]):
+        merge = merge_trees(Sides(base, changed, version), policy=policy)
+        if not merge.changes:  # it was rendered here, so whatever follows is an edit
+            return now
+        base, changed = version, changed_tree(version, merge.changes)
+    return changed
+
+
+def _later_versions(checkout: Checkout) -> Iterator[Tree]:
+    """Yield the committed versions of the package that have its current lock, oldest first."""
+    lock = _lock(checkout.files)
+
+    def has_lock(commit: str) -> bool:
+        return parse_lock(checkout.committed_content(commit, KPTFILE)) == lock
+
+    for commit in reversed(list(takewhile(has_lock, checkout.commits_changing([""])))):
+        yield changed_tree(checkout.files, checkout.changes_to_restore(commit))
+
+
+def _settings(files: Tree) -> list[object]:
+    """Return the steps, and all that they may read as their config."""
+    steps = steps_in_order(files)
+    config_files = {step.config_file for step in steps}
+    resources = (item for item in Resources(files).items if not is_kptfile(item.path))
+    configs = (r.read() for r in resources if r.path in config_files or is_local_config(r.read()))
+    return [*((step.kptfile, step.entry) for step in steps), *configs]
+
+
+def _lock(files: Tree) -> LockSection | None:
+    return parse_lock(files.read(KPTFILE))
+
+
+def _note_unknown_output(plan: Plan, cause: str) -> None:
+    plan.notes.append(NamedNote(Note.OLD_OUTPUT_UNKNOWN, printable(_MAY_REMAIN + cause)))
