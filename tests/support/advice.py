@@ -29,7 +29,7 @@ _COLOR = re.compile(r"\x1b\[[\d;?]*[a-zA-Z]")
 _KNOWN_VALUE = re.compile(r"(?<![\w./])(?:PKG|PACKAGE|REF|EACH-COPY)\b")
 _UNKNOWN_VALUE = re.compile(
     r"\b(?:TAG|VERSION|LABEL|FILE|FOLDER|DIR|PATH|REPO|URL|RESOURCE|NAME|CHART|COMMIT|CANDIDATE"
-    r"|DIRECTORY|NEW|PLACE|ADDRESS|CODE|REPOSITORY_URL)\b"
+    r"|DIRECTORY|NAMESPACE|NEW|PLACE|ADDRESS|CODE|REPOSITORY_URL)\b"
 )
 _AFTER_MANUAL_STEP = re.compile(r"(?i)copy th|change the|use your mirror|move them|remove that")
 _AFTER_A_COMMIT = re.compile(r"commit it, then|commit the edits if")
