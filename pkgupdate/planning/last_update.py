@@ -39,10 +39,9 @@ from pkgupdate.planning.origins import attach_origin
 from pkgupdate.planning.package_plan import Plan
 from pkgupdate.planning.planned_tree import plan_tree
 from pkgupdate.planning.previous_files import UpdateRecord, find_last_update
-from pkgupdate.planning.rendering.mutators import may_have_mutators
 from pkgupdate.planning.repositories import Repositories
 from pkgupdate.planning.resource_merge import merge_with_settings
-from pkgupdate.planning.trees import changed_tree
+from pkgupdate.planning.trees import changed_tree, may_have_mutators
 from pkgupdate.planning.update_options import PackageSettings, RunOptions, UpdateRequest
 from pkgupdate.planning.versions.next_version import followed_renames
 from pkgupdate.provenance.lookup import trace_package
@@ -113,7 +112,7 @@ class LastUpdate:
     @property
     def has_pipeline(self) -> bool:
         """Whether the package has mutators, or had some before the update."""
-        return may_have_mutators(self.before) or may_have_mutators(self._now)
+        return any(may_have_mutators(t.entries, t.read) for t in (self.before, self._now))
 
     @property
     def options(self) -> MergeOptions | None:

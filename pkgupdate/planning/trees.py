@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from contextlib import suppress
 from functools import cached_property
 from itertools import pairwise
 from typing import TYPE_CHECKING
 
-from pkgupdate.document.encoding import encode_like_previous
+from pkgupdate.document.encoding import decode_lenient, encode_like_previous
 from pkgupdate.errors import UpstreamError
 from pkgupdate.kptfile import KPTFILE, is_kptfile
 from pkgupdate.kptfile.kptfile import Kptfile, read_kptfile
@@ -274,6 +274,11 @@ class _Subtree:
     def read(self, path: str) -> bytes:
         """The content of a file, or the target of a link."""
         return self._workspace.read(self._prefix + path)
+
+
+def may_have_mutators(paths: Iterable[str], read: Callable[[str], bytes | None]) -> bool:
+    """Return False if no Kptfile has mutators. A search suffices, since True only causes work."""
+    return any("mutators" in decode_lenient(read(p) or b"") for p in paths if is_kptfile(p))
 
 
 def changed_tree(tree: Tree, changes: Iterable[FileChange]) -> Tree:

@@ -25,8 +25,8 @@ from pkgupdate.planning.findings.review_reasons import (
     with_findings_of_builds,
 )
 from pkgupdate.planning.policy.policy_notes import ineffective_policy_notes
-from pkgupdate.planning.rendering.mutators import may_have_mutators
 from pkgupdate.planning.tracking.version_labels import stale_label_notes
+from pkgupdate.planning.trees import may_have_mutators
 from pkgupdate.secrets.printable import printable
 from pkgupdate.verdict.notes import NamedNote, Note
 from pkgupdate.verdict.reasons import ReasonName
@@ -106,7 +106,8 @@ def _try_pipelines(
 ) -> None:
     if settings.render:  # the pipelines have really run
         return
-    if may_have_mutators(workspace.tree("")) or may_have_mutators(workspace.on_disk):
+    had_mutators = may_have_mutators(workspace.on_disk.entries, workspace.read_from_disk)
+    if had_mutators or may_have_mutators(workspace, workspace.read):
         from pkgupdate.planning.rendering.unrendered import report_pending_render
 
         report_pending_render(plan, workspace, log, settings)

@@ -36,10 +36,9 @@ from pkgupdate.planning.checkout import Checkout
 from pkgupdate.planning.last_update import LastUpdate
 from pkgupdate.planning.package_plan import Plan
 from pkgupdate.planning.previous_files import UpdateRecord, find_last_update, parse_lock
-from pkgupdate.planning.rendering.mutators import may_have_mutators
 from pkgupdate.planning.rendering.rendered_merge import CHECK
 from pkgupdate.planning.repositories import Repositories
-from pkgupdate.planning.trees import changed_tree, changes_between
+from pkgupdate.planning.trees import changed_tree, changes_between, may_have_mutators
 from pkgupdate.planning.update_options import DeferredRender, PackageSettings, UpdateRequest
 from pkgupdate.secrets.printable import printable
 from pkgupdate.settings.merge_options import is_rendered, load_with_options
@@ -63,7 +62,7 @@ def with_deferred_render(
     try:
         record = find_last_update(root, now)
     except ApplyError:
-        if may_have_mutators(now) and checkout.is_shallow():
+        if may_have_mutators(now.entries, now.read) and checkout.is_shallow():
             _note_unknown_output(plan, "this clone is shallow; run `git fetch --unshallow`")
         return plan
     if not _may_have_left_output(record, now):
@@ -93,7 +92,7 @@ def _may_have_left_output(record: UpdateRecord, now: Tree) -> bool:
     if is_rendered(record.options) or KPTFILE not in before.entries:
         return False
     is_update = bool(record.commit) or record.options is not None or _lock(before) != _lock(now)
-    return is_update and (may_have_mutators(before) or may_have_mutators(now))
+    return is_update and any(may_have_mutators(t.entries, t.read) for t in (before, now))
 
 
 def _deferred_render(
