@@ -309,7 +309,9 @@ def committed_update_replaces_local_functions(team):
     kptfile = f"{KPTFILE}pipeline:\n  mutators:\n{steps}"
     team.start(old={"Kptfile": kptfile}, new={"Kptfile": f"{kptfile}    configMap: {{k: v}}\n"})
     team.rewrite("Kptfile", "mutators:\n", "mutators:\n  - image: example.com/mine-3\n")
-    return team.update("--commit")
+    # The advice to render says that it needs containers, which this test does not have.
+    lines = team.update("--commit").splitlines()
+    return "\n".join(line for line in lines if line.startswith("next:"))
 
 
 # Walks, plans and the journal
@@ -574,6 +576,29 @@ def rendered_copy_gets_a_step(team):
 def new_step_has_not_run(team):
     rendered_copy_gets_a_step(team)
     return team.update()
+
+
+@provokes("heuristic-match", f"choose {QUOTED} --matching exact")
+def edit_follows_a_renamed_container(team):
+    pod = "apiVersion: v1\nkind: Pod\nmetadata:\n  name: app\nspec:\n  containers:\n"
+    pod += "  - name: alpha\n    image: shop/app:1\n    args: [serve, --port=80]\n"
+    renamed, edited = pod.replace("alpha", "omega"), pod + "    workingDir: /srv\n"
+    team.start(old={"pod.yaml": pod}, new={"pod.yaml": renamed}, edits={"pod.yaml": edited})
+    return team.update()
+
+
+@provokes("new-setter", f"update {QUOTED} --render")
+def new_setter_has_a_placeholder(team):
+    step = "  - image: gcr.io/kpt-fn/apply-setters:v0.2.0\n    configMap:\n      owner: example\n"
+    kptfile = f"{KPTFILE}pipeline:\n  mutators:\n{step}"
+    dns = "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: dns\ndata:\n"
+    dns += "  zone: zone-123 # kpt-set: ${zone}\n"
+    new = {"Kptfile": f"{kptfile}      zone: zone-123\n", "dns.yaml": dns}
+    team.start(old={"Kptfile": kptfile}, new=new)
+    team.rewrite("Kptfile", "owner: example", "owner: north")
+    output = team.update()
+    team.rewrite("Kptfile", "zone: zone-123", "zone: east")
+    return only_hints(output)
 
 
 @provokes("stale-namespace", f"update {QUOTED} --remember")
