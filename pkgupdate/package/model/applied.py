@@ -6,11 +6,10 @@ import posixpath
 from collections.abc import Collection, Sequence
 from functools import cache
 
-from pkgupdate import profiles
 from pkgupdate.package.model.identity import Identity
 from pkgupdate.package.model.kustomization import patch_files
+from pkgupdate.package.model.layout import Layout
 from pkgupdate.package.model.resource_changes import is_deployed
-from pkgupdate.package.model.sources import ancestors, path_in
 from pkgupdate.references.index import Manifest, ReferenceIndex
 from pkgupdate.util.file_names import MANIFEST_SUFFIXES
 
@@ -20,6 +19,7 @@ class AppliedResources:
 
     def __init__(self, index: ReferenceIndex) -> None:
         self.index = index
+        self._layout = cache(lambda: Layout.of(index))
         self._patch_files = cache(lambda: patch_files(index.paths, index.text))
         self._manifest_files = [path for path in index.paths if path.endswith(MANIFEST_SUFFIXES)]
         self._mentioning = cache(self._index_of_files_with)
@@ -65,26 +65,22 @@ class AppliedResources:
         return namesakes[-1] if are_copies else None
 
     def copies(self, resource: Manifest) -> list[Manifest]:
-        """Return the copies that `kubectl apply` reads from a resource's folder, in its order."""
-        if not self._is_applied_as_written(resource.file):
-            return []
-        return self._resources_in(_folder(resource)).get(resource.cluster_key, [])
+        """Return the copies of a resource in its folder, of which the last one wins.
+
+        `kubectl apply -f FOLDER` reads the files in the order of their names.
+        """
+        copies = self._resources_in(_folder(resource)).get(resource.cluster_key, [])
+        if len(copies) < 2:  # the layout would read the whole package
+            return copies
+        return [copy for copy in copies if self._layout().is_applied_as_written(copy.file)]
 
     def _read_folder(self, folder: str) -> dict[tuple[str, ...], list[Manifest]]:
         files = (path for path in self._manifest_files if posixpath.dirname(path) == folder)
         manifests = self.index.for_files(files).manifests
-        if any(m.group in profiles.names("deployment", "loader_group") for m in manifests):
-            return {}
         by_identity: dict[tuple[str, ...], list[Manifest]] = {}
         for manifest in filter(is_deployed, manifests):
             by_identity.setdefault(manifest.cluster_key, []).append(manifest)
         return by_identity
-
-    def _is_applied_as_written(self, file: str) -> bool:
-        builder_files = profiles.names("precedence", "builder_file")
-        around = (path_in(f, name) for f in (*ancestors(file), "") for name in builder_files)
-        is_sample = not {*file.split("/")}.isdisjoint(profiles.names("deployment", "sample_folder"))
-        return not is_sample and self.index.paths.isdisjoint(around)
 
 
 def _folder(manifest: Manifest) -> str:
