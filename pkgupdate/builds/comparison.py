@@ -32,6 +32,7 @@ RESOURCE_CHECKS: Final = (
     "too-large-to-apply",
     "dangling-reference",
     "stale-namespace",
+    "stale-override",
     "unmirrored-image",
 )
 """The checks that judge resources, and so also run on what an overlay builds."""

@@ -99,6 +99,35 @@ def test_broken_overlay_stops_the_update(site):
     assert '"prod/kustomization.yaml"' in sarif
 
 
+POD = "/spec/template/spec"
+
+
+def test_a_patch_that_the_container_now_overrides_is_reported(site):
+    own_user = {"op": "add", "path": f"{POD}/securityContext", "value": {"runAsUser": 2}}
+    upstream = {"web.yaml": WEB + "        securityContext: {runAsUser: 1}\n"}
+    site.prepare(
+        BASE, upstream, overlay("namespace: prod\n" + patch("Deployment", "web", own_user))
+    )
+    ((name, file, _, message),) = site.warnings()
+    assert (name, file) == ("stale-override", "web.yaml")
+    assert message.endswith("`runAsUser: 2` in the pod's `securityContext`, in the build of prod")
+
+
+def test_an_overridden_edit_of_the_base_is_not_repeated_for_the_build(site):
+    edited = {"base/web.yaml": WEB + "      securityContext: {runAsUser: 2}\n"}
+    upstream = {"web.yaml": WEB.replace("args:", "securityContext: {runAsUser: 1}\n        args:")}
+    site.prepare(BASE, upstream, overlay(SCALED) | edited)
+    ((name, _, _, message),) = site.warnings()
+    assert (name, "build" in message) == ("stale-override", False)
+
+
+def test_a_patch_may_add_a_value_of_a_repeatable_flag(site):
+    own_source = {"op": "add", "path": f"{POD}/containers/0/args/0", "value": "--source=a"}
+    upstream = {"web.yaml": WEB.replace("URL", "URL, --source=b")}
+    site.prepare(BASE, upstream, overlay(patch("Deployment", "web", own_source)))
+    assert site.warnings() == []
+
+
 def test_overlay_that_was_already_broken_does_not_warn(site):
     site.prepare(BASE, NEW_TAG, overlay(base="../base, missing.yaml"))
     report = site.report()

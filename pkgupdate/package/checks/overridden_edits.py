@@ -18,6 +18,7 @@ from __future__ import annotations
 
 import json
 import posixpath
+from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence
 from typing import Any, Final, NamedTuple
 
@@ -78,6 +79,13 @@ class _History(NamedTuple):
     result: Sequence[Assignment]
 
 
+class _Loss(NamedTuple):
+    """An edit that a container no longer gets. The finding's message lacks its subject."""
+
+    finding: Finding
+    container: str
+
+
 def _winner(assignments: Sequence[Assignment]) -> Assignment | None:
     return next((a for a in reversed(assignments) if a.value is not None), None)
 
@@ -88,6 +96,17 @@ def _value(assignment: Assignment | None) -> Any:
 
 def overridden_settings(ctx: CheckContext) -> Iterator[Finding]:
     """Report edited flags, variables and security fields that a container no longer gets."""
+    # Many containers may read one ConfigMap.
+    by_problem: dict[object, list[_Loss]] = defaultdict(list)
+    for loss in _losses(ctx):
+        by_problem[loss.finding.place, loss.finding.path, loss.finding.message].append(loss)
+    for (finding, container), *others in by_problem.values():
+        subject = f"{container} (and {len(others)} more)" if others else container
+        caveats = finding.caveats + tuple(c for other in others for c in other.finding.caveats)
+        yield finding._replace(message=f"{subject} {finding.message}", caveats=caveats)
+
+
+def _losses(ctx: CheckContext) -> Iterator[_Loss]:
     versions = _Versions(ctx)
     for workload in _affected_workloads(ctx, versions.sides.local):
         original, upstream, result = (
@@ -110,8 +129,8 @@ def _affected_workloads(ctx: CheckContext, local: AppliedResources) -> list[Mani
     return [m for m in workloads.values() if local.includes(m) and not ctx.is_ignored(m.file)]
 
 
-def _lost_edits(ctx: CheckContext, sides: Sides[Container], result: Container) -> Iterator[Finding]:
-    syntax = flag_syntax(sides)
+def _lost_edits(ctx: CheckContext, sides: Sides[Container], result: Container) -> Iterator[_Loss]:
+    syntax = flag_syntax(sides, result)
     before, after = sides.local.assignments(syntax), result.assignments(syntax)
     changed = [
         setting
@@ -133,9 +152,16 @@ def _lost_edits(ctx: CheckContext, sides: Sides[Container], result: Container) -
             is_reported = any(map(_upstream_wins, collisions))
             is_lost = not is_reported and not _comes_from_elsewhere(edit, sides.local)
         if is_lost:
-            finding = _describe_loss(result.data["name"], local, now, edit)
+            finding = _describe_loss(local, now, edit)
             caveats = _caveats(collisions, f"your edit of `{_one_line(_label(edit))}`")
-            yield finding._replace(caveats=caveats)
+            is_in_workload = now is not None and not now.is_imported  # its path names the container
+            container = "the container" if is_in_workload else _container_name(result)
+            yield _Loss(finding._replace(caveats=caveats), container)
+
+
+def _container_name(container: Container) -> str:
+    workload = container.workload
+    return f"container `{container.data['name']}` of {workload.kind} `{workload.name}`"
 
 
 def _is_restored(history: _History) -> bool:
@@ -185,27 +211,24 @@ def _comes_from_elsewhere(original: Assignment, local: Container) -> bool:
     return local.resources.find(holder.kind, holder.name, local.workload) is None
 
 
-def _describe_loss(
-    container: str, local: Assignment | None, now: Assignment | None, edit: Assignment
-) -> Finding:
+def _describe_loss(local: Assignment | None, now: Assignment | None, edit: Assignment) -> Finding:
     """edit: the local assignment, or the original one that the team removed."""
     is_secret = any(a.holder.kind == "Secret" for a in (edit, now) if a)
     if now is None:
         message = (
-            f"container `{container}` no longer gets your {_show(edit, is_secret)}: "
+            f"no longer gets your {_show(edit, is_secret)}: "
             f"nothing references this {edit.holder.kind} now"
         )
         hint = "If the new version still has this setting, repeat your edit in `env`."
         return Finding(place_of(edit.holder), message, edit.path, hint=hint)
-    # In a workload, the field path names the container.
-    who = f"container `{container}`" if now.is_imported else "the container"
-    message = f"{who} now gets {_show(now, is_secret)} from {_where(now)}"
+    message = f"now gets {_show(now, is_secret)} from {_where(now)}"
     if local:
         message += f", instead of your {_show(local, is_secret)} in {_where(local)}"
         hint = f"Repeat your edit in {_where(now)}."
     else:
         message += f", although you removed it from {_where(edit)}"
-        hint = f"Remove it from {_where(now)} too."
+        unless = ", unless another container needs it" if now.is_imported else ""
+        hint = f"Remove it from {_where(now)} too{unless}."
     return Finding(place_of(now.holder), message, now.path, hint=hint)
 
 
@@ -239,7 +262,12 @@ def _label(assignment: Assignment) -> str:
 
 def _caveats(collisions: Iterable[Decision], edit: str) -> tuple[tuple[Decision, str], ...]:
     """Correct each collision that says that the edit wins."""
-    return tuple((d, f"{edit} {NO_EFFECT}") for d in collisions if not _upstream_wins(d))
+    # A resource that is kept whole may have many edits, which the warnings list.
+    return tuple(
+        (collision, f"{'at least one edit' if collision.is_whole else edit} {NO_EFFECT}")
+        for collision in collisions
+        if not _upstream_wins(collision)
+    )
 
 
 def _upstream_wins(collision: Decision) -> bool:
@@ -273,9 +301,8 @@ def _may_concern(collision: Decision, edit: Assignment) -> bool:
 def overriding_copies(ctx: CheckContext) -> Iterator[Finding]:
     """Report edits of a resource that `kubectl apply` now overwrites with a later copy."""
     versions = _Versions(ctx)
-    edited = AppliedResources(ctx.local.for_files(ctx.customized_files))
     arrivals = {(posixpath.dirname(m.file), m.cluster_key): m for m in ctx.arriving_resources}
-    for arrival in filter(edited.copies, arrivals.values()):
+    for arrival in arrivals.values():
         before, after = versions.sides.local.copies(arrival), versions.result.copies(arrival)
         if not before or len(after) < 2:
             continue

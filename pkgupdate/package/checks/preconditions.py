@@ -5,6 +5,7 @@ A test may ask whether a word occurs in a text, but not where: that depends on t
 
 from __future__ import annotations
 
+import posixpath
 from collections.abc import Callable, Iterable
 from typing import Any
 
@@ -44,20 +45,23 @@ def may_override_settings(ctx: CheckContext) -> bool:
     workloads = [old for old in ctx.changed_documents.before if "containers" in old.text]
     reads_other_files = any(word in old.text for old in workloads for word in ("envFrom", "KeyRef"))
     if reads_other_files or ctx.configs_with_new_keys:
-        return _may_have_edits(ctx, ctx.customized_files)
-    return _may_have_edits(ctx, (old.file for old in workloads))
+        return _has_edits(ctx, ctx.customized_files)
+    return _has_edits(ctx, (old.file for old in workloads))
 
 
 def may_override_resources(ctx: CheckContext) -> bool:
-    """Require a resource that is new in its file, and local edits."""
-    return bool(ctx.arriving_resources) and _may_have_edits(ctx, ctx.customized_files)
+    """Require a resource that is new in its file, and local edits in the same folder."""
+    folders = {posixpath.dirname(manifest.file) for manifest in ctx.arriving_resources}
+    return bool(folders) and _has_edits(
+        ctx, (path for path in ctx.customized_files if posixpath.dirname(path) in folders)
+    )
 
 
-def _may_have_edits(ctx: CheckContext, paths: Iterable[str]) -> bool:
-    """Files that the update leaves alone are not read, so their merge comments count as edits."""
+def _has_edits(ctx: CheckContext, paths: Iterable[str]) -> bool:
+    """Return whether a manifest differs from the original in more than merge comments."""
+    original, _, local = ctx.sources
     return any(
-        path not in ctx.results
-        or not is_fetched_copy(ctx.local.text(path), ctx.original.text(path))
+        not is_fetched_copy(local.text(path) or "", original.text(path) or "")
         for path in paths
         if path.endswith(MANIFEST_SUFFIXES)
     )

@@ -10,6 +10,7 @@ from collections import Counter, defaultdict
 from collections.abc import Iterator, Sequence, Set
 from contextlib import suppress
 from dataclasses import dataclass
+from itertools import chain
 from typing import Any, NamedTuple
 
 from pkgupdate import profiles
@@ -175,12 +176,13 @@ def containers_of(
     return containers
 
 
-def flag_syntax(versions: Sides[Container]) -> FlagSyntax:
+def flag_syntax(versions: Sides[Container], result: Container) -> FlagSyntax:
     """Find the flags that take the next word as their value, and those that can be repeated."""
     lists = versions.map(lambda container: list(container.command_lists().values()))
     with_values = flags_with_values(lists.map(lambda parts: [w for part in parts for w in part]))
     repeatable: set[str] = set()
-    for words in (part for parts in lists for part in parts):
+    # In a build, only the result shows upstream's new flags.
+    for words in chain(*lists, result.command_lists().values()):
         counts = Counter(flag_setting(flag)[0] for _, flag in _flags_in(words, with_values))
         repeatable.update(name for name, count in counts.items() if count > 1)
     return FlagSyntax(with_values, repeatable)

@@ -74,6 +74,7 @@ KUSTOMIZATION = {"kustomization.yaml": "resources: [settings.yaml]\n"}
 SUITE = {
     "suite.yaml": "apiVersion: test.gatekeeper.sh/v1alpha1\nkind: Suite\nmetadata: {name: s}\n"
 }
+CHART = {"Chart.yaml": "name: web\n"}
 PATCHED = {"kustomization.yaml": "patches: [path: web.yaml]\n"}
 LOCAL_CONFIG = "  annotations: {config.kubernetes.io/local-config: 'true'}\ndata:"
 
@@ -310,6 +311,16 @@ QUIET = {
         | {"x.yaml": config(A="1")["settings.yaml"].replace("data:\n  A", f"{LOCAL_CONFIG}\n  A")},
         config(A="2"),
     ),
+    "the folder is below one that a tool loads": (
+        config(file="x/a.yaml", A="1") | SUITE,
+        config(file="x/a.yaml", A="1") | SUITE | config(file="x/b.yaml", A="1"),
+        config(file="x/a.yaml", A="2") | SUITE,
+    ),
+    "the files belong to a chart": (
+        config(A="1") | CHART,
+        config(A="1") | CHART | config(file="x.yaml", A="1"),
+        config(A="2") | CHART,
+    ),
     "the copy has the edit": (
         config(A="1"),
         config(A="1") | config(file="x.yaml", A="2"),
@@ -408,9 +419,36 @@ def test_a_secret_stays_hidden(name):
     assert "hunter" not in repr((warning, notes))
 
 
-def test_a_package_without_edits_is_not_checked(monkeypatch):
-    original, upstream, *_ = LOST["a flag moves to args"]
-    fetched = {"web.yaml": original["web.yaml"].replace("metadata:", "metadata: # kpt-merge: /web")}
+def test_containers_that_share_a_config_map_share_the_warning():
+    def shop(source, **data):
+        jobs = web(workload="jobs", envFrom=reads(source))["web.yaml"]
+        return web(envFrom=reads(source)) | {"jobs.yaml": jobs} | config(source, **data)
+
+    versions = shop("settings", A="1", B="1"), shop("other", C="3"), shop("settings", A="2", B="2")
+    subject = "container `app` of Deployment `jobs` (and 1 more)"
+    assert [warning.message.partition(":")[0] for warning in found(*versions)] == [
+        f"{subject} no longer gets your `A=2`",
+        f"{subject} no longer gets your `B=2`",
+    ]
+    [collision] = collisions(merge(*versions))
+    assert collision.note == "at least one edit no longer takes effect"
+
+
+def test_the_hint_does_not_take_a_variable_from_other_containers():
+    [warning] = found(*LOST["a removed variable returns in a ConfigMap"][:3])
+    assert warning.hint.endswith("unless another container needs it.")
+
+
+@pytest.mark.parametrize(
+    "name",
+    ["a flag moves to args", "env overrides a ConfigMap", "a later file repeats the resource"],
+)
+def test_a_package_without_edits_is_not_checked(monkeypatch, name):
+    original, upstream, *_ = LOST[name]
+    fetched = {
+        path: text.replace("metadata:", f"metadata: # kpt-merge: /{path.removesuffix('.yaml')}")
+        for path, text in original.items()
+    }
     monkeypatch.setattr(overridden_edits, "_Versions", None)
     assert merge(original, upstream, fetched).changes
 
