@@ -153,6 +153,9 @@ def _lost_edits(ctx: CheckContext, sides: Sides[Container], result: Container) -
             is_lost = not is_reported and not _comes_from_elsewhere(edit, sides.local)
         if is_lost:
             finding = _describe_loss(local, now, edit)
+            if now and (unknown := result.unknown_sources_after(now)):
+                doubt = f"unless {' or '.join(unknown)} sets it"
+                finding = finding._replace(message=f"{finding.message}, {doubt}")
             caveats = _caveats(collisions, f"your edit of `{_one_line(_label(edit))}`")
             is_in_workload = now is not None and not now.is_imported  # its path names the container
             container = "the container" if is_in_workload else _container_name(result)

@@ -150,6 +150,18 @@ class Container:
         name = value_at_path(reference, "name")
         return self.resources.find(kind, name, self.workload) if isinstance(name, str) else None
 
+    def unknown_sources_after(self, assignment: Assignment) -> list[str]:
+        """Name the later sources of `envFrom` that are not in the package, and so might win."""
+        row, unknown = assignment.origin, list[str]()
+        for _, entry in find_fields(self.data, f"{row['at']}.*"):
+            for field, kind in row.get("imports", {}).items():
+                holder = self._referenced(kind, value_at_path(entry, field))
+                if holder is assignment.holder:
+                    unknown.clear()
+                elif not holder and (name := value_at_path(entry, f"{field}.name")):
+                    unknown.append(f"{kind} `{name}`")
+        return unknown
+
     def references(self, resource: Manifest) -> bool:
         """Return whether the container takes variables from a ConfigMap or Secret of this name."""
         for row in profiles.rows("precedence", "origin"):

@@ -434,6 +434,18 @@ def test_containers_that_share_a_config_map_share_the_warning():
     assert collision.note == "at least one edit no longer takes effect"
 
 
+@pytest.mark.parametrize("is_last", [True, False])
+def test_a_later_secret_outside_the_package_may_still_win(is_last):
+    own = [{"secretRef": {"name": "vault"}}]
+    sources = reads("settings") + own if is_last else own + reads("settings")
+    [warning] = found(
+        web(envFrom=reads("settings"), env=env(A="1", B="1")) | config(C="1"),
+        web(envFrom=reads("settings"), env=env(B="1")) | config(C="1", A="1"),
+        web(envFrom=sources, env=env(B="1")) | config(C="1"),
+    )
+    assert warning.message.endswith("unless Secret `vault` sets it") == is_last
+
+
 def test_the_hint_does_not_take_a_variable_from_other_containers():
     [warning] = found(*LOST["a removed variable returns in a ConfigMap"][:3])
     assert warning.hint.endswith("unless another container needs it.")
