@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import posixpath
 from collections import defaultdict
 from collections.abc import Iterator, Sequence, Set
 from pathlib import Path
@@ -11,6 +12,7 @@ from pkgupdate.builds.usage import disk_reader, parse_ls_files
 from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.document.stream import Part
 from pkgupdate.git.findings import Code, PackageProblem
+from pkgupdate.package.match.paths import are_environment_variants
 from pkgupdate.package.model.file_types import is_kustomization
 from pkgupdate.package.model.identity import Identity, document_identity, identity_when_fetched
 from pkgupdate.package.model.kustomization import Kustomization
@@ -51,7 +53,7 @@ def identity_problems(
     users: the kustomizations outside the package that include some of its files.
     """
     manifests = [Manifest(part, document_identity(part)) for part in documents]
-    layout = Layout(manifests, paths, users, allows_variants=allows_variants)
+    layout = Layout(manifests, paths, users, _are_variants if allows_variants else None)
     function_inputs = {m.key[2:] for m in manifests if m.name and not is_deployed(m)}
     by_identity: dict[Identity, list[Manifest]] = defaultdict(list)
     by_comment: dict[Identity | None, list[Manifest]] = defaultdict(list)
@@ -76,6 +78,11 @@ def identity_problems(
             hint = "an update can track only one of them: correct `# kpt-merge:`"
             yield PackageProblem(Code.MERGE_COMMENT, *place, text, hint, manifest.id)
         by_comment[known_as].append(manifest)
+
+
+def _are_variants(one: str, other: str) -> bool:
+    has_same_name = posixpath.basename(one) == posixpath.basename(other)
+    return has_same_name or are_environment_variants(one, other)
 
 
 def _is_generated(manifest: Manifest) -> bool:

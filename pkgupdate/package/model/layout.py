@@ -8,11 +8,10 @@ from __future__ import annotations
 
 import posixpath
 from collections import defaultdict
-from collections.abc import Mapping, Sequence, Set
+from collections.abc import Callable, Mapping, Sequence, Set
 from typing import TypeAlias
 
 from pkgupdate import profiles
-from pkgupdate.package.match.paths import are_environment_variants
 from pkgupdate.package.model.file_types import is_kustomization
 from pkgupdate.package.model.kustomization import Kustomization, kustomization_paths
 from pkgupdate.package.model.resource_changes import is_deployed
@@ -29,12 +28,17 @@ class Layout:
     """How the files of a package reach the cluster.
 
     manifests: at least the kustomizations, and the documents of tools that load files.
+    are_variants: whether two files in different folders are alternatives.
     """
 
     def __init__(
-        self, manifests: Sequence[Manifest], paths: Set[str], users: Users, *, allows_variants: bool
+        self,
+        manifests: Sequence[Manifest],
+        paths: Set[str],
+        users: Users,
+        are_variants: Callable[[str, str], bool] | None = None,
     ) -> None:
-        self._paths, self._allows_variants = paths, allows_variants
+        self._paths, self._are_variants = paths, are_variants
         kustomizations = {
             m.file: Kustomization(m.file, m.data) for m in manifests if is_kustomization(m.file)
         }
@@ -60,7 +64,7 @@ class Layout:
         for path in index.paths:
             if path.endswith(MANIFEST_SUFFIXES) and any(g in index.text(path) for g in loaders):
                 files.append(path)
-        return cls(index.for_files(files).manifests, index.paths, {}, allows_variants=False)
+        return cls(index.for_files(files).manifests, index.paths, {})
 
     def is_applied_as_written(self, file: str) -> bool:
         """Return whether a file is for `kubectl apply`, rather than the input of a tool."""
@@ -83,9 +87,7 @@ class Layout:
             return True
         if not (is_deployed(one) and is_deployed(other)):
             return False  # each folder may have its own function config
-        has_same_name = posixpath.basename(one.file) == posixpath.basename(other.file)
-        is_variant = has_same_name or are_environment_variants(one.file, other.file)
-        return not (self._allows_variants and is_variant)
+        return not (self._are_variants and self._are_variants(one.file, other.file))
 
     def _is_loaded_by_tool(self, file: str) -> bool:
         """Return whether a file is applied only if something references it."""
