@@ -336,6 +336,8 @@ def _change_config(path: Path, change: Callable[[str], str]) -> None:
                 draft.write(
                     change(_read_optional_text(path) or "").encode("utf-8", "surrogateescape")
                 )
+                draft.flush()  # a write must fail before the rename, not after it
+                os.fsync(draft.fileno())
                 if path.exists():
                     lock.chmod(path.stat().st_mode)
                 lock.replace(path)
