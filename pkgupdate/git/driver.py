@@ -24,6 +24,7 @@ from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.settings.config import load_config
 from pkgupdate.settings.policy_file import read_policy_file
+from pkgupdate.util.file_names import YAML_SUFFIXES
 from pkgupdate.util.limits import LIMITS
 from pkgupdate.util.locks import atomic_replacement
 from pkgupdate.util.package_site import is_package, packages_sharing, site_of_kptfile
@@ -110,6 +111,11 @@ def _merge(arguments: Arguments, contents: Sides[bytes], size: int) -> int:
         if not is_large:
             with _time_limit(settings.seconds):
                 clean = by_lines if status == CLEAN else None
+                if clean and _needs_no_structural_merge(
+                    arguments.path, contents, clean, settings, policy
+                ):
+                    _print_policy_notes(arguments.path, contents, policy)
+                    return CLEAN
                 return _merge_structurally(arguments, settings, contents, policy, clean)
     except _OutOfTime:
         reason = f"timed out after {settings.seconds:g} seconds"
@@ -124,6 +130,25 @@ def _merge(arguments: Arguments, contents: Sides[bytes], size: int) -> int:
         with suppress(Exception, _OutOfTime), _time_limit(settings.seconds):  # Git's merge stands
             _check_line_merge(arguments.path, contents, by_lines)
     return status
+
+
+def _needs_no_structural_merge(
+    path: str, contents: Sides[bytes], by_lines: bytes, settings: Settings, policy: Policy
+) -> bool:
+    """Return whether it would confirm Git's clean merge, and have nothing to say."""
+    has_rules = settings.winner or policy.protected or policy.rules
+    if has_rules or not path.endswith(YAML_SUFFIXES) or site_of_kptfile(path):
+        return False
+    from pkgupdate.git.separate_edits import merge_separate_edits
+
+    return merge_separate_edits(contents) == by_lines
+
+
+def _print_policy_notes(path: str, contents: Sides[bytes], policy: Policy) -> None:
+    from pkgupdate.git.driver_notes import policy_notes_for_file
+
+    for note in policy_notes_for_file(path, contents, policy):
+        _print_message(f"{path}: {note}")
 
 
 def _merges_bases(git: Git, arguments: Arguments) -> bool:
@@ -321,7 +346,6 @@ def _merge_structurally(
     policy: Policy,
     by_lines: bytes | None,
 ) -> int:
-    from pkgupdate.git.driver_notes import policy_notes_for_file
     from pkgupdate.git.markers import MarkerForm
 
     form = MarkerForm(settings.style, arguments.size, arguments.labels)
@@ -331,8 +355,7 @@ def _merge_structurally(
     _write_atomically(arguments.files.local, result)
     winner = "" if merged.protected_changes else settings.winner
     _print_warnings(arguments.path, merged, winner)
-    for note in policy_notes_for_file(arguments.path, contents, policy):
-        _print_message(f"{arguments.path}: {note}")
+    _print_policy_notes(arguments.path, contents, policy)
     for decision in merged.collisions:
         if decision.kind is Kind.COLLISION and not decision.is_unsettled:
             _print_decision(arguments.path, decision, "the higher version was taken")

@@ -22,7 +22,6 @@ from typing import TYPE_CHECKING, Final
 from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.kptfile import BASE_FILE
-from pkgupdate.planning.update_options import PackageSettings, UpdateRequest
 from pkgupdate.secrets.printable import printable
 from pkgupdate.settings.policy_file import KIND, POLICY_FILE, POLICY_FILES, folder_and_parents
 from pkgupdate.util.limits import read_limited
@@ -36,6 +35,7 @@ if TYPE_CHECKING:
     from pkgupdate.merge.decisions import Decision
     from pkgupdate.package.changes import FileChange, PackageMerge
     from pkgupdate.package.tree import Tree
+    from pkgupdate.planning.update_options import PackageSettings, UpdateRequest
     from pkgupdate.settings.config import Config
 
 _API_VERSION: Final = regex(r"""(?m)^["']?apiVersion["']?: *["']?pkgupdate\.dev/""")
@@ -78,6 +78,9 @@ def merge_policy_notes(local: Tree, merge: PackageMerge, config: Config) -> list
     """Return the `ineffective_policy_notes` of a merge of three given trees."""
     if not merge.changes:
         return []
+    # The merge driver imports this module for each file, and needs none of the planner.
+    from pkgupdate.planning.update_options import PackageSettings, UpdateRequest
+
     settings = PackageSettings(policy=config.policy(), policy_files=config.policies)
     return list(
         ineffective_policy_notes(local, merge.changes, merge.decisions, settings, UpdateRequest())
