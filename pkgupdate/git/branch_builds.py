@@ -15,8 +15,9 @@ from pkgupdate.git.checks import config_after_merge
 from pkgupdate.git.findings import Code, PackageProblem
 from pkgupdate.git.merge_builds import check_merged_builds
 from pkgupdate.git.merge_commits import MergeCommits, Operation
-from pkgupdate.git.merge_state import MergeState, index_tree, tree_of_commit
+from pkgupdate.git.merge_state import MergeState
 from pkgupdate.git.process import Git, work_tree_root
+from pkgupdate.git.trees import index_tree, tree_of_commit
 from pkgupdate.secrets.printable import printable
 from pkgupdate.util.package_site import package_path
 from pkgupdate.verdict.notes import Note

@@ -7,6 +7,7 @@ which compare four versions, are in `package/checks`.
 from __future__ import annotations
 
 import os
+import shutil
 from collections.abc import Iterable, Iterator, Sequence, Set
 from contextlib import suppress
 from dataclasses import replace
@@ -20,7 +21,7 @@ from pkgupdate.document.values import Value
 from pkgupdate.errors import DocumentError, PackageError, PkgUpdateError, PolicyError, UpstreamError
 from pkgupdate.git.duplicates import identity_problems, users_on_disk
 from pkgupdate.git.findings import Code, PackageProblem
-from pkgupdate.git.leftovers import find_leftovers
+from pkgupdate.git.leftovers import PendingRender, find_leftovers
 from pkgupdate.git.markers import MARK, read_conflicts
 from pkgupdate.git.merge_commits import MergeCommits, merge_in_progress
 from pkgupdate.git.merge_search import UncheckedMerge
@@ -365,11 +366,31 @@ def check_leftovers(
         # A hook fetches only for two updates.
         if not staged and not problems and (kptfile := find_kptfile(DiskTree(root))):
             problems = unmerged_version(kptfile)
+    except PendingRender as error:
+        problems = [_pending_render(str(error), is_staged=staged is not None)]
     except UncheckedMerge as error:
-        warning = MergeWarning("unchecked-merge", KPTFILE, "", (), str(error))
-        kept = apply_warning_rules([warning], config_after_merge(root, fail).policy())
-        return [], located_warnings(kept, root, directory)
+        return [], unchecked_merge(root, directory, str(error), fail=fail)
     return apply_finding_rules(problems, root, directory, fail=fail)
+
+
+def unchecked_merge(
+    root: Path, directory: str, why: str, *, fail: bool | None = None
+) -> list[MergeWarning]:
+    """Warn that two updates may have been mixed, unless the policy ignores that."""
+    warning = MergeWarning("unchecked-merge", KPTFILE, "", (), why)
+    kept = apply_warning_rules([warning], config_after_merge(root, fail).policy())
+    return located_warnings(kept, root, directory)
+
+
+def _pending_render(obstacle: str, *, is_staged: bool) -> PackageProblem:
+    text = "both branches rendered the chart, but nobody has rendered the merged values"
+    if obstacle or not shutil.which("helm"):
+        text += f" ({obstacle or 'helm is not installed'})"
+    needs = "needs helm, the chart's repository and the values files"
+    hint = f"run `{_FIX}`, which {needs}"
+    if is_staged:
+        hint = f"`{command('resolve')}` {needs}; to render later, commit with --no-verify"
+    return PackageProblem(Code.PENDING_RENDER, KPTFILE, 0, text, hint)
 
 
 def apply_finding_rules(

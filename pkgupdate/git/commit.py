@@ -11,17 +11,19 @@ from tempfile import TemporaryDirectory
 from typing import TYPE_CHECKING
 
 from pkgupdate.errors import ApplyError, PackageError, PkgUpdateError
+from pkgupdate.git.git_state import resolve_ref
 from pkgupdate.git.host_markup import (
     acts_on_host,
     neutralize_prose,
     neutralize_subject,
     omit_mentions_and_references,
 )
-from pkgupdate.git.merge_commits import resolve_ref
 from pkgupdate.git.process import PATHS_FROM_STDIN, Git, work_tree_root
 from pkgupdate.journal.journal import last_update_contents, undo, undo_changes
 from pkgupdate.kptfile import BASE_FILE
 from pkgupdate.kptfile.kptfile import read_package_kptfile
+from pkgupdate.planning.checkout import Checkout
+from pkgupdate.planning.ignored_files import stageable_changes
 from pkgupdate.planning.policy.policies import creates_policy_file
 from pkgupdate.planning.record import PackageRecord
 from pkgupdate.report.report import (
@@ -126,13 +128,18 @@ def commit_updates(
 
     written: the changes by package folder. date: the author date; by default, now.
 
-    Ignored files are included, as are Helm values and the schema that a new policy file references.
+    Helm values and the schema that a new policy file references are included. See
+    `ignored_files.py` for the files that are left out.
     On failure, the files and index are restored and ApplyError `commit-failed` is raised.
     """
     git = Git(work_tree_root(next(iter(written))))
     index = _git_path(git, "index")
     before = index.read_bytes() if index.exists() else None
-    results = {package_path(r.resolve(), c.path): c.after for r in written for c in written[r]}
+    results = {
+        package_path(root.resolve(), change.path): change.after
+        for root, changes in written.items()
+        for change in stageable_changes(root, changes)
+    }
     removed = {path for path, after in results.items() if after is None}
     paths = list(results)
     paths += [
@@ -143,6 +150,10 @@ def commit_updates(
     staged = ("diff", "--cached", "--quiet", "--no-ext-diff", "--ignore-submodules=none")
     is_whole = git.run(*staged).status == 0
     try:
+        if not paths:
+            raise PackageError(
+                "commit-impossible", "", why="Git ignores every file that it changed"
+            )
         git.stage(paths, removed=removed)
         with TemporaryDirectory(prefix="pkgupdate-") as folder:
             message_file = Path(folder, "message")  # it may exceed the argument limit
@@ -220,8 +231,14 @@ def undo_update(root: Path, *, whole_walk: bool = False) -> list[str]:
     except (PackageError, OSError):
         return undo(root, whole_walk=whole_walk)
     stored = site_on_disk(root).stored_name
-    restored = {stored(c.path): c.after for c in undo_changes(root, whole_walk=whole_walk)}
-    staged = {p for p, after in restored.items() if p not in differing and (p in tracked or after)}
+    changes = undo_changes(root, whole_walk=whole_walk)
+    restored = {stored(c.path): c.after for c in changes}
+    staged = (restored.keys() & tracked) - differing
+    # Only a file that the update deleted can have left the index, and only if Git tracked it.
+    deleted = {c.path for c in changes if c.before is None and stored(c.path) not in tracked}
+    ignored = {*map(stored, Checkout(root).ignored_among(deleted))}
+    committed = git.read_blobs(f"{rev}:./{path}" for rev in ("HEAD", "HEAD^") for path in ignored)
+    staged |= {*map(stored, deleted)} - ignored | {name.partition(":./")[2] for name in committed}
     contents = last_update_contents(root, whole_walk=whole_walk)
     staged |= _partly_staged_files(git, {stored(p): c for p, c in contents.items()}, differing)
     if staged:

@@ -15,28 +15,33 @@ from pkgupdate.git.checks import (
     located_warnings,
     merge_warnings,
     path_for_user,
+    unchecked_merge,
 )
 from pkgupdate.git.findings import Code, PackageProblem
+from pkgupdate.git.git_state import index_stages
 from pkgupdate.git.hooks import updates_on_merge
+from pkgupdate.git.locked_versions import locked_commit
 from pkgupdate.git.merge_builds import check_merged_builds, has_changed_overlay
-from pkgupdate.git.merge_commits import MergeCommits, index_stages, merge_in_progress
-from pkgupdate.git.merge_state import MergeState, containing_package, differing_paths
-from pkgupdate.git.process import Git, work_tree_root
-from pkgupdate.git.readings import unstaged_paths
-from pkgupdate.git.resolve import (
+from pkgupdate.git.merge_commits import MergeCommits, merge_in_progress
+from pkgupdate.git.merge_findings import (
     blocking_findings,
     outdated_resources,
-    resolve_without_questions,
     undone_deletions,
     wrongly_merged_files,
 )
+from pkgupdate.git.merge_state import MergeState, containing_package
+from pkgupdate.git.own_work import require_no_own_work, unstaged_among, unstaged_paths
+from pkgupdate.git.process import Git, work_tree_root
+from pkgupdate.git.resolve import resolve_without_questions
+from pkgupdate.git.trees import differing_paths, index_tree
 from pkgupdate.merge.decisions import Decision
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.warnings import MergeWarning, fatal_warning_error
-from pkgupdate.package.model.sources import is_below
+from pkgupdate.package.model.sources import is_below, path_in
+from pkgupdate.package.model.subpackages import find_kptfile
 from pkgupdate.settings.config import Config, load_config
 from pkgupdate.settings.policy_file import POLICY_FILES
-from pkgupdate.util.package_site import site_among, split_own_file
+from pkgupdate.util.package_site import site_among, site_of_kptfile, split_own_file
 from pkgupdate.util.repository import site_in_repository
 
 
@@ -64,7 +69,12 @@ def run_hook(*, fix: bool = False, directory: Path | None = None) -> HookOutcome
         return HookOutcome()
     outcome = _fix_and_check(root, commits) if fix else check_staged_merge(root, commits)
     is_sound = not outcome.findings and not fatal_warning_error(outcome.warnings)
-    if is_sound and commits.theirs and not commits.may_include_staged_changes:
+    if (
+        is_sound
+        and commits.theirs
+        and commits.is_confirmed
+        and not commits.may_include_staged_changes
+    ):
         _update_on_merge(git, root, MergeState.read(git, commits), outcome)
     return outcome
 
@@ -78,7 +88,7 @@ def check_staged_merge(root: Path, commits: MergeCommits) -> HookOutcome:
     state = MergeState.read(git, commits)
     for package, inner in state.touched_packages().items():
         findings, warnings = _check_package(root, state, package, inner, outcome.notes)
-        if not findings and state.sides and not commits.may_include_staged_changes:
+        if not findings and state.sides_of(package) and not commits.may_include_staged_changes:
             warnings += _merge_warnings(root, state, package, inner, outcome.notes)
         outcome.findings += [finding for finding in findings if finding not in outcome.findings]
         outcome.warnings += [warning for warning in warnings if warning not in outcome.warnings]
@@ -86,29 +96,32 @@ def check_staged_merge(root: Path, commits: MergeCommits) -> HookOutcome:
 
 
 def check_with_corrections(root: Path, commits: MergeCommits) -> HookOutcome:
-    """Like `check_staged_merge`, but stage what the user has corrected in the work tree."""
+    """Like `check_staged_merge`, but stage what the user has corrected in the work tree.
+
+    Raises PackageError `uncommitted-work`.
+    """
     git, outcome = Git(root), check_staged_merge(root, commits)
     if not outcome.findings or index_stages(git, "--unmerged"):
         return outcome
-    state = MergeState.read(git, commits)
-    folders = {
-        site_among(package, state.index.entries).folder for package in state.touched_packages()
+    entries = index_tree(git).entries
+    folders = {site.folder for site in map(site_of_kptfile, entries) if site}
+    named = {finding.file for finding in outcome.findings}
+    named |= {
+        path_in(containing_package(finding.file, folders) or "", finding.other_file)
+        for finding in outcome.findings
     }
-    broken = {containing_package(finding.file, folders) for finding in outcome.findings}
-    corrected = [
-        p for p in unstaged_paths(git) if containing_package(p, folders) in broken - {None}
-    ]
-    if not corrected:
+    if not (corrected := named & unstaged_paths(git)):
         return outcome
+    require_no_own_work(git, commits, corrected)
     git.stage(corrected)
     return check_staged_merge(root, commits)
 
 
 def _fix_and_check(root: Path, commits: MergeCommits) -> HookOutcome:
-    resolution = resolve_without_questions(root, commits)
+    resolution = resolve_without_questions(root, commits, renders=False)
     outcome = check_with_corrections(root, commits)
     outcome.fixed = resolution.packages
-    outcome.notes += (*resolution.notes, *(f"next: {step}" for step in resolution.steps))
+    outcome.notes += resolution.notes
     if len(commits.theirs) == 1 or all(f.code is Code.MARKERS for f in outcome.findings):
         return outcome
     what = f"{outcome.findings[0].file} cannot be merged again"
@@ -133,6 +146,8 @@ def _check_package(
     findings, warnings = apply_finding_rules(problems, folder, package)
     if findings or not state.is_changed_on_both_sides(package):
         return findings, warnings
+    if not state.sides_of(package):
+        return findings, warnings + _unchecked_updates(folder, state, package)
     findings, others = check_leftovers(folder, package, state.commits, state.index.subtree(package))
     if findings or others:
         return findings, warnings + others
@@ -142,6 +157,17 @@ def _check_package(
     problems += outdated_resources(root, state, package, notes)
     findings, others = apply_finding_rules(problems, folder, package)
     return findings, warnings + others
+
+
+def _unchecked_updates(folder: Path, state: MergeState, package: str) -> list[MergeWarning]:
+    """Warn if two versions may have been mixed, and only the unknown base could show that."""
+    trees = (state.ours, *state.theirs)
+    locks = {locked_commit(find_kptfile(tree.subtree(package))) for tree in trees} - {None}
+    is_ours = state.index.subtree(package).entries == state.ours.subtree(package).entries
+    if len(locks) < 2 or is_ours:
+        return []
+    text = "the branches lock different versions, and what Git used as their merge base is unknown"
+    return unchecked_merge(folder, package, text)
 
 
 def _merge_warnings(
@@ -200,7 +226,9 @@ def _update_and_stage_package(
 ) -> None:
     """Update and stage a package. Undecided collisions raise."""
     from pkgupdate.merge.policy import OnConflict
-    from pkgupdate.planning.plan import plan_update
+    from pkgupdate.planning.checkout import Checkout
+    from pkgupdate.planning.ignored_files import files_kept_out_of_git, stageable_changes
+    from pkgupdate.planning.plan import Plan, plan_update
     from pkgupdate.planning.repositories import Repositories
     from pkgupdate.planning.update import run_update
     from pkgupdate.planning.update_options import PackageSettings, RunOptions, UpdateRequest
@@ -218,18 +246,31 @@ def _update_and_stage_package(
             hint=f"commit the merge with --no-verify, then run `{command('update', shown)}`",
         )
 
+    def plan(repositories: Repositories) -> Plan:
+        planned = plan_update(folder, settings, UpdateRequest(), repositories)
+        written = (site.path(change.path) for change in planned.changes)
+        ignored = map(site.path, files_kept_out_of_git(Checkout(folder), planned.changes))
+        if edited := sorted(unstaged_among(git, written).difference(ignored)):
+            raise PkgUpdateError(
+                "uncommitted-work",
+                f"updating {package or 'the package'} during the merge would stage your changes",
+                where=Location(edited[0]),
+                hint=f"commit the merge with --no-verify, then run `{command('update', shown)}`",
+            )
+        return planned
+
+    site = site_in_repository(folder)
     settings = PackageSettings.from_config(config)._replace(allow_dirty=True)
     with about(shown), Repositories(RunOptions.load()) as repositories:
         done = run_update(
             folder,
             config,
-            lambda _: plan_update(folder, settings, UpdateRequest(), repositories),
+            lambda _: plan(repositories),
             on_collisions=collisions_error,
         )
         if done.error:
             raise done.error
-    site = site_in_repository(folder)
-    git.stage(site.path(change.path) for change in done.plan.changes)
+    git.stage(site.path(change.path) for change in stageable_changes(folder, done.plan.changes))
     outcome.updated += [package] if done.plan.changes else []
     outcome.warnings += located_warnings(done.plan.warnings, folder, package)
     outcome.notes += (readdress(note, shown) for note in done.plan.notes)

@@ -15,9 +15,12 @@ from collections.abc import Iterable, Set
 from pathlib import Path
 from typing import NamedTuple
 
-from pkgupdate.git.leftovers import changes_between_versions
 from pkgupdate.git.line_merge import has_same_documents
-from pkgupdate.git.locked_versions import locked_commit, locked_upstream_trees
+from pkgupdate.git.locked_versions import (
+    changes_between_versions,
+    locked_commit,
+    locked_upstream_trees,
+)
 from pkgupdate.git.repairs import Copy, copies_by_resource, replace_documents
 from pkgupdate.merge.policy import OnConflict, Policy
 from pkgupdate.merge.sides import Sides

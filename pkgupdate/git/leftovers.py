@@ -8,15 +8,18 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from contextlib import suppress
+from functools import partial
 from pathlib import Path
+from typing import TYPE_CHECKING
 
-from pkgupdate.advice import command
 from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.errors import PkgUpdateError
+from pkgupdate.git.chart_values import read_merged_values
 from pkgupdate.git.locked_versions import (
+    both_branches_updated,
+    changes_between_versions,
     locked_commit,
     locked_upstream_trees,
-    merge_versions,
     merged_tree,
     mixed_upstream_tree,
 )
@@ -24,43 +27,82 @@ from pkgupdate.git.merge_commits import MergeCommits, merge_in_progress
 from pkgupdate.git.merge_search import MergeSearch, UncheckedMerge
 from pkgupdate.git.process import Git
 from pkgupdate.kptfile import BASE_FILE
-from pkgupdate.kptfile.kptfile import Kptfile
 from pkgupdate.merge.policy import OnConflict, Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.model.subpackages import find_kptfile
-from pkgupdate.package.tree import DiskTree, FileKind, FileState, Tree, read_file_state
-from pkgupdate.planning.checkout import Checkout
-from pkgupdate.planning.policy.policy_guard import keep_local_policy
-from pkgupdate.planning.tracking.package import LocalPackage, Package
-from pkgupdate.planning.tracking.tracked_resources import TrackedResources
-from pkgupdate.planning.trees import changed_tree
+from pkgupdate.package.tree import DiskTree, FileKind, FileState, MemoryTree, Tree, read_file_state
+from pkgupdate.planning.source_adapters import read_recorded_values
+from pkgupdate.planning.tracking.package import LocalPackage
+from pkgupdate.planning.trees import changed_paths, changed_tree
 from pkgupdate.settings.config import load_config
+from pkgupdate.util.package_site import package_folder
 from pkgupdate.util.repository import find_repository, site_in_repository
+
+if TYPE_CHECKING:
+    from pkgupdate.git.chart_merge import ChartMerge, ReadValues
+
+
+class PendingRender(Exception):
+    """Both branches rendered a chart, and its stored base lacks the merged values."""
 
 
 def find_leftovers(
     root: Path, commits: MergeCommits | None, staged: Tree | None = None
 ) -> list[FileChange]:
-    """Return the changes that remove a package's leftovers. Raises UncheckedMerge.
+    """Return the changes that remove a package's leftovers. Raises UncheckedMerge, PendingRender.
 
     commits: the current merge. staged: a hook's files; without them, the work tree is checked, and
         earlier merges are searched too.
     """
     package = LocalPackage(root)
     files = staged or package.checkout.files
-    if not ((lock := locked_commit(find_kptfile(files))) and package.checkout.repository):
+    if not (packages := _merged_updates(package, files, commits, in_history=staged is None)):
         return []
-    search = MergeSearch(Git(package.checkout.top), package.site, lock)
-    if not (packages := search.merged_updates(commits, in_history=staged is None)):
-        return []
+    read_values = partial(read_recorded_values, package_folder(root))
+    if staged:
+        read_values = partial(read_merged_values, Git(package.checkout.top), root, frozenset())
+    try:
+        chart = chart_merge_of(root, packages, [files], read_values)
+        if chart and chart.is_render_pending(files):
+            raise PendingRender
+    except PkgUpdateError as error:
+        why = f"{error.what} {error.where}".strip()
+        if staged:
+            raise PendingRender(why) from error
+        raise UncheckedMerge(f"two branches rendered the chart, and pkgupdate {why}") from error
     versions = require_versions(packages, [files])
     changes = leftover_changes(package, files, versions, packages.local, is_on_disk=not staged)
     return changes if staged else package.checkout.to_work_tree_form(changes)
 
 
-def remove_leftovers(root: Path) -> list[str]:
-    """Make the files and the stored base on disk match the lock; return the changed files."""
+def _merged_updates(
+    package: LocalPackage, files: Tree, commits: MergeCommits | None, *, in_history: bool
+) -> Sides[Tree] | None:
+    if not ((lock := locked_commit(find_kptfile(files))) and package.checkout.repository):
+        return None
+    search = MergeSearch(Git(package.checkout.top), package.site, lock)
+    return search.merged_updates(commits, in_history=in_history)
+
+
+def chart_merge_of(
+    root: Path, packages: Sides[Tree], readings: Sequence[Tree], read_values: ReadValues
+) -> ChartMerge | None:
+    """Return `find_chart_merge`, whose modules only a chart that both branches rendered needs."""
+    kptfiles = packages.map(find_kptfile)
+    is_chart = all(kptfile and kptfile.source_type == "helm" for kptfile in kptfiles)
+    if not (is_chart and both_branches_updated(kptfiles)):
+        return None
+    from pkgupdate.git.chart_merge import find_chart_merge
+
+    return find_chart_merge(root, packages, readings, read_values)
+
+
+def remove_leftovers(root: Path, warnings: list[str]) -> list[str]:
+    """Make the files and the stored base on disk match the lock; return the changed files.
+
+    warnings: gets those of a chart's render.
+    """
     from pkgupdate.journal.journal import apply_changes
     from pkgupdate.planning.plan import lock_and_recover
 
@@ -69,19 +111,39 @@ def remove_leftovers(root: Path) -> list[str]:
     git = Git(repository[0])
     commits = merge_in_progress(git)
     changes = _restore_stored_base(root, git, commits)
-    with suppress(UncheckedMerge):  # the check that follows reports it
-        changes += find_leftovers(root, commits)
+    with suppress(UncheckedMerge, PendingRender):  # the check that follows reports them
+        if commits and commits.theirs:  # `resolve_without_questions` has tried to render
+            changes += find_leftovers(root, commits)
+        else:
+            changes = _rendered_chart(root, changes, warnings) or changes + find_leftovers(
+                root, None
+            )
     if changes:
         with lock_and_recover(root):
             apply_changes(root, changes)
     return [change.path for change in changes]
 
 
-def chart_update_steps(root: Path, kptfile: Kptfile | None) -> list[str]:
-    """A chart's version includes its values, so the other branch's need a new render."""
-    if kptfile is None or kptfile.source_type != "helm":
+def _rendered_chart(root: Path, repairs: list[FileChange], warnings: list[str]) -> list[FileChange]:
+    """Return the changes that render a committed merge of a chart. They include `repairs`."""
+    package = LocalPackage(root)
+    on_disk = package.checkout.files
+    files = changed_tree(on_disk, repairs)
+    if not (packages := _merged_updates(package, files, None, in_history=True)):
         return []
-    return [f"{command('update', root, '--allow-dirty')}   # with the merged values"]
+    read_values = partial(read_recorded_values, package_folder(root))
+    chart = chart_merge_of(root, packages, [files], read_values)
+    if not (chart and (chart.is_render_pending(files) or chart.has_two_secrets)):
+        return []
+    stored = package.checkout.tree_in_stored_form(files, *[MemoryTree(chart.winner.base.files)] * 2)
+    rendered = chart.render(stored, stored)
+    warnings += rendered.warnings
+    result = rendered.readings[0]
+    paths = {*changed_paths(stored, result), *(change.path for change in repairs)}
+    changes = (
+        FileChange(p, read_file_state(on_disk, p), read_file_state(result, p)) for p in paths
+    )
+    return package.checkout.to_work_tree_form(sorted(changes))
 
 
 def require_versions(packages: Sides[Tree], results: Sequence[Tree]) -> Sides[Tree]:
@@ -126,30 +188,6 @@ def leftover_changes(
     if edits := changes_between_versions(owner, mixed, versions.local, OnConflict.LOCAL):
         unedited = changed_tree(winner, edits)
         return changes_to(merged_tree(Sides(unedited, winner, versions.local), OnConflict.UPSTREAM))
-    return changes
-
-
-def changes_between_versions(
-    package: Package,
-    old: Tree,
-    new: Tree,
-    on_conflict: OnConflict,
-    policy: Policy | None = None,
-    checkout: Checkout | None = None,
-) -> list[FileChange]:
-    """Return the changes that bring a package's files from one upstream tree to another.
-
-    checkout: converts the files, if they are those of the work tree.
-    """
-    tracked = TrackedResources(package, old, new)
-    sides = checkout.sides_in_stored_form("", tracked.sides()) if checkout else tracked.sides()
-    merge = merge_versions(sides, policy or Policy(), on_conflict)
-    merge = keep_local_policy(merge, package.folder, has_policy=True)
-    changes = tracked.view.changes_in_folder(merge.changes)
-    if package.kptfile.stores_base:
-        from pkgupdate.sources.masking import find_placeholders
-
-        return [c for c in changes if not (c.after and find_placeholders({c.path: c.after}))]
     return changes
 
 

@@ -6,16 +6,23 @@ from collections.abc import Sequence
 from contextlib import suppress
 
 from pkgupdate.errors import PkgUpdateError
+from pkgupdate.git.file_texts import replace_text
+from pkgupdate.kptfile import BASE_FILE, KPTFILE
 from pkgupdate.kptfile.kptfile import Kptfile
+from pkgupdate.kptfile.lock import copy_pinned_upstream, pinned_upstream
 from pkgupdate.merge.policy import OnConflict, Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.three_way import Winner
 from pkgupdate.merge.warnings import rules_enabling_only
-from pkgupdate.package.changes import PackageMerge
+from pkgupdate.package.changes import FileChange, PackageMerge
 from pkgupdate.package.model.subpackages import find_kptfile, package_dirs
 from pkgupdate.package.package_merge import merge_trees
-from pkgupdate.package.tree import FileKind, MemoryTree, Tree, read_file_state
+from pkgupdate.package.tree import FileKind, FileState, MemoryTree, Tree, read_file_state
+from pkgupdate.planning.checkout import Checkout
+from pkgupdate.planning.policy.policy_guard import keep_local_policy
 from pkgupdate.planning.repositories import Repositories
+from pkgupdate.planning.tracking.package import Package
+from pkgupdate.planning.tracking.tracked_resources import TrackedResources
 from pkgupdate.planning.tracking.views import customized_view, upstream_view
 from pkgupdate.planning.trees import changed_tree, fetched_trees
 from pkgupdate.planning.update_options import RunOptions
@@ -87,6 +94,40 @@ def merge_versions(sides: Sides[Tree], policy: Policy, on_conflict: OnConflict) 
 def merged_tree(sides: Sides[Tree], on_conflict: OnConflict) -> Tree:
     """Return the local side with the changes of upstream's side."""
     return changed_tree(sides.local, merge_versions(sides, Policy(), on_conflict).changes)
+
+
+def changes_between_versions(
+    package: Package,
+    old: Tree,
+    new: Tree,
+    on_conflict: OnConflict,
+    policy: Policy | None = None,
+    checkout: Checkout | None = None,
+) -> list[FileChange]:
+    """Return the changes that bring a package's files from one upstream tree to another.
+
+    checkout: converts the files, if they are those of the work tree.
+    """
+    tracked = TrackedResources(package, old, new)
+    sides = checkout.sides_in_stored_form("", tracked.sides()) if checkout else tracked.sides()
+    merge = merge_versions(sides, policy or Policy(), on_conflict)
+    merge = keep_local_policy(merge, package.folder, has_policy=True)
+    changes = tracked.view.changes_in_folder(merge.changes)
+    if package.kptfile.stores_base:
+        from pkgupdate.sources.masking import find_placeholders
+
+        return [c for c in changes if not (c.after and find_placeholders({c.path: c.after}))]
+    return changes
+
+
+def with_lock_of(files: Tree, source: Tree) -> dict[str, FileState | None]:
+    """Return the Kptfile and the stored base that give a package the lock of a different one."""
+    changes = {BASE_FILE: read_file_state(source, BASE_FILE)}
+    kptfile, wanted = find_kptfile(files), find_kptfile(source)
+    if kptfile and wanted and pinned_upstream(kptfile.document) != pinned_upstream(wanted.document):
+        text = copy_pinned_upstream(kptfile.document, wanted.document)
+        changes[KPTFILE] = replace_text(files, KPTFILE, text)
+    return changes
 
 
 def _copy_to_memory(tree: Tree) -> Tree:

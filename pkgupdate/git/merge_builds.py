@@ -16,8 +16,9 @@ from pkgupdate.builds.usage import (
     reader_with_tree,
 )
 from pkgupdate.document.encoding import decode_lenient
-from pkgupdate.git.merge_state import GitTree, MergeState
+from pkgupdate.git.merge_state import MergeState
 from pkgupdate.git.process import Git
+from pkgupdate.git.trees import GitTree
 from pkgupdate.merge.warnings import MergeWarning
 from pkgupdate.package.model.file_types import is_kustomization
 from pkgupdate.package.model.kustomization import kustomization_paths

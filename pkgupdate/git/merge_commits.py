@@ -1,4 +1,7 @@
-"""Find out which commits Git is merging. Every hook starts here, so this imports very little."""
+"""Find out what Git is merging, and whether that is certain.
+
+Every hook starts here, so this imports very little.
+"""
 
 from __future__ import annotations
 
@@ -7,8 +10,22 @@ from enum import Enum, auto
 from itertools import dropwhile, takewhile
 from typing import NamedTuple
 
-from pkgupdate.errors import PackageError
+from pkgupdate.git.git_state import (
+    LOG,
+    Move,
+    changed_blobs,
+    index_stages,
+    is_applying,
+    read_reflog,
+    read_state_file,
+    rebase_folder,
+    resolve_ref,
+    uncommitted_result,
+)
 from pkgupdate.git.process import Git
+from pkgupdate.git.rebase_steps import dropped_commits, is_stopped_after_pick
+from pkgupdate.git.replay_check import GitResult
+from pkgupdate.git.stashes import conflicted_stash
 from pkgupdate.util.package_site import site_of_kptfile
 from pkgupdate.util.regex import regex
 
@@ -27,13 +44,8 @@ It overrides display attributes such as `-diff` and `diff=sops`.
 
 _GITHEAD = regex(r"GITHEAD_([0-9a-f]{40,64})")
 SQUASHED_COMMIT = regex(r"(?m)^commit ([0-9a-f]{40,64})$")
-_REBASE_STEP = regex(r"(?:rebase|pull)\b.*? \((\w+)\): ")
-_PLAIN_MOVES = ("commit", "checkout", "reset")
 _CLEAN_PICK, _STOPPED_PICK = "cherry-pick: ", "commit (cherry-pick): "
-_REFLOG_LENGTH = 1000
-_STASHES_SEARCHED = 20
-_STASH_SEARCH_SECONDS = 20
-_LOG = ("log", "-z", "--no-show-signature")
+_STASHED = "reset: moving to HEAD"
 
 
 class Operation(Enum):
@@ -52,12 +64,17 @@ class Replay(NamedTuple):
     """The changes from `base` to `theirs`, which Git has applied to `ours` already.
 
     stops: for each pick at which Git stopped, the new commit and its original, if that is known.
+    dropped, without_successor: commits that a rebase left out, and those that became no commit of
+        their own: they were dropped, skipped, squashed or empty.
     """
 
     base: str
     theirs: str
     ours: str
     stops: tuple[tuple[str, str | None], ...] = ()
+    dropped: tuple[str, ...] = ()
+    without_successor: tuple[str, ...] = ()
+    is_stash: bool = False
 
 
 class MergeCommits(NamedTuple):
@@ -68,6 +85,8 @@ class MergeCommits(NamedTuple):
     start: if HEAD is the result already, the commit onto which the rebase or cherry-pick began.
         The sides are then those of its last picks, since it last stopped.
     replay: an entire rebase, or the picks before the one at which a cherry-pick has stopped.
+    is_confirmed: Git's result shows that it merged these sides, three ways.
+    paths_without_base: the files in which several merge bases differ. Git used a virtual base.
     """
 
     operation: Operation
@@ -76,11 +95,18 @@ class MergeCommits(NamedTuple):
     ours: str = "HEAD"
     start: str | None = None
     replay: Replay | None = None
+    is_confirmed: bool = True
+    paths_without_base: frozenset[str] = frozenset()
 
     @property
     def is_committed(self) -> bool:
         """Whether the merge is over."""
         return self.start is not None
+
+    @property
+    def has_known_sides(self) -> bool:
+        """Whether Git is known to have merged exactly `base`, `theirs` and `ours`."""
+        return self.is_confirmed and len(self.theirs) == 1
 
     @property
     def is_own_work_theirs(self) -> bool:
@@ -98,27 +124,68 @@ def merge_in_progress(git: Git) -> MergeCommits | None:
     if not resolve_ref(git, "HEAD"):
         return None
     if heads := _merged_heads(git):
-        base = git.run("merge-base", "HEAD", heads[0]).text.partition("\n")[0]
-        return MergeCommits(Operation.MERGE, base, tuple(heads))
+        return _merge_of(git, heads)
     # A cherry-pick, a revert and a stash can each be applied during a paused rebase.
     replayed = resolve_ref(git, "REBASE_HEAD") if rebase_folder(git) else ""
     if (picked := resolve_ref(git, "CHERRY_PICK_HEAD")) and picked != replayed:
-        return MergeCommits(Operation.CHERRY_PICK, resolve_ref(git, f"{picked}^"), (picked,))
+        return _pick_of(git, Operation.CHERRY_PICK, picked)
     if reverted := resolve_ref(git, "REVERT_HEAD"):
-        if parent := resolve_ref(git, f"{reverted}^"):
-            return MergeCommits(Operation.REVERT, reverted, (parent,))
-        return MergeCommits(Operation.UNKNOWN)
+        candidates = [
+            MergeCommits(Operation.REVERT, reverted, (parent,))
+            for parent in _parents(git, reverted)
+        ]
+        return _confirmed(git, candidates) if candidates else MergeCommits(Operation.UNKNOWN)
     has_message = bool(read_state_file(git, "MERGE_MSG"))
-    has_result = bool(resolve_ref(git, "AUTO_MERGE"))
-    if has_result and not has_message and (stash := _conflicted_stash(git)):
-        return MergeCommits(Operation.STASH, f"{stash}^", (stash,))
-    if replayed:
-        return MergeCommits(Operation.REBASE, resolve_ref(git, f"{replayed}^"), (replayed,))
     has_conflicts = bool(index_stages(git, "--unmerged"))
-    if not (has_message or has_result or has_conflicts or git.run(*NEW_MARKERS).status):
+    # After a fast-forward, Git removes AUTO_MERGE even if its autostash has a conflict.
+    has_result = has_conflicts or bool(resolve_ref(git, "AUTO_MERGE"))
+    may_be_stash = has_result and not (has_message or is_applying(git))
+    if may_be_stash and (stash := conflicted_stash(git)):
+        return MergeCommits(Operation.STASH, f"{stash}^", (stash,))
+    if replayed and not is_stopped_after_pick(git):
+        return _pick_of(git, Operation.REBASE, replayed)
+    if not (has_message or has_result or git.run(*NEW_MARKERS).status):
         return None
     # Whatever brings a commit or a mail also prepares its message.
-    return MergeCommits(Operation.UNKNOWN if has_message or _is_applying(git) else Operation.STASH)
+    return MergeCommits(Operation.UNKNOWN if has_message or is_applying(git) else Operation.STASH)
+
+
+def _merge_of(git: Git, heads: list[str]) -> MergeCommits:
+    base, *other_bases = git.run("merge-base", "--all", "HEAD", heads[0]).text.split("\n")
+    disputed = frozenset(path for other in other_bases for path in changed_blobs(git, base, other))
+    commits = MergeCommits(Operation.MERGE, base, tuple(heads), paths_without_base=disputed)
+    return _confirmed(git, [commits])
+
+
+def _pick_of(git: Git, operation: Operation, picked: str) -> MergeCommits:
+    bases = _parents(git, picked) or [""]
+    return _confirmed(git, [MergeCommits(operation, base, (picked,)) for base in bases])
+
+
+def _parents(git: Git, commit: str) -> list[str]:
+    return git.run("rev-parse", f"{commit}^@").text.split()
+
+
+def _confirmed(git: Git, candidates: list[MergeCommits]) -> MergeCommits:
+    """Return the one candidate that gives Git's result, or else the first as unconfirmed.
+
+    There are several if the picked or reverted commit is a merge, since Git does not record `-m`.
+    """
+    result, first = GitResult.in_progress(git), candidates[0]
+    if len(candidates) == 1:
+        return first._replace(is_confirmed=_is_three_way_merge(git, first, result))
+    matching = [c for c in candidates if result.has_only_changes_of(git, c.base, c.theirs[0])]
+    return matching[0] if len(matching) == 1 else first._replace(is_confirmed=False)
+
+
+def _is_three_way_merge(git: Git, commits: MergeCommits, result: GitResult) -> bool:
+    if result.conflicts and not result.is_recorded:  # no other strategy has conflicts
+        return True
+    has_changed_nothing = not (result.changes or result.conflicts)
+    if commits.operation is Operation.MERGE and has_changed_nothing and not uncommitted_result(git):
+        return False  # as with `-s ours`, which records no result
+    base, theirs = commits.base, commits.theirs[0]
+    return result.has_changes_of(git, base, theirs, except_for=commits.paths_without_base)
 
 
 def merge_to_resolve(git: Git) -> MergeCommits | None:
@@ -140,10 +207,10 @@ def merge_to_resolve(git: Git) -> MergeCommits | None:
 
 def finished_rebase(git: Git) -> MergeCommits | None:
     """Return the rebase that has just made HEAD."""
-    moves = read_reflog(git)
+    moves = _moves_of_head(git)
     steps = [move.rebase_step for move in moves]
     # `--apply` runs `post-rewrite` before it logs the end.
-    is_over = steps[:1] == ["finish"] or _is_applying(git)
+    is_over = steps[:1] == ["finish"] or is_applying(git)
     if not is_over or "start" not in steps[:-1]:
         return None
     start = steps.index("start")
@@ -155,11 +222,20 @@ def finished_rebase(git: Git) -> MergeCommits | None:
     commits = _last_picks(git, Operation.REBASE, onto, len(last_picks), [old_head])
     if not (base := git.run("merge-base", onto, old_head).text):
         return commits
-    originals = {author: commit for commit, author in _authorships(git, f"{base}..{old_head}")}
+    picks = _authorships(git, "--no-merges", f"{base}..{old_head}")
+    originals = {author: commit for commit, author in picks}
     by_hand = [move.commit for move in moves[:start] if move.rebase_step in ("continue", None)]
     stopped = _authorships(git, "--no-walk", *by_hand) if by_hand else []
     stops = tuple((commit, originals.get(author)) for commit, author in stopped)
-    return commits._replace(replay=Replay(base, old_head, onto, stops))
+    successors = {author for _, author in _authorships(git, f"{onto}..HEAD")}
+    vanished = tuple(commit for commit, author in picks if author not in successors)
+    dropped = dropped_commits(git, onto, old_head, vanished)
+    return commits._replace(replay=Replay(base, old_head, onto, stops, dropped, vanished))
+
+
+def _moves_of_head(git: Git) -> list[Move]:
+    """Return the reflog, without the entries of a `git stash` that made way for `resolve`."""
+    return [*dropwhile(lambda move: move.message == _STASHED, read_reflog(git))]
 
 
 def _head_before_rebase(git: Git, onto: str) -> str | None:
@@ -172,7 +248,7 @@ def _head_before_rebase(git: Git, onto: str) -> str | None:
 
 
 def _finished_cherry_pick(git: Git) -> MergeCommits | None:
-    moves = read_reflog(git)
+    moves = _moves_of_head(git)
     picks = [*takewhile(lambda move: move.message.startswith((_CLEAN_PICK, _STOPPED_PICK)), moves)]
     if not 0 < len(picks) < len(moves):
         return None
@@ -194,34 +270,18 @@ def _last_picks(
     picked = last_commits("HEAD")
     originals = [tip for tip in tips if last_commits(tip) == picked] if count else []
     if len(originals) == 1 and (base := resolve_ref(git, f"{originals[0]}~{count}")):
-        return MergeCommits(operation, base, (originals[0],), f"HEAD~{count}", start)
+        ours = f"HEAD~{count}"
+        result = GitResult(ours, changed_blobs(git, ours, "HEAD"))
+        has_merge = git.run("rev-list", "-1", "--merges", f"{base}..{originals[0]}").text
+        if not has_merge and result.has_changes_of(git, base, originals[0]):
+            return MergeCommits(operation, base, (originals[0],), ours, start)
     return MergeCommits(operation, start, (), start, start)
 
 
 def _authorships(git: Git, *revisions: str) -> list[tuple[str, str]]:
     """Return each commit with its date, author and subject, which are all that a pick keeps."""
-    lines = git.run(*_LOG, "--format=%H %at %ae %s", *revisions, "--").output_names
+    lines = git.run(*LOG, "--format=%H %at %ae %s", *revisions, "--").output_names
     return [line.partition(" ")[::2] for line in lines]
-
-
-class Move(NamedTuple):
-    """An entry of a reflog."""
-
-    commit: str
-    tree: str
-    message: str
-
-    @property
-    def rebase_step(self) -> str | None:
-        """Such as `start`, `pick`, `continue` or `finish`."""
-        step = _REBASE_STEP.match(self.message)
-        return step[1] if step else None
-
-
-def read_reflog(git: Git, ref: str = "HEAD") -> list[Move]:
-    """Return the latest moves of a ref, the last one first."""
-    options = ("--walk-reflogs", "--format=%H %T %gs", f"-{_REFLOG_LENGTH}", ref, "--")
-    return [Move(*line.split(" ", 2)) for line in git.run(*_LOG, *options).output_names]
 
 
 def heads_in_environment() -> list[str]:
@@ -235,59 +295,6 @@ def _merged_heads(git: Git) -> list[str]:
         or read_state_file(git, "MERGE_HEAD").split()
         or SQUASHED_COMMIT.findall(read_state_file(git, "SQUASH_MSG"))[:1]
     )
-
-
-def _conflicted_stash(git: Git) -> str | None:
-    """Return the stash whose files are in a conflict. Git keeps it, but does not name it."""
-    conflicts = {**index_stages(git, "--resolve-undo"), **index_stages(git, "--unmerged")}
-    if not conflicts:
-        return None
-    for stash in git.run("rev-list", "--walk-reflogs", "refs/stash", "--").text.split():
-        blobs = set(_changed_blobs(git, f"{stash}^", stash).values())
-        for stages in conflicts.values():
-            absent = "0" * len(stash)
-            if (stages.get(1, absent), stages.get(3, absent)) in blobs:
-                return stash
-    return None
-
-
-def cleanly_applied_stash(git: Git) -> Replay | None:
-    """Return the stash that was applied without a conflict since the last commit.
-
-    Git records only the result. `stash pop` also drops the stash, so all commits are searched.
-    """
-    result = resolve_ref(git, "AUTO_MERGE")
-    # A clean rebase or cherry-pick leaves AUTO_MERGE too, but has committed it.
-    picks = (move for move in read_reflog(git) if not move.message.startswith(_PLAIN_MOVES))
-    if not result or any(pick.tree == result for pick in picks):
-        return None
-    applied = _changed_blobs(git, "HEAD", result)
-    for stash in _latest_stashes(git):
-        stashed = _changed_blobs(git, f"{stash}^", stash)
-        changed_since = _changed_blobs(git, f"{stash}^", "HEAD")
-        uncontested = {path: stashed[path] for path in stashed.keys() - changed_since.keys()}
-        if stashed.keys() & applied.keys() and uncontested.items() <= applied.items():
-            return Replay(f"{stash}^", stash, "HEAD")
-    return None
-
-
-def _latest_stashes(git: Git) -> list[str]:
-    listing = ("--batch-all-objects", "--unordered", "--batch-check=%(objectname) %(objecttype)")
-    try:
-        objects = git.run("cat-file", *listing, seconds=_STASH_SEARCH_SECONDS).stdout.split(b"\n")
-    except PackageError:  # a huge repository must still be able to commit
-        return []
-    commits = b"\n".join(line.split()[0] for line in objects if line.endswith(b" commit"))
-    stashes = ("--merges", "--grep=^On .*: ", "--grep=^WIP on ", f"-{_STASHES_SEARCHED}")
-    return git.run("rev-list", *stashes, "--no-walk", "--stdin", stdin=commits).text.split()
-
-
-def _changed_blobs(git: Git, old: str, new: str) -> dict[str, tuple[str, ...]]:
-    """Return the old and new id of each changed file. That of a missing file has only zeros."""
-    changes = git.run("diff-tree", "-r", "-z", "--no-renames", old, new).output_names
-    return {
-        p: tuple(about.split()[2:4]) for about, p in zip(changes[::2], changes[1::2], strict=True)
-    }
 
 
 def is_clean_cherry_pick(git: Git) -> bool:
@@ -318,39 +325,7 @@ def _may_touch_package(git: Git, commits: MergeCommits) -> bool:
         changes += git.run_checked(*names, commits.base, head, "--").output_names
     paths = changes[1::2]
     if commits.replay:
-        paths += _changed_blobs(git, commits.replay.base, commits.replay.theirs)
+        paths += changed_blobs(git, commits.replay.base, commits.replay.theirs)
     kptfiles = git.run_checked("ls-files", "-z", "--full-name", ":/*Kptfile*").output_names
     folders = {site.folder for site in map(site_of_kptfile, (*kptfiles, *paths)) if site}
     return "" in folders or any(path.startswith(f"{f}/") for f in folders for path in paths)
-
-
-def index_stages(git: Git, option: str, *, below: str = ":/") -> dict[str, dict[int, str]]:
-    """Return each file's blob ids by stage. option: `--unmerged` or `--resolve-undo`."""
-    stages: dict[str, dict[int, str]] = {}
-    for line in git.run_checked("ls-files", option, "-z", "--full-name", below).output_names:
-        about, _, path = line.partition("\t")
-        _, oid, stage = about.split(" ")
-        stages.setdefault(path, {})[int(stage)] = oid
-    return stages
-
-
-def rebase_folder(git: Git) -> str | None:
-    """Return the name of the folder with the state of the rebase in progress."""
-    folders = ("rebase-merge", "rebase-apply")
-    return next((folder for folder in folders if read_state_file(git, f"{folder}/onto")), None)
-
-
-def _is_applying(git: Git) -> bool:
-    """Return whether `git am` or `git rebase --apply` is running."""
-    return (git.own_folder / "rebase-apply").is_dir()
-
-
-def resolve_ref(git: Git, ref: str) -> str:
-    """Return the id that a name stands for; empty if it does not exist."""
-    return git.run("rev-parse", "-q", "--verify", ref).text
-
-
-def read_state_file(git: Git, name: str) -> str:
-    """Read a file in the Git directory; empty if it does not exist."""
-    path = git.own_folder / name
-    return path.read_text("utf-8", "replace") if path.is_file() else ""

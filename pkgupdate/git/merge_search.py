@@ -4,14 +4,16 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator
-from functools import cached_property
+from functools import cached_property, partial
 from itertools import chain, pairwise, product
 from typing import Final
 
+from pkgupdate.git.git_state import read_reflog
 from pkgupdate.git.locked_versions import both_branches_updated, locked_commit
-from pkgupdate.git.merge_commits import SQUASHED_COMMIT, MergeCommits, read_reflog
-from pkgupdate.git.merge_state import tree_of_commit
+from pkgupdate.git.merge_commits import SQUASHED_COMMIT, MergeCommits
+from pkgupdate.git.moved_packages import follow_moves
 from pkgupdate.git.process import Git
+from pkgupdate.git.trees import tree_of_commit
 from pkgupdate.kptfile import BASE_FILE, KPTFILE
 from pkgupdate.kptfile.kptfile import Kptfile
 from pkgupdate.merge.sides import Sides
@@ -50,22 +52,27 @@ class MergeSearch:
         Raises UncheckedMerge.
         """
         merges = []
-        if current and current.base and len(current.theirs) == 1:
+        if current and current.base and current.has_known_sides:
             merges.append(Sides(current.base, current.theirs[0], current.ours))
         for merge in chain(merges, self._past_merges() if in_history else ()):
             kptfiles = Sides(*self._kptfiles_at_commits(*merge))
+            if kptfiles.original is None:  # a branch may have moved the folder
+                kptfiles = self._packages_in(merge).map(find_kptfile)
             locks = kptfiles.map(locked_commit)
             both_added_it = kptfiles.original is None and None not in locks[1:]
             if merge in merges and both_added_it and locks.upstream != locks.local:
                 raise UncheckedMerge(_ADDED_TWICE)
             if both_branches_updated(kptfiles) and self._lock in locks[1:]:
-                base, *sides = merge
-                ordered = sides if locks.local == self._lock else sides[::-1]
-                return Sides(*map(self._package_at_commit, (base, *ordered)))
+                base, *sides = self._packages_in(merge)
+                return Sides(base, *(sides if locks.local == self._lock else sides[::-1]))
         found = next(self._replayed_updates(), None) if in_history else None
         if in_history and not found and len(self._merge_parents) > MAX_MERGES:
             raise UncheckedMerge(f"only {MAX_MERGES} merges since the last update were searched")
         return found
+
+    def _packages_in(self, merge: Sides[str]) -> Sides[Tree]:
+        trees, _ = follow_moves(merge.map(partial(tree_of_commit, self._git)))
+        return trees.map(lambda tree: tree.subtree(self._site.address))
 
     def _past_merges(self) -> Iterator[Sides[str]]:
         """Yield the merge commits since the lock changed, then squashes and rebases."""
@@ -132,7 +139,12 @@ class MergeSearch:
 
     @cached_property
     def _commit_that_set_lock(self) -> str:
-        return self._last_commit_changing_lock(self._lock, "HEAD")
+        if commit := self._last_commit_changing_lock(self._lock, "HEAD"):
+            return commit
+        # A merge may have brought the lock from the folder that the package had before.
+        search = ("-1", "--format=%H", f"-S{self._lock}", "HEAD", "--", f"*/{KPTFILE}")
+        is_committed = locked_commit(*self._kptfiles_at_commits("HEAD")) == self._lock
+        return self._git.run(*_LOG[1:], *search).text if is_committed else ""
 
     def _last_commit_changing_lock(self, lock: str, head: str) -> str:
         """Return the latest commit that set or replaced a lock; empty if there is none."""

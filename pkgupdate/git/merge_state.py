@@ -2,42 +2,31 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 from functools import cache, partial
-from typing import Final
 
+from pkgupdate.git.git_state import read_state_file, rebase_folder
 from pkgupdate.git.markers import GIT_SIDES
-from pkgupdate.git.merge_commits import (
-    MergeCommits,
-    Operation,
-    Replay,
-    cleanly_applied_stash,
-    merge_to_resolve,
-    read_state_file,
-    rebase_folder,
-)
+from pkgupdate.git.merge_commits import MergeCommits, Operation, Replay, merge_to_resolve
+from pkgupdate.git.moved_packages import follow_moves
 from pkgupdate.git.process import Git
+from pkgupdate.git.stashes import cleanly_applied_stash
+from pkgupdate.git.trees import GitTree, differing_paths, index_tree, tree_of_commit
 from pkgupdate.kptfile import is_kptfile
 from pkgupdate.merge.sides import Sides
-from pkgupdate.package.model.ownership import sharing_packages, without_neighbours
 from pkgupdate.package.model.sources import is_below
-from pkgupdate.package.tree import (
-    BLOB_ID_LENGTH,
-    FileEntry,
-    FileKind,
-    FileState,
-    Tree,
-    blob_id,
-    read_file_state,
-)
 from pkgupdate.secrets.printable import printable
-from pkgupdate.util.package_site import PackageSite, site_among, site_of_kptfile
+from pkgupdate.util.package_site import PackageSite, site_among
 
 
 @dataclass(frozen=True, slots=True)
 class MergeState:
-    """The trees of `commits`, and the index. replays: also those of a cleanly applied stash."""
+    """The trees of `commits`, and the index.
+
+    replays: also those of a cleanly applied stash.
+    former_folders: of the packages that one branch moved. All sides have them in the new folder.
+    """
 
     commits: MergeCommits
     index: GitTree
@@ -46,6 +35,7 @@ class MergeState:
     theirs: tuple[GitTree, ...]
     start: GitTree | None = None
     replays: Mapping[Replay, Sides[GitTree]] = field(default_factory=dict)
+    former_folders: Mapping[str, str] = field(default_factory=dict)
 
     @classmethod
     def read(cls, git: Git, commits: MergeCommits) -> MergeState:
@@ -53,15 +43,20 @@ class MergeState:
         tree = cache(partial(tree_of_commit, git))
         may_follow_stash = commits.is_committed or not commits.theirs
         stash = cleanly_applied_stash(git) if may_follow_stash else None
+        stashed = Replay(f"{stash}^", stash, "HEAD", is_stash=True) if stash else None
         replays = {
             replay: Sides(replay.base, replay.theirs, replay.ours).map(tree)
-            for replay in filter(None, (commits.replay, stash))
+            for replay in filter(None, (commits.replay, stashed))
         }
         # A cherry-pick that has stopped may have committed earlier picks.
         first = commits.replay.ours if commits.replay else commits.start
         start = tree(first) if first else None
-        base, ours, theirs = tree(commits.base), tree(commits.ours), map(tree, commits.theirs)
-        return cls(commits, index_tree(git), base, ours, tuple(theirs), start, replays)
+        base, ours, theirs = tree(commits.base), tree(commits.ours), [*map(tree, commits.theirs)]
+        former_folders: dict[str, str] = {}
+        if commits.has_known_sides:
+            (base, theirs[0], ours), former_folders = follow_moves(Sides(base, theirs[0], ours))
+        index = index_tree(git)
+        return cls(commits, index, base, ours, tuple(theirs), start, replays, former_folders)
 
     @property
     def before(self) -> GitTree:
@@ -76,8 +71,15 @@ class MergeState:
 
     @property
     def sides(self) -> Sides[GitTree] | None:
-        """The base, theirs and ours, if exactly two sides are known."""
-        return Sides(self.base, self.theirs[0], self.ours) if len(self.theirs) == 1 else None
+        """The base, theirs and ours, if Git is known to have merged exactly these."""
+        is_known = self.commits.has_known_sides
+        return Sides(self.base, self.theirs[0], self.ours) if is_known else None
+
+    def sides_of(self, package: str) -> Sides[GitTree] | None:
+        """Return `sides`, unless several merge bases have different versions of a package."""
+        folder = site_among(package, self.ours.entries).folder
+        is_disputed = any(is_below(path, folder) for path in self.commits.paths_without_base)
+        return None if is_disputed else self.sides
 
     def touched_paths(self) -> set[str]:
         """Return the paths that the merge changed, or should have changed, on our side."""
@@ -176,122 +178,3 @@ def _parent_directories(path: str) -> Iterator[str]:
     while path:
         path = path.rpartition("/")[0]
         yield path
-
-
-def differing_paths(before: GitTree, after: GitTree) -> set[str]:
-    """Return the files that are not the same in both trees."""
-    paths = before.entries.keys() | after.entries.keys()
-    return {path for path in paths if before.entries.get(path) != after.entries.get(path)}
-
-
-FILE_KINDS: Final = {
-    "100644": FileKind.FILE,
-    "100755": FileKind.EXEC,
-    "120000": FileKind.LINK,
-    "160000": FileKind.SUBMODULE,
-}
-
-
-class GitTree:
-    """Files by path, with contents that are read from the object store when first needed.
-
-    Contents are read for the whole tree at once, in one process.
-    new_blobs: the contents that the object store may lack, by id.
-    """
-
-    def __init__(
-        self,
-        git: Git,
-        entries: Mapping[str, FileEntry],
-        new_blobs: Mapping[str, bytes] | None = None,
-    ) -> None:
-        self._git = git
-        self._entries = entries
-        self._new_blobs = new_blobs or {}
-        self._blobs: dict[str, bytes] | None = None
-
-    @property
-    def entries(self) -> Mapping[str, FileEntry]:
-        """All files by path."""
-        return self._entries
-
-    def read(self, path: str) -> bytes:
-        """The content of a file, or the target of a link."""
-        if (content := self._new_blobs.get(self._entries[path].oid)) is not None:
-            return content
-        if self._blobs is None:
-            wanted = {e.oid for e in self._entries.values() if e.kind is not FileKind.SUBMODULE}
-            wanted -= self._new_blobs.keys()
-            self._blobs = self._git.read_blobs(sorted(wanted))
-        return self._blobs[self._entries[path].oid]
-
-    def only(self, paths: Iterable[str]) -> GitTree:
-        """Return a tree of those of the files that exist, so that no others are read."""
-        entries = {path: self._entries[path] for path in paths if path in self._entries}
-        return GitTree(self._git, entries, self._new_blobs)
-
-    def with_files(self, files: Mapping[str, FileState | None]) -> GitTree:
-        """Return the tree with these files replaced. None deletes one."""
-        entries, blobs = dict(self._entries), dict(self._new_blobs)
-        id_length = next((len(entry.oid) for entry in entries.values()), BLOB_ID_LENGTH)
-        for path, state in files.items():
-            if state is None:
-                entries.pop(path, None)
-            else:
-                entries[path] = FileEntry(state.kind, blob_id(state.content, id_length))
-                blobs[entries[path].oid] = state.content
-        return GitTree(self._git, entries, blobs)
-
-    def with_files_of(self, other: GitTree, paths: set[str]) -> GitTree:
-        """Return the tree with these files as another tree has them."""
-        source = other.only(paths)
-        return self.with_files({path: read_file_state(source, path) for path in paths})
-
-    def sharing_packages_with(self, paths: set[str]) -> list[PackageSite]:
-        """Return the packages with a file as their address that have one of these files."""
-        packages = sharing_packages(self.only(filter(site_of_kptfile, self._entries)))
-        return [site for site, own in packages if not own.isdisjoint(paths)]
-
-    def own_files(self, package: str, inner: Iterable[str]) -> Tree:
-        """Return a package without the subpackages `inner`, and without its neighbours' files."""
-        return without_neighbours(self.subtree(package, without=inner))
-
-    def subtree(self, directory: str, *, without: Iterable[str] = ()) -> GitTree:
-        """Return the tree of a directory or package, excluding the directories in `without`."""
-        site = site_among(directory, self._entries)
-        start = site.path("")
-        left_out = tuple(f"{inner}/" for inner in without)
-        return GitTree(
-            self._git,
-            {
-                site.stored_name(path[len(start) :]): entry
-                for path, entry in self._entries.items()
-                if path.startswith(start) and not path.startswith(left_out)
-            },
-            self._new_blobs,
-        )
-
-
-def index_tree(git: Git) -> GitTree:
-    """Return the staged files, excluding unmerged paths."""
-    entries = {}
-    for line in git.run_checked("ls-files", "-s", "-z").output_names:
-        about, _, path = line.partition("\t")
-        mode, oid, stage = about.split(" ")
-        if stage == "0" and mode in FILE_KINDS:
-            entries[path] = FileEntry(FILE_KINDS[mode], oid)
-    return GitTree(git, entries)
-
-
-def tree_of_commit(git: Git, commit: str) -> GitTree:
-    """Return a commit's files; an empty `commit` gives an empty tree."""
-    entries = {}
-    listing = (
-        git.run_checked("ls-tree", "-r", "-z", "--full-tree", commit).output_names if commit else []
-    )
-    for line in listing:
-        about, _, path = line.partition("\t")
-        mode, _, oid = about.split(" ")
-        if mode in FILE_KINDS:
-            entries[path] = FileEntry(FILE_KINDS[mode], oid)
-    return GitTree(git, entries)

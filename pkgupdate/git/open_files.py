@@ -6,9 +6,11 @@ determines which of Git's sides is local.
 
 from __future__ import annotations
 
+import os
 import textwrap
 from collections.abc import Iterable, Iterator, Mapping, Sequence, Set
 from dataclasses import dataclass
+from difflib import get_close_matches
 from pathlib import Path
 
 from pkgupdate.document.alignment import align
@@ -20,6 +22,7 @@ from pkgupdate.errors import DocumentError
 from pkgupdate.field_paths import Segment
 from pkgupdate.git.block_fields import locate_lines, original_texts
 from pkgupdate.git.file_texts import is_yaml
+from pkgupdate.git.git_state import index_stages
 from pkgupdate.git.markers import (
     GIT_SIDES,
     MARK,
@@ -30,7 +33,7 @@ from pkgupdate.git.markers import (
     read_conflicts,
     resolve_conflicts_with_side,
 )
-from pkgupdate.git.merge_commits import MergeCommits, index_stages, merge_to_resolve
+from pkgupdate.git.merge_commits import MergeCommits, merge_to_resolve
 from pkgupdate.git.merge_state import git_side_names
 from pkgupdate.git.process import Git, work_tree_root
 from pkgupdate.merge.decisions import (
@@ -51,6 +54,7 @@ from pkgupdate.merge.rules.secrets import is_encrypted
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.three_way import forced_collision
 from pkgupdate.secrets.documents import Mask
+from pkgupdate.secrets.printable import printable
 from pkgupdate.util.lines import indent_width, lines_of, match_line_endings, plain_lines
 from pkgupdate.util.locks import open_file
 from pkgupdate.util.regex import regex
@@ -71,6 +75,7 @@ class OpenFile:
     stages: the ids of the versions in the index (1 base, 2 ours, 3 theirs).
     base: the text of the merge base, if there is one.
     names: what Git calls the sides.
+    paths: if the branches gave it different names, those of the base, theirs and ours.
     """
 
     path: str
@@ -79,6 +84,7 @@ class OpenFile:
     base: str | None = None
     names: Sides[str] = GIT_SIDES
     is_encrypted: bool = False
+    paths: Sides[str] | None = None
 
     def blob_of(self, side: str) -> str | None:
         """Return the id of the `base`, `ours` or `theirs` version, if that side has the file."""
@@ -90,6 +96,8 @@ class OpenFile:
 
     def attach_file_contents(self, decision: Decision, git: Git) -> Decision:
         """Add the masked contents to a whole-file decision, or the sizes for binary files."""
+        if self.paths:
+            return decision
         ids, mask = self.version_ids(), Mask()
         contents = git.read_blobs(sorted({*ids} - {""}))
 
@@ -106,6 +114,8 @@ class OpenFile:
 
     def collisions(self) -> list[Decision]:
         """Return the file's conflicts as collisions, in order."""
+        if self.paths:
+            return [self._rename_decision(self.paths)]
         if self.text is None:
             return [self._whole_file_decision()]
         base = resolve_conflicts_with_side(self.text, "base") if self.base is None else self.base
@@ -195,6 +205,13 @@ class OpenFile:
         decision = _unresolved_collision(rule, case)
         return decision._replace(is_secret=not hidden.isdisjoint(lines))
 
+    def _rename_decision(self, paths: Sides[str]) -> Decision:
+        by_side = dict(zip(GIT_SIDES, paths, strict=True))
+        original, upstream, local = self.names.map(by_side.__getitem__)
+        case = Case(Place(self.path), subject=Subject.FILE, values=Sides(original, upstream, local))
+        note = f"both branches renamed {original}; u keeps {upstream}, and l keeps {local}"
+        return _unresolved_collision(Rule.EDIT_EDIT, case)._replace(note=printable(note))
+
     def _whole_file_decision(self) -> Decision:
         def short_id(oid: str) -> MaybeValue:
             return oid[:12] if oid else MISSING
@@ -239,8 +256,18 @@ def unresolved_files(
     # Git remembers the versions of a file that was staged with its markers.
     versions = {**index_stages(here, "--resolve-undo"), **unmerged}
     names = git_side_names(commits)
-    files = []
-    for path in sorted({*unmerged, *marked}):
+    renames = [*_double_renames(unmerged)]
+    files = [
+        OpenFile(
+            paths.local,
+            None,
+            unmerged[paths.local] | unmerged[paths.upstream],
+            names=names,
+            paths=paths,
+        )
+        for paths in renames
+    ]
+    for path in sorted({*unmerged, *marked}.difference(*renames)):
         text, stages = _read_text(root / path), versions.get(path, {})
         has_blocks = text is not None and has_conflict_markers(text)
         if not has_blocks and not (path in unmerged and _is_file_unresolved(root / path, stages)):
@@ -259,11 +286,36 @@ def unresolved_files(
     return files
 
 
+def _double_renames(unmerged: Mapping[str, Mapping[int, str]]) -> Iterator[Sides[str]]:
+    """Yield the three names of each file that both branches renamed.
+
+    Git gives each name one stage, and both new names the merged content.
+    """
+
+    def with_only(side: str) -> dict[str, str]:
+        stage = _STAGES[side]
+        return {path: stages[stage] for path, stages in unmerged.items() if {*stages} == {stage}}
+
+    originals, theirs = with_only("base"), with_only("theirs")
+    for ours, content in with_only("ours").items():
+        others = [path for path in theirs if theirs[path] == content]
+        if others and originals:
+            same = [path for path in originals if originals[path] == content]
+            original, other = (_most_similar(ours, names) for names in (same or originals, others))
+            del originals[original], theirs[other]
+            yield Sides(original, other, ours)
+
+
+def _most_similar(path: str, others: Iterable[str]) -> str:
+    return get_close_matches(path, others, n=1, cutoff=0)[0]
+
+
 def _base_text(
     git: Git, path: str, stages: Mapping[int, str], commits: MergeCommits | None
 ) -> str | None:
     name = stages.get(_STAGES["base"])
-    if not stages and commits and commits.theirs and commits.base:
+    is_base_known = commits and commits.has_known_sides and path not in commits.paths_without_base
+    if not stages and commits and commits.base and is_base_known:
         name = f"{commits.base}:{path}"
     content = git.read_blobs([name]).get(name) if name else None
     return None if content is None else decode(content)
@@ -320,7 +372,9 @@ def _dump_yaml(value: MaybeValue) -> str:
 
 def _check_out_side(git: Git, root: Path, file: OpenFile, choice: Choice) -> None:
     side = file.names.upstream if choice == "upstream" else file.names.local
-    if file.blob_of(side):
+    if file.paths:
+        _keep_name(git, root, file.paths, file.paths[GIT_SIDES.index(side)])
+    elif file.blob_of(side):
         if file.is_encrypted:  # it may have been staged with its markers
             git.run_checked("update-index", "--unresolve", file.path)
         git.run_checked("--literal-pathspecs", "checkout", "-q", f"--{side}", "--", file.path)
@@ -328,6 +382,17 @@ def _check_out_side(git: Git, root: Path, file: OpenFile, choice: Choice) -> Non
     else:
         git.run_checked("--literal-pathspecs", "rm", "-q", "-f", "--", file.path)
         (root / file.path).unlink(missing_ok=True)
+
+
+def _keep_name(git: Git, root: Path, paths: Sides[str], kept: str) -> None:
+    """If the contents collide too, the file stays unmerged for the next questions."""
+    (declined,) = {paths.upstream, paths.local} - {kept}
+    if not os.path.lexists(root / kept) and os.path.lexists(root / declined):
+        (root / kept).parent.mkdir(parents=True, exist_ok=True)
+        (root / declined).rename(root / kept)
+    (root / declined).unlink(missing_ok=True)
+    is_resolved = not has_conflict_markers(_read_text(root / kept) or "")
+    git.stage([paths.original, declined, *[kept] * is_resolved], removed={paths.original})
 
 
 def _is_file_unresolved(path: Path, stages: Mapping[int, str]) -> bool:

@@ -8,28 +8,22 @@ from __future__ import annotations
 
 import os
 import shutil
-from collections.abc import Iterable, Iterator, Mapping
-from contextlib import contextmanager, suppress
+from collections.abc import Iterable, Iterator, Mapping, Sequence, Set
+from contextlib import contextmanager
 from pathlib import Path
 from tempfile import TemporaryDirectory
 from typing import NamedTuple
 
 from pkgupdate.document.encoding import decode
-from pkgupdate.git.branch_merge import NotStructural, merge_file
+from pkgupdate.git.file_replay import unexplained_paths
 from pkgupdate.git.file_texts import read_text, text_of, with_text
-from pkgupdate.git.line_merge import has_same_documents
+from pkgupdate.git.git_state import changed_blobs, index_stages, resolve_ref, uncommitted_result
 from pkgupdate.git.markers import MarkerForm, resolve_conflicts_with_side, write_conflict_markers
-from pkgupdate.git.merge_commits import index_stages, resolve_ref
-from pkgupdate.git.merge_state import (
-    FILE_KINDS,
-    GitTree,
-    MergeState,
-    differing_paths,
-    index_tree,
-    tree_of_commit,
-)
-from pkgupdate.git.open_files import OpenFile, is_valid_resolution, unresolved_files
+from pkgupdate.git.merge_state import MergeState
+from pkgupdate.git.open_files import OpenFile, is_valid_resolution
+from pkgupdate.git.own_work import unstaged_paths
 from pkgupdate.git.process import Git
+from pkgupdate.git.trees import FILE_KINDS, GitTree, differing_paths, index_tree, tree_of_commit
 from pkgupdate.merge.rules.secrets import is_encrypted
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.tree import FileKind, FileState, read_file_state
@@ -48,17 +42,27 @@ class Readings(NamedTuple):
         """The files with an open conflict."""
         return differing_paths(self.theirs, self.ours)
 
+    def paths_changed_in(self, other: Readings) -> set[str]:
+        """Return the files that differ in either reading."""
+        return differing_paths(self.theirs, other.theirs) | differing_paths(self.ours, other.ours)
 
-def read_work_tree(git: Git, state: MergeState) -> tuple[Readings, set[str]]:
-    """Return the tracked files as Git would store them, and their `resolved_paths`."""
-    with _scratch_index(git) as scratch:
-        scratch.stage(unstaged_paths(git))
-        work = index_tree(scratch)
-    work = GitTree(git, work.entries)
+
+def read_merge(
+    git: Git, state: MergeState, open_files: Sequence[OpenFile], corrections: Set[str]
+) -> tuple[Readings, set[str]]:
+    """Return the files that the merge would commit, and their `resolved_paths`.
+
+    Those are the staged files. Conflicts, an applied stash and `corrections` are read from the
+    work tree, but no other uncommitted work.
+    """
     result = _automatic_result(git, state)
+    wanted = {*corrections, *index_stages(git, "--unmerged"), *(file.path for file in open_files)}
+    if applied := uncommitted_result(git):  # Git does not stage what a clean stash changed
+        wanted |= changed_blobs(git, "HEAD", applied).keys() - changed_blobs(git, "HEAD").keys()
+    work = read_from_disk(git, wanted & unstaged_paths(git))
     theirs: dict[str, FileState | None] = {}
     ours: dict[str, FileState | None] = {}
-    for file in unresolved_files(git.directory, state.commits):
+    for file in open_files:
         entry = work.entries.get(file.path)
         if entry and entry.kind is FileKind.SUBMODULE:
             continue
@@ -66,33 +70,39 @@ def read_work_tree(git: Git, state: MergeState) -> tuple[Readings, set[str]]:
         is_replaced = result is not None and result.entries.get(file.path) != entry
         if file.text is None and is_replaced and len(file.stages) == 3 and _can_mark(current):
             continue  # as after `git checkout --theirs`
+        if file.paths:
+            theirs |= {file.paths.upstream: current, file.paths.local: None}
+            ours |= {file.paths.upstream: None, file.paths.local: current}
+            continue
         theirs[file.path] = _side_of_file(git, file, current, "theirs")
         ours[file.path] = _side_of_file(git, file, current, "ours")
     readings = Readings(work.with_files(theirs), work.with_files(ours))
-    return readings, resolved_paths(git, state, work, theirs)
+    return readings, resolved_paths(git, state, work, readings)
 
 
-def unstaged_paths(git: Git) -> set[str]:
-    """Return the tracked files that differ from the index, or are unmerged."""
-    options = ("--name-only", "--no-renames", "--ignore-submodules", "-z")
-    return set(git.run_checked("diff", *options).output_names)
+def read_from_disk(git: Git, paths: Iterable[str]) -> GitTree:
+    """Return the staged files, and these files of the work tree as Git would store them."""
+    with _scratch_index(git) as scratch:
+        scratch.stage(paths)
+        return GitTree(git, index_tree(scratch).entries)
 
 
-def resolved_paths(
-    git: Git, state: MergeState, current: GitTree, open_paths: Iterable[str] = ()
-) -> set[str]:
-    """Return the files that may hold the user's decisions, which no new merge may replace."""
+def resolved_paths(git: Git, state: MergeState, current: GitTree, readings: Readings) -> set[str]:
+    """Return the files that may hold the user's decisions, which no new merge may replace.
+
+    current: the files of `readings`, with their conflict markers.
+    """
     sides, result = state.sides, _automatic_result(git, state)
     paths = {path for tree in (current, state.ours, *state.theirs) for path in tree.entries}
     # The reflog does not always show at which picks the user answered.
-    if sides is None or result is None or state.commits.is_committed:
+    if sides is None or state.commits.is_committed:
         return paths
-    answered = index_stages(git, "--resolve-undo").keys() - set(open_paths)
+    answered = index_stages(git, "--resolve-undo").keys() - readings.open_paths
     absent = paths - current.entries.keys()
     untracked = {path for path in absent if os.path.lexists(Path(git.directory or "", path))}
-    resolved = differing_paths(result, current) | answered | untracked
-    if state.commits.may_include_staged_changes:
-        resolved.update(_paths_with_earlier_changes(git, sides, result))
+    resolved = answered | untracked | (differing_paths(result, current) if result else set())
+    if result is None or state.commits.may_include_staged_changes:
+        resolved.update(unexplained_paths(git, sides, *readings))
     return resolved
 
 
@@ -100,22 +110,6 @@ def _automatic_result(git: Git, state: MergeState) -> GitTree | None:
     """Return the files as Git left them. Only its default strategy records that."""
     name = resolve_ref(git, "HEAD" if state.commits.is_committed else "AUTO_MERGE")
     return tree_of_commit(git, name) if name else None
-
-
-def _paths_with_earlier_changes(git: Git, sides: Sides[GitTree], result: GitTree) -> Iterator[str]:
-    """Yield the files whose result the three commits do not explain."""
-    conflicts = index_stages(git, "--unmerged")
-    for path in differing_paths(result, sides.local) & differing_paths(result, sides.upstream):
-        if path in conflicts:
-            ours = sides.local.entries.get(path)
-            if conflicts[path].get(2) != (ours and ours.oid):
-                yield path
-            continue
-        *versions, merged = (read_text(tree.only([path]), path) for tree in (*sides, result))
-        with suppress(NotStructural):
-            if has_same_documents(merged, merge_file(Sides(*versions), path).local):
-                continue
-        yield path
 
 
 def _side_of_file(
@@ -129,15 +123,38 @@ def _side_of_file(
     return None if content is None else FileState.whole(kind, content)
 
 
+def file_versions(
+    base: GitTree, readings: Readings, paths: Set[str]
+) -> dict[str, Sides[FileState | None]]:
+    """Return each file in the merge base and in both readings."""
+    trees = Sides(*(tree.only(paths) for tree in (base, *readings)))
+    return {path: Sides(*(read_file_state(tree, path) for tree in trees)) for path in sorted(paths)}
+
+
+def are_written(
+    git: Git, versions: Mapping[str, Sides[FileState | None]], form: MarkerForm
+) -> bool:
+    """Return whether the work tree has what `write_readings` would write, as after `--fix`."""
+    on_disk = read_from_disk(git, versions).only(versions)
+    return all(
+        read_file_state(on_disk, path) == _file_with_markers(states, form)
+        for path, states in versions.items()
+    )
+
+
 def write_readings(
-    git: Git, readings: Readings, paths: set[str], base: GitTree, form: MarkerForm, *, stages: bool
+    git: Git,
+    versions: Mapping[str, Sides[FileState | None]],
+    form: MarkerForm,
+    *,
+    stages: bool,
+    unstaged: Set[str],
 ) -> None:
-    """Write these files into the work tree, with markers where the readings differ.
+    """Write files into the work tree, with markers where the readings differ.
 
     stages: also stage them. A file with a conflict becomes unmerged, so Git refuses a commit.
+    unstaged: those that stay out of Git.
     """
-    trees = Sides(*(tree.only(paths) for tree in (base, *readings)))
-    versions = {path: Sides(*(read_file_state(t, path) for t in trees)) for path in sorted(paths)}
     files = {path: _file_with_markers(states, form) for path, states in versions.items()}
     conflicts = {path: v for path, v in versions.items() if v.upstream != v.local}
     if stages:
@@ -153,7 +170,7 @@ def write_readings(
         names = b"".join(os.fsencode(f"{path}\0") for path in present)
         scratch.run_checked("checkout-index", "--force", "-z", "--stdin", stdin=names)
     if stages:
-        git.stage(files.keys() - conflicts.keys())
+        git.stage(files.keys() - conflicts.keys() - unstaged)
 
 
 def resolved_without_staging(git: Git, readings: Readings) -> set[str]:

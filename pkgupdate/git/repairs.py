@@ -11,9 +11,10 @@ from pkgupdate.document.stream import Stream, strip_start_marker
 from pkgupdate.document.write.apply import apply_edits
 from pkgupdate.document.write.edits import DeleteEntry
 from pkgupdate.errors import DocumentError
-from pkgupdate.git.branch_merge import NotStructural, merge_file
+from pkgupdate.git.branch_merge import NotStructural, TwoWays, merge_file
 from pkgupdate.git.file_texts import read_text, replace_text
 from pkgupdate.git.findings import PackageProblem
+from pkgupdate.git.line_merge import has_same_documents
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.rules.secrets import is_encrypted
@@ -38,7 +39,7 @@ def merge_duplicate(
 ) -> dict[str, FileState | None]:
     """Return the changes that merge two copies of a resource into one.
 
-    It stays in our file, unless only the other branch moved it.
+    It stays in our file, unless only the other branch moved it. base: empty if it is unknown.
     """
     names = {finding.file, finding.other_file}
     copies, known, originals = (
@@ -54,6 +55,9 @@ def merge_duplicate(
         merged = merge_file(Sides(original.text, other.text, own.text), kept.file, policy=policy)
     except NotStructural:
         return {}
+    # Without a base, a field that one copy lacks may have been added or deleted.
+    if not base.entries and not has_same_documents(other.text, own.text):
+        merged = TwoWays(other.text, own.text)
     replacements: dict[str, dict[int, str | None]] = {kept.file: {}, removed.file: {}}
     replacements[kept.file][kept.number] = getattr(merged, winner)
     replacements[removed.file][removed.number] = None

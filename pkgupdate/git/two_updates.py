@@ -15,14 +15,17 @@ from pathlib import Path
 
 from pkgupdate.document.values import Value
 from pkgupdate.errors import PkgUpdateError
-from pkgupdate.git.file_texts import replace_text
-from pkgupdate.git.leftovers import changes_between_versions, leftover_changes, require_versions
-from pkgupdate.git.locked_versions import both_branches_updated, locked_commit, merged_tree
-from pkgupdate.kptfile import BASE_FILE, KPTFILE
+from pkgupdate.git.leftovers import leftover_changes, require_versions
+from pkgupdate.git.locked_versions import (
+    both_branches_updated,
+    changes_between_versions,
+    locked_commit,
+    merged_tree,
+    with_lock_of,
+)
+from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.kptfile import Kptfile, git_section_fields
 from pkgupdate.kptfile.lock import (
-    copy_pinned_upstream,
-    pinned_upstream,
     side_with_newer_lock,
 )
 from pkgupdate.merge.policy import OnConflict
@@ -67,11 +70,11 @@ class TwoUpdates:
             restored = merged_tree(Sides(without_edits, with_edits, loser), OnConflict.LOCAL)
             updated = merged_tree(Sides(restored, loser, with_edits), OnConflict.UPSTREAM)
         files = {path: read_file_state(updated, path) for path in changed_paths(base, updated)}
-        return files | _with_lock_of(updated, loser)
+        return files | with_lock_of(updated, loser)
 
     def changes_to_lock(self, files: Tree) -> dict[str, FileState | None]:
         """Return the Kptfile and the stored base of a result, with the lock that won."""
-        changes = _with_lock_of(files, self.packages.local)
+        changes = with_lock_of(files, self.packages.local)
         refs = [_followed_ref(tree) for tree in (files, *self.packages)]
         is_edited_by_hand = refs[0] not in refs[1:]
         if is_edited_by_hand and locked_commit(find_kptfile(files)) == locked_commit(self.kptfile):
@@ -125,12 +128,3 @@ def _is_ancestor(repo: str, older: str, newer: str) -> bool:
 def _followed_ref(files: Tree) -> Value | None:
     kptfile = find_kptfile(files)
     return git_section_fields(kptfile.document.data, "upstream").get("ref") if kptfile else None
-
-
-def _with_lock_of(files: Tree, source: Tree) -> dict[str, FileState | None]:
-    changes = {BASE_FILE: read_file_state(source, BASE_FILE)}
-    kptfile, wanted = find_kptfile(files), find_kptfile(source)
-    if kptfile and wanted and pinned_upstream(kptfile.document) != pinned_upstream(wanted.document):
-        text = copy_pinned_upstream(kptfile.document, wanted.document)
-        changes[KPTFILE] = replace_text(files, KPTFILE, text)
-    return changes

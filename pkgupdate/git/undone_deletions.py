@@ -16,12 +16,15 @@ from dataclasses import dataclass
 from typing import NamedTuple
 
 from pkgupdate.git.branch_merge import NotStructural, TwoWays, merge_file
+from pkgupdate.git.file_replay import is_contained_in_head
 from pkgupdate.git.findings import Code, PackageProblem
+from pkgupdate.git.git_state import index_stages
 from pkgupdate.git.locked_versions import both_branches_updated
-from pkgupdate.git.merge_commits import Replay, index_stages
-from pkgupdate.git.merge_state import GitTree, MergeState, differing_paths, tree_of_commit
+from pkgupdate.git.merge_commits import Replay
+from pkgupdate.git.merge_state import MergeState
 from pkgupdate.git.process import Git
 from pkgupdate.git.repairs import Copy, copies_by_resource, replace_documents
+from pkgupdate.git.trees import GitTree, differing_paths, tree_of_commit
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
@@ -34,7 +37,7 @@ class UndoneDeletion(NamedTuple):
     """A resource of the result.
 
     texts: the resource before the move, and in each reading. Both readings lack it, unless it was
-        also edited or is protected; then they differ, and the user is asked.
+        also edited, is protected, or Git has committed it; then they differ, and the user is asked.
     """
 
     copy: Copy
@@ -80,13 +83,15 @@ class DeletionSearch:
 
     def undone_in(self, result: GitTree) -> Iterator[UndoneDeletion]:
         """Yield the undone deletions that the user has not decided. One may come twice."""
-        sides = self.state.sides
+        sides = self.state.sides_of(self.package)
         # After two updates, the deletion may be that of the version that lost.
         if sides and not self._has_two_updates(sides):
-            yield from self._undone(sides, result)
+            yield from self._undone(sides, result, asks=self.state.commits.is_committed)
         for replay, sides in self.state.replays.items():
-            for deletion in self._undone(sides, result):
+            for deletion in self._undone(sides, result, asks=not replay.is_stash):
                 resource = deletion.resource
+                if self._was_deletion_left_out(resource, replay):
+                    continue
                 if any(self._was_decided(resource, *stop) for stop in replay.stops):
                     continue
                 if self._has_two_updates(sides) and self._was_deleted_by_update(resource, replay):
@@ -96,6 +101,14 @@ class DeletionSearch:
     def _has_two_updates(self, sides: Sides[GitTree]) -> bool:
         return both_branches_updated(sides.map(self._files).map(find_kptfile))
 
+    def _was_deletion_left_out(self, resource: str, replay: Replay) -> bool:
+        """Return whether a commit that deletes the resource was dropped or skipped."""
+        return any(
+            commit in replay.dropped or not is_contained_in_head(self.git, commit)
+            for commit in {*replay.dropped, *replay.without_successor}
+            if self._deletes(commit, resource)
+        )
+
     def _was_deleted_by_update(self, resource: str, replay: Replay) -> bool:
         """The pick of the earlier update is often empty and dropped, so it is not among `stops`."""
         kptfile = site_among(self.package, self.state.index.entries).path(KPTFILE)
@@ -103,7 +116,9 @@ class DeletionSearch:
         updates = self.git.run("--literal-pathspecs", "rev-list", *commits, "--", kptfile)
         return any(self._deletes(commit, resource) for commit in updates.text.split())
 
-    def _undone(self, sides: Sides[GitTree], result: GitTree) -> Iterator[UndoneDeletion]:
+    def _undone(
+        self, sides: Sides[GitTree], result: GitTree, *, asks: bool
+    ) -> Iterator[UndoneDeletion]:
         base, theirs, ours = sides
         if not (originals := self._removed_from_same_file(sides)):
             return
@@ -118,6 +133,8 @@ class DeletionSearch:
                 texts = Sides(original.text, copy.text, "")
             with suppress(NotStructural):
                 merged = merge_file(texts, copy.file, policy=self.policy)
+                if asks:
+                    merged = TwoWays(texts.upstream, texts.local)
                 if not self._was_answered(copy, merged):
                     readings = texts._replace(upstream=merged.upstream, local=merged.local)
                     yield UndoneDeletion(copy, resource, readings)

@@ -16,8 +16,8 @@ from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.git.branch_merge import NotStructural, merge_file, merge_with_each_winner
 from pkgupdate.git.file_texts import is_yaml, text_of, with_text
 from pkgupdate.git.line_merge import has_same_documents
-from pkgupdate.git.merge_state import GitTree, differing_paths
 from pkgupdate.git.readings import Readings
+from pkgupdate.git.trees import GitTree, differing_paths
 from pkgupdate.git.two_updates import TwoUpdates, find_two_updates
 from pkgupdate.kptfile import BASE_FILE, KPTFILE
 from pkgupdate.merge.decisions import Decision
@@ -41,6 +41,8 @@ class WholeMerge:
 
     current: the result so far. inner: the folders of its subpackages.
     winner: `ours` or `theirs`, if that side wins collisions.
+    former_folder: the folder from which one branch moved it.
+    is_rendered_next: a render follows, which needs the changes of both branches' renders.
     """
 
     def __init__(
@@ -52,7 +54,11 @@ class WholeMerge:
         current: Readings,
         policy: Policy,
         winner: str = "",
+        *,
+        former_folder: str = "",
+        is_rendered_next: bool = False,
     ) -> None:
+        self._former_folder, self._is_rendered_next = former_folder, is_rendered_next
         self._root, self._package, self._inner = root, package, inner
         self._sides, self._current, self._policy, self._winner = sides, current, policy, winner
         self._site = site_among(package, sides.local.entries)
@@ -60,8 +66,16 @@ class WholeMerge:
     @cached_property
     def updates(self) -> TwoUpdates | None:
         """Raises UncheckedMerge and UnsettledLock."""
+        if self._is_rendered_next:
+            return None
         packages: Sides[Tree] = self._sides.map(lambda tree: tree.subtree(self._package))
-        current = [tree.subtree(self._package) for tree in self._current]
+        current: list[Tree] = [tree.subtree(self._package) for tree in self._current]
+        # Git did not follow the Kptfile's move, so nobody has chosen the lock at its new place.
+        if (
+            self._former_folder
+            and self._former_path(self._site.path(KPTFILE)) in self._current.open_paths
+        ):
+            current = [*packages[1:]]
         return find_two_updates(self._root / self._package, packages, current)
 
     @cached_property
@@ -87,11 +101,15 @@ class WholeMerge:
         resolved: see `resolved_paths`. broken: the files that have findings.
         """
         sides = self._sides._replace(original=self.base)
-        wanted = self._changed_paths if self.updates else self._paths_in_doubt(broken)
+        needs_all = self.updates or self._former_folder or self._is_rendered_next
+        wanted = self._changed_paths if needs_all else self._paths_in_doubt(broken)
         paths = self._with_linked_files(wanted) - self._with_linked_files(resolved)
         if paths & self._paths_of_moved_resources:
             paths |= set(filter(is_kustomization, self._changed_paths)) - resolved
         readings = self._merge_files(sides, paths, self._current)
+        if self._former_folder:  # Git leaves a file there if it does not recognize its move
+            moved = dict.fromkeys({*map(self._former_path, paths)} - resolved)
+            readings = Readings(*(tree.with_files(moved) for tree in readings))
         if not self.updates:
             return readings
         readings = self._with_lock(readings, self.updates)
@@ -101,6 +119,9 @@ class WholeMerge:
             if all(path in tree.entries for tree in partly_resolved):
                 readings = self._merge_files(partly_resolved, {path}, readings)
         return Readings(*(self._without_leftovers(tree, self.updates) for tree in readings))
+
+    def _former_path(self, path: str) -> str:
+        return self._former_folder + path.removeprefix(self._site.folder)
 
     def _with_lock(self, readings: Readings, updates: TwoUpdates) -> Readings:
         changes = (updates.changes_to_lock(tree.subtree(self._package)) for tree in readings)

@@ -24,8 +24,8 @@ from pkgupdate.git.commit import (
     stepwise_commit_message,
     undo_update,
 )
-from pkgupdate.git.merge_state import tree_of_commit
 from pkgupdate.git.process import PATHS_FROM_STDIN, Git, work_tree_root
+from pkgupdate.git.trees import tree_of_commit
 from pkgupdate.history.function_replay import StepReplay, prepare_replay
 from pkgupdate.history.upstream_steps import UpstreamRoute, UpstreamStep
 from pkgupdate.journal.journal import begin_walk, undo, undo_changes

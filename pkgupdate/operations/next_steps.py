@@ -15,7 +15,6 @@ from pkgupdate.merge.decisions import Decision
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.model.ownership import ownership_on_disk
 from pkgupdate.package.tree import DiskTree, read_file_state
-from pkgupdate.planning.checkout import Checkout
 from pkgupdate.planning.plan import Plan
 from pkgupdate.planning.policy.policies import creates_policy_file
 from pkgupdate.report.report import PackageReport, short_ref
@@ -85,25 +84,21 @@ def next_steps(
         policy_schema_path(r) for r, changes in written.items() if creates_policy_file(changes)
     }
     changed = [path for root, changes in written.items() for path in _changed_paths(root, changes)]
-    git, places = git_prefix_and_paths([*changed, *filter(Path.exists, schemas)])
+    git, by_path = git_prefix_and_paths([*changed, *filter(Path.exists, schemas)])
     if not git:
         return tuple(steps)
-    paths = list(places.values())
-    where = shell_line(*(paths if len(paths) <= FEW else [os.path.commonpath(paths) or "."]))
+    paths = list(by_path.values())
+    places = paths if len(paths) <= FEW else [os.path.commonpath(paths) or "."]
     if commits:
         look = f"{git} show" if commits == 1 else f"{git} log --patch -{commits}"
     elif any(change.before is None for changes in written.values() for change in changes):
-        ignored = [
-            package_path(root, path)
-            for root, changes in written.items()
-            for path in Checkout(root).ignored_new_files(changes)
-        ]
-        hidden = list(git_prefix_and_paths(ignored)[1].values()) if ignored else []
-        force = f"{git} add --force -- {shell_line(*hidden)} && " if hidden else ""
-        look = f"{force}{git} add -- {where} && {git} diff --cached"  # which shows new files, too
+        from pkgupdate.operations.add_commands import add_commands
+
+        add = add_commands(git, written, places, [*filter(Path.exists, schemas)])
+        look = f"{add} && {git} diff --cached"  # which shows new files, too
     else:
         look = f"{git} diff"
-    return f"{look} -- {where}", *steps
+    return f"{look} -- {shell_line(*places)}", *steps
 
 
 def _changed_paths(root: Path, changes: Iterable[FileChange]) -> list[Path]:
@@ -153,11 +148,13 @@ def next_steps_after_get(plan: Plan) -> Iterator[str]:
     folder = root.relative_to(here) if root.is_relative_to(here) else root
     if find_repository(root):
         message = shell_line(f"Fetch {root.name} {short_ref(plan.packages[0].to_ref)}")
-        hidden = Checkout(root).ignored_new_files(plan.changes)
-        add, why = ("add --force", "   # Git ignores some of its files") if hidden else ("add", "")
+        from pkgupdate.operations.add_commands import add_commands
+
+        add = add_commands("git", {folder: plan.changes}, [folder])
+        why = "   # Git ignores some of its files" if "--force" in add else ""
         if Note.GENERATED_SECRETS_WRITTEN in (note.name for note in plan.notes):
             why = "   # first encrypt or remove the generated secrets"
-        yield f"git {add} -- {shell_line(folder)} && git commit --message {message}{why}"
+        yield f"{add} && git commit --message {message}{why}"
     if is_non_git_source(plan.packages[0].repo):
         from pkgupdate.operations.apply_command import steps_after_get
         from pkgupdate.planning.findings.package_manifests import PackageManifests

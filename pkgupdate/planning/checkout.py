@@ -133,10 +133,10 @@ class Checkout:
             self._run_git("ls-files", "-z", "--full-name", "-v", "-s", *scope)
         )
 
-    def search_output(self, *arguments: str) -> bytes:
+    def search_output(self, *arguments: str, stdin: bytes = b"") -> bytes:
         """Run a Git command that fails if it finds nothing, and return what it found."""
         try:
-            return self._run_git(*arguments)
+            return self._run_git(*arguments, stdin=stdin)
         except PackageError:
             return b""
 
@@ -186,13 +186,17 @@ class Checkout:
             for path, state in old.items()
         ]
 
-    def ignored_new_files(self, written: Iterable[FileChange]) -> list[str]:
-        """Return the new files that Git ignores, which would be missing from a clone."""
-        with suppress(PkgUpdateError):
-            return sorted(
-                self.ignored_files & {each.path for each in written if each.before is None}
-            )
-        return []
+    def ignored_among(self, names: Iterable[str]) -> set[str]:
+        """Return the files that Git ignores and does not track. They need not exist."""
+        if self.repository is None:
+            return set()
+        paths = (self.top / self._path_in_repository(name) for name in names)
+        listed = b"".join(os.fsencode(f"{path}\0") for path in paths)
+        output = (
+            self.search_output("check-ignore", "-z", "--stdin", stdin=listed) if listed else b""
+        )
+        ignored = (Path(os.fsdecode(path)) for path in output.split(b"\0") if path)
+        return {self._name_in_package(path.relative_to(self.top).as_posix()) for path in ignored}
 
     @property
     def is_hidden_by_sparse_checkout(self) -> bool:

@@ -175,7 +175,7 @@ def chart_source(
         values = {name: _read_values(Path(name)) for name in named}
         render["valuesFiles"] = [os.path.relpath(Path(n).resolve(), root.resolve()) for n in named]
     else:
-        read = given.read_values or partial(_read_recorded_values, root)
+        read = given.read_values or partial(read_recorded_values, root)
         values = {
             os.path.relpath(root / name) if root else name: read(name)
             for name in map(str, render.get("valuesFiles", ()))
@@ -192,7 +192,7 @@ def _require_online(address: SourceAddress, run: RunOptions) -> None:
         )
 
 
-def _read_recorded_values(root: Path | None, name: str) -> bytes:
+def read_recorded_values(root: Path | None, name: str) -> bytes:
     """Read a values file that the Kptfile names. A cloned one must not reach other files."""
     if root is None:
         raise unreadable_values_error(name, "the package is not on disk")

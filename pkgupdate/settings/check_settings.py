@@ -25,6 +25,7 @@ FINDINGS: Final = (
     "config-clash",
     "invalid-pipeline",
     "merge-leftover",
+    "chart-not-rendered",
     "invalid-policy",
 )
 """The errors of `check` and the hooks. A policy can ignore each, or reduce it to a warning."""

@@ -115,6 +115,10 @@ class Note(Enum):
     OVERLAY_HIDES_CHANGE = "overlay-hides-change", _INFORMATION
     OVERLAY_HIDES_IMAGE = "overlay-hides-image", _INFORMATION
 
+    # Files that Git ignores
+    IGNORED_FILE_UPDATED = "ignored-file-updated", _INFORMATION
+    IGNORED_SECRETS = "ignored-secrets", ReasonName.NOT_APPLIED
+
     # The command itself
     STRATEGY_NOT_SAVED = "strategy-not-saved", _INFORMATION
     CREDENTIALS_NOT_STORED = "credentials-not-stored", _INFORMATION

@@ -267,8 +267,10 @@ def test_deletion_is_not_undone_by_a_move(fork, seed, monkeypatch):
     combine(user, operation, fork.local)
 
     assert not git(fork.local, "status", "--porcelain").strip()
-    questions = [question for question in user.questions if "team-moved" in question]
-    assert len(questions) == (move == "move and edit"), user.questions
+    questions = [question for question in user.questions if "bert" in question]
+    # What a rebase or a pick has committed is asked about, even without an edit.
+    may_ask = operation in ("rebase", "cherry-pick")
+    assert len(questions) in ({1} if move == "move and edit" else {0, may_ask}), user.questions
     chosen = decisive["own" if user.answer == "l" else "other"]
-    assert ("bert" in read_package()) == (chosen == "move and edit")
+    assert ("bert" in read_package()) == (bool(questions) and chosen != "delete")
     assert base.keys() - {"bert"} <= read_package().keys()

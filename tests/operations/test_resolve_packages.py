@@ -134,6 +134,10 @@ def test_copy_that_the_user_kept_stays_as_it_is(fork, user, removed):
     try_git("merge", "other")
     Path("p", removed).unlink()
     before = manifests()
+    if removed == "settings.yaml":  # Git did not change it, so the deletion may be older
+        refused = fork.run("resolve")
+        assert refused.code == 3 and "git add -- p/settings.yaml &&" in refused.err
+        git(fork.local, "add", "--", "p/settings.yaml")
     git(fork.local, *user.resolve())
     assert manifests() == before and not git(fork.local, "status", "-s")
 
@@ -262,10 +266,12 @@ def move_before_a_collision(fork, theirs=()):
 
 
 @pytest.mark.parametrize("command", ["rebase other", "rebase --apply other"])
-def test_deletion_undone_before_a_stop_is_repaired_without_asking_again(fork, user, command):
+def test_deletion_undone_before_a_stop_is_asked_about_once(fork, user, command):
     move_before_a_collision(fork)
+    user.answer = "u"
     user.git(*command.split())
-    assert manifests() == {"all.yaml": config_map("a", k="ours")} and len(user.questions) == 1
+    assert manifests() == {"all.yaml": config_map("a", k="theirs")}
+    assert ["moved.yaml" in question for question in user.questions] == [False, True]
 
 
 def test_question_after_an_earlier_pick_shows_the_edit_of_the_moved_resource(fork, user):
@@ -289,6 +295,7 @@ def test_question_after_an_earlier_pick_shows_the_edit_of_the_moved_resource(for
 
 def test_rebase_with_a_stop_does_not_report_what_the_branch_had_already(fork, user):
     move_before_a_collision(fork, {"x.yaml": config_map("b", k=1), "y.yaml": config_map("b", k=2)})
+    user.answer = "u"
     user.git("rebase", "other")
     assert sorted(manifests()) == ["all.yaml", "x.yaml", "y.yaml"]
 

@@ -1,19 +1,15 @@
 """A package's files, lock and base agree after Git combines branches, or a step says otherwise."""
 
-import os
 import random
 import shutil
 import subprocess
-from pathlib import Path
 
 import pytest
 import yaml
 
-from tests.support.conda_programs import program
 from tests.support.example import git
 from tests.support.forks import config_map
 from tests.support.upstream_repo import write_files
-from tests.support.web_server import web_server
 
 pytestmark = pytest.mark.matrix(rotate="kind")
 
@@ -317,43 +313,3 @@ def attempt(package, command, *words):
         try_git(command, "--abort")
         git(package.fork.local, "reset", "-q", "--hard")
     return not done.returncode
-
-
-@pytest.mark.slow
-def test_changed_helm_value_survives_a_chart_update_on_another_branch(fork, tmp_path, monkeypatch):
-    helm = program("helm")
-    monkeypatch.setenv("PATH", str(Path(helm).parent), prepend=os.pathsep)
-    for name in ("HELM_CONFIG_HOME", "HELM_CACHE_HOME", "HELM_DATA_HOME"):
-        monkeypatch.setenv(name, str(tmp_path / name))
-
-    def set_debug(value):
-        Path("values.yaml").write_text(f"debug: {value}\n")
-        fork.edit({})
-
-    def rendered():
-        return yaml.safe_load(next(Path("p").rglob("*.yaml")).read_text())["data"]
-
-    with web_server(tmp_path / "web") as web:
-        for number in (1, 2):
-            template = config_map(step=number, a="a", b="b", debug="{{ .Values.debug }}")
-            chart = f"apiVersion: v2\nname: app\nversion: {number}.0.0\n"
-            write_files(tmp_path / "app", {"Chart.yaml": chart, "templates/a.yaml": template})
-            subprocess.run([helm, "package", tmp_path / "app", "-d", web.folder], check=True)
-        subprocess.run([helm, "repo", "index", web.folder], check=True)
-        set_debug("none")
-        fork.ok("get", "--chart", f"{web.url}/app@1.0.0", "p", "--values", "values.yaml")
-        fork.ok("git", "enable")
-        fork.edit({})
-        git(fork.local, "switch", "-qc", "other")
-        set_debug("all")
-        fork.ok("update", "p", "--commit")
-        git(fork.local, "switch", "-q", "main")
-        fork.ok("update", "p@2.0.0", "--commit")
-        assert "pkgupdate resolve" in try_git("merge", "other").stderr
-        assert "next: pkgupdate update p --allow-dirty" in fork.run("resolve").err
-        fork.ok("update", "p", "--allow-dirty")
-        fork.edit({})
-        assert (rendered()["step"], rendered()["debug"]) == (2, "all")
-        set_debug("none")
-        fork.ok("update", "p", "--on-conflict=fail")
-        assert rendered()["debug"] == "none"

@@ -35,6 +35,7 @@ def run(
     from pkgupdate.git.hook_run import check_staged_merge, run_hook
     from pkgupdate.git.merge_commits import is_clean_cherry_pick, merge_for_hook
     from pkgupdate.git.process import Git, work_tree_root
+    from pkgupdate.git.rebase_steps import store_dropped_commits
 
     root = work_tree_root()
     git = Git(root)
@@ -43,6 +44,8 @@ def run(
         if commits := merge_for_hook(git, hook):
             if commits.is_committed:  # the answers at the last stop were to different questions
                 git.run("update-index", "--clear-resolve-undo")
+            if replay := commits.replay:
+                store_dropped_commits(git, replay.ours, replay.theirs, replay.dropped)
             _print_outcome(check_staged_merge(root, commits), "the result is half merged")
         return
     outcome = run_hook(fix=fix)

@@ -12,17 +12,21 @@ from pkgupdate.advice import command
 from pkgupdate.cli import console
 from pkgupdate.cli.ask import prompt_for_decisions, terminal_dialog
 from pkgupdate.errors import PkgUpdateError
-from pkgupdate.git.findings import render_text
+from pkgupdate.git.findings import Code, render_text
+from pkgupdate.git.git_state import index_stages
 from pkgupdate.git.hook_run import check_staged_merge, check_with_corrections
-from pkgupdate.git.merge_commits import MergeCommits, Operation, index_stages, merge_to_resolve
+from pkgupdate.git.merge_commits import MergeCommits, Operation, merge_to_resolve
 from pkgupdate.git.merge_state import branch_names, continue_command, git_side_names
 from pkgupdate.git.open_files import OpenFile, resolve_files, unresolved_files
 from pkgupdate.git.process import Git, work_tree_root
-from pkgupdate.git.resolve import Resolution, resolve_without_questions
+from pkgupdate.git.resolve import resolve_without_questions
+from pkgupdate.git.resolver import Resolution
 from pkgupdate.secrets.printable import printable
 from pkgupdate.settings.config import load_config
 
-_CORRECT = f"no merge can repair that; correct the files, then run: {command('resolve')}"
+_CORRECT = (
+    f"no merge can repair that; correct the files and stage them, then run: {command('resolve')}"
+)
 
 
 def resolve(
@@ -34,13 +38,11 @@ def resolve(
     load_config()  # for the limits that the user has set
     root = work_tree_root(directory)
     commits = merge_to_resolve(Git(root))
-    steps: list[str] = []
     notes: list[str] = []
     has_worked = False
     # An answer can allow more merging: about a lock, or by keeping a resource that moved.
     while True:
         done = _merge_packages(root, directory.resolve(), commits, notes)
-        steps += done.steps
         notes += done.notes
         files = [f for f in unresolved_files(directory, commits) if f.path not in done.postponed]
         has_worked |= bool(done.files or done.staged or files)
@@ -50,10 +52,9 @@ def resolve(
             console.print_note(f"next: {command('resolve')}")
             return
     if _has_work_elsewhere(root, directory.resolve(), commits):
-        for step in (*dict.fromkeys(steps), command("resolve", Path(os.path.relpath(root)))):
-            console.print_note(f"next: {step}")
+        console.print_note(f"next: {command('resolve', Path(os.path.relpath(root)))}")
         return
-    _print_next_step(root, commits, steps, has_worked=has_worked)
+    _print_next_step(root, commits, has_worked=has_worked)
 
 
 def _has_work_elsewhere(root: Path, folder: Path, commits: MergeCommits | None) -> bool:
@@ -111,6 +112,9 @@ def _ask(root: Path, files: list[OpenFile], commits: MergeCommits | None) -> boo
             _print_file(path, "left open")
         elif path in unstaged:
             _print_file(path, "not valid YAML, not staged")
+        elif paths := by_path[path].paths:
+            kept = paths.local if os.path.lexists(root / paths.local) else paths.upstream
+            _print_file(paths.original, f"renamed to {printable(kept)}")
         else:
             _print_file(path, "resolved" if os.path.lexists(root / path) else "deleted")
     if unstaged:
@@ -119,9 +123,7 @@ def _ask(root: Path, files: list[OpenFile], commits: MergeCommits | None) -> boo
     return not skipped
 
 
-def _print_next_step(
-    root: Path, commits: MergeCommits | None, steps: list[str], *, has_worked: bool
-) -> None:
+def _print_next_step(root: Path, commits: MergeCommits | None, *, has_worked: bool) -> None:
     git = Git(root)
     if unmerged := index_stages(git, "--unmerged"):
         for path in unmerged:
@@ -130,12 +132,11 @@ def _print_next_step(
         raise typer.Exit(1)
     if commits and (findings := check_with_corrections(root, commits).findings):
         console.print_result(render_text(findings))
-        console.print_note(_CORRECT)
+        if any(finding.code is not Code.PENDING_RENDER for finding in findings):
+            console.print_note(_CORRECT)
         raise typer.Exit(1)
     if not has_worked:
         console.print_note("nothing to resolve")
-    for step in dict.fromkeys(steps):
-        console.print_note(f"next: {step}")
     if commits and (line := continue_command(git, commits)):
         console.print_note(f"next: {line}")
 

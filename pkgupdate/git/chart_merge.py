@@ -1,0 +1,300 @@
+"""Finish the merge of a chart that both branches rendered, by rendering the merged values.
+
+    base 1.0 ─┬─▶ 1.0 with `metrics: true`      Git's result has parts of both renders, and the
+              └─▶ 1.1                           lock of one. It becomes 1.1 with `metrics: true`.
+
+The two stored bases are merged as the files were. That mixture then serves as the merge base of an
+update, so both branches' edits and generated secrets stay, and nothing is removed before the new
+render is there.
+"""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Callable, Iterator, Sequence, Set
+from dataclasses import dataclass
+from functools import cached_property
+from pathlib import Path
+from typing import Any, NamedTuple
+
+from pkgupdate.errors import PkgUpdateError
+from pkgupdate.git.locked_versions import (
+    changes_between_versions,
+    locked_commit,
+    merged_tree,
+    with_lock_of,
+)
+from pkgupdate.kptfile import BASE_FILE, KPTFILE
+from pkgupdate.kptfile.kptfile import INPUTS, Kptfile, read_kptfile
+from pkgupdate.kptfile.lock import side_with_higher_version
+from pkgupdate.kptfile.rewrite import set_tracking
+from pkgupdate.merge.policy import OnConflict
+from pkgupdate.merge.sides import Sides
+from pkgupdate.package.model.subpackages import find_kptfile
+from pkgupdate.package.tree import FileState, MemoryTree, Overlay, Tree, read_file_state
+from pkgupdate.planning.repositories import Repositories
+from pkgupdate.planning.snapshots import Snapshot, fetch_non_git_versions
+from pkgupdate.planning.tracking.package import LocalPackage
+from pkgupdate.planning.tracking.views import customized_view
+from pkgupdate.planning.trees import changed_paths, changed_tree
+from pkgupdate.planning.update_options import (
+    PackageSettings,
+    RunOptions,
+    SourceInput,
+    UpdateRequest,
+)
+from pkgupdate.settings.config import load_config
+from pkgupdate.sources.base_file import Base, inputs_hash, read_base
+from pkgupdate.sources.helm import parse_options
+from pkgupdate.sources.masking import Masker, find_placeholders
+from pkgupdate.sources.source import Files
+from pkgupdate.verdict.notes import Note
+
+ReadValues = Callable[[str], bytes]
+"""Reads a values file by the name that the Kptfile records. Raises PackageError `unreadable`."""
+_HELM_VERSION = "helmVersion"
+
+
+class RenderedChart(NamedTuple):
+    """The readings of a package after a render.
+
+    disputed: the files in which the user has to choose a secret first. No others changed then.
+    """
+
+    readings: Sequence[Tree]
+    disputed: Set[str] = frozenset()
+    warnings: Sequence[str] = ()
+
+
+class _Branch(NamedTuple):
+    """The package in one commit."""
+
+    files: Tree
+    kptfile: Kptfile
+    base: Base
+
+    @classmethod
+    def read(cls, files: Tree) -> _Branch:
+        kptfile = read_kptfile(files.read(KPTFILE))
+        return cls(files, kptfile, read_base(files, kptfile))
+
+
+def find_chart_merge(
+    root: Path, packages: Sides[Tree], readings: Sequence[Tree], read_values: ReadValues
+) -> ChartMerge | None:
+    """Return the merge of a chart that both branches rendered, unless its lock is in doubt.
+
+    packages: at the merge base, theirs and ours.
+    readings: the result so far. If it has one side's lock, that lock wins.
+    """
+    try:
+        base, theirs, ours = branches = packages.map(_Branch.read)
+    except PkgUpdateError:  # a damaged or missing base has a finding of its own
+        return None
+    if len({(branch.base.source, branch.base.salt) for branch in branches}) > 1:
+        return None
+    locks = {locked_commit(find_kptfile(reading)) for reading in readings}
+    merges = {
+        "local": ChartMerge(root, base, theirs, ours, read_values),
+        "upstream": ChartMerge(root, base, ours, theirs, read_values, is_theirs_winner=True),
+    }
+    possible = [m for m in merges.values() if locked_commit(m.winner.kptfile) in locks]
+    if len(possible) < len(merges):
+        return next(iter(possible), None)
+    if theirs.base.version != ours.base.version:
+        return merges.get(side_with_higher_version(theirs.base.version, ours.base.version) or "")
+    # The locks differ only in hashes, which are no question for a person.
+    return min(possible, key=lambda merge: merge.is_render_pending(merge.winner.files))
+
+
+@dataclass(frozen=True)
+class ChartMerge:
+    """A chart at the merge base, on the branch whose lock lost, and on the other one.
+
+    root: the package on disk.
+    """
+
+    root: Path
+    base: _Branch
+    loser: _Branch
+    winner: _Branch
+    read_values: ReadValues
+    is_theirs_winner: bool = False
+
+    def is_render_pending(self, files: Tree) -> bool:
+        """Return whether a result with the winner's stored base lacks values or options."""
+        kptfile = read_kptfile(files.read(KPTFILE))
+        options = _options(kptfile)
+        if options == _options(self.winner.kptfile) != self._merged_options:
+            return True
+        if INPUTS not in kptfile.tracking:  # only values explain a new render of the same version
+            return self.loser.base.version == self.base.base.version
+        inputs = inputs_hash(self.winner.base, kptfile.tracking, self._values(kptfile))
+        return inputs != kptfile.tracking[INPUTS]
+
+    @cached_property
+    def has_two_secrets(self) -> bool:
+        """Whether the renders collide in a secret, such as a password that both generated."""
+        losing, winning = map(find_placeholders, self._mixtures)
+        return losing != winning
+
+    def render(self, theirs: Tree, ours: Tree) -> RenderedChart:
+        """Download the chart, and update both readings. Raises what an update raises."""
+        order = -1 if self.is_theirs_winner else 1
+        rendered = self._render([theirs, ours][::order])
+        return rendered._replace(readings=rendered.readings[::order])
+
+    def _render(self, readings: Sequence[Tree]) -> RenderedChart:
+        """All pairs have the loser first."""
+        snapshots = [*self._snapshots(readings)]
+        losing, winning = (find_placeholders(snapshot.new.files) for snapshot in snapshots)
+        update = _Update(self, readings, snapshots)
+        if losing != winning and (question := update.of_disputed_files(losing ^ winning)).disputed:
+            return question
+
+        # Certificates and checksums follow the secrets that the user chose.
+        present = update.secrets_in(readings[0], readings[0].entries.keys())
+        takes_losing = len(present & losing - winning) > len(present & winning - losing)
+        snapshot = snapshots[0] if takes_losing else snapshots[1]
+        declined = (losing | winning) - find_placeholders(snapshot.new.files)
+        lock, results = self._lock_of(snapshot), []
+        for reading, mixtures in zip(readings, (self._mixtures, self._mixtures[::-1]), strict=True):
+            # A conflict that was resolved for the other branch has that branch's render.
+            for mixture in mixtures:
+                reading = update.apply(reading, mixture, snapshot, keeps=declined)
+            results.append(_with_files(reading, with_lock_of(reading, lock)))
+        warnings = [*self._option_warnings(), *_warnings_of(snapshot)]
+        if declined & present:
+            warnings.append("it has generated secrets of both branches; check that they match")
+        return RenderedChart(results, warnings=warnings)
+
+    @cached_property
+    def _mixtures(self) -> list[Files]:
+        """The merged stored bases, with the loser winning collisions, and with the winner."""
+        base, loser, winner = (MemoryTree(branch.base.files) for branch in self.branches)
+        orders: tuple[Sides[Tree], ...] = Sides(base, winner, loser), Sides(base, loser, winner)
+        trees = (merged_tree(sides, OnConflict.LOCAL) for sides in orders)
+        return [_file_states(tree, tree.entries.keys()) for tree in trees]
+
+    @property
+    def branches(self) -> Sides[_Branch]:
+        """The merge base, the loser and the winner."""
+        return Sides(self.base, self.loser, self.winner)
+
+    def _snapshots(self, readings: Sequence[Tree]) -> Iterator[Snapshot]:
+        """Render once, and give the output the generated values of each mixture."""
+        kptfile = self.winner.kptfile
+        recorded = parse_options(kptfile.tracking.get("helm", ""))
+        helm_version = {key: recorded[key] for key in recorded.keys() & {_HELM_VERSION}}
+        helm = json.dumps(helm_version | self._merged_options, sort_keys=True)
+        request = UpdateRequest(root=self.root, source=SourceInput(self.read_values))
+        settings = PackageSettings.from_config(load_config(self.root))
+        with Repositories(RunOptions.load()) as repositories:
+            for reading, mixture in zip(readings, self._mixtures, strict=True):
+                base = self.winner.base._replace(files=mixture)
+                tracking = kptfile.tracking | {"base": base.content_hash, "helm": helm}
+                files = {KPTFILE: set_tracking(kptfile, tracking), BASE_FILE: base.dump()}
+                local, mixed = Overlay(reading, MemoryTree(files)), read_kptfile(files[KPTFILE])
+                yield fetch_non_git_versions(local, mixed, None, settings, request, repositories)
+
+    def _lock_of(self, snapshot: Snapshot) -> Tree:
+        kptfile = read_kptfile(set_tracking(self.winner.kptfile, snapshot.tracking))
+        inputs = inputs_hash(snapshot.new, snapshot.tracking, self._values(kptfile))
+        content = set_tracking(kptfile, snapshot.tracking | {INPUTS: inputs})
+        return MemoryTree({KPTFILE: content, BASE_FILE: snapshot.new.dump()})
+
+    def _values(self, kptfile: Kptfile) -> list[bytes]:
+        return [self.read_values(str(name)) for name in _options(kptfile).get("valuesFiles", ())]
+
+    @cached_property
+    def _merged_options(self) -> dict[str, Any]:
+        """The render options, with the changes of both branches."""
+        base, loser, winner = (_options(branch.kptfile) for branch in self.branches)
+        sources = {
+            key: loser if winner.get(key) == base.get(key) else winner for key in winner | loser
+        }
+        return {key: source[key] for key, source in sources.items() if key in source}
+
+    def _option_warnings(self) -> Iterator[str]:
+        base, merged = _options(self.base.kptfile), self._merged_options
+        for key, value in _options(self.loser.kptfile).items():
+            if value not in (base.get(key), merged.get(key)):
+                kept, lost = json.dumps(merged.get(key)), json.dumps(value)
+                yield f"both branches changed the chart's option {key}: it is {kept}, not {lost}"
+
+
+def _options(kptfile: Kptfile) -> dict[str, Any]:
+    options = parse_options(kptfile.tracking.get("helm", ""))
+    return {key: value for key, value in options.items() if key != _HELM_VERSION}
+
+
+class _Update:
+    """Brings the readings from the mixtures to a new render. Stored bases have masked secrets."""
+
+    def __init__(
+        self, merge: ChartMerge, readings: Sequence[Tree], snapshots: Sequence[Snapshot]
+    ) -> None:
+        self._readings, self._snapshots = readings, snapshots
+        self._package, self._masker = LocalPackage(merge.root), Masker(merge.base.base.salt)
+        self._policy = load_config(merge.root).policy()
+        renders = [snapshot.upstream for snapshot in snapshots]
+        self._with_secrets = [*readings, *renders, *(branch.files for branch in merge.branches)]
+
+    def of_disputed_files(self, secrets: Set[str]) -> RenderedChart:
+        """Update only the files in which the readings differ in these secrets."""
+        one, other = updated = [
+            self.apply(reading, snapshot.old.files, snapshot)
+            for reading, snapshot in zip(self._readings, self._snapshots, strict=True)
+        ]
+        disputed = {
+            name
+            for name in {*changed_paths(one, other)} - {KPTFILE, BASE_FILE}
+            if secrets & (self.secrets_in(one, {name}) ^ self.secrets_in(other, {name}))
+        }
+        files = ({name: read_file_state(tree, name) for name in disputed} for tree in updated)
+        return RenderedChart([*map(_with_files, self._readings, files)], disputed)
+
+    def secrets_in(self, tree: Tree, names: Set[str]) -> set[str]:
+        """Return the placeholders that a stored base would have for these files."""
+        return find_placeholders(self._masker.mask_secrets(_file_states(tree, names - {BASE_FILE})))
+
+    def apply(
+        self, reading: Tree, mixture: Files, snapshot: Snapshot, *, keeps: Set[str] = frozenset()
+    ) -> Tree:
+        """Merge the new render into a reading. keeps: the secrets that count as local edits."""
+        package = self._package.with_files(reading)
+        old, new = (
+            customized_view(
+                MemoryTree(self._masker.restore_secrets(files, *self._with_secrets)),
+                package.kptfile,
+            )
+            for files in (_with_unknown_secrets(mixture, keeps), snapshot.new.files)
+        )
+        changes = changes_between_versions(package, old, new, OnConflict.LOCAL, self._policy)
+        return changed_tree(reading, changes)
+
+
+def _with_unknown_secrets(files: Files, placeholders: Set[str]) -> Files:
+    """Replace placeholders by a text that equals no value, so that a merge keeps the local one."""
+    result = dict(files)
+    for placeholder in placeholders:
+        for path, state in result.items():
+            content = state.content.replace(placeholder.encode(), b"unknown")
+            result[path] = FileState.whole(state.kind, content)
+    return result
+
+
+def _file_states(tree: Tree, names: Set[str]) -> Files:
+    return {name: state for name in names if (state := read_file_state(tree, name))}
+
+
+def _with_files(tree: Tree, files: dict[str, FileState | None]) -> Tree:
+    present = {name: state for name, state in files.items() if state}
+    return Overlay(tree, MemoryTree(present), without=files.keys() - present.keys())
+
+
+def _warnings_of(snapshot: Snapshot) -> Iterator[str]:
+    for note in snapshot.notes:
+        if note.name.reason or note.name is Note.GENERATED_SECRETS_WRITTEN:
+            yield note
+    yield from (warning.text for warning in snapshot.warnings)

@@ -1,0 +1,208 @@
+"""The merge of two renders of a chart is Helm's render of the merged values, with all edits."""
+
+import os
+import random
+import subprocess
+from pathlib import Path
+
+import pytest
+import yaml
+
+from tests.support.conda_programs import program
+from tests.support.example import git
+from tests.support.forks import config_map
+from tests.support.merging_user import Follower, try_git
+from tests.support.seeds import seeds
+from tests.support.upstream_repo import write_files
+from tests.support.web_server import web_server
+
+pytestmark = pytest.mark.slow
+
+VALUES = {"size": "small", "zone": "east", "db": False, "cache": False}
+SECRET = """\
+{{ if .Values.NAME }}
+{{ $password := randAlphaNum 16 }}
+apiVersion: v1
+kind: Secret
+metadata:
+  name: NAME
+  labels:
+    chart: v{{ .Chart.Version }}
+stringData:
+  password: p{{ $password }}
+{{ end }}
+"""
+WEB = """\
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: web
+  namespace: {{ .Release.Namespace }}
+  annotations:
+    checksum/values: h{{ toJson .Values | sha256sum }}
+data:
+  size: {{ .Values.size }}
+  chart: v{{ .Chart.Version }}
+  zone: {{ .Values.zone }}
+  own: default
+  other: default
+"""
+
+
+class Chart:
+    """The package `p`, with its values in `values.yaml`."""
+
+    def __init__(self, fork, folder, web):
+        self.fork, self.web = fork, web
+        templates = {f"templates/{n}.yaml": SECRET.replace("NAME", n) for n in ("db", "cache")}
+        for number in (1, 2, 3):
+            chart = f"apiVersion: v2\nname: app\nversion: {number}.0.0\n"
+            new = (
+                {"templates/new.yaml": config_map("new", k="{{ .Values.size }}")}
+                if number > 1
+                else {}
+            )
+            write_files(
+                folder, {"Chart.yaml": chart, "templates/web.yaml": WEB, **templates, **new}
+            )
+            self.helm("package", folder, "-d", web.folder)
+        self.helm("repo", "index", web.folder)
+        self.set_values(**VALUES)
+        fork.ok("get", "--chart", f"{web.url}/app@1.0.0", "p", "--values", "values.yaml")
+        fork.ok("git", "enable")
+        fork.edit({})
+
+    def helm(self, *words):
+        return subprocess.run([program("helm"), *words], check=True, capture_output=True).stdout
+
+    def set_values(self, **changes):
+        file = Path("values.yaml")
+        values = (yaml.safe_load(file.read_text()) if file.exists() else {}) | changes
+        file.write_text("\n#\n#\n".join(f"{k}: {str(values[k]).lower()}" for k in VALUES) + "\n")
+
+    def branch(self, name, version=1, options=(), edit=None, **values):
+        """Commit a render on a new branch, and return its passwords."""
+        git(self.fork.local, "switch", "-qc", name, "main")
+        self.set_values(**values)
+        self.fork.ok("update", f"p@{version}.0.0", *options)
+        web = self.fork.read("web.yaml").replace(f"{edit}: default", f"{edit}: edited")
+        self.fork.edit({"web.yaml": web})
+        return self.passwords()
+
+    def resources(self):
+        documents = (yaml.safe_load(file.read_text()) for file in Path("p").glob("*.yaml"))
+        return {document["metadata"]["name"]: document for document in documents}
+
+    def passwords(self):
+        secrets = (r for r in self.resources().items() if r[1]["kind"] == "Secret")
+        return {name: secret["stringData"]["password"] for name, secret in secrets}
+
+    def assert_is_rendered(self, version, passwords, edits=(), namespace="default"):
+        archive = self.web.folder / f"app-{version}.0.0.tgz"
+        output = self.helm("template", "app", archive, "-f", "values.yaml", "-n", namespace)
+        expected = {r["metadata"]["name"]: r for r in yaml.safe_load_all(output) if r}
+        for name, password in passwords.items():
+            expected[name]["stringData"]["password"] = password
+        expected["web"]["data"] |= dict.fromkeys(edits, "edited")
+        assert self.resources() == expected
+        self.fork.ok("check", "--fail-on-warning")
+        status = git(self.fork.local, "status", "-s")
+        self.fork.ok("update", "p", "--allow-dirty")
+        assert git(self.fork.local, "status", "-s") == status
+
+
+@pytest.fixture
+def chart(fork, tmp_path, monkeypatch):
+    monkeypatch.setenv("PATH", str(Path(program("helm")).parent), prepend=os.pathsep)
+    for name in ("HELM_CONFIG_HOME", "HELM_CACHE_HOME", "HELM_DATA_HOME"):
+        monkeypatch.setenv(name, str(tmp_path / name))
+    with web_server(tmp_path / "web") as web:
+        yield Chart(fork, tmp_path / "app", web)
+
+
+@pytest.fixture
+def user(fork, monkeypatch):
+    return Follower(fork.run, monkeypatch)
+
+
+def resolve_offline(fork, monkeypatch):
+    with monkeypatch.context() as offline:
+        offline.setenv("PKGUPDATE_OFFLINE", "true")
+        return fork.run("resolve")
+
+
+@pytest.mark.parametrize("seed", seeds(48, default=3))
+def test_generated_branches(chart, fork, user, seed, monkeypatch):
+    rng = random.Random(seed)
+    if seed // 3 % 2:
+        monkeypatch.setenv("PATH", str(Path(program("git")).parent), prepend=os.pathsep)
+    versions = rng.choices([1, 2, 3], k=2)
+    theirs = rng.choice([{"db": True}, {"zone": "west"}, {"zone": "west", "db": True}])
+    ours = rng.choice([{"size": "large"}, {"cache": True}, {"db": True}, *[{}] * (versions[1] > 1)])
+    their_passwords = chart.branch("other", versions[0], edit="other", **theirs)
+    our_passwords = chart.branch("own", versions[1], edit="own", **ours)
+    command = ("merge", "rebase", "cherry-pick")[seed % 3]
+    user.answer = rng.choice("lu")
+    assert try_git(command, "other")[0]
+
+    if interruption := rng.choice([None, "skip", "offline"]):
+        with monkeypatch.context() as first_try:
+            first_try.setenv("PKGUPDATE_OFFLINE", str(interruption == "offline"))
+            first_try.setattr(user, "answer", "s")
+            fork.run("resolve")
+        user.questions.clear()
+    user.git(*user.resolve())
+
+    passwords = [their_passwords, our_passwords][:: 1 if user.answer == "l" else -1]
+    chart.assert_is_rendered(max(versions), passwords[0] | passwords[1], ("own", "other"))
+    assert len(user.questions) == len(their_passwords.keys() & our_passwords.keys())
+    assert not git(fork.local, "status", "-s")
+
+
+def test_colliding_values_are_the_only_question(chart, user):
+    chart.branch("other", size="medium")
+    chart.branch("own", 2, size="large")
+    user.answer = "u"
+    user.git("merge", "other")
+    assert len(user.questions) == 1 and "values.yaml" in user.questions[0]
+    assert "medium" in Path("values.yaml").read_text()
+    chart.assert_is_rendered(2, {})
+
+
+def test_option_of_the_earlier_version_is_rendered_and_draft_values_are_not(chart, fork, user):
+    chart.branch("other", options=["--namespace=shop"])
+    chart.branch("own", 2)
+    chart.set_values(size="draft")
+    user.git("merge", "other")
+    assert git(fork.local, "status", "-s") == " M values.yaml\n"
+    git(fork.local, "restore", "values.yaml")
+    chart.assert_is_rendered(2, {}, namespace="shop")
+
+
+def test_without_a_render_nothing_is_removed_and_the_commit_is_blocked(
+    chart, fork, user, monkeypatch
+):
+    passwords = chart.branch("other", db=True)
+    chart.branch("own", 2)
+    try_git("merge", "other")
+    assert fork.run("hook", "run", "pre-commit", "--fix").code == 1
+    assert "chart: v1.0.0" in fork.read("db.yaml")  # hooks never render
+    done = resolve_offline(fork, monkeypatch)
+    assert "cannot be rendered" in done.err and chart.passwords() == passwords
+    status, output = try_git("commit", "--no-edit")
+    assert status and "chart-not-rendered" in output and "--no-verify" in output
+    git(fork.local, "commit", "--no-edit", "--no-verify")
+    checked = fork.run("check")
+    assert checked.code == 1 and "chart-not-rendered" in checked.out
+    fork.ok("check", "--fix")
+    chart.assert_is_rendered(2, passwords)
+
+
+def test_new_ignored_file_with_a_generated_password_stays_out_of_git(chart, fork):
+    Path(".gitignore").write_text("db.yaml\nnew.yaml\n")
+    fork.edit({})
+    chart.set_values(db=True)
+    report = fork.ok("update", "p@2.0.0", "--commit")
+    assert "left out of Git: db.yaml" in " ".join(report.split()) and "not-applied" in report
+    assert git(fork.local, "ls-files", "p/db.yaml", "p/new.yaml") == "p/new.yaml\n"
+    assert chart.passwords().keys() == {"db"}

@@ -1,0 +1,78 @@
+"""No command, and no advised command, stages an ignored file that existed, or unrelated work."""
+
+import subprocess
+from pathlib import Path
+
+import pytest
+
+from tests.support.example import git
+from tests.support.forks import config_map
+
+
+def secret(label, password="change-me"):
+    head = f"apiVersion: v1\nkind: Secret\nmetadata:\n  name: db\n  labels:\n    v: {label}\n"
+    return f"{head}stringData:\n  password: {password}\n"
+
+
+@pytest.fixture
+def team(fork):
+    """`secret.yaml` is ignored, and has the team's password."""
+    fork.release({"a.yaml": config_map(k=1), "secret.yaml": secret("one")}, "v1.0.0")
+    Path(".gitignore").write_text("secret.yaml\n")
+    fork.get("v1.0.0", {"secret.yaml": secret("one", "hunter2")})
+    return fork
+
+
+def run_advised_add(report):
+    line = next(line for line in report.splitlines() if "git add" in line)
+    subprocess.run(line[line.index("git ") :], shell=True, check=True, capture_output=True)
+
+
+def test_it_is_updated_but_neither_committed_nor_staged_by_undo(team):
+    team.release({"secret.yaml": secret("two")}, "v1.0.1")
+    assert "left out of Git" in team.ok("update", "p@v1.0.1", "--commit")
+    assert team.read("secret.yaml") == secret("two", "hunter2")
+    team.ok("undo", "p")
+    assert team.read("secret.yaml") == secret("one", "hunter2")
+    assert not git(team.local, "ls-files", "p/secret.yaml")
+
+
+def test_undo_does_not_stage_it_after_upstream_deleted_it(team):
+    Path("p/secret.yaml").write_text(secret("one"))
+    team.release({"secret.yaml": None}, "v1.0.1")
+    Path("staged.txt").touch()
+    git(team.local, "add", "staged.txt")
+    team.ok("update", "p@v1.0.1", "--commit")
+    team.ok("undo", "p")
+    assert team.read("secret.yaml") and not git(team.local, "ls-files", "p/secret.yaml")
+
+
+def test_password_does_not_follow_a_move_into_git(team):
+    team.release({"secret.yaml": None, "db.yaml": secret("one")}, "v1.0.1")
+    assert "not-applied" in team.ok("update", "p@v1.0.1", "--commit")
+    assert "hunter2" in team.read("db.yaml")
+    assert "hunter2" not in git(team.local, "log", "--patch")
+
+
+def test_advised_add_takes_nothing_else_along(team):
+    team.release({"secret.yaml": secret("two"), "new.yaml": config_map("new", k=1)}, "v1.0.1")
+    Path("p/draft.txt").write_text("draft\n")
+    Path("p/a.yaml").write_text(config_map(k="draft"))
+    done = team.run("update", "p@v1.0.1", "--allow-dirty")
+    run_advised_add(done.out + done.err)
+    assert git(team.local, "diff", "--cached", "--name-only") == "p/Kptfile\np/new.yaml\n"
+
+
+def test_update_on_merge_does_not_stage_an_uncommitted_edit(team):
+    team.ok("git", "enable")
+    git(team.local, "config", "branch.main.pkgupdate", "p")
+    team.edit({})
+    git(team.local, "switch", "-qc", "other")
+    team.edit({"own.txt": "text\n"})
+    git(team.local, "switch", "-q", "main")
+    team.release({"a.yaml": config_map(k=2)})
+    git(team.upstream, "tag", "--force", "v1.0.0")
+    Path("p/a.yaml").write_text(config_map(k=1, draft=1))
+    git(team.local, "merge", "--no-ff", "--no-commit", "other")
+    assert "uncommitted-work" in team.run("hook", "run", "pre-commit").err
+    assert team.read("a.yaml") == config_map(k=1, draft=1)
