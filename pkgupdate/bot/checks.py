@@ -8,12 +8,15 @@ A commit is green only if everything that ran for it is green. For the runs of o
     failed       skipped or cancelled                   failed
     cancelled    passed, in the same workflow           passed, in either order
     cancelled    skipped                                failed
+
+A run can be cancelled before it lists a job. That job counts as cancelled if a different run for
+the same event skipped it, as one that our label starts may do with the tests.
 """
 
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Hashable, Iterable, Sequence
+from collections.abc import Hashable, Iterable, Iterator, Sequence
 from enum import IntEnum, auto
 from fnmatch import fnmatchcase
 from typing import Final, NamedTuple
@@ -98,7 +101,8 @@ class Checks(NamedTuple):
 def judge(results: Iterable[Result], required: Sequence[str] = ()) -> Checks:
     """Sort checks by their verdict. Of several jobs with one name, the worst counts."""
     runs_of_job: dict[tuple[Hashable, str | None], list[Result]] = defaultdict(list)
-    for result in results:
+    listed = list(results)
+    for result in (*listed, *_jobs_cancelled_unlisted(listed)):
         # A workflow's runs may each have a different name.
         job = None if result.is_summary else result.job or result.name
         runs_of_job[result.workflow, job].append(result)
@@ -116,6 +120,19 @@ def judge(results: Iterable[Result], required: Sequence[str] = ()) -> Checks:
         required=required,
         manual=names[_Verdict.MANUAL],
     )
+
+
+def _jobs_cancelled_unlisted(results: Sequence[Result]) -> Iterator[Result]:
+    """Yield the jobs that a cancelled run might have started, and that other runs skipped."""
+    for run in results:
+        if not (run.is_summary and run.is_cancelled):
+            continue
+        same_event = [r for r in results if (r.workflow, r.event) == (run.workflow, run.event)]
+        jobs = [result for result in same_event if not result.is_summary]
+        own_names = {job.name for job in jobs if job.order == run.order}
+        for job in jobs:
+            if job.state == SKIPPED and job.name not in own_names:
+                yield job._replace(state=CANCELLED, order=run.order)
 
 
 def _verdicts_of_job(runs: Sequence[Result]) -> list[tuple[Result, _Verdict]]:

@@ -190,8 +190,59 @@ def is_green_on_github(*arguments):
     return not checks_on_github(*arguments).unfinished_or_failed
 
 
-def test_without_check_runs_a_job_may_fail_if_its_workflow_passes():
-    assert is_green_on_github([github_run("ci", "success")], [github_run("a", "failure")], False)
+@pytest.mark.parametrize("reads_check_runs", [True, False])
+def test_a_job_with_continue_on_error_is_named_as_github_shows_it(reads_check_runs):
+    workflows, jobs = [github_run("ci", "success")], [github_run("a", "failure")]
+    assert checks_on_github(workflows, jobs, reads_check_runs, "UNSTABLE").failed == ["a"]
+
+
+@pytest.mark.parametrize("reads_check_runs", [True, False])
+@pytest.mark.parametrize(
+    ("event", "cancelled_run", "passed_run", "failed"),
+    [
+        pytest.param("pull_request", {}, {"unit": "success"}, [], id="all ran later"),
+        pytest.param("pull_request", {}, {"unit": "skipped"}, ["unit"], id="label skips tests"),
+        pytest.param("push", {}, {"deploy": "skipped"}, [], id="twin for a different event"),
+        pytest.param(
+            "pull_request", {"deploy": "skipped"}, {"deploy": "skipped"}, [], id="both skip it"
+        ),
+        pytest.param("push", {"unit": "cancelled"}, {"unit (arm)": "success"}, [], id="matrix"),
+        pytest.param(
+            "push", {"on ${{ matrix.os }}": "cancelled"}, {"on arm": "success"}, [], id="expression"
+        ),
+        pytest.param("push", {"e2e": "cancelled"}, {"e2e / up": "success"}, [], id="called"),
+        pytest.param(
+            "push",
+            {"${{ matrix.os }}": "cancelled"},
+            {},
+            ["${{ matrix.os }}"],
+            id="only an expression",
+        ),
+        pytest.param(
+            "push",
+            {"unit": "cancelled"},
+            {"unit": "skipped", "unit (docs)": "success"},
+            ["unit"],
+            id="similar job in the passed run",
+        ),
+        pytest.param(
+            "push",
+            {"unit": "cancelled", "unit (docs)": "success"},
+            {},
+            ["unit"],
+            id="similar job in the cancelled run",
+        ),
+    ],
+)
+def test_on_github_a_cancelled_run_is_forgiven_only_if_its_jobs_passed(
+    reads_check_runs, event, cancelled_run, passed_run, failed
+):
+    workflows = [github_run("ci", "cancelled", event=event), github_run("ci", "success", suite=2)]
+    jobs = [github_run(name, state) for name, state in cancelled_run.items()]
+    jobs += [
+        github_run(n, state, suite=2) for n, state in {"lint": "success", **passed_run}.items()
+    ]
+    assert checks_on_github(workflows, jobs, reads_check_runs).failed == failed
 
 
 def test_without_check_runs_a_cancelled_job_leaves_the_checks_of_apps_unknown():

@@ -194,11 +194,9 @@ class Gitea:
     def read_checks(self, request: PullRequest) -> Checks:
         """Read the commit's statuses. Unlike a protection rule, a branch needs no admin to read."""
         action = "read the checks"
-        statuses = self._pages(action, f"/commits/{request.commit}/statuses?")
-        # The listing has every state that a run went through. Each run has its own address.
-        in_order = sorted(statuses, key=lambda status: status["id"])
-        last_of_run = {(status["context"], status["target_url"]): status for status in in_order}
-        results = map(_read_result, last_of_run.values())
+        # The default order is by the second, so a status could fall between two pages.
+        statuses = self._pages(action, f"/commits/{request.commit}/statuses?sort=highestindex&")
+        results = _last_result_of_each_run(statuses)
         return judge(results, self._required_checks(action, request.base))
 
     @expected_answer("read the branch")
@@ -266,6 +264,18 @@ class Gitea:
 
     def _pages(self, action: str, path: str) -> Iterator[Any]:
         return self._api.pages(action, f"{path}limit=50")
+
+
+def _last_result_of_each_run(statuses: Iterable[Mapping[str, Any]]) -> list[Result]:
+    """The listing has every state that a run went through. Each run has its own address."""
+    results: dict[tuple[str, str], Result] = {}
+    for status in sorted(statuses, key=lambda status: status["id"]):
+        run, result = (status["context"], status["target_url"]), _read_result(status)
+        # Runs of Actions can overlap, and the later one is that which started later.
+        if result.job and run in results and results[run].state == "pending":
+            result = result._replace(order=results[run].order)
+        results[run] = result
+    return list(results.values())
 
 
 def _read_result(status: Mapping[str, Any]) -> Result:

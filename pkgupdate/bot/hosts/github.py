@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 import json
+import re
 import time
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from functools import partial
 from itertools import count
@@ -49,6 +50,7 @@ _NOT_READY: Final = regex(r"(?i)is in \w+ status|branch was modified|pull reques
 """GitHub's refusals while it has not yet examined a new pull request or commit."""
 _NO_AUTO_MERGE: Final = regex(r"(?i)auto.merge is not allowed|branch rules not configured")
 """`gh` asks for auto-merge until GitHub has found that a pull request can be merged."""
+_EXPRESSION: Final = regex(r"\$\{\{.*?\}\}")
 _PAGE: Final = 100
 _CHECKS_HINT: Final = "give the token read access to Actions and Commit statuses"
 _APPS_HINT: Final = (
@@ -199,10 +201,8 @@ class GitHub:
         results = list(summaries.values())
         for run in runs:
             for job in self._listing(f"actions/runs/{run['id']}/jobs?", "jobs"):
-                may_fail = (job["conclusion"], run["conclusion"]) == ("failure", "success")
-                if not may_fail:
-                    results.append(_result_of_job(job, summaries[run["check_suite_id"]]))
-        return results
+                results.append(_result_of_job(job, summaries[run["check_suite_id"]]))
+        return list(_with_expanded_names(results))
 
     def _results_of_apps(self, request: PullRequest, known: Sequence[Result]) -> list[Result]:
         """A token that cannot read check runs sees only whether all checks have passed."""
@@ -338,7 +338,41 @@ def _results_of_check_runs(
         suite = job["check_suite"]["id"]
         run = summaries.get(suite) or Result("", "", workflow=("suite", suite))
         results.append(_result_of_job(job, run))
-    return results
+    return list(_with_expanded_names(results))
+
+
+def _with_expanded_names(results: Sequence[Result]) -> Iterator[Result]:
+    """Replace a job that was cancelled before it started by those that it became in other runs."""
+    jobs = [result for result in results if not result.is_summary]
+    for result in results:
+        if result.is_summary or not result.is_cancelled:
+            yield result
+            continue
+        in_workflow = [job for job in jobs if job.workflow == result.workflow]
+        # Two names in one run are different jobs, such as `test` and `test (slow)`.
+        siblings = {job.name for job in in_workflow if job.order == result.order}
+        others = {job.name for job in in_workflow} - siblings
+        names = {name for name in others if _expands_to(result.name, name)}
+        is_final = any(job.name == result.name and not job.is_cancelled for job in in_workflow)
+        if is_final or not names:
+            yield result
+        else:
+            yield from (result._replace(name=name) for name in names)
+
+
+def _expands_to(template: str, name: str) -> bool:
+    """A job gets its final name when it starts: with its matrix values, or the job that it calls.
+
+    >>> [_expands_to("test", name) for name in ("test (arm)", "test / unit", "tests")]
+    [True, True, False]
+    >>> _expands_to("test on ${{ matrix.os }}", "test on arm")
+    True
+    """
+    literals = _EXPRESSION.split(template)
+    if not any(map(str.strip, literals)):
+        return False  # it would match every job
+    pattern = ".*".join(map(re.escape, literals))
+    return bool(re.fullmatch(rf"{pattern}( \(.*\))?( / .*)?", name))
 
 
 def _result_of_job(job: Mapping[str, Any], run: Result) -> Result:

@@ -276,6 +276,25 @@ def test_gitea_is_asked_to_merge_again_while_it_checks_for_conflicts(monkeypatch
     assert seen[2][1] == seen[3][1] == {"Do": "squash", "head_commit_id": "abc"}
 
 
+@pytest.mark.parametrize(
+    ("history", "blocking"),
+    [
+        pytest.param("1:pending 2:pending 2:failure 1:success", True, id="later run failed first"),
+        pytest.param("1:pending 2:pending 1:success", True, id="later run still runs"),
+        pytest.param("1:pending 2:pending 2:success 1:failure", False, id="later run passed first"),
+        pytest.param("1:failure 2:failure 1:pending 1:success", False, id="first run repeated"),
+    ],
+)
+def test_on_gitea_the_run_that_started_last_counts(history, blocking):
+    job = {"context": "ci / unit (pull_request)", "description": ""}
+    steps = enumerate(step.split(":") for step in history.split())
+    statuses = [job | {"id": n, "target_url": run, "status": state} for n, (run, state) in steps]
+    branch = {"enable_status_check": False, "status_check_contexts": []}
+    with api((200, statuses), (200, []), (200, branch)) as (url, seen):
+        assert bool(Gitea(url, "o/r", "t").read_checks(OPEN).unfinished_or_failed) is blocking
+    assert "sort=highestindex" in seen[0][0]
+
+
 def test_forgejo_is_told_to_merge_if_the_required_checks_have_already_passed():
     branch = (200, {"enable_status_check": True, "status_check_contexts": ["c*"]})
     passed = (200, [{"id": 1, "context": "ci", "status": "success", "target_url": ""}])
