@@ -48,9 +48,11 @@ def bash_words_joined() -> Iterator[None]:
         yield
         return
     at = max(index for index, word in enumerate(typed) if word == "@")
-    package = typed[at - 1]
-    os.environ["COMP_WORDS"] = "\n".join([*typed[: at - 1], "".join(typed[at - 1 :])])
-    os.environ["COMP_CWORD"] = str(at - 1)
+    # The words do not show whether a space came before the `@`, as in `update @v1`.
+    start = at - 1 if Path(typed[at - 1]).exists() else at
+    package = "".join(typed[start:at])
+    os.environ["COMP_WORDS"] = "\n".join([*typed[:start], "".join(typed[start:])])
+    os.environ["COMP_CWORD"] = str(start)
     completions = io.StringIO()
     try:
         with redirect_stdout(completions):
@@ -58,6 +60,7 @@ def bash_words_joined() -> Iterator[None]:
     finally:  # Typer exits
         lines = completions.getvalue().splitlines(keepends=True)
         sys.stdout.writelines(line.removeprefix(package) for line in lines)
+        sys.stdout.flush()
 
 
 def _complete_package_paths(incomplete: str) -> Iterator[str]:

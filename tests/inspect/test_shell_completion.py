@@ -31,7 +31,7 @@ def completions(*words: str, imports: bool = False) -> list[str]:
         env={
             **os.environ,
             "_PKGUPDATE_COMPLETE": "complete_bash",
-            "COMP_WORDS": " ".join(["pkgupdate", *words]),
+            "COMP_WORDS": "\n".join(["pkgupdate", *words]),
             "COMP_CWORD": str(len(words)),
         },
         capture_output=True,
@@ -45,6 +45,12 @@ def completions(*words: str, imports: bool = False) -> list[str]:
 def test_completion_offers_packages(web: Path, command: str) -> None:
     assert completions(command, "w") == ["web"]
     assert completions(command, "./apps/") == ["./apps/db"]
+
+
+def test_refs_complete_although_bash_splits_at_the_at_sign(web, monkeypatch):
+    assert completions("update", "web", "@", "v") == ["@v1.0.0"]
+    monkeypatch.chdir(web)
+    assert completions("update", "@", "v") == ["@v1.0.0"]
 
 
 def test_refs_come_from_the_cache_newest_first(
