@@ -230,7 +230,7 @@ def _merge_resources(texts: Sides[str], path: str, policy: Policy) -> tuple[str,
 def _choose_stored_base(texts: Sides[str]) -> TwoWays:
     """Take one side's stored base whole: a mixture would match neither lock.
 
-    The higher version wins if it has all changes of the other, which Git merges into the files.
+    The new version wins if it has all changes of the other, which Git merges into the files.
     """
     from pkgupdate.git.locked_versions import loser_has_unique_changes
     from pkgupdate.kptfile import lock
@@ -239,14 +239,12 @@ def _choose_stored_base(texts: Sides[str]) -> TwoWays:
 
     try:
         theirs, ours = parse_base(texts.upstream), parse_base(texts.local)
-        before = parse_base(texts.original).files if texts.original else {}
+        base = parse_base(texts.original) if texts.original else None
     except PkgUpdateError as error:
         raise NotStructural(error.what) from error
-    winner = (
-        lock.side_with_higher_version(theirs.version, ours.version)
-        if theirs.source == ours.source
-        else None
-    )
+    before, version = (base.files, base.version) if base else ({}, "")
+    versions = Sides(version, theirs.version, ours.version)
+    winner = lock.side_with_new_version(versions) if theirs.source == ours.source else None
     if texts.original in (texts.upstream, texts.local):
         winner = "upstream" if texts.original == texts.local else "local"
     elif winner and loser_has_unique_changes(

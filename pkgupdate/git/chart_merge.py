@@ -24,9 +24,10 @@ from pkgupdate.git.locked_versions import (
     merged_tree,
     with_lock_of,
 )
+from pkgupdate.git.merge_search import UncheckedMerge
 from pkgupdate.kptfile import BASE_FILE, KPTFILE
 from pkgupdate.kptfile.kptfile import INPUTS, Kptfile, read_kptfile
-from pkgupdate.kptfile.lock import side_with_higher_version
+from pkgupdate.kptfile.lock import side_with_new_version
 from pkgupdate.kptfile.rewrite import set_tracking
 from pkgupdate.merge.policy import OnConflict
 from pkgupdate.merge.sides import Sides
@@ -85,14 +86,14 @@ def find_chart_merge(
     """Return the merge of a chart that both branches rendered, unless its lock is in doubt.
 
     packages: at the merge base, theirs and ours.
-    readings: the result so far. If it has one side's lock, that lock wins.
+    readings: the result so far. If it has one side's lock, that lock wins. Raises UncheckedMerge.
     """
     try:
         base, theirs, ours = branches = packages.map(_Branch.read)
     except PkgUpdateError:  # a damaged or missing base has a finding of its own
         return None
-    if len({(branch.base.source, branch.base.salt) for branch in branches}) > 1:
-        return None
+    if len({branch.base.salt for branch in branches}) > 1:
+        raise UncheckedMerge("two branches rendered the chart, and one of them fetched it afresh")
     locks = {locked_commit(find_kptfile(reading)) for reading in readings}
     merges = {
         "local": ChartMerge(root, base, theirs, ours, read_values),
@@ -101,8 +102,12 @@ def find_chart_merge(
     possible = [m for m in merges.values() if locked_commit(m.winner.kptfile) in locks]
     if len(possible) < len(merges):
         return next(iter(possible), None)
-    if theirs.base.version != ours.base.version:
-        return merges.get(side_with_higher_version(theirs.base.version, ours.base.version) or "")
+    charts = branches.map(lambda branch: f"{branch.base.source}@{branch.base.version}")
+    if charts.upstream != charts.local:
+        is_comparable = theirs.base.source == ours.base.source
+        versions = branches.map(lambda branch: branch.base.version) if is_comparable else charts
+        is_decidable = is_comparable or charts.original in charts[1:]
+        return merges.get(side_with_new_version(versions) or "") if is_decidable else None
     # The locks differ only in hashes, which are no question for a person.
     return min(possible, key=lambda merge: merge.is_render_pending(merge.winner.files))
 
@@ -133,10 +138,9 @@ class ChartMerge:
         return inputs != kptfile.tracking[INPUTS]
 
     @cached_property
-    def has_two_secrets(self) -> bool:
-        """Whether the renders collide in a secret, such as a password that both generated."""
-        losing, winning = map(find_placeholders, self._mixtures)
-        return losing != winning
+    def loser_has_own_secrets(self) -> bool:
+        """Whether only a render can keep a secret that the losing branch generated or rotated."""
+        return not find_placeholders(self._mixtures[0]) <= find_placeholders(self.winner.base.files)
 
     def render(self, theirs: Tree, ours: Tree) -> RenderedChart:
         """Download the chart, and update both readings. Raises what an update raises."""

@@ -4,14 +4,16 @@ from __future__ import annotations
 
 from contextlib import suppress
 from pathlib import Path
-from typing import Final
+from typing import TYPE_CHECKING, Final
 
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.git.process import Git
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
-from pkgupdate.package.tree import MemoryTree, Tree
-from pkgupdate.planning.policy.policy_notes import misnamed_policies_on_disk
+from pkgupdate.planning.policy.misnamed_policies import misnamed_policies_on_disk
+
+if TYPE_CHECKING:
+    from pkgupdate.package.tree import Tree
 
 _MAX_FILES: Final = 100
 
@@ -20,6 +22,7 @@ def policy_notes_for_file(path: str, contents: Sides[bytes], policy: Policy) -> 
     """Name the policies that are not read, and the protections that just miss this file."""
     notes = list(misnamed_policies_on_disk(Path(path).parents))
     if policy.protected:
+        from pkgupdate.package.tree import MemoryTree
         from pkgupdate.planning.policy.unused_protections import file_protection_notes
 
         versions = [MemoryTree({path: content}) for content in (contents.local, contents.upstream)]
@@ -30,6 +33,8 @@ def policy_notes_for_file(path: str, contents: Sides[bytes], policy: Policy) -> 
 
 def _files_with_word(directory: str, word: str) -> Tree | None:
     """Search the last commit, which also has the files that a sparse checkout hides."""
+    from pkgupdate.package.tree import MemoryTree
+
     git = Git()
     search = ("grep", "-I", "-l", "-z", "-F", "-e", word, "HEAD", "--", directory or ".")
     result = git.run("--literal-pathspecs", *search)

@@ -73,6 +73,8 @@ def find_leftovers(
         raise UncheckedMerge(f"two branches rendered the chart, and pkgupdate {why}") from error
     versions = require_versions(packages, [files])
     changes = leftover_changes(package, files, versions, packages.local, is_on_disk=not staged)
+    if changes and chart and chart.loser_has_own_secrets:
+        raise PendingRender
     return changes if staged else package.checkout.to_work_tree_form(changes)
 
 
@@ -133,7 +135,7 @@ def _rendered_chart(root: Path, repairs: list[FileChange], warnings: list[str]) 
         return []
     read_values = partial(read_recorded_values, package_folder(root))
     chart = chart_merge_of(root, packages, [files], read_values)
-    if not (chart and (chart.is_render_pending(files) or chart.has_two_secrets)):
+    if not (chart and (chart.is_render_pending(files) or chart.loser_has_own_secrets)):
         return []
     stored = package.checkout.tree_in_stored_form(files, *[MemoryTree(chart.winner.base.files)] * 2)
     rendered = chart.render(stored, stored)

@@ -68,10 +68,12 @@ def undone_deletions(
 
 def wrongly_merged_files(root: Path, state: MergeState, package: str, inner: Set[str]) -> list[str]:
     """Return the staged files of a package that a merge of the entire package would change."""
+    if state.commits.is_committed:  # see `resolved_paths`
+        return []
     git, staged = Git(root), Readings(state.index, state.index)
     try:
         chart = chart_merge_in(root, state, package, staged)
-        if chart and chart.has_two_secrets:
+        if chart and chart.loser_has_own_secrets:
             return []  # only a render can merge them
         merge = whole_merge_of(root, state, package, inner, staged, read_settings(git))
         result = merge.result(resolved_paths(git, state, state.index, staged)) if merge else staged

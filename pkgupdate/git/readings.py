@@ -92,11 +92,12 @@ def resolved_paths(git: Git, state: MergeState, current: GitTree, readings: Read
 
     current: the files of `readings`, with their conflict markers.
     """
-    sides, result = state.sides, _automatic_result(git, state)
+    sides = state.sides
     paths = {path for tree in (current, state.ours, *state.theirs) for path in tree.entries}
     # The reflog does not always show at which picks the user answered.
     if sides is None or state.commits.is_committed:
         return paths
+    result = _automatic_result(git, state)
     answered = index_stages(git, "--resolve-undo").keys() - readings.open_paths
     absent = paths - current.entries.keys()
     untracked = {path for path in absent if os.path.lexists(Path(git.directory or "", path))}

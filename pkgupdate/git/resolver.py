@@ -158,7 +158,8 @@ class Resolver:
         )
         try:
             if not (
-                chart.is_render_pending(with_lock.ours.subtree(package)) or chart.has_two_secrets
+                chart.is_render_pending(with_lock.ours.subtree(package))
+                or chart.loser_has_own_secrets
             ):
                 self.readings = with_lock
                 return False

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Mapping, Set
 from typing import Final
 
 from pkgupdate.git.process import Git
@@ -31,6 +31,8 @@ FILE_KINDS: Final = {
     "120000": FileKind.LINK,
     "160000": FileKind.SUBMODULE,
 }
+_MAX_RECENT_BYTES: Final = 32 * 2**20
+_recent_blobs: dict[str, bytes] = {}
 
 
 class GitTree:
@@ -63,7 +65,7 @@ class GitTree:
         if self._blobs is None:
             wanted = {e.oid for e in self._entries.values() if e.kind is not FileKind.SUBMODULE}
             wanted -= self._new_blobs.keys()
-            self._blobs = self._git.read_blobs(sorted(wanted))
+            self._blobs = _read_blobs(self._git, wanted)
         return self._blobs[self._entries[path].oid]
 
     def only(self, paths: Iterable[str]) -> GitTree:
@@ -116,6 +118,17 @@ class GitTree:
             },
             self._new_blobs,
         )
+
+
+def _read_blobs(git: Git, oids: Set[str]) -> dict[str, bytes]:
+    """The checks of a merge look at the same files through many trees, so start Git only once."""
+    blobs = {oid: _recent_blobs[oid] for oid in oids if oid in _recent_blobs}
+    if missing := sorted(oids - blobs.keys()):
+        blobs |= git.read_blobs(missing)
+        if sum(map(len, (*_recent_blobs.values(), *blobs.values()))) > _MAX_RECENT_BYTES:
+            _recent_blobs.clear()
+        _recent_blobs.update(blobs)
+    return blobs
 
 
 def index_tree(git: Git) -> GitTree:

@@ -9,6 +9,7 @@ so the field merge leaves it alone.
     updated to 1.2.0 and to 1.10.0                        1.10.0, whatever upstream's history is
     updated to two commits of `main`                      the one that descends from the other
     updated to diverged commits that are not versions     none, so it is a conflict
+    one rolled a chart back, the other changed values     the rollback
     one updated, and the other only edited its ref        none
     both updated, one of them from another repository     none
 """
@@ -68,9 +69,12 @@ def side_with_newer_lock(sides: Sides[Document], is_ancestor: IsAncestor) -> Win
         return None
     if original in (upstream, local):  # that side edited the ref, and has not updated yet
         return None
+    if Kptfile(sides.local, sides.local.name).stores_base:
+        return side_with_new_version(
+            Sides(original.ref if original else "", upstream.ref, local.ref)
+        )
     # Versions come first: releases on different branches do not descend from each other.
-    higher = side_with_higher_version(upstream.ref, local.ref)
-    if higher or Kptfile(sides.local, sides.local.name).stores_base:
+    if higher := side_with_higher_version(upstream.ref, local.ref):
         return higher
     if is_ancestor(local.repo, local.commit, upstream.commit):
         return "upstream"
@@ -79,8 +83,16 @@ def side_with_newer_lock(sides: Sides[Document], is_ancestor: IsAncestor) -> Win
     return None
 
 
+def side_with_new_version(versions: Sides[str]) -> Winner | None:
+    """Return the side whose stored base wins. One may have only new values, at the old version."""
+    original, upstream, local = versions
+    if upstream != local and original in (upstream, local):
+        return "upstream" if original == local else "local"
+    return side_with_higher_version(upstream, local)
+
+
 def side_with_higher_version(upstream: str, local: str) -> Winner | None:
-    """Return the side with the higher version. A stored base and its lock both follow this."""
+    """Return the side with the higher version."""
     from pkgupdate.upstream.versions import higher_version
 
     higher = higher_version(upstream, local)

@@ -5,7 +5,7 @@
     is new, and a chart or generator wrote secrets to it    no, and the update needs a review
     existed before                                          no: you keep it out of Git
 
-A file that receives a resource from the last kind is not staged either.
+A file that receives the content of the last kind is not staged either.
 """
 
 from __future__ import annotations
@@ -16,6 +16,7 @@ from pathlib import Path
 from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.kptfile import BASE_FILE, KPTFILE
 from pkgupdate.kptfile.kptfile import read_kptfile
+from pkgupdate.merge.decisions import Decision, Kind
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.tree import FileState
 from pkgupdate.planning.checkout import Checkout
@@ -26,7 +27,7 @@ from pkgupdate.verdict.notes import NamedNote, Note
 _GENERATING_SOURCES = ("helm", "generator")
 _TEXTS = {
     Note.IGNORED_FILE_UPDATED: "updated, but left out of Git, which ignores them: {}",
-    Note.IGNORED_SECRETS: "these files have generated secrets or resources of an ignored file, "
+    Note.IGNORED_SECRETS: "these files have generated secrets or content of an ignored file, "
     "and are left out of Git: {}. Store them elsewhere, or other clones will lack them",
 }
 
@@ -37,9 +38,16 @@ def files_kept_out_of_git(checkout: Checkout, changes: Sequence[FileChange]) -> 
     existing = [change for change in changes if change.path in ignored and change.before]
     new = [change for change in changes if change.path in ignored and not change.before]
     with_secrets = _with_secrets(new) if new and _generates_secrets(changes) else ()
-    receivers = _receivers_of_resources(existing, changes) if existing else ()
+    receivers = _receivers(existing, changes)
     kept_out = dict.fromkeys((*with_secrets, *receivers), Note.IGNORED_SECRETS)
     return kept_out | {change.path: Note.IGNORED_FILE_UPDATED for change in existing}
+
+
+def with_hidden_values(decision: Decision) -> Decision:
+    """Hide the local values in such a file, since a report may become a commit message."""
+    if decision.kind is Kind.APPLIED and not decision.parts:
+        return decision
+    return decision._replace(is_secret=True, parts=tuple(map(with_hidden_values, decision.parts)))
 
 
 def stageable_changes(root: Path, changes: Sequence[FileChange]) -> list[FileChange]:
@@ -69,18 +77,24 @@ def _with_secrets(changes: Iterable[FileChange]) -> list[str]:
     return [path for path in files.keys() - {BASE_FILE, KPTFILE} if masked[path] != files[path]]
 
 
-def _receivers_of_resources(
-    sources: Sequence[FileChange], changes: Sequence[FileChange]
-) -> list[str]:
-    """Upstream may move a Secret, and your password with it, to a file that Git does not ignore."""
-    moved = {i for c in sources for i in _resources(c.path, c.before) - _resources(c.path, c.after)}
-    if not moved:
-        return []
-    return [
-        c.path
-        for c in changes
-        if moved & _resources(c.path, c.after) - _resources(c.path, c.before)
-    ]
+def _receivers(sources: Sequence[FileChange], changes: Sequence[FileChange]) -> Iterator[str]:
+    """Upstream may move or rename a Secret, and your password follows it to a different file."""
+    for source in sources:
+        lost_resources = _resources(source.path, source.before) - _resources(
+            source.path, source.after
+        )
+        lost_lines = _lines(source.before) - _lines(source.after)
+        if source.after and not lost_resources:
+            continue
+        for path, before, after in changes:
+            has_resource = lost_resources & _resources(path, after) - _resources(path, before)
+            has_most_lines = 2 * len(lost_lines & _lines(after) - _lines(before)) > len(lost_lines)
+            if has_resource or has_most_lines:
+                yield path
+
+
+def _lines(state: FileState | None) -> set[bytes]:
+    return set(state.content.splitlines()) if state else set()
 
 
 def _resources(path: str, state: FileState | None) -> set[str]:

@@ -159,6 +159,43 @@ def test_generated_branches(chart, fork, user, seed, monkeypatch):
     assert not git(fork.local, "status", "-s")
 
 
+def start_at(chart, fork, version, **values):
+    chart.branch("start", version, **values)
+    git(fork.local, "branch", "-f", "main", "start")
+
+
+def test_rollback_beside_new_values_is_kept(chart, fork, user):
+    start_at(chart, fork, 2)
+    chart.branch("other", 1)
+    chart.branch("own", 2, size="large")
+    user.git("merge", "other")
+    chart.assert_is_rendered(1, {})
+    assert not user.questions
+
+
+def test_rotated_password_beside_new_values_is_kept(chart, fork, user):
+    start_at(chart, fork, 1, db=True)
+    passwords = chart.branch("other", options=["--rotate"])
+    chart.branch("own", size="large")
+    user.git("merge", "other")
+    chart.assert_is_rendered(1, passwords)
+    assert not user.questions
+
+
+def test_new_address_beside_new_values_is_rendered(chart, fork, user):
+    passwords = chart.branch("other", db=True)
+    git(fork.local, "switch", "-q", "main")
+    write_files(
+        chart.web.folder / "mirror", {f.name: f.read_bytes() for f in chart.web.folder.glob("*.*")}
+    )
+    git(fork.local, "switch", "-qc", "own")
+    fork.edit({"Kptfile": fork.read("Kptfile").replace("/app", "/mirror/app")})
+    fork.ok("update", "p", "--commit")
+    user.git("merge", "other")
+    chart.assert_is_rendered(1, passwords)
+    assert not user.questions and "/mirror/" in fork.read("Kptfile")
+
+
 def test_colliding_values_are_the_only_question(chart, user):
     chart.branch("other", size="medium")
     chart.branch("own", 2, size="large")

@@ -11,7 +11,8 @@ from tests.support.forks import config_map
 
 def secret(label, password="change-me"):
     head = f"apiVersion: v1\nkind: Secret\nmetadata:\n  name: db\n  labels:\n    v: {label}\n"
-    return f"{head}stringData:\n  password: {password}\n"
+    fixed = "".join(f"  key{number}: value{number}\n" for number in range(8))
+    return f"{head}stringData:\n{fixed}  password: {password}\n"
 
 
 @pytest.fixture
@@ -47,10 +48,21 @@ def test_undo_does_not_stage_it_after_upstream_deleted_it(team):
     assert team.read("secret.yaml") and not git(team.local, "ls-files", "p/secret.yaml")
 
 
-def test_password_does_not_follow_a_move_into_git(team):
-    team.release({"secret.yaml": None, "db.yaml": secret("one")}, "v1.0.1")
+def test_its_local_values_are_not_in_the_commit_message(fork):
+    fork.release({"own.yaml": config_map(dsn="one")}, "v1.0.0")
+    fork.release({"own.yaml": config_map(dsn="two")}, "v1.0.1")
+    Path(".gitignore").write_text("own.yaml\n")
+    fork.get("v1.0.0", {"own.yaml": config_map(dsn="hunter2")})
+    fork.ok("update", "p@v1.0.1", "--commit", "--on-conflict=local")
+    assert "hunter2" in fork.read("own.yaml") and "hunter2" not in git(fork.local, "log")
+
+
+@pytest.mark.parametrize("name", ["db", "database"])
+def test_password_does_not_follow_a_move_into_git(team, name):
+    moved = secret("one").replace("name: db", f"name: {name}")
+    team.release({"secret.yaml": None, "db.yaml": moved}, "v1.0.1")
     assert "not-applied" in team.ok("update", "p@v1.0.1", "--commit")
-    assert "hunter2" in team.read("db.yaml")
+    assert any("hunter2" in file.read_text() for file in Path("p").iterdir())
     assert "hunter2" not in git(team.local, "log", "--patch")
 
 

@@ -181,3 +181,11 @@ def test_draft_is_stashed_as_advised_and_stays_out_of_the_repair(fork, user):
     git(fork.local, "stash", "pop")
     assert git(fork.local, "show", "HEAD:p/a.yaml") == config_map(a=1, b=1)
     assert fork.read("a.yaml") == draft + config_map(a=1, b=1)
+
+
+def test_staged_work_is_not_taken_for_a_repair(fork, user):
+    diverge(fork, {}, {"a.yaml": WEB}, {"b.yaml": DB})
+    git(fork.local, "rebase", "other")
+    Path("draft.txt").touch()
+    git(fork.local, "add", "draft.txt")
+    assert user.resolve() == []

@@ -210,7 +210,8 @@ def test_result_and_uncommitted_work(fork, seed, tmp_path, monkeypatch):
         if is_refused or (interruption == "abort" and is_merging):
             git(fork.local, "reset", "--merge")
             return None
-        return user.resolve()
+        is_done = done.err.endswith("next: git commit\n")
+        return ["commit"] if is_done else user.resolve()
 
     is_finished = combine(history, follow_advice)
 

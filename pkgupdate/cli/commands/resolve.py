@@ -137,6 +137,8 @@ def _print_next_step(root: Path, commits: MergeCommits | None, *, has_worked: bo
         raise typer.Exit(1)
     if not has_worked:
         console.print_note("nothing to resolve")
+        if commits and commits.is_committed:  # whatever is staged is the user's own work
+            return
     if commits and (line := continue_command(git, commits)):
         console.print_note(f"next: {line}")
 
