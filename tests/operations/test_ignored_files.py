@@ -11,8 +11,7 @@ from tests.support.forks import config_map
 
 def secret(label, password="change-me"):
     head = f"apiVersion: v1\nkind: Secret\nmetadata:\n  name: db\n  labels:\n    v: {label}\n"
-    fixed = "".join(f"  key{number}: value{number}\n" for number in range(8))
-    return f"{head}stringData:\n{fixed}  password: {password}\n"
+    return f"{head}stringData:\n  password: {password}\n"
 
 
 @pytest.fixture
@@ -57,13 +56,22 @@ def test_its_local_values_are_not_in_the_commit_message(fork):
     assert "hunter2" in fork.read("own.yaml") and "hunter2" not in git(fork.local, "log")
 
 
-@pytest.mark.parametrize("name", ["db", "database"])
-def test_password_does_not_follow_a_move_into_git(team, name):
-    moved = secret("one").replace("name: db", f"name: {name}")
-    team.release({"secret.yaml": None, "db.yaml": moved}, "v1.0.1")
+def test_password_does_not_follow_a_resource_into_git(team):
+    others = "".join(f"---\n{config_map(name, k=1)}" for name in "xyz")
+    team.release({"secret.yaml": None, "db.yaml": secret("one") + others}, "v1.0.1")
     assert "not-applied" in team.ok("update", "p@v1.0.1", "--commit")
-    assert any("hunter2" in file.read_text() for file in Path("p").iterdir())
-    assert "hunter2" not in git(team.local, "log", "--patch")
+    assert "hunter2" in team.read("db.yaml") and "hunter2" not in git(team.local, "log", "--patch")
+
+
+def test_password_does_not_follow_a_renamed_file_into_git(fork):
+    text = "A=1\nB=2\nC=3\nD=4\nDSN={}\n"
+    fork.release({"db.env": text.format("change-me")}, "v1.0.0")
+    fork.release({"db.env": None, "database.env": text.format("change-me")}, "v1.0.1")
+    Path(".gitignore").write_text("*.env\n")
+    fork.get("v1.0.0", {"db.env": text.format("hunter2")})
+    fork.ok("update", "p@v1.0.1", "--commit")
+    assert "hunter2" in fork.read("database.env")
+    assert "hunter2" not in git(fork.local, "log", "--patch")
 
 
 def test_advised_add_takes_nothing_else_along(team):
