@@ -25,7 +25,7 @@ from pkgupdate.package.upstream_paths import path_problem, shorten_path
 if TYPE_CHECKING:
     from pkgupdate.package.changes import FileChange
     from pkgupdate.package.tree import FileState
-    from pkgupdate.settings.merge_options import MergeOptions
+    from pkgupdate.settings.config import MergeOptions
 
 _FORMAT = 2
 

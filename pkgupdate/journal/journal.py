@@ -57,7 +57,7 @@ from pkgupdate.util.locks import open_file
 if TYPE_CHECKING:
     from pkgupdate.merge.policy import Target
     from pkgupdate.package.changes import FileChange
-    from pkgupdate.settings.merge_options import MergeOptions
+    from pkgupdate.settings.config import MergeOptions
 
 _NEW, _UNDO, _WALK = "pending.new", "undo", "walk"
 _MAX_NAMES = 10

@@ -46,7 +46,7 @@ from pkgupdate.planning.update_options import PackageSettings, RunOptions, Updat
 from pkgupdate.planning.versions.next_version import followed_renames
 from pkgupdate.provenance.lookup import trace_package
 from pkgupdate.provenance.marks import origins_at_path
-from pkgupdate.settings.merge_options import ACCEPT_UPSTREAM, ORIGINAL, MergeOptions
+from pkgupdate.settings.config import ACCEPT_UPSTREAM, ORIGINAL, MergeOptions
 from pkgupdate.util.lines import lines_of
 
 if TYPE_CHECKING:
@@ -66,6 +66,7 @@ class LastUpdate:
 
     settings: those that it was made with; the policy's choices are ignored.
     record: the result of `find_last_update`, if the caller has it. before: the pre-update files.
+    files: stand in for those on disk, to revisit an earlier update.
     commit: the commit that the update was rebuilt from; empty if the journal has it.
     Raises ApplyError `nothing-to-choose` if no update is on record, PackageError `kptfile-broken`.
     """
@@ -77,8 +78,9 @@ class LastUpdate:
         run: RunOptions,
         *,
         record: UpdateRecord | None = None,
+        files: Tree | None = None,
     ) -> None:
-        self._root, self._now = root, DiskTree(root)
+        self._root, self._now = root, files or DiskTree(root)
         self._record = record or find_last_update(root, self._now)
         self._as_made = self
         self._plans: deque[tuple[Policy, Plan]] = deque(maxlen=_KEPT_PLANS)
@@ -100,7 +102,7 @@ class LastUpdate:
 
     def with_settings(self, settings: PackageSettings) -> LastUpdate:
         """Return the update as other settings make it. Its changes include that difference."""
-        other = LastUpdate(self._root, settings, self._run, record=self._record)
+        other = LastUpdate(self._root, settings, self._run, record=self._record, files=self._now)
         other._as_made = self
         return other
 

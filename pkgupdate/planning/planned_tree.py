@@ -13,7 +13,7 @@ from pkgupdate.planning.policy.policies import add_subpackage_protections
 from pkgupdate.planning.policy.policy_changes import settle_policy_files
 from pkgupdate.planning.trees import Workspace
 from pkgupdate.planning.update_options import PackageSettings, UpdateRequest
-from pkgupdate.settings.merge_options import ACCEPT_UPSTREAM, ORIGINAL, MergeOptions
+from pkgupdate.settings.config import ACCEPT_UPSTREAM, ORIGINAL, MergeOptions
 from pkgupdate.upstream.remote import is_non_git_source
 from pkgupdate.util.garbage import collect_after
 

@@ -15,7 +15,7 @@ from pkgupdate.kptfile.kptfile import LockSection, read_kptfile
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.tree import Tree
 from pkgupdate.planning.checkout import Checkout
-from pkgupdate.settings.merge_options import ORIGINAL, MergeOptions
+from pkgupdate.settings.config import ORIGINAL, MergeOptions
 
 _Locks: TypeAlias = Mapping[str, LockSection | None]
 

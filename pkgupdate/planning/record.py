@@ -34,7 +34,7 @@ from pkgupdate.releases.project import (
     ReleaseNote,
     UnreadNotes,
 )
-from pkgupdate.settings.merge_options import MergeOptions
+from pkgupdate.settings.config import MergeOptions
 from pkgupdate.settings.policy_file import POLICY_FILE
 from pkgupdate.upstream.web_pages import comparison_url
 from pkgupdate.util.package_site import PackageSite

@@ -8,8 +8,7 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 
 from pkgupdate.errors import UsageError
 from pkgupdate.merge.policy import Policy
-from pkgupdate.settings.config import Config, VersionSettings, load_config
-from pkgupdate.settings.merge_options import MergeOptions, options_of
+from pkgupdate.settings.config import Config, MergeOptions, VersionSettings, load_config
 from pkgupdate.verdict.rules import VerdictRules
 
 if TYPE_CHECKING:
@@ -159,7 +158,7 @@ class PackageSettings(NamedTuple):
             build=config["build"],
             build_all=config["build_all"],
             subject_prefix=config["subject_prefix"] or "",
-            options=options_of(config),
+            options=config.merge_options,
         )
 
 

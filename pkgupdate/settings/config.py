@@ -11,7 +11,7 @@ import os
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, fields
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, Final, NamedTuple
+from typing import TYPE_CHECKING, Any, Final, NamedTuple, TypeAlias
 
 from pkgupdate.errors import Location
 from pkgupdate.merge.policy import Policy, Target, WarningRule
@@ -37,6 +37,29 @@ if TYPE_CHECKING:
 
 USER_FILE_VARIABLE: Final = "PKGUPDATE_CONFIG"
 _KPT_CACHE: Final = "KPT_CACHE_DIR"
+
+MergeOptions: TypeAlias = tuple[tuple[str, str], ...]
+"""Pairs of a name and a value. A repeatable option has one pair for each value."""
+
+ORIGINAL: Final = "original"
+ACCEPT_UPSTREAM: Final = "accept_upstream"
+RESTRUCTURING: Final = ("render", "matching", "pipeline_fallback", "kpt_compat")
+"""The settings that change what collides, so that no answer to a collision has their effect."""
+RECORDED_SETTINGS: Final = (
+    *RESTRUCTURING,
+    "keep_secrets",
+    "prefer_newer",
+    "conflict_markers",
+    "merge_comments",
+    "recurse",
+    "strategy",
+    "save_strategy",
+)
+"""Those that shape the files of an update.
+
+`onConflict` is none of them, because the files show who won. Nor is a permission such as
+`allowExec`, which must be given to each command.
+"""
 
 
 class Sourced(NamedTuple):
@@ -71,6 +94,12 @@ class Config:
         """The protections that come from no policy file."""
         stored = [target for policy in self.policies for target in policy.protected]
         return tuple(target for target in self.protected if target not in stored)
+
+    @property
+    def merge_options(self) -> MergeOptions:
+        """What a journal records of a run, whether a flag, a variable or a file gave it."""
+        names = (name for name in RECORDED_SETTINGS if self[name] is not None)
+        return (*((name, str(self[name]).lower()) for name in names), *self.filters)
 
     def overridden_value(self, name: str) -> Any:
         """Return the value that the nearest policy file overrides; None if it overrides none."""

@@ -43,7 +43,8 @@ from pkgupdate.planning.update_options import PackageSettings
 from pkgupdate.report.report import make_report
 from pkgupdate.review.answers import edit_value_from_result
 from pkgupdate.settings.collision_handling import collision_handling
-from pkgupdate.settings.merge_options import RESTRUCTURING, with_flags
+from pkgupdate.settings.config import RESTRUCTURING
+from pkgupdate.settings.merge_options import with_flags
 from pkgupdate.verdict.notes import Note
 
 _RENDER_FLAGS: Final = frozenset({"render", "allow_exec"})
