@@ -86,7 +86,7 @@ class Trial:
         """
         try:
             old_steps, steps = steps_in_order(self._before), steps_in_order(self._after)
-            outdated = _outdated_steps(old_steps, steps, self._changed_data)
+            outdated = outdated_steps(old_steps, steps, self._changed_data)
             if not outdated:
                 return []
             untried = self._run_before.skipped
@@ -275,7 +275,7 @@ def try_steps(
     return render(tree, best_effort=True, steps=steps, mirrors=mirrors) if steps else Rendering()
 
 
-def _outdated_steps(
+def outdated_steps(
     old_steps: Sequence[PipelineStep], steps: Sequence[PipelineStep], changed_configs: Set[str]
 ) -> list[PipelineStep]:
     """Return the old steps that are gone, changed, or in another order."""

@@ -107,7 +107,7 @@ class Note(Enum):
     LATEST_FUNCTION_SUBSTITUTED = "latest-function-substituted", _INFORMATION
     FUNCTION_SKIPPED = "function-skipped", ReasonName.NOT_CHECKED
     VALIDATOR_SKIPPED = "validator-skipped", ReasonName.NOT_CHECKED
-    OLD_OUTPUT_UNKNOWN = "old-output-unknown", _INFORMATION  # the same in every shallow clone
+    OLD_OUTPUT_UNKNOWN = "old-output-unknown", ReasonName.NOT_CHECKED
     NOTHING_BUILT = "nothing-built", ReasonName.NOT_CHECKED
     BUILDS_SKIPPED = "builds-skipped", _INFORMATION  # each of those builds gives its own reason
     CRD_USERS = "crd-users", _INFORMATION  # a removal is judged whether or not a file uses it

@@ -15,6 +15,7 @@ The usual render of an up-to-date package follows, with today's settings.
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Set
+from contextlib import suppress
 from dataclasses import replace
 from itertools import chain, takewhile
 from typing import Final
@@ -22,13 +23,13 @@ from typing import Final
 from pkgupdate.errors import ApplyError, PackageError, UpstreamError
 from pkgupdate.functions.resources import Resources
 from pkgupdate.functions.steps import steps_in_order
-from pkgupdate.kptfile import KPTFILE, is_kptfile
-from pkgupdate.kptfile.kptfile import LockSection
+from pkgupdate.kptfile import KPTFILE, PACKAGE_CONTEXT, is_kptfile
+from pkgupdate.kptfile.kptfile import LockSection, read_kptfile
 from pkgupdate.merge.decisions import Choice, Choices, DecisionKey
 from pkgupdate.merge.policy import OnConflict, Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.warnings import MergeWarning, apply_warning_rules, rules_enabling_only
-from pkgupdate.package.comparison import diff_changes
+from pkgupdate.package.comparison import Difference, diff_changes, diff_trees
 from pkgupdate.package.package_merge import merge_trees
 from pkgupdate.package.tree import Tree
 from pkgupdate.patch.kubernetes_data import is_local_config
@@ -37,11 +38,13 @@ from pkgupdate.planning.last_update import LastUpdate
 from pkgupdate.planning.package_plan import Plan
 from pkgupdate.planning.previous_files import UpdateRecord, find_last_update, parse_lock
 from pkgupdate.planning.rendering.rendered_merge import CHECK
+from pkgupdate.planning.rendering.rendered_version import RenderedVersion
 from pkgupdate.planning.repositories import Repositories
-from pkgupdate.planning.trees import changed_tree, changes_between, may_have_mutators
+from pkgupdate.planning.trees import CommitTree, changed_tree, changes_between, may_have_mutators
 from pkgupdate.planning.update_options import DeferredRender, PackageSettings, UpdateRequest
 from pkgupdate.secrets.printable import printable
 from pkgupdate.settings.merge_options import is_rendered, load_with_options
+from pkgupdate.upstream.address import normalize_directory
 from pkgupdate.verdict.notes import NamedNote, Note
 
 _LATER_EDITS_STAY: Final = Policy(OnConflict.LOCAL, warning_rules=rules_enabling_only())
@@ -59,11 +62,20 @@ def with_deferred_render(
     """Return a new plan if the last update left something to render, and otherwise this one."""
     assert request.root
     root, now = request.root, checkout.files
+
+    def note_unknown_output(cause: str) -> None:
+        with suppress(PackageError, UpstreamError):
+            if not apparent_edits(changed_tree(now, plan.changes), settings, repositories):
+                return
+        plan.notes.append(NamedNote(Note.OLD_OUTPUT_UNKNOWN, printable(_MAY_REMAIN + cause)))
+
     try:
         record = find_last_update(root, now)
     except ApplyError:
         if may_have_mutators(now.entries, now.read) and checkout.is_shallow():
-            _note_unknown_output(plan, "this clone is shallow; run `git fetch --unshallow`")
+            note_unknown_output(
+                "this clone is shallow; run `git fetch --unshallow`, and this again"
+            )
         return plan
     if not _may_have_left_output(record, now):
         return plan
@@ -78,13 +90,32 @@ def with_deferred_render(
     try:
         deferred = _deferred_render(plain, rendering, checkout, settings.policy)
     except (PackageError, UpstreamError) as error:
-        _note_unknown_output(plan, f"it cannot be repeated ({error.what})")
+        note_unknown_output(f"it cannot be repeated ({error.what})")
         return plan
     if deferred.changes:
         return plan_for(request._replace(deferred=deferred))
-    for warning in deferred.warnings:  # as warnings, they would last until the next version
-        _note_unknown_output(plan, warning.message)
+    for warning in deferred.warnings:
+        note_unknown_output(warning.message)
     return plan
+
+
+def apparent_edits(
+    files: Tree, settings: PackageSettings, repositories: Repositories
+) -> list[Difference]:
+    """Compare files with a fresh render of their version. Old output can only be where they differ.
+
+    Raises UpstreamError if that version is not available, and PackageError if it does not render.
+    """
+    assert settings.render
+    lock = read_kptfile(files.read(KPTFILE)).require_lock()
+    upstream, directory = repositories.open(lock.repo), normalize_directory(lock.directory)
+    upstream.cache_commits([lock.commit], directory)
+    fetched = CommitTree(upstream, lock.commit, directory)
+    fresh = RenderedVersion.render(fetched, settings.render._replace(best_effort=True), files)
+    differences = diff_trees(files, fresh.named_tree)
+    setting_files = {PACKAGE_CONTEXT, *(step.config_file for step in steps_in_order(files))}
+    in_resources = (d for d in differences if not is_kptfile(d.place.file))
+    return [d for d in in_resources if d.changes_data and d.place.file not in setting_files]
 
 
 def _may_have_left_output(record: UpdateRecord, now: Tree) -> bool:
@@ -107,8 +138,7 @@ def _deferred_render(
     merged = changed_tree(plain.before, plain_plan.changes)
     rendered = changed_tree(plain.before, rendered_plan.changes)
     now = checkout.files
-    limited = replace(_LATER_EDITS_STAY, protected=policy.protected, scope=policy.scope)
-    result = _rebase(merged, rendered, _later_versions(checkout), now, limited)
+    result = rebase_render(merged, rendered, _later_versions(checkout), now, policy)
     changes = changes_between(now, result)
     if not any(difference.changes_data for difference in diff_changes(changes)):
         changes = []
@@ -138,10 +168,13 @@ def _is_about_unrecognized_output(warning: MergeWarning) -> bool:
     return (warning.check, warning.file, warning.resource) == (CHECK, KPTFILE, "")
 
 
-def _rebase(base: Tree, changed: Tree, commits: Iterable[Tree], now: Tree, policy: Policy) -> Tree:
+def rebase_render(
+    base: Tree, changed: Tree, commits: Iterable[Tree], now: Tree, policy: Policy
+) -> Tree:
     """Carry the change from `base` to `changed` through the commits, and return `now` with it."""
+    limited = replace(_LATER_EDITS_STAY, protected=policy.protected, scope=policy.scope)
     for version in chain(commits, [now]):
-        merge = merge_trees(Sides(base, changed, version), policy=policy)
+        merge = merge_trees(Sides(base, changed, version), policy=limited)
         if not merge.changes:  # it was rendered here, so whatever follows is an edit
             return now
         base, changed = version, changed_tree(version, merge.changes)
@@ -170,7 +203,3 @@ def _settings(files: Tree) -> list[object]:
 
 def _lock(files: Tree) -> LockSection | None:
     return parse_lock(files.read(KPTFILE))
-
-
-def _note_unknown_output(plan: Plan, cause: str) -> None:
-    plan.notes.append(NamedNote(Note.OLD_OUTPUT_UNKNOWN, printable(_MAY_REMAIN + cause)))

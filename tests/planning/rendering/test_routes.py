@@ -212,6 +212,59 @@ def test_a_shallow_clone_says_that_it_cannot_find_old_output(tmp_path, run, repo
     git(tmp_path, "clone", "-q", "--depth=1", f"file://{folder.parent}", "shallow")
     report = report_of("update", tmp_path / "shallow" / folder.name, "--render")
     assert "git fetch --unshallow" in str(report["notes"])
+    assert report["verdict"]["status"] == "review"
+    git(tmp_path / "shallow", "fetch", "-q", "--unshallow")
+    report = report_of("update", tmp_path / "shallow" / folder.name, "--render")
+    assert report["verdict"]["status"] == "clean"
+    assert "desk" not in (tmp_path / "shallow" / folder.name / "web.yaml").read_text()
+
+
+def test_a_shallow_clone_that_equals_a_fresh_render_is_quiet(colliding_namespace, report_of):
+    folder, work = colliding_namespace.deployed, colliding_namespace.work
+    commit(folder.parent)
+    git(work, "clone", "-q", "--depth=1", f"file://{folder.parent}", "shallow")
+    report = report_of("update", work / "shallow" / folder.name, "--render")
+    assert (report["notes"], report["warnings"]) == ([], [])
+
+
+@pytest.fixture
+def two_releases(tmp_path, run):
+    """v1.0.1 removes the step that annotates, and v1.0.2 only adds a file."""
+    release = Release(tmp_path, run, package(NOTES), package(web="size: large"))
+    release.publish(release.new | config_map("menu", "soup: leek"), "v1.0.2")
+    return release
+
+
+@pytest.mark.parametrize("plain_tags", [["v1.0.1"], ["v1.0.1", "v1.0.2"]], ids=["one", "two"])
+def test_old_output_warns_if_its_render_was_skipped(two_releases, plain_tags):
+    folder = two_releases.deployed
+    for tag in plain_tags:
+        folder = two_releases.update(folder, tag=tag).folder
+    later = two_releases.update(folder, "--render", tag="v1.0.2")
+    (loss,) = [loss for loss in later.losses if loss["file"] == "web.yaml"]
+    assert "would have deleted this field" in loss["message"]
+    assert loss["path"] == "metadata.annotations"
+    assert not later.is_clean
+    protected = two_releases.update(folder, "--render", "--protect", "web.yaml", tag="v1.0.2")
+    assert "web.yaml" not in str(protected.losses)
+
+
+def test_old_output_that_was_added_again_after_a_render_does_not_warn(two_releases):
+    plain = two_releases.update(two_releases.deployed)
+    rendered = two_releases.update(plain.folder, "--render")
+    commit(rendered.folder.parent)
+    edits = {"web.yaml": plain.after["web.yaml"]}
+    assert two_releases.update(rendered.folder, "--render", tag="v1.0.2", edits=edits).losses == []
+
+
+@needs_starlark
+def test_a_value_to_which_the_pipeline_returned_is_no_old_output(tmp_path, run):
+    old = package(SCRIPT, web="host: web\n  size: small") | suffix_script(".old")
+    release = Release(tmp_path, run, old, old | suffix_script(".new"))
+    release.publish(old, "v1.0.2")
+    edit(release.deployed / "web.yaml", "small", "mine")
+    folder = release.update(release.update(release.deployed).folder, tag="v1.0.2").folder
+    assert "without `--render`" not in str(release.update(folder, "--render", tag="v1.0.2").losses)
 
 
 @needs_starlark
@@ -236,7 +289,7 @@ def test_a_file_from_a_plain_update_does_not_make_a_later_render_repeat_a_step(t
     release.publish(new | config_map("menu", "soup: leek"), "v1.0.2")
     later = release.update(release.update(release.deployed).folder, "--render", tag="v1.0.2")
     assert resource(later.folder)["data"]["host"] == "web.old"
-    (loss,) = later.losses
+    loss, _ = sorted(later.losses, key=lambda loss: "--render" in loss["message"])
     assert (loss["path"], "starlark (script.yaml)" in loss["message"]) == ("data.host", True)
 
 
