@@ -54,17 +54,20 @@ from pkgupdate.verdict.notes import Note
 ReadValues = Callable[[str], bytes]
 """Reads a values file by the name that the Kptfile records. Raises PackageError `unreadable`."""
 _HELM_VERSION = "helmVersion"
+_LISTS = ("valuesFiles", "apiVersions")
 
 
 class RenderedChart(NamedTuple):
     """The readings of a package after a render.
 
     disputed: the files in which the user has to choose a secret first. No others changed then.
+    outdated: the chart's files that the render changed, whether the readings have them or not.
     """
 
     readings: Sequence[Tree]
     disputed: Set[str] = frozenset()
     warnings: Sequence[str] = ()
+    outdated: Sequence[str] = ()
 
 
 class _Branch(NamedTuple):
@@ -102,6 +105,8 @@ def find_chart_merge(
     possible = [m for m in merges.values() if locked_commit(m.winner.kptfile) in locks]
     if len(possible) < len(merges):
         return next(iter(possible), None)
+    if possible[0].has_colliding_options:
+        return None
     charts = branches.map(lambda branch: f"{branch.base.source}@{branch.base.version}")
     if charts.upstream != charts.local:
         is_comparable = theirs.base.source == ours.base.source
@@ -167,10 +172,13 @@ class ChartMerge:
             for mixture in mixtures:
                 reading = update.apply(reading, mixture, snapshot, keeps=declined)
             results.append(_with_files(reading, with_lock_of(reading, lock)))
-        warnings = [*self._option_warnings(), *_warnings_of(snapshot)]
+        warnings = [*_warnings_of(snapshot)]
+        if "valuesFiles" in self._options_changed_by_both:
+            warnings.append("both branches changed the list of values files; check its order")
         if declined & present:
             warnings.append("it has generated secrets of both branches; check that they match")
-        return RenderedChart(results, warnings=warnings)
+        outdated = changed_paths(MemoryTree(snapshot.old.files), MemoryTree(snapshot.new.files))
+        return RenderedChart(results, warnings=warnings, outdated=outdated)
 
     @cached_property
     def _mixtures(self) -> list[Files]:
@@ -190,7 +198,11 @@ class ChartMerge:
         kptfile = self.winner.kptfile
         recorded = parse_options(kptfile.tracking.get("helm", ""))
         helm_version = {key: recorded[key] for key in recorded.keys() & {_HELM_VERSION}}
-        helm = json.dumps(helm_version | self._merged_options, sort_keys=True)
+        options = _options(read_kptfile(readings[0].read(KPTFILE)))
+        is_edited = options != _options(kptfile)
+        helm = json.dumps(
+            helm_version | (options if is_edited else self._merged_options), sort_keys=True
+        )
         request = UpdateRequest(root=self.root, source=SourceInput(self.read_values))
         settings = PackageSettings.from_config(load_config(self.root))
         with Repositories(RunOptions.load()) as repositories:
@@ -213,18 +225,49 @@ class ChartMerge:
     @cached_property
     def _merged_options(self) -> dict[str, Any]:
         """The render options, with the changes of both branches."""
-        base, loser, winner = (_options(branch.kptfile) for branch in self.branches)
-        sources = {
-            key: loser if winner.get(key) == base.get(key) else winner for key in winner | loser
-        }
-        return {key: source[key] for key, source in sources.items() if key in source}
+        base, loser, winner = options = self._branch_options
+        merged = {}
+        for key in winner | loser:
+            versions = Sides(*(side.get(key) for side in options))
+            value = versions.upstream if winner.get(key) == base.get(key) else versions.local
+            if key in _LISTS:
+                value = _merged_list(versions.map(lambda items: items or []))
+            if value or key in winner.keys() & loser.keys():
+                merged[key] = value
+        return merged
 
-    def _option_warnings(self) -> Iterator[str]:
-        base, merged = _options(self.base.kptfile), self._merged_options
-        for key, value in _options(self.loser.kptfile).items():
-            if value not in (base.get(key), merged.get(key)):
-                kept, lost = json.dumps(merged.get(key)), json.dumps(value)
-                yield f"both branches changed the chart's option {key}: it is {kept}, not {lost}"
+    @property
+    def has_colliding_options(self) -> bool:
+        """Whether both branches changed an option, such as the namespace, differently."""
+        return any(key not in _LISTS for key in self._options_changed_by_both)
+
+    @property
+    def _options_changed_by_both(self) -> list[str]:
+        base, loser, winner = self._branch_options
+        keys = base | loser | winner
+        return [k for k in keys if base.get(k) != loser.get(k) != winner.get(k) != base.get(k)]
+
+    @cached_property
+    def _branch_options(self) -> Sides[dict[str, Any]]:
+        return self.branches.map(lambda branch: _options(branch.kptfile))
+
+    def changes_to_lock(self, readings: Sequence[Tree]) -> list[dict[str, FileState | None]]:
+        """Give each reading the winner's lock. Options that Git or the user has merged stay."""
+        kptfiles = [read_kptfile(reading.read(KPTFILE)) for reading in readings]
+        options, *others = {kptfile.tracking.get("helm", "") for kptfile in kptfiles}
+        lock = self.winner.files
+        if not others:
+            tracking = self.winner.kptfile.tracking | {"helm": options}
+            lock = Overlay(lock, MemoryTree({KPTFILE: set_tracking(self.winner.kptfile, tracking)}))
+        return [with_lock_of(reading, lock) for reading in readings]
+
+
+def _merged_list(versions: Sides[list[str]]) -> list[str]:
+    base, loser, winner = versions
+    if winner == base:
+        return loser
+    kept = [item for item in winner if item in loser or item not in base]
+    return kept + [item for item in loser if item not in base and item not in winner]
 
 
 def _options(kptfile: Kptfile) -> dict[str, Any]:

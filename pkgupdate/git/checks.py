@@ -389,7 +389,8 @@ def _pending_render(obstacle: str, *, is_staged: bool) -> PackageProblem:
     needs = "needs helm, the chart's repository and the values files"
     hint = f"run `{_FIX}`, which {needs}"
     if is_staged:
-        hint = f"`{command('resolve')}` {needs}; to render later, commit with --no-verify"
+        skip = "--no-verify, or in a rebase `git -c core.hooksPath=/dev/null rebase --continue`"
+        hint = f"`{command('resolve')}` {needs}; to render later, commit with {skip}"
     return PackageProblem(Code.PENDING_RENDER, KPTFILE, 0, text, hint)
 
 

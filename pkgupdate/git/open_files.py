@@ -35,6 +35,7 @@ from pkgupdate.git.markers import (
 )
 from pkgupdate.git.merge_commits import MergeCommits, merge_to_resolve
 from pkgupdate.git.merge_state import git_side_names
+from pkgupdate.git.own_work import uncommitted_work_error
 from pkgupdate.git.process import Git, work_tree_root
 from pkgupdate.merge.decisions import (
     Choice,
@@ -220,7 +221,12 @@ class OpenFile:
         values = ids.map(short_id)
         case = Case(Place(self.path), subject=Subject.FILE, values=values)
         rule = Rule.BINARY if ids.upstream and ids.local else Rule.DELETE_EDIT
-        return _unresolved_collision(rule, case)._replace(note=_ENCRYPTED * self.is_encrypted)
+        note = _ENCRYPTED * self.is_encrypted
+        if rule is Rule.DELETE_EDIT and ids.original == (ids.upstream or ids.local) != "":
+            keeps, deletes = "ul" if ids.upstream else "lu"
+            note = f"one branch deleted it, and the other has it unchanged; {keeps} keeps it, "
+            note += f"and {deletes} deletes it"
+        return _unresolved_collision(rule, case)._replace(note=note)
 
 
 def _secret_lines(texts: Iterable[str]) -> set[str]:
@@ -321,6 +327,24 @@ def _base_text(
     return None if content is None else decode(content)
 
 
+def require_unedited(git: Git, files: Iterable[OpenFile]) -> None:
+    """Verify that no answer would overwrite an edit. Raises PackageError `uncommitted-work`.
+
+    If one side deleted a file, Git leaves it as it is, even with uncommitted edits.
+    """
+    edited = set()
+    for file in files:
+        path = Path(git.directory or "", file.path)
+        is_one_sided = not (file.blob_of("ours") and file.blob_of("theirs"))
+        if file.text is None and is_one_sided and path.is_file() and not path.is_symlink():
+            content = git.run("hash-object", "--", file.path).text
+            as_it_is = git.run("hash-object", "--no-filters", "--", file.path).text
+            if {content, as_it_is}.isdisjoint(file.stages.values()):
+                edited.add(file.path)
+    if edited:
+        raise uncommitted_work_error(git, edited)
+
+
 def resolve_files(
     files: Sequence[OpenFile], answers: Mapping[DecisionKey, Choice], directory: Path | None = None
 ) -> list[str]:
@@ -331,6 +355,7 @@ def resolve_files(
     """
     root = work_tree_root(directory)
     git = Git(root)
+    require_unedited(git, files)
     texts = {file.path: file.resolved_text(answers) for file in files if file.text is not None}
     for file in files:
         if file.text is not None:

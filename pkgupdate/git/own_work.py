@@ -26,6 +26,7 @@ _SAFE_TO_ABORT = {
     Operation.REVERT: "git revert --abort",
 }
 """Commands that keep unstaged edits. `git rebase --abort` does not."""
+_MOVE_AWAY = "save them elsewhere, and take them out of the work tree"
 
 
 def unstaged_paths(git: Git) -> set[str]:
@@ -49,15 +50,20 @@ def require_no_own_work(git: Git, commits: MergeCommits, unstaged: Set[str]) -> 
     if unstaged and not commits.is_committed:
         result = GitResult.in_progress(git)
         merged = {*result.changes, *result.conflicts}
-    if not (own := sorted(unstaged - merged)):
-        return
-    paths = [Path(os.path.relpath(Path(git.directory or "", path))) for path in own]
-    raise PackageError(
+    if own := unstaged - merged:
+        raise uncommitted_work_error(git, own, _how_to_set_aside(commits))
+
+
+def uncommitted_work_error(git: Git, files: Set[str], remedy: str = _MOVE_AWAY) -> PackageError:
+    """Name the files whose changes are in the way. remedy: how to keep them out of the merge."""
+    paths = [Path(os.path.relpath(Path(git.directory or "", path))) for path in sorted(files)]
+    names = abbreviate_names([printable(str(path)) for path in paths])
+    return PackageError(
         "uncommitted-work",
         "the merge cannot be finished without files that have your uncommitted changes",
-        why=f"Git is not merging {abbreviate_names([printable(str(path)) for path in paths])}",
-        hint=f"if the changes belong to the merge: {shell_line('git', 'add', '--', *paths)} && "
-        f"{command('resolve')}\notherwise, {_how_to_set_aside(commits)}",
+        why=f"Git is not merging your changes to {names}",
+        hint=f"if they belong to the merge: {shell_line('git', 'add', '--', *paths)} && "
+        f"{command('resolve')}\notherwise, {remedy}",
     )
 
 
@@ -66,4 +72,4 @@ def _how_to_set_aside(commits: MergeCommits) -> str:
         return f"run `git stash`, then `{command('resolve')}`; commit, and run `git stash pop`"
     if abort := _SAFE_TO_ABORT.get(commits.operation):
         return f"run `{abort}`, which keeps them; commit or stash them, and start again"
-    return "copy the files elsewhere, and `git restore` them"
+    return _MOVE_AWAY

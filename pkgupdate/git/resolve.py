@@ -49,6 +49,7 @@ def resolve_without_questions(
         for package, inner in state.touched_packages().items():
             if is_wanted(root / package):
                 resolver.resolve_package(package, inner)
+        require_no_own_work(git, commits, resolver.untracked - resolver.done.files)
         done = resolver.done
         versions = file_versions(resolver.base, resolver.readings, done.files)
         edited = unstaged_among(git, done.files - resolver.open_at_start) - corrections

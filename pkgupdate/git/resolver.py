@@ -13,8 +13,8 @@ from pkgupdate.git.chart_values import ValuesInConflict
 from pkgupdate.git.checks import apply_finding_rules
 from pkgupdate.git.driver import read_settings
 from pkgupdate.git.findings import Code, PackageProblem
+from pkgupdate.git.git_state import index_stages
 from pkgupdate.git.kept_resources import update_kept_resources
-from pkgupdate.git.locked_versions import with_lock_of
 from pkgupdate.git.merge_findings import (
     blocking_findings,
     branch_policy,
@@ -25,7 +25,7 @@ from pkgupdate.git.merge_findings import (
 )
 from pkgupdate.git.merge_search import UncheckedMerge
 from pkgupdate.git.merge_state import MergeState
-from pkgupdate.git.open_files import unresolved_files
+from pkgupdate.git.open_files import require_unedited, unresolved_files
 from pkgupdate.git.process import Git
 from pkgupdate.git.readings import (
     Readings,
@@ -89,10 +89,12 @@ class Resolver:
         self._root, self.state, self._git, self._renders = root, state, Git(root), renders
         self.settings = read_settings(self._git)
         open_files = unresolved_files(root, state.commits)
+        require_unedited(self._git, open_files)
         self._renamed_twice = {path for file in open_files for path in file.paths or ()}
         self.open_at_start = {file.path for file in open_files}
         self.readings, self._resolved = read_merge(self._git, state, open_files, corrections)
         self.kept_out_of_git: set[str] = set()
+        self.untracked: set[str] = set()
         self.base = state.base if state.sides else state.first_base
         self.done = Resolution()
         self._merged_with_parent: set[str] = set()
@@ -150,12 +152,7 @@ class Resolver:
         """Return whether the package needs a render. If that fails, only its lock is settled."""
         if not (chart := chart_merge_in(self._root, self.state, package, self.readings)):
             return False
-        winner = chart.winner.files
-        with_lock = _with_files(
-            self.readings,
-            package,
-            (with_lock_of(r.subtree(package), winner) for r in self.readings),
-        )
+        with_lock = _with_winning_lock(self.readings, package, chart)
         try:
             if not (
                 chart.is_render_pending(with_lock.ours.subtree(package))
@@ -177,7 +174,9 @@ class Resolver:
         merge = whole_merge_of(
             self._root, self.state, package, inner, current, self.settings, is_rendered_next=True
         )
-        merged = merge.result(self._resolved) if merge else current
+        merged = (
+            _with_winning_lock(merge.result(self._resolved), package, chart) if merge else current
+        )
         before = [tree.subtree(package) for tree in merged]
         rendered = chart.render(*before)
         changes = [
@@ -193,6 +192,7 @@ class Resolver:
         ]
         kept_out = files_kept_out_of_git(Checkout(self._root / package), written)
         self.kept_out_of_git |= {*map(site.path, kept_out)}
+        self._find_untracked(package, rendered.outdated)
         for text in (*rendered.warnings, *ignored_file_notes(kept_out)):
             self._warn(package, text)
         version = printable(chart.winner.base.version)
@@ -210,6 +210,8 @@ class Resolver:
         before, self.readings = self.readings, merge.result(self._resolved, broken)
         if not merge.updates:
             return
+        _, losing, winning = merge.updates.versions
+        self._find_untracked(package, losing.entries.keys() & changed_paths(losing, winning))
         self._merged_with_parent |= inner - merge.separate_subpackages
         self.base = self.base.with_files_of(
             merge.base, differing_paths(self.state.base, merge.base)
@@ -219,6 +221,17 @@ class Resolver:
             self.done.notes.append(
                 f"{printable(package or '.')}: both branches updated it; the result is at {version}"
             )
+
+    def _find_untracked(self, package: str, outdated: Iterable[str]) -> None:
+        """Note the files that need an update, but that no merge reads, since Git lacks them."""
+        site = site_among(package, self.readings.ours.entries)
+        tracked = self.state.index.entries.keys() | index_stages(self._git, "--unmerged").keys()
+        absent = (name for name in outdated if site.path(name) not in tracked)
+        untracked = {name for name in absent if (self._root / site.path(name)).is_file()}
+        ignored = Checkout(self._root / package).ignored_among(untracked)
+        self.untracked |= {*map(site.path, untracked - ignored)}
+        for name in sorted(ignored):
+            self._warn(package, f"Git ignores {name}, so it is not merged; update it by hand")
 
     def _repair_findings(
         self, tree: GitTree, package: str, inner: Set[str], winner: Winner, policy: Policy
@@ -299,6 +312,11 @@ class Resolver:
         """The policy can allow a finding."""
         errors, _ = apply_finding_rules([finding], self._root / package, package)
         return bool(errors)
+
+
+def _with_winning_lock(readings: Readings, package: str, chart: ChartMerge) -> Readings:
+    changes = chart.changes_to_lock([reading.subtree(package) for reading in readings])
+    return _with_files(readings, package, changes)
 
 
 def _with_files(readings: Readings, package: str, changes: Iterable[Files]) -> Readings:

@@ -70,6 +70,9 @@ def side_with_newer_lock(sides: Sides[Document], is_ancestor: IsAncestor) -> Win
     if original in (upstream, local):  # that side edited the ref, and has not updated yet
         return None
     if Kptfile(sides.local, sides.local.name).stores_base:
+        options = {_source_annotations(document).get("helm") for document in sides}
+        if len(options) == len(sides):  # `resolve` merges them, or asks
+            return None
         return side_with_new_version(
             Sides(original.ref if original else "", upstream.ref, local.ref)
         )

@@ -196,6 +196,37 @@ def test_new_address_beside_new_values_is_rendered(chart, fork, user):
     assert not user.questions and "/mirror/" in fork.read("Kptfile")
 
 
+def test_values_files_that_each_branch_added_are_both_rendered(chart, fork, user):
+    for branch, values in (("other", "zone: west\n"), ("own", "size: large\n")):
+        Path(f"{branch}.yaml").write_text(values)
+        chart.branch(branch, options=["--values=values.yaml", f"--values={branch}.yaml"])
+    user.git("merge", "other")
+    assert "zone: west" in fork.read("web.yaml") and "size: large" in fork.read("web.yaml")
+    assert "other.yaml" in fork.read("Kptfile") and not user.questions
+
+
+def test_colliding_options_are_asked_about(chart, user):
+    chart.branch("other", 2, options=["--namespace=theirs"])
+    chart.branch("own", 2, options=["--namespace=ours"])
+    user.answer = "u"
+    user.git("merge", "other")
+    chart.assert_is_rendered(2, {}, namespace="theirs")
+    assert len(user.questions) == 1
+
+
+def test_untracked_file_of_an_uncommitted_render_is_named(chart, fork, user):
+    chart.branch("other", 2)
+    git(fork.local, "switch", "-q", "main")
+    chart.set_values(db=True)
+    fork.ok("update", "p")
+    passwords = chart.passwords()
+    try_git("merge", "--autostash", "other")
+    assert "git add -- p/db.yaml &&" in fork.run("resolve").err
+    git(fork.local, "add", "p/db.yaml")
+    user.resolve()
+    chart.assert_is_rendered(2, passwords)
+
+
 def test_colliding_values_are_the_only_question(chart, user):
     chart.branch("other", size="medium")
     chart.branch("own", 2, size="large")

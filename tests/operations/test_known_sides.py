@@ -189,3 +189,10 @@ def test_staged_work_is_not_taken_for_a_repair(fork, user):
     Path("draft.txt").touch()
     git(fork.local, "add", "draft.txt")
     assert user.resolve() == []
+
+
+def test_answer_about_a_deleted_file_overwrites_no_draft(fork, user):
+    diverge(fork, {"a.yaml": WEB}, {"a.yaml": None}, {"a.yaml": config_map("web", k=2)})
+    Path("p/a.yaml").write_text(config_map("web", k="draft"))
+    try_git("merge", "other")
+    assert "uncommitted-work" in fork.run("resolve").err and "draft" in fork.read("a.yaml")

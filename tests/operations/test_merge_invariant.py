@@ -267,7 +267,7 @@ def test_deletion_is_not_undone_by_a_move(fork, seed, monkeypatch):
     combine(user, operation, fork.local)
 
     assert not git(fork.local, "status", "--porcelain").strip()
-    questions = [question for question in user.questions if "bert" in question]
+    questions = [text for text in user.questions if "bert" in text or "deleted it" in text]
     # What a rebase or a pick has committed is asked about, even without an edit.
     may_ask = operation in ("rebase", "cherry-pick")
     assert len(questions) in ({1} if move == "move and edit" else {0, may_ask}), user.questions

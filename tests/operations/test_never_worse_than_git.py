@@ -65,10 +65,8 @@ def contents(package):
 
 def random_steps(rng, branch, deleter):
     """One branch may delete `bert`, which the other may move but does not edit."""
-    edited = ("anna", "carl", "dora")
-    steps = [
-        ("set", rng.choice(edited), KEYS[branch], f"{branch}{n}") for n in range(rng.randint(1, 2))
-    ]
+    edited = rng.sample(["anna", "carl", "dora"], rng.randint(1, 2))
+    steps = [("set", name, KEYS[branch], branch) for name in edited]
     if branch == deleter:
         steps.append(("delete", "bert", "", ""))
     else:
@@ -207,6 +205,12 @@ def test_result_and_uncommitted_work(fork, seed, tmp_path, monkeypatch):
         is_refused = "uncommitted-work" in done.err
         assert not is_refused or draft in done.err
         is_merging = not try_git("rev-parse", "-q", "--verify", "MERGE_HEAD")[0]
+        if is_refused and try_git("ls-files", "--unmerged", f"p/{draft}")[1]:
+            # Git is merging this file, so its own `--abort` resets it. Do as we advise.
+            saved = fork.read(draft)
+            git(fork.local, "reset", "--merge")
+            Path("p", draft).write_text(saved)
+            return None
         if is_refused or (interruption == "abort" and is_merging):
             git(fork.local, "reset", "--merge")
             return None
