@@ -96,7 +96,7 @@ MOUNT = "spec:\n  volumes:\n  - persistentVolumeClaim:\n      claimName: data\n"
 def test_removed_object_that_the_package_still_needs_is_named_and_kept(removed, remaining, name):
     *_, apply, kept = steps_after_update("p", package(removed, remaining), package(remaining))
     assert APPLY in apply
-    assert kept.startswith("# ") and kept.endswith(f"keep in the cluster: {name}")
+    assert kept.startswith("# Keep in the cluster") and kept.endswith(f"still in use: {name}")
 
 
 def test_reference_in_a_different_namespace_keeps_nothing():

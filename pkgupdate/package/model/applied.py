@@ -22,6 +22,7 @@ class AppliedResources:
         self._layout = cache(lambda: Layout.of(index))
         self._patch_files = cache(lambda: patch_files(index.paths, index.text))
         self._manifest_files = [path for path in index.paths if path.endswith(MANIFEST_SUFFIXES)]
+        self._json_files = [path for path in self._manifest_files if path.endswith(".json")]
         self._mentioning = cache(self._index_of_files_with)
         self._resources_in = cache(self._read_folder)
 
@@ -69,13 +70,20 @@ class AppliedResources:
 
         `kubectl apply -f FOLDER` reads the files in the order of their names.
         """
-        copies = self._resources_in(_folder(resource)).get(resource.cluster_key, [])
+        folder = _folder(resource)
+        # The identities in JSON are known only after parsing, so search its text first.
+        json_files = (p for p in self._json_files if posixpath.dirname(p) == folder)
+        with_name = frozenset(p for p in json_files if resource.name in self.index.text(p))
+        copies = self._resources_in(folder, with_name).get(resource.cluster_key, [])
         if len(copies) < 2:  # the layout would read the whole package
             return copies
         return [copy for copy in copies if self._layout().is_applied_as_written(copy.file)]
 
-    def _read_folder(self, folder: str) -> dict[tuple[str, ...], list[Manifest]]:
-        files = (path for path in self._manifest_files if posixpath.dirname(path) == folder)
+    def _read_folder(
+        self, folder: str, json_files: frozenset[str]
+    ) -> dict[tuple[str, ...], list[Manifest]]:
+        in_folder = (path for path in self._manifest_files if posixpath.dirname(path) == folder)
+        files = (path for path in in_folder if path in json_files or not path.endswith(".json"))
         manifests = self.index.for_files(files).manifests
         by_identity: dict[tuple[str, ...], list[Manifest]] = {}
         for manifest in filter(is_deployed, manifests):
