@@ -36,10 +36,11 @@ def add_commands(
         checkout = Checkout(root)
         kept_out = files_kept_out_of_git(checkout, changes)
         ignored_names = checkout.ignored_among(change.path for change in changes)
+        added = {change.path.casefold() for change in changes if change.before is None}
         for change in (change for change in changes if change.path not in kept_out):
             path = package_path(root, change.path)
             # If the disk ignores case, `git add` keeps the old spelling of a renamed path.
-            if change.after is None and os.path.lexists(path) and not path.is_dir():
+            if change.after is None and change.path.casefold() in added:
                 old_spellings.append(path)
             else:
                 (ignored if change.path in ignored_names else files).append(path)

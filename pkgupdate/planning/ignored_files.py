@@ -21,6 +21,7 @@ from pkgupdate.package.changes import FileChange
 from pkgupdate.package.tree import FileState
 from pkgupdate.planning.checkout import Checkout
 from pkgupdate.secrets.printable import printable
+from pkgupdate.util.lines import plain_lines
 from pkgupdate.util.listing import abbreviate_names
 from pkgupdate.verdict.notes import NamedNote, Note
 
@@ -93,8 +94,8 @@ def _receivers(sources: Sequence[FileChange], changes: Sequence[FileChange]) -> 
                 yield path
 
 
-def _lines(state: FileState | None) -> set[bytes]:
-    return set(state.content.splitlines()) if state else set()
+def _lines(state: FileState | None) -> set[str]:
+    return set(plain_lines(decode_lenient(state.content))) if state else set()
 
 
 def _resources(path: str, state: FileState | None) -> set[str]:

@@ -210,6 +210,8 @@ WRITERS = {
     "git/open_files.py": "calls check_joined_segments",
     "git/driver.py": "what a merge of a package gives, which asks check_write",
     "git/commit.py": "Git's index, put back",
+    "git/file_replay.py": "input for `git merge-file`, in a temporary folder",
+    "git/rebase_steps.py": "the commits that a rebase left out",
     "git/hooks.py": "hooks",
     "git/enable.py": "attributes and ignored files of Git",
     "planning/checkout.py": "where Git looks for objects, in a temporary folder",
