@@ -17,6 +17,7 @@ from tests.support.styles import WRITERS, restyled
 MAX_CHARACTERS = 100_000
 """A larger case is about a size, which a List changes."""
 COUNTING_WORK = (
+    "test_a_package_without_edits_is_not_checked",
     "test_unchanged_files_are_not_parsed",
     "test_rest_of_the_package_is_read_only_if_access_changes",
 )
@@ -124,7 +125,7 @@ def pytest_collection_modifyitems(config, items):
 
 @pytest.fixture(autouse=True)
 def in_every_style(monkeypatch, request):
-    if request.node.name in COUNTING_WORK:
+    if request.node.originalname in COUNTING_WORK:
         return
     for module, name, repeating in (
         (package_merge, "_run_stages", repeating_merge),

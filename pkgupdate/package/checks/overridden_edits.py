@@ -123,8 +123,8 @@ def _affected_workloads(ctx: CheckContext, local: AppliedResources) -> list[Mani
     """Return the local workloads that change, or that may read a key which is new."""
     changed = [old for old, _ in ctx.restructured_resources if old]
     changed += ctx.changed_resources.removed  # upstream may have renamed them
-    for config in ctx.configs_with_new_keys:
-        changed += local.mentioning(config.name)
+    for name in dict.fromkeys(config.name for config in ctx.configs_with_new_keys):
+        changed += local.mentioning(name)
     workloads = {(m.file, m.key): m for m in changed if "containers" in m.text}
     return [m for m in workloads.values() if local.includes(m) and not ctx.is_ignored(m.file)]
 
