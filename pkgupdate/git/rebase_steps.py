@@ -11,6 +11,7 @@ from contextlib import suppress
 
 from pkgupdate.git.git_state import read_state_file
 from pkgupdate.git.process import Git
+from pkgupdate.util.lines import plain_lines
 
 _RECORD = "pkgupdate-dropped-commits"
 _FORMAT = "1"
@@ -33,7 +34,7 @@ def dropped_commits(
 ) -> tuple[str, ...]:
     """Return the commits of a rebased branch that the user is known to have left out."""
     if (picked := _picked_commits(git)) is None:
-        header, *commits = read_state_file(git, _RECORD).splitlines() or [""]
+        header, *commits = plain_lines(read_state_file(git, _RECORD)) or [""]
         return tuple(commits) if header == _header(onto, old_head) else ()
     # An interactive rebase stops at an empty pick, so only the user can have skipped it.
     skipped: list[str] = []
@@ -59,7 +60,7 @@ def _header(onto: str, old_head: str) -> str:
 
 
 def _done_steps(git: Git) -> list[list[str]]:
-    lines = read_state_file(git, "rebase-merge/done").splitlines()
+    lines = plain_lines(read_state_file(git, "rebase-merge/done"))
     return [words for line in lines if (words := line.split()) and words[0] != "#"]
 
 
