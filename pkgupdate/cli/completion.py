@@ -13,6 +13,7 @@ from contextlib import contextmanager, redirect_stdout
 from pathlib import Path
 
 from pkgupdate.errors import PkgUpdateError, UpstreamError
+from pkgupdate.util.lines import lines_of
 
 _SKIPPED = (".git", "node_modules")
 _MAX_DEPTH = 4
@@ -58,7 +59,7 @@ def bash_words_joined() -> Iterator[None]:
         with redirect_stdout(completions):
             yield
     finally:  # Typer exits
-        lines = completions.getvalue().splitlines(keepends=True)
+        lines = lines_of(completions.getvalue())
         sys.stdout.writelines(line.removeprefix(package) for line in lines)
         sys.stdout.flush()
 

@@ -15,6 +15,7 @@ from pkgupdate.adoption.rendered_file import source_comments
 from pkgupdate.document.values import MaybeValue
 from pkgupdate.package.comparison import Difference
 from pkgupdate.report.message import COMMENTS
+from pkgupdate.util.lines import plain_lines
 
 _MANY_MOVES: Final = 3
 """Fewer moves into one file are listed."""
@@ -52,7 +53,7 @@ def _changes_only_source_comments(difference: Difference) -> bool:
         return False
     texts = [_text(difference.before), _text(difference.after)]
     before, after = (
-        [line for line in text.splitlines() if line and not source_comments(line)] for text in texts
+        [line for line in plain_lines(text) if line and not source_comments(line)] for text in texts
     )
     return before == after and any(map(source_comments, texts))
 
