@@ -31,10 +31,11 @@ from pkgupdate.kptfile.lock import side_with_new_version
 from pkgupdate.kptfile.rewrite import set_tracking
 from pkgupdate.merge.policy import OnConflict
 from pkgupdate.merge.sides import Sides
+from pkgupdate.package.model.sources import FilteredTree
 from pkgupdate.package.model.subpackages import find_kptfile
 from pkgupdate.package.tree import FileState, MemoryTree, Overlay, Tree, read_file_state
 from pkgupdate.planning.repositories import Repositories
-from pkgupdate.planning.snapshots import Snapshot, fetch_non_git_versions
+from pkgupdate.planning.snapshots import Snapshot, fetch_non_git_versions, file_states
 from pkgupdate.planning.tracking.package import LocalPackage
 from pkgupdate.planning.tracking.views import customized_view
 from pkgupdate.planning.trees import changed_paths, changed_tree
@@ -46,15 +47,18 @@ from pkgupdate.planning.update_options import (
 )
 from pkgupdate.settings.config import load_config
 from pkgupdate.sources.base_file import Base, inputs_hash, read_base
-from pkgupdate.sources.helm import parse_options
+from pkgupdate.sources.helm import (
+    HELM_VERSION,
+    LIST_OPTIONS,
+    options_without_version,
+    parse_options,
+)
 from pkgupdate.sources.masking import Masker, find_placeholders
 from pkgupdate.sources.source import Files
 from pkgupdate.verdict.notes import Note
 
 ReadValues = Callable[[str], bytes]
 """Reads a values file by the name that the Kptfile records. Raises PackageError `unreadable`."""
-_HELM_VERSION = "helmVersion"
-_LISTS = ("valuesFiles", "apiVersions")
 
 
 class RenderedChart(NamedTuple):
@@ -186,7 +190,7 @@ class ChartMerge:
         base, loser, winner = (MemoryTree(branch.base.files) for branch in self.branches)
         orders: tuple[Sides[Tree], ...] = Sides(base, winner, loser), Sides(base, loser, winner)
         trees = (merged_tree(sides, OnConflict.LOCAL) for sides in orders)
-        return [_file_states(tree, tree.entries.keys()) for tree in trees]
+        return [*map(file_states, trees)]
 
     @property
     def branches(self) -> Sides[_Branch]:
@@ -197,7 +201,7 @@ class ChartMerge:
         """Render once, and give the output the generated values of each mixture."""
         kptfile = self.winner.kptfile
         recorded = parse_options(kptfile.tracking.get("helm", ""))
-        helm_version = {key: recorded[key] for key in recorded.keys() & {_HELM_VERSION}}
+        helm_version = {key: recorded[key] for key in recorded.keys() & {HELM_VERSION}}
         options = _options(read_kptfile(readings[0].read(KPTFILE)))
         is_edited = options != _options(kptfile)
         helm = json.dumps(
@@ -230,7 +234,7 @@ class ChartMerge:
         for key in winner | loser:
             versions = Sides(*(side.get(key) for side in options))
             value = versions.upstream if winner.get(key) == base.get(key) else versions.local
-            if key in _LISTS:
+            if key in LIST_OPTIONS:
                 value = _merged_list(versions.map(lambda items: items or []))
             if value or key in winner.keys() & loser.keys():
                 merged[key] = value
@@ -239,7 +243,7 @@ class ChartMerge:
     @property
     def has_colliding_options(self) -> bool:
         """Whether both branches changed an option, such as the namespace, differently."""
-        return any(key not in _LISTS for key in self._options_changed_by_both)
+        return any(key not in LIST_OPTIONS for key in self._options_changed_by_both)
 
     @property
     def _options_changed_by_both(self) -> list[str]:
@@ -271,8 +275,7 @@ def _merged_list(versions: Sides[list[str]]) -> list[str]:
 
 
 def _options(kptfile: Kptfile) -> dict[str, Any]:
-    options = parse_options(kptfile.tracking.get("helm", ""))
-    return {key: value for key, value in options.items() if key != _HELM_VERSION}
+    return options_without_version(kptfile.tracking.get("helm", ""))
 
 
 class _Update:
@@ -303,7 +306,8 @@ class _Update:
 
     def secrets_in(self, tree: Tree, names: Set[str]) -> set[str]:
         """Return the placeholders that a stored base would have for these files."""
-        return find_placeholders(self._masker.mask_secrets(_file_states(tree, names - {BASE_FILE})))
+        files = file_states(FilteredTree(tree, lambda name: name in names and name != BASE_FILE))
+        return find_placeholders(self._masker.mask_secrets(files))
 
     def apply(
         self, reading: Tree, mixture: Files, snapshot: Snapshot, *, keeps: Set[str] = frozenset()
@@ -329,10 +333,6 @@ def _with_unknown_secrets(files: Files, placeholders: Set[str]) -> Files:
             content = state.content.replace(placeholder.encode(), b"unknown")
             result[path] = FileState.whole(state.kind, content)
     return result
-
-
-def _file_states(tree: Tree, names: Set[str]) -> Files:
-    return {name: state for name in names if (state := read_file_state(tree, name))}
 
 
 def _with_files(tree: Tree, files: dict[str, FileState | None]) -> Tree:

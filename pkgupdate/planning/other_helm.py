@@ -14,7 +14,6 @@ from __future__ import annotations
 
 import json
 from collections.abc import Callable, Iterator
-from typing import Any, Final
 
 from pkgupdate.document.stream import Part
 from pkgupdate.errors import DocumentError, UpstreamError
@@ -22,19 +21,17 @@ from pkgupdate.kptfile.kptfile import INPUTS, Kptfile
 from pkgupdate.references.importance import important_first
 from pkgupdate.secrets.printable import printable
 from pkgupdate.sources.base_file import Base, inputs_hash
-from pkgupdate.sources.helm import parse_options
+from pkgupdate.sources.helm import HELM_VERSION, options_without_version, parse_options
 from pkgupdate.sources.previous_values import list_resources
 from pkgupdate.sources.source import Download, Files
 from pkgupdate.util.listing import abbreviate_names
 from pkgupdate.verdict.notes import NamedNote, Note
 
-_VERSION: Final = "helmVersion"
-
 
 def recorded_options(kptfile: Kptfile, used: str) -> str:
     """Return the options to record if the base stays. A different Helm alone is no update."""
     recorded = kptfile.tracking.get("helm", "")
-    return recorded if _without_version(recorded) == _without_version(used) else used
+    return recorded if options_without_version(recorded) == options_without_version(used) else used
 
 
 def other_helm_notes(
@@ -44,8 +41,8 @@ def other_helm_notes(
 
     renders: returns the base, and the locked version as it is rendered now.
     """
-    earlier = parse_options(kptfile.tracking.get("helm", "")).get(_VERSION)
-    current = json.loads(download.helm)[_VERSION]
+    earlier = parse_options(kptfile.tracking.get("helm", "")).get(HELM_VERSION)
+    current = json.loads(download.helm)[HELM_VERSION]
     if not base.files or earlier in (None, current):
         return
     has_same_inputs = _has_same_inputs(kptfile, base, download)
@@ -71,15 +68,13 @@ def other_helm_notes(
     yield NamedNote(Note.OTHER_HELM_VERSION, printable(text))
 
 
-def _without_version(options: str) -> dict[str, Any]:
-    return parse_options(options) | {_VERSION: None}
-
-
 def _has_same_inputs(kptfile: Kptfile, base: Base, download: Download) -> bool:
     tracking = kptfile.tracking
     values = (content for _, content in download.values)
     has_same_values = tracking.get(INPUTS) == inputs_hash(base, tracking, values)
-    has_same_options = _without_version(tracking["helm"]) == _without_version(download.helm)
+    has_same_options = options_without_version(tracking["helm"]) == options_without_version(
+        download.helm
+    )
     return has_same_values and has_same_options
 
 

@@ -126,9 +126,9 @@ def fetch_non_git_versions(
         else:
             renders = partial(_locked_renders, old, download_version, tracking, masker, local)
             notes += other_helm_notes(kptfile, old, download, renders)
-        warnings += edited_hook_warnings(_file_states(local), original)
+        warnings += edited_hook_warnings(file_states(local), original)
         if old.files and old.version != version:
-            warnings += upgrade_only_warnings(download.upgrade_only, _file_states(local))
+            warnings += upgrade_only_warnings(download.upgrade_only, file_states(local))
         warnings += _check_unused_helm_values(download, old.version, download_version, notes)
     tracking |= {
         "version": version,
@@ -223,7 +223,7 @@ def _upstream_files(
     else:
         tracking.pop("file", None)
     files, notes = (
-        _file_states(upstream_view(MemoryTree(download.files), _layout_annotations(tracking))),
+        file_states(upstream_view(MemoryTree(download.files), _layout_annotations(tracking))),
         [*download.notes],
     )
     _check_has_resources(old.files, files)
@@ -231,8 +231,8 @@ def _upstream_files(
         return files, _Findings(notes, [])
     from pkgupdate.sources.random_values import keep_generated_values
 
-    second = _file_states(upstream_view(MemoryTree(download.second), _layout_annotations(tracking)))
-    own = _file_states(local)
+    second = file_states(upstream_view(MemoryTree(download.second), _layout_annotations(tracking)))
+    own = file_states(local)
     previous = masker.restore_secrets(old.files, local) if old.files else own
     files, kept, new, warnings, new_lines = keep_generated_values(
         files, second, previous, own, download.passwords
@@ -344,7 +344,8 @@ def _layout_annotations(tracking: Mapping[str, str]) -> dict[str, str]:
     return {key: tracking[key] for key in ("file", "where") if key in tracking}
 
 
-def _file_states(tree: Tree) -> Files:
+def file_states(tree: Tree) -> Files:
+    """Read all files of a tree."""
     return {path: state for path in tree.entries if (state := read_file_state(tree, path))}
 
 

@@ -64,15 +64,17 @@ _EXACT = re.compile(r"sha\d+:|v?\d+\.\d+\.\d")
 _SOURCE = re.compile(r"\A\s*# Source: [^/\n]+/(.+)")
 _CONTENT = re.compile(r"^[ \t]*[^#\s]", re.MULTILINE)
 _HOOK = re.compile(rb"""helm\.sh/hook["']?:""")
+HELM_VERSION: Final = "helmVersion"
 _OPTIONS: Final = {
     "releaseName": str,
     "namespace": str,
     "kubeVersion": str,
-    "helmVersion": str,
+    HELM_VERSION: str,
     "output": str,
     "valuesFiles": list,
     "apiVersions": list,
 }
+LIST_OPTIONS: Final = tuple(key for key, kind in _OPTIONS.items() if kind is list)
 _OUTPUTS: Final = ("all", "templates", "crds")
 """With `output`, the package is one file: that of `helm template` with or without
 `--include-crds`, or that of `helm show crds`."""
@@ -129,6 +131,11 @@ def parse_options(text: str) -> dict[str, Any]:
         where=Location(KPTFILE),
         hint=f"it is a JSON object with these keys: {', '.join(_OPTIONS)}",
     )
+
+
+def options_without_version(text: str) -> dict[str, Any]:
+    """Return the options that the team chose, without the version of Helm that was used."""
+    return {key: value for key, value in parse_options(text).items() if key != HELM_VERSION}
 
 
 def installed_helm_version(timeout: float | None = None) -> str:
@@ -207,7 +214,7 @@ class HelmSource:
     def fetch(self, version: str) -> Download:
         """Download the chart once and render it twice, which reveals its random values."""
         options = {"releaseName": "release", "namespace": "default", **self.options}
-        options["helmVersion"] = installed_helm_version(self.timeout)
+        options[HELM_VERSION] = installed_helm_version(self.timeout)
         with scratch_folder() as folder:
             archive = self._pull_chart(folder, version)
             options["kubeVersion"] = options.get("kubeVersion") or self._default_kube_version(
