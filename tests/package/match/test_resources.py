@@ -48,17 +48,30 @@ def test_shared_boilerplate_is_not_a_rename(before: Files, after: Files) -> None
     ]
 
 
-def test_distinctive_content_identifies_a_renamed_resource() -> None:
-    def web(name: str, image: str, more: str = "") -> str:
-        body = f"spec:\n  replicas: 1\n  image: {image}\n  port: 8443\n  path: /srv\n{more}"
-        return resource(name, body, kind="Web")
+def web(name: str, image: str, more: str = "") -> str:
+    body = f"spec:\n  replicas: 1\n  image: {image}\n  port: 8443\n  path: /srv\n{more}"
+    return resource(name, body, kind="Web")
 
-    original: Files = {"a/web.yaml": web("web", "shop:1"), "b/api.yaml": web("api", "api:1")}
-    upstream: Files = {"a/shop.yaml": web("shop", "shop:1"), "b/api.yaml": web("api", "api:1")}
-    local = original | {"a/web.yaml": web("web", "shop:1", "  mine: 1\n")}
+
+def merge_renamed_web(image: str) -> Files:
+    """Upstream renames `web` to `shop` and moves it, while the local copy adds a field."""
+    api: Files = {"b/api.yaml": web("api", "api:1")}
+    original = api | {"a/web.yaml": web("web", image)}
+    upstream = api | {"a/shop.yaml": web("shop", image)}
+    local = api | {"a/web.yaml": web("web", image, "  mine: 1\n")}
     merged = texts(local, merge(original, upstream, local))
-    # The rest is what `api` has, too.
-    assert merged == upstream | {"a/web.yaml": local["a/web.yaml"]}
+    return {name: text for name, text in merged.items() if name not in api}
+
+
+def test_content_that_keeps_the_old_name_identifies_a_renamed_resource() -> None:
+    assert merge_renamed_web(image="web:1") == {"a/shop.yaml": web("shop", "web:1", "  mine: 1\n")}
+
+
+def test_equal_content_alone_does_not_identify_a_renamed_resource() -> None:
+    assert merge_renamed_web(image="shop:1") == {
+        "a/shop.yaml": web("shop", "shop:1"),
+        "a/web.yaml": web("web", "shop:1", "  mine: 1\n"),
+    }
 
 
 def binding(name: str, role: str, more: str = "") -> str:
