@@ -150,15 +150,7 @@ def test_every_module_and_compatibility_test_runs_by_default(tmp_path, folder, s
 MARKED = """\
 import pytest
 
-pytestmark = pytest.mark.matrix(rotate="source")
-sources = pytest.mark.parametrize("source", ["git", "url"])
-
-@sources
-def test_one(source): ...
-
-@sources
-def test_other(source): ...
-
+@pytest.mark.matrix("kind", "name", "size")
 @pytest.mark.parametrize("size", [1, 2])
 @pytest.mark.parametrize(("kind", "name"), [("a", "x"), ("a", "y"), ("b", "x")])
 def test_tables(kind, name, size): ...
@@ -170,9 +162,9 @@ def test_sweep(seed): ...
 
 
 @pytest.mark.usefixtures("processes")
-def test_a_matrix_runs_each_row_once_and_a_sweep_some_cases(tmp_path):
+def test_a_matrix_runs_each_value_once_and_a_sweep_some_cases(tmp_path):
     listed = collect_sweep(tmp_path / "merge", MARKED).stdout
-    cases = ["git", "url", "a-x-1", "a-y-2", "b-x-1", "10", "15"]
+    cases = ["a-x-1", "a-y-2", "b-x-1", "10", "15"]
     assert re.findall(r"::\w+\[(.*)\]", listed) == cases
 
 

@@ -15,8 +15,6 @@ from tests.support.example import git
 from tests.support.forks import config_map
 from tests.support.json_output import validated_json
 
-pytestmark = pytest.mark.matrix
-
 
 def bundle(step, **data):
     return f"{resource('a', step=step, **data)}---\n{resource('b', step=step)}"

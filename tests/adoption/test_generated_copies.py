@@ -14,8 +14,6 @@ from tests.support.known_upstreams import known, manifest, set_table, shop  # no
 from tests.support.scanning import commands, write
 from tests.support.web_server import web_server
 
-pytestmark = pytest.mark.matrix
-
 __all__ = ["charts"]
 
 
@@ -283,7 +281,6 @@ def test_a_search_for_a_charts_version_that_ends_early_leaves_a_doubt(
         "show crds acme/app",
     ],
 )
-@pytest.mark.sweep(2)
 def test_the_scans_command_tracks_helms_output_in_one_file(
     fork, tmp_path, charts, monkeypatch, command
 ):

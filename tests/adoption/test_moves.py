@@ -11,8 +11,6 @@ import pkgupdate
 from tests.support.adoption import annotations, resource
 from tests.support.example import git
 
-pytestmark = pytest.mark.matrix
-
 
 def files(folder, step):
     return {f"{folder}/{name}.yaml": step and resource(name, step=step) for name in "ab"}

@@ -12,8 +12,6 @@ from tests.support.generated_copies import documents
 from tests.support.release_assets import RELEASES, assets
 from tests.support.scanning import write
 
-pytestmark = pytest.mark.matrix
-
 __all__ = ["assets"]
 
 

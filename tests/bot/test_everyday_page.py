@@ -8,8 +8,6 @@ from pkgupdate.bot.branches import JobCheckout
 from tests.support.example import git
 from tests.support.forks import POLICY, config_map
 
-pytestmark = pytest.mark.matrix
-
 AUTO = "--auto-merge=squash"
 
 

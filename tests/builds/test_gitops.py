@@ -27,8 +27,6 @@ from tests.support.deployers import (
 from tests.support.example import git
 from tests.support.forks import config_map
 
-pytestmark = pytest.mark.matrix
-
 SCALE = "- {op: replace, path: /spec/replicas, value: 5}"
 PATCHES = [{"target": {"kind": "Deployment", "name": "web"}, "patch": SCALE}]
 

@@ -11,8 +11,6 @@ from tests.support.example import git
 from tests.support.forks import config_map
 from tests.support.upstream_repo import write_files
 
-pytestmark = pytest.mark.matrix(rotate="kind")
-
 BASE = ".pkgupdate-base"
 kinds = pytest.mark.parametrize("kind", ["git", "generator"])
 

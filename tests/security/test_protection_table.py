@@ -19,8 +19,6 @@ from tests.support.forks import POLICY
 from tests.support.registry_server import registry
 from tests.support.upstream_repo import write_files
 
-pytestmark = pytest.mark.matrix
-
 __all__ = ["fork"]
 
 KPTFILE = "apiVersion: kpt.dev/v1\nkind: Kptfile\nmetadata:\n  name: p\n"

@@ -6,9 +6,10 @@
     range(rounds(400, default=50))              50 rounds; also for Hypothesis' `max_examples`
     @pytest.mark.sweep(5)                       five of the test's cases, evenly spaced
     @pytest.mark.matrix("source", "command")    the fewest cases that have each value of both
-    @pytest.mark.matrix(rotate="source")        each row of its other tables, and each test
-                                                of the module with a different source
     @pytest.mark.full                           nothing
+
+These are for repetition: seeds, and one assertion over a product of tables. Distinct handwritten
+cases all run by default.
 
 Every test module, and every compatibility test, must also run by default. A test that the command
 line names with `::` runs all its cases, so that it includes one that failed in CI.
@@ -48,47 +49,33 @@ def pytest_configure(config):
     _is_full_run = config.getoption("--full")
     config.addinivalue_line("markers", "full: runs only with --full")
     config.addinivalue_line("markers", "sweep(count): without --full, only this many cases run")
-    config.addinivalue_line("markers", "matrix(*names, rotate): without --full, each value once")
+    config.addinivalue_line("markers", "matrix(*names): without --full, each value once")
 
 
 def _evenly_spaced(cases, count):
     return {cases[number * len(cases) // count] for number in range(count)}
 
 
-def _tables(case):
-    """Return the argument names of each `parametrize`."""
-    names = (mark.args[0] for mark in case.iter_markers("parametrize"))
-    return [tuple(map(str.strip, n.split(","))) if isinstance(n, str) else tuple(n) for n in names]
+def _covering(cases, names):
+    """Choose cases until each value of each named argument is in one."""
 
-
-def _covering(cases, marker, rotation):
-    """Choose cases until each row of each table is in one. rotation: counts a module's choices."""
-    rotating = marker.kwargs.get("rotate")
-    tables = [(name,) for name in marker.args] or _tables(cases[0])
-
-    def rows(case):
-        values = case.callspec.params
-        return {(t, repr([values[name] for name in t])) for t in tables if t != (rotating,)}
-
-    def turn(case):
-        return case.path, repr(case.callspec.params.get(rotating))
+    def values(case):
+        return {(name, repr(case.callspec.params[name])) for name in names}
 
     def rank(case):
-        """Prefer new rows. Among equals, spread the values that must be repeated anyway."""
-        new_rows = sum(not uses[row] for row in rows(case))
-        return -new_rows, rotation[turn(case)], sum(uses[row] for row in rows(case))
+        """Prefer new values. Among equals, spread the values that must be repeated anyway."""
+        counts = [uses[value] for value in values(case)]
+        return -counts.count(0), sum(counts)
 
-    all_rows, uses, chosen = set().union(*map(rows, cases)), Counter(), set()
-    while all_rows - set(uses) or not chosen:
+    all_values, uses, chosen = set().union(*map(values, cases)), Counter(), set()
+    while all_values - set(uses):
         case = min(cases, key=rank)
         chosen.add(case)
-        uses.update(rows(case))
-        rotation[turn(case)] += 1
+        uses.update(values(case))
     return chosen
 
 
 def _default_cases(items):
-    rotation = Counter()
     by_test = sorted(items, key=lambda item: item.nodeid.partition("[")[0])
     for _, group in groupby(by_test, key=lambda item: item.nodeid.partition("[")[0]):
         cases = [case for case in group if not case.get_closest_marker("full")]
@@ -97,7 +84,7 @@ def _default_cases(items):
         elif sweep := cases[0].get_closest_marker("sweep"):
             yield from _evenly_spaced(cases, *sweep.args)
         elif matrix := cases[0].get_closest_marker("matrix"):
-            yield from _covering(cases, matrix, rotation)
+            yield from _covering(cases, matrix.args)
         else:
             yield from cases
 

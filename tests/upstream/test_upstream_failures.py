@@ -308,7 +308,6 @@ DAMAGE: dict[str, Callable[[Path], object]] = {
 
 
 @pytest.mark.parametrize("damage", list(DAMAGE))
-@pytest.mark.sweep(7)
 def test_damaged_cache_is_rebuilt(up: Repo, cache: Path, damage: str) -> None:
     old = up.commit({f"pkg/{n}": f"{n}" * 50 for n in range(50)})
     with Upstream(up.url) as upstream:

@@ -14,8 +14,6 @@ from pkgupdate.util.limits import LIMITS
 from tests.support.upstream_servers import Proxy, git_daemon, smart_http
 from tests.upstream.upstream_repos import Repo
 
-pytestmark = pytest.mark.matrix
-
 
 def size_of(folder: Path) -> int:
     return sum(file.stat().st_size for file in folder.rglob("*") if file.is_file())

@@ -12,8 +12,6 @@ from tests.bot.stages.team import IMAGE, flux, overlay, pin
 from tests.support.copies import SOURCES, deployment, settings, stream
 from tests.support.upstream_repo import git
 
-pytestmark = pytest.mark.matrix(rotate="source")
-
 STAGING, PROD = "staging/gate", "prod/gate"
 MANIFEST, OVERLAY = f"{STAGING}/gate.yaml", "staging/kustomization.yaml"
 OLD_IMAGE = "the image was set to `gate:v1.0.0`, not `gate:v1.0.1`"
@@ -44,7 +42,6 @@ def team(new_team):
 
 
 @pytest.mark.parametrize("means", ROLLBACKS)
-@pytest.mark.sweep(2)
 def test_a_rollback_needs_a_review_and_a_retry_waits_again(team, means):
     team.copies.commit(ROLLBACKS[means])
     team.wait(10)
@@ -131,7 +128,6 @@ STOPS = {
 
 
 @pytest.mark.parametrize("means", STOPS)
-@pytest.mark.sweep(2)
 def test_the_wait_starts_when_staging_applies_the_version(team, means):
     path, text, objection = STOPS[means]
     team.git("reset", "--hard", team.start)

@@ -11,8 +11,6 @@ from pkgupdate.planning.policy.package_places import PackagePlaces
 from pkgupdate.schema.lists import expand_list
 from tests.package.support import merge, texts, tree
 
-pytestmark = pytest.mark.matrix
-
 
 def config_map(name, data):
     return {"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": name}, "data": data}

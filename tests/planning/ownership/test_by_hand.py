@@ -8,7 +8,7 @@ import pytest
 from tests.support.copies import SOURCES, deployment, settings, stream
 from tests.support.upstream_repo import git
 
-pytestmark = [pytest.mark.parametrize("source", SOURCES), pytest.mark.matrix(rotate="source")]
+pytestmark = pytest.mark.parametrize("source", SOURCES)
 FILE = "sys/gate.yaml"
 FLAGS = ("--one=1", "--two=2", "--verify=true")
 RELEASES = {
