@@ -147,7 +147,7 @@ class Trial:
         return {path for path in configs if data(self._before, path) != data(self._after, path)}
 
     def _selects_a_resource(self, step: PipelineStep) -> bool:
-        return any(_selects(step, item) for item in Resources(self._before).items)
+        return any(selects(step, item) for item in Resources(self._before).items)
 
     @cached_property
     def _may_be_rendered(self) -> bool | None:
@@ -199,7 +199,7 @@ class Trial:
         selected = {
             item.path
             for item in Resources(self._before).items
-            if any(_selects(step, item) for step in skipped)
+            if any(selects(step, item) for step in skipped)
         }
         paths = {path for path in selected - configs if not is_kptfile(path)}
         original, local = (
@@ -260,7 +260,7 @@ class Trial:
     def _selects_a_change(self, step: PipelineStep) -> bool:
         def selected(tree: Tree) -> Iterator[Map]:
             for item in Resources(_only_files(tree, self._changes.keys())).items:
-                if item.path in self._changes and _selects(step, item):
+                if item.path in self._changes and selects(step, item):
                     yield item.read()
 
         return list(selected(self._before)) != list(selected(self._after))
@@ -297,7 +297,8 @@ def _resource_files(packages: Mapping[str, Tree]) -> Tree:
     return MemoryTree(files)
 
 
-def _selects(step: PipelineStep, item: FileResource) -> bool:
+def selects(step: PipelineStep, item: FileResource) -> bool:
+    """Return whether a step gets a resource as input."""
     return is_below(item.path, step.directory) and is_selected(item.read(), step.entry)
 
 

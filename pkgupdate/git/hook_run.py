@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from dataclasses import dataclass, field
 from fnmatch import fnmatchcase
 from pathlib import Path
@@ -36,9 +37,11 @@ from pkgupdate.git.resolve import resolve_without_questions
 from pkgupdate.git.trees import differing_paths, index_tree
 from pkgupdate.merge.decisions import Decision
 from pkgupdate.merge.sides import Sides
-from pkgupdate.merge.warnings import MergeWarning, fatal_warning_error
+from pkgupdate.merge.warnings import MergeWarning, apply_warning_rules, fatal_warning_error
 from pkgupdate.package.model.sources import is_below, path_in
 from pkgupdate.package.model.subpackages import find_kptfile
+from pkgupdate.package.tree import Tree
+from pkgupdate.planning.trees import may_have_mutators
 from pkgupdate.settings.config import Config, load_config
 from pkgupdate.settings.policy_file import POLICY_FILES
 from pkgupdate.util.package_site import site_among, site_of_kptfile, split_own_file
@@ -183,11 +186,26 @@ def _merge_warnings(
     trees = (state.index, state.base, state.theirs[0], state.ours)
     merged, *sides = (tree.own_files(package, inner) for tree in trees)
     warnings = merge_warnings(root / package, Sides(*sides), merged)
+    if any(may_have_mutators(tree.entries, tree.read) for tree in sides):
+        warnings += _pipeline_warnings(Sides(*sides), merged, config, warnings)
     if built := check_merged_builds(root, state, package, config, warnings):
         warnings = built.warnings
         notes += built.notes if is_new else ()
     shown = (warning for warning in warnings if is_new or warning.is_fatal)
     return located_warnings(shown, root / package, package)
+
+
+def _pipeline_warnings(
+    sides: Sides[Tree], merged: Tree, config: Config, known: Sequence[MergeWarning]
+) -> list[MergeWarning]:
+    from pkgupdate.git.merged_pipelines import pending_render_warnings
+    from pkgupdate.planning.update_options import PackageSettings
+
+    settings = PackageSettings.from_config(config)
+    reported = {(warning.check, warning.file) for warning in known}
+    warnings = pending_render_warnings(sides, merged, settings.function_mirrors)
+    new = (warning for warning in warnings if (warning.check, warning.file) not in reported)
+    return apply_warning_rules(dict.fromkeys(new), settings.policy)
 
 
 def _is_affected_by_ours(root: Path, state: MergeState, package: str) -> bool:
@@ -267,6 +285,7 @@ def _update_and_stage_package(
             config,
             lambda _: plan(repositories),
             on_collisions=collisions_error,
+            is_staged=True,
         )
         if done.error:
             raise done.error
