@@ -17,6 +17,8 @@ from pkgupdate.util.lines import lines_of
 from pkgupdate.util.regex import regex
 
 _GO_SYNTAX: Final = regex(r"[\s({-][.$]\w|\{\{-?\s*(?:end|include|template)\b")
+_GO_DEFINITION: Final = regex(r"\{\{-?\s*define\s")
+"""A chart's `_helpers.tpl` can be valid YAML by chance, so `is_template` may miss it."""
 _GO_OPENING: Final = regex(r"\{\{")
 _JINJA_OPENING: Final = regex(r"\{[{%#]")
 _RAW: Final = regex(r"\{%[-+]?\s*(end)?raw\b")
@@ -50,7 +52,7 @@ def _is_local_template(ctx: CheckContext, path: str, text: str) -> bool:
     """Return whether a file became a template locally. Upstream's own templates are its affair."""
     original = ctx.sources.original.text(path) or ""
     if without_template_suffix(path) != path:
-        return not is_template(original)
+        return not (is_template(original) or _GO_DEFINITION.search(original))
     if not path.endswith(YAML_SUFFIXES) or is_fetched_copy(text, original):
         return False
     has_own_tags = not set(TAG.findall(text)) <= set(TAG.findall(original))
