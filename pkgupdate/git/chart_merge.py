@@ -25,6 +25,7 @@ from pkgupdate.git.locked_versions import (
     with_lock_of,
 )
 from pkgupdate.git.merge_search import UncheckedMerge
+from pkgupdate.git.same_layout import with_same_layout
 from pkgupdate.kptfile import BASE_FILE, KPTFILE
 from pkgupdate.kptfile.kptfile import INPUTS, Kptfile, read_kptfile
 from pkgupdate.kptfile.lock import side_with_new_version
@@ -55,7 +56,6 @@ from pkgupdate.sources.helm import (
 )
 from pkgupdate.sources.masking import Masker, find_placeholders
 from pkgupdate.sources.source import Files
-from pkgupdate.verdict.notes import Note
 
 ReadValues = Callable[[str], bytes]
 """Reads a values file by the name that the Kptfile records. Raises PackageError `unreadable`."""
@@ -155,7 +155,7 @@ class ChartMerge:
         """Download the chart, and update both readings. Raises what an update raises."""
         order = -1 if self.is_theirs_winner else 1
         rendered = self._render([theirs, ours][::order])
-        return rendered._replace(readings=rendered.readings[::order])
+        return rendered._replace(readings=with_same_layout(*rendered.readings)[::order])
 
     def _render(self, readings: Sequence[Tree]) -> RenderedChart:
         """All pairs have the loser first."""
@@ -342,6 +342,6 @@ def _with_files(tree: Tree, files: dict[str, FileState | None]) -> Tree:
 
 def _warnings_of(snapshot: Snapshot) -> Iterator[str]:
     for note in snapshot.notes:
-        if note.name.reason or note.name is Note.GENERATED_SECRETS_WRITTEN:
+        if note.name.reason:
             yield note
     yield from (warning.text for warning in snapshot.warnings)

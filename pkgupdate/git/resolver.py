@@ -48,11 +48,17 @@ from pkgupdate.merge.three_way import Winner
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.tree import Tree, read_file_state
 from pkgupdate.planning.checkout import Checkout
-from pkgupdate.planning.ignored_files import files_kept_out_of_git, ignored_file_notes
+from pkgupdate.planning.exposed_secrets import secrets_note
+from pkgupdate.planning.ignored_files import (
+    files_exposing_secrets,
+    files_kept_out_of_git,
+    ignored_file_notes,
+)
 from pkgupdate.planning.trees import changed_paths
 from pkgupdate.secrets.printable import printable
 from pkgupdate.settings.policy_file import POLICY_FILES
 from pkgupdate.util.package_site import plain_name, site_among
+from pkgupdate.verdict.notes import Note
 
 if TYPE_CHECKING:
     from pkgupdate.git.chart_merge import ChartMerge
@@ -190,10 +196,13 @@ class Resolver:
         written = [
             FileChange(n, read_file_state(before[1], n), new) for n, new in changes[1].items()
         ]
-        kept_out = files_kept_out_of_git(Checkout(self._root / package), written)
-        self.kept_out_of_git |= {*map(site.path, kept_out)}
+        checkout = Checkout(self._root / package)
+        kept_out = files_kept_out_of_git(checkout, written)
+        exposed = files_exposing_secrets(checkout, written)
+        self.kept_out_of_git |= {*map(site.path, (*kept_out, *exposed))}
         self._find_untracked(package, rendered.outdated)
-        for text in (*rendered.warnings, *ignored_file_notes(kept_out)):
+        secrets = secrets_note(Note.PRIVATE_SECRETS_WRITTEN, exposed)
+        for text in (*rendered.warnings, *ignored_file_notes(kept_out), *secrets):
             self._warn(package, text)
         version = printable(chart.winner.base.version)
         self.done.notes.append(

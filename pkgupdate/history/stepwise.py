@@ -45,7 +45,7 @@ from pkgupdate.planning.plan import Plan, check_builds_in_checkout, plan_tree, p
 from pkgupdate.planning.record import UpdateRecord
 from pkgupdate.planning.tracking.package import LocalPackage
 from pkgupdate.planning.trees import changed_tree
-from pkgupdate.planning.update import UpdateResult, write_update
+from pkgupdate.planning.update import UpdateResult, staging_error, write_update
 from pkgupdate.planning.versions.locks import version_of_locked_commit
 from pkgupdate.report.message import path_text
 from pkgupdate.report.report import (
@@ -220,6 +220,8 @@ class Walk:
             self._record_step(step, outcome, plan)
             self.state = self.state._replace(base="")
             return
+        if error := staging_error(plan):
+            raise error
         write_update(result, is_step=True)
         trailers = self._replay.trailers(path_in_repository(self.root))
         report = report_plan("update", plan)

@@ -10,7 +10,9 @@ from pkgupdate.advice import shell_line
 from pkgupdate.git.process import Git
 from pkgupdate.package.changes import FileChange
 from pkgupdate.planning.checkout import Checkout
+from pkgupdate.planning.exposed_secrets import exposed_files
 from pkgupdate.planning.ignored_files import files_kept_out_of_git
+from pkgupdate.planning.package_plan import Plan
 from pkgupdate.util.package_site import package_path
 from pkgupdate.util.repository import find_repository
 
@@ -20,11 +22,13 @@ def add_commands(
     written: Mapping[Path, Sequence[FileChange]],
     places: Sequence[Path | str],
     other_files: Iterable[Path] = (),
+    plans: Iterable[Plan] = (),
 ) -> str:
     """Return the commands, joined by `&&`.
 
     git: the start of each, which has `-C` if the user is outside the repository.
     places: few paths that cover the files. They are used unless they have other changes.
+    plans: the files in which these expose secrets are left out.
     """
     top = Checkout(next(iter(written))).top
     is_inside = find_repository(top) == find_repository(Path())
@@ -32,6 +36,7 @@ def add_commands(
     files = [*other_files]
     ignored: list[Path] = []
     old_spellings: list[Path] = []
+    exposed = {package_path(p.root, name).resolve() for p in plans for name in exposed_files(p)}
     for root, changes in written.items():
         checkout = Checkout(root)
         kept_out = files_kept_out_of_git(checkout, changes)
@@ -39,6 +44,8 @@ def add_commands(
         added = {change.path.casefold() for change in changes if change.before is None}
         for change in (change for change in changes if change.path not in kept_out):
             path = package_path(root, change.path)
+            if path.resolve() in exposed:
+                continue
             # If the disk ignores case, `git add` keeps the old spelling of a renamed path.
             if change.after is None and change.path.casefold() in added:
                 old_spellings.append(path)
@@ -48,14 +55,16 @@ def add_commands(
     def from_start(paths: Iterable[Path]) -> list[Path]:
         return sorted(Path(os.path.relpath(p.parent.resolve() / p.name, start)) for p in paths)
 
-    own = {os.path.relpath(start / p, top) for p in from_start([*files, *ignored, *old_spellings])}
+    known = from_start([*files, *ignored, *old_spellings, *exposed])
+    own = {os.path.relpath(start / path, top) for path in known}
+    exclusions = [f":(exclude,literal){path}" for path in from_start(exposed)]
     unstaged = _unstaged_paths(start, places)
     if old_spellings:
         own, unstaged = {*map(str.casefold, own)}, {*map(str.casefold, unstaged)}
-    commands = {
+    commands: dict[str, Sequence[Path | str]] = {
         "rm --cached --quiet": from_start(old_spellings),
         "add --force": from_start(ignored),
-        "add": places if files and unstaged <= own else from_start(files),
+        "add": [*places, *exclusions] if files and unstaged <= own else from_start(files),
     }
     return " && ".join(f"{git} {words} -- {shell_line(*p)}" for words, p in commands.items() if p)
 

@@ -22,7 +22,6 @@ from pkgupdate.settings.policy_file import policy_schema_path
 from pkgupdate.upstream.remote import is_non_git_source
 from pkgupdate.util.package_site import package_folder, package_path
 from pkgupdate.util.repository import find_repository
-from pkgupdate.verdict.notes import Note
 
 FEW = 4
 """Maximum number of packages that a suggested command lists individually."""
@@ -67,8 +66,12 @@ def next_steps(
     collided: Sequence[Path] = (),
     has_undo: bool = True,
     undone: str = "the update",
+    plans: Iterable[Plan] = (),
 ) -> tuple[str, ...]:
-    """Suggest how to inspect, revise and revert what was written. undone: what `undo` reverts."""
+    """Suggest how to inspect, revise and revert what was written.
+
+    undone: what `undo` reverts. plans: the updates, whose files with secrets are not to be staged.
+    """
     written = {root: list(changes) for root, changes in written.items()}
     effect = f"reverts {undone}" if len(written) == 1 else "reverts the updates"
     if len(collided) > FEW:
@@ -94,7 +97,7 @@ def next_steps(
     elif any(change.before is None for changes in written.values() for change in changes):
         from pkgupdate.operations.add_commands import add_commands
 
-        add = add_commands(git, written, places, [*filter(Path.exists, schemas)])
+        add = add_commands(git, written, places, [*filter(Path.exists, schemas)], plans)
         look = f"{add} && {git} diff --cached"  # which shows new files, too
     else:
         look = f"{git} diff"
@@ -149,11 +152,12 @@ def next_steps_after_get(plan: Plan) -> Iterator[str]:
     if find_repository(root):
         message = shell_line(f"Fetch {root.name} {short_ref(plan.packages[0].to_ref)}")
         from pkgupdate.operations.add_commands import add_commands
+        from pkgupdate.planning.exposed_secrets import exposed_files
 
-        add = add_commands("git", {folder: plan.changes}, [folder])
+        add = add_commands("git", {folder: plan.changes}, [folder], plans=[plan])
         why = "   # Git ignores some of its files" if "--force" in add else ""
-        if Note.GENERATED_SECRETS_WRITTEN in (note.name for note in plan.notes):
-            why = "   # first encrypt or remove the generated secrets"
+        if exposed_files(plan):
+            why = "   # leaves out the files with secrets"
         yield f"{add} && git commit --message {message}{why}"
     if is_non_git_source(plan.packages[0].repo):
         from pkgupdate.operations.apply_command import steps_after_get

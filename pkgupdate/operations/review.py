@@ -185,10 +185,13 @@ def review_update(  # noqa: C901
                 raise error
             return plan
 
+        applied: list[Plan] = []
+
         def apply_reviewed_update() -> str:
             nonlocal report
             plan = finish_plan(dry_run=False)
             report = report_plan("update", plan)
+            applied.append(plan)
             return f"The update is written: {count(len(plan.changes), 'file')}."
 
         def save_plan() -> str:
@@ -212,7 +215,7 @@ def review_update(  # noqa: C901
         )
     if report is None or report.dry_run:
         return None
-    steps = next_steps({root: report.changes}) if report.changes else ()
+    steps = next_steps({root: report.changes}, plans=applied) if report.changes else ()
     return replace(report, next_steps=tuple(steps))
 
 

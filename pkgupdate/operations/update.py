@@ -66,7 +66,10 @@ class PackageUpdates:
         changed = {plan.root: plan.changes for plan in self._written.values()}
         commits = 1 if self.one_commit else len(changed) * self.commit
         collided = [plan.root for plan in self._written.values() if plan.collisions]
-        steps = next_steps(changed, commits=commits, collided=collided) if changed else ()
+        plans = self._written.values()
+        steps = (
+            next_steps(changed, commits=commits, collided=collided, plans=plans) if changed else ()
+        )
         if self._outdated and self.targets.are_many:
             if everywhere:
                 newest = command("update --all", None, "@latest")
@@ -134,7 +137,13 @@ class PackageUpdates:
             _check_commit(root, settings)
         ask = partial(ui.merge_with_prompts, config, root)
         plan, error, _ = run_update(
-            root, config, plan_with_choices, ask=ask, commit=commit_result, dry_run=self.dry_run
+            root,
+            config,
+            plan_with_choices,
+            ask=ask,
+            commit=commit_result,
+            dry_run=self.dry_run,
+            is_staged=self.commit,
         )
         self.plans[root] = plan
         if plan.is_empty and plan.packages[0].newer:

@@ -50,6 +50,7 @@ _UNCHANGED: Final = regex(r"\x00[Sa-z] (\d+) (\w+) \d\t([^\x00]+)")
 _OFF: Final = (b"unspecified", b"unset")
 IGNORED: Final = "!!"
 """The `git status` code of an ignored file."""
+UNTRACKED: Final = "??"
 
 
 class Checkout:
@@ -172,7 +173,7 @@ class Checkout:
         options = ("--raw", "-z", "--no-renames", "--no-abbrev", "--ignore-submodules=all")
         fields = os.fsdecode(self._run_git("diff", *options, revision, "--", place)).split("\0")
         old: dict[str, FileState | None] = {
-            p: None for p, s in self.git_status_codes.items() if s == "??"
+            p: None for p, s in self.git_status_codes.items() if s == UNTRACKED
         }
         for about, name in zip(fields[::2], fields[1::2], strict=False):
             mode, _, oid, *_ = about.removeprefix(":").split()
@@ -197,6 +198,20 @@ class Checkout:
         )
         ignored = (Path(os.fsdecode(path)) for path in output.split(b"\0") if path)
         return {self._name_in_package(path.relative_to(self.top).as_posix()) for path in ignored}
+
+    def would_store_in_plain_text(self, file: Path) -> bool:
+        """Return whether `git add` takes a file as it is. A filter such as git-crypt encrypts."""
+        if self.repository is None or not file.is_relative_to(self.top):
+            return False
+        attribute = self.search_output("check-attr", "-z", "filter", "--", str(file))
+        has_filter = attribute and attribute.split(b"\0")[2] not in (*_OFF, b"lfs")
+        return not (has_filter or self.search_output("check-ignore", "--", str(file)))
+
+    def is_stored_in_plain_text(self, file: Path) -> bool:
+        """Return whether Git tracks a file, and does not encrypt it."""
+        if not self.would_store_in_plain_text(file):
+            return False
+        return bool(self.search_output("ls-files", "--", f":(literal){file}"))
 
     @property
     def is_hidden_by_sparse_checkout(self) -> bool:
@@ -345,7 +360,7 @@ class Checkout:
             from pkgupdate.upstream.objects import ObjectReader
 
             # Content planned by this update is already in stored form.
-            present = [p for p in filtered if self._path_on_disk(p).read_bytes() == contents[p]]
+            present = [p for p in filtered if self.path_on_disk(p).read_bytes() == contents[p]]
             with self._git_with_temporary_objects() as git, ObjectReader(git) as reader:
                 oids = self._hash_files(present, "-w", git=git)
                 for path, blob in zip(present, reader.read(oids), strict=True):
@@ -392,7 +407,7 @@ class Checkout:
         return {
             path: entry
             for path, entry in self._assume_unchanged_files.items()
-            if not os.path.lexists(self._path_on_disk(path))
+            if not os.path.lexists(self.path_on_disk(path))
         }
 
     @cached_property
@@ -405,7 +420,8 @@ class Checkout:
             if mode in _KINDS and path.startswith(prefix)
         }
 
-    def _path_on_disk(self, name: str) -> Path:
+    def path_on_disk(self, name: str) -> Path:
+        """Return the absolute path of a file of the package."""
         return self._root / self._stored_name(name)
 
     def _path_in_repository(self, name: str) -> str:

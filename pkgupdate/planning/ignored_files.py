@@ -44,6 +44,22 @@ def files_kept_out_of_git(checkout: Checkout, changes: Sequence[FileChange]) -> 
     return kept_out | {change.path: Note.IGNORED_FILE_UPDATED for change in existing}
 
 
+def files_exposing_secrets(checkout: Checkout, changes: Sequence[FileChange]) -> list[str]:
+    """Return the changed files that `git add` would take with a secret that Git does not have."""
+    from pkgupdate.planning.private_secrets import files_with_private_secrets
+
+    ignored = checkout.ignored_among(change.path for change in changes if change.before)
+    receivers = _receivers([change for change in changes if change.path in ignored], changes)
+    return exposed_among(checkout, {*receivers, *files_with_private_secrets(checkout, changes)})
+
+
+def exposed_among(checkout: Checkout, names: Iterable[str]) -> list[str]:
+    """Return the files of a package that Git neither ignores nor encrypts."""
+    if checkout.repository is None:  # any repository may get them later
+        return [*names]
+    return [n for n in names if checkout.would_store_in_plain_text(checkout.path_on_disk(n))]
+
+
 def with_hidden_values(decision: Decision) -> Decision:
     """Hide the local values in such a file, since a report may become a commit message."""
     if decision.kind is Kind.APPLIED and not decision.parts:

@@ -15,6 +15,7 @@ from pkgupdate.kptfile.kptfile import Kptfile, read_kptfile
 from pkgupdate.kptfile.rewrite import set_tracking
 from pkgupdate.merge.warnings import MergeWarning, apply_warning_rules
 from pkgupdate.package.tree import FileKind, FileState, MemoryTree, Tree, blob_id, read_file_state
+from pkgupdate.planning.exposed_secrets import secrets_note
 from pkgupdate.planning.repositories import Repositories
 from pkgupdate.planning.source_adapters import fetch_source, has_other_versions
 from pkgupdate.planning.tracking.views import upstream_view
@@ -117,10 +118,12 @@ def fetch_non_git_versions(
     notes += _replaced_release_notes(old, new, tracking.get("digest"), download.digest)
     warnings = findings.warnings
     if kptfile.source_type == "helm":
+        from pkgupdate.planning.dropped_options import dropped_option_notes
         from pkgupdate.planning.other_helm import other_helm_notes, recorded_options
         from pkgupdate.sources.helm_findings import edited_hook_warnings, upgrade_only_warnings
 
         notes = _without_repeated_hooks(notes, original, files)
+        notes += dropped_option_notes(request.root, kptfile.tracking.get("helm", ""), download.helm)
         if new == old:
             download = download._replace(helm=recorded_options(kptfile, download.helm))
         else:
@@ -246,15 +249,11 @@ def _upstream_files(
         notes.append(NamedNote(Note.GENERATED_VALUES_MIXED, f"{text}; {caveat}"))
     elif new:
         notes.append(NamedNote(Note.GENERATED_VALUES_ADDED, text))
-    # The team has already decided how to store the secrets of the other files.
-    in_new_files = [(path, line) for path, line in new_lines if path not in old.files]
-    if secret_files := _files_with_secret_lines(files, in_new_files, masker):
-        text = (
-            f"generated keys or passwords are in plain text in {_abbreviate_names(secret_files)}. "
-            "Before you commit, encrypt these files, as with SOPS, or remove the secrets and "
-            "create them in the cluster; later updates keep that"
-        )
-        notes.append(NamedNote(Note.GENERATED_SECRETS_WRITTEN, printable(text)))
+    # The team has already decided how to store a file that had secrets.
+    decided = {path for path, state in old.files.items() if find_placeholders({path: state})}
+    undecided_lines = [(path, line) for path, line in new_lines if path not in decided]
+    secret_files = _files_with_secret_lines(files, undecided_lines, masker)
+    notes += secrets_note(Note.GENERATED_SECRETS_WRITTEN, secret_files)
     is_first_fetch = not old.files and own.keys() <= {KPTFILE}
     if new and is_first_fetch and download.helm:
         text = (

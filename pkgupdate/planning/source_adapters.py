@@ -9,11 +9,12 @@ from functools import cache, partial
 from pathlib import Path
 from typing import TYPE_CHECKING, Final, Protocol, cast
 
-from pkgupdate.advice import PKG, command
+from pkgupdate.advice import PKG, command, shell_line
 from pkgupdate.errors import Location, PackageError, UpstreamError, UsageError
 from pkgupdate.kptfile.kptfile import Kptfile
 from pkgupdate.planning.update_options import RunOptions, SourceInput, UpdateRequest
 from pkgupdate.releases.project import Release
+from pkgupdate.secrets.printable import printable
 from pkgupdate.sources.addresses import VERSION, SourceAddress
 from pkgupdate.sources.source import Download, Source
 from pkgupdate.sources.versions import VersionList
@@ -176,10 +177,15 @@ def chart_source(
         render["valuesFiles"] = [os.path.relpath(Path(n).resolve(), root.resolve()) for n in named]
     else:
         read = given.read_values or partial(read_recorded_values, root)
-        values = {
-            os.path.relpath(root / name) if root else name: read(name)
-            for name in map(str, render.get("valuesFiles", ()))
-        }
+        names = [*map(str, render.get("valuesFiles", ()))]
+        paths = [os.path.relpath(root / name) if root else name for name in names]
+        try:
+            values = {path: read(name) for path, name in zip(paths, names, strict=True)}
+        except PackageError as error:
+            if len(paths) > 1:
+                flags = shell_line(*(word for path in paths for word in ("--values", path)))
+                error.hint = printable(f"name all files, since they replace the list: {flags}")
+            raise
     return HelmSource(address.source, repositories.charts, run.timeout, render, values)
 
 

@@ -267,7 +267,7 @@ class HelmSource:
             version=version if is_exact else str(chart.metadata.get("version", version)),
             unused=unused,
             passwords=_password_candidates(chart, given),
-            secrets=tuple(_secret_values(given)),
+            secrets=tuple(secret_values(given)),
             upgrade_only=on_upgrade.added,
             documents=chart.documents,
             releases=chart_releases(self.source, chart.metadata),
@@ -372,7 +372,7 @@ def _password_candidates(chart: Chart, given: Mapping[Keys, tuple[str, Any]]) ->
     return tuple(str(v) for _, v in (*named, *own) if v and type(v) in (str, int))
 
 
-def _secret_values(given: Mapping[Keys, tuple[str, Any]]) -> Iterator[str]:
+def secret_values(given: Mapping[Keys, tuple[str, Any]]) -> Iterator[str]:
     """Yield the user's values that reports would hide, such as `auth.password`."""
     for keys, (_, value) in given.items():
         shown = set(map(repr, _walk_values(keys, hide_secrets(value, keys))))

@@ -71,10 +71,11 @@ class Note(Enum):
     GENERATED_VALUES_KEPT = "generated-values-kept", _INFORMATION
     GENERATED_VALUES_ADDED = "generated-values-added", _INFORMATION
     GENERATED_VALUES_MIXED = "generated-values-mixed", ReasonName.NOT_CHECKED
-    GENERATED_SECRETS_WRITTEN = "generated-secrets-written", _INFORMATION
+    GENERATED_SECRETS_WRITTEN = "generated-secrets-written", ReasonName.PLAIN_TEXT_SECRET
     SECRET_VALUES_CHANGED = "secret-values-changed", ReasonName.NOT_CHECKED
     LIVE_RELEASE_HAS_OTHER_VALUES = "live-release-has-other-values", _INFORMATION
     VALUES_WITHOUT_EFFECT = "values-without-effect", _INFORMATION
+    CHART_OPTIONS_DROPPED = "chart-options-dropped", ReasonName.GUESSED
     VALUES_NOT_CHECKED = "values-not-checked", ReasonName.NOT_CHECKED
     CHART_DEPRECATED = "chart-deprecated", _INFORMATION
     CHART_HOOKS = "chart-hooks", _INFORMATION
@@ -118,6 +119,7 @@ class Note(Enum):
     # Files that Git ignores
     IGNORED_FILE_UPDATED = "ignored-file-updated", _INFORMATION
     IGNORED_SECRETS = "ignored-secrets", ReasonName.NOT_APPLIED
+    PRIVATE_SECRETS_WRITTEN = "private-secrets-written", ReasonName.PLAIN_TEXT_SECRET
 
     # The command itself
     STRATEGY_NOT_SAVED = "strategy-not-saved", _INFORMATION
@@ -150,12 +152,14 @@ class NamedNote(str):
     package: the directory of the subpackage that it is about.
     images: the images that it lists.
     subject: the path, from its package, by which a policy can waive this note alone.
+    files: the files that it lists, from its package.
     """
 
     name: Note
     package: str
     images: tuple[str, ...]
     subject: str
+    files: tuple[str, ...]
 
     def __new__(
         cls,
@@ -164,15 +168,24 @@ class NamedNote(str):
         package: str = "",
         images: tuple[str, ...] = (),
         subject: str = "",
+        files: tuple[str, ...] = (),
     ) -> NamedNote:
         """Name a text."""
         note = super().__new__(cls, text)
         note.name, note.package, note.images, note.subject = name, package, images, subject
+        note.files = files
         return note
 
-    def __reduce__(self) -> tuple[type[NamedNote], tuple[Note, str, str, tuple[str, ...], str]]:
+    def __reduce__(self) -> tuple[type[NamedNote], tuple[object, ...]]:
         # Workers send their plans and reports as pickles.
-        return NamedNote, (self.name, str(self), self.package, self.images, self.subject)
+        return NamedNote, (
+            self.name,
+            str(self),
+            self.package,
+            self.images,
+            self.subject,
+            self.files,
+        )
 
     @property
     def message(self) -> str:
@@ -181,10 +194,12 @@ class NamedNote(str):
 
     def with_text(self, text: str) -> NamedNote:
         """Return the same note in other words."""
-        return NamedNote(self.name, text, self.package, self.images, self.subject)
+        return NamedNote(self.name, text, self.package, self.images, self.subject, self.files)
 
     def in_package(self, directory: str) -> NamedNote:
         """Return the note about a subpackage, whose directory then starts the text."""
         if not directory:
             return self
-        return NamedNote(self.name, f"{directory}: {self}", directory, self.images, self.subject)
+        return NamedNote(
+            self.name, f"{directory}: {self}", directory, self.images, self.subject, self.files
+        )

@@ -96,6 +96,11 @@ class ReasonName(StrEnum):
         "a failed update",
         remedy="fix its cause; `pkgupdate explain CODE` describes each error",
     )
+    PLAIN_TEXT_SECRET = _Row(
+        "plain-text-secret",
+        "a secret that Git would get in plain text",
+        "generated secrets, and those from files outside Git, are committed in plain text",
+    )
     NEW_PRIVILEGES = _Row(
         "new-privileges",
         "new privileges",

@@ -35,8 +35,10 @@ from pkgupdate.operations.choose import (
 from pkgupdate.operations.next_steps import next_steps
 from pkgupdate.operations.target import enclosing_package
 from pkgupdate.package.tree import DiskTree
+from pkgupdate.planning.checkout import Checkout
+from pkgupdate.planning.exposed_secrets import exposing_notes
 from pkgupdate.planning.last_update import LastUpdate
-from pkgupdate.planning.plan import lock_and_recover
+from pkgupdate.planning.plan import lock_and_recover, report_ignored_files
 from pkgupdate.planning.policy.policies import protection_notes
 from pkgupdate.planning.previous_files import UpdateRecord, find_last_update
 from pkgupdate.planning.update_options import PackageSettings
@@ -129,10 +131,14 @@ def choose(
     if changes and last.commit:
         steps = suggest_commit_commands(root, last)
     elif changes:
+        plan.root = root
+        report_ignored_files(plan, Checkout(root))
+        notes += exposing_notes(plan)
         steps = next_steps(
             {root: [*plan.changes, *changes]},
             has_undo=can_undo(root),
             undone="the update and your answers",
+            plans=[plan],
         )
     report = make_report(
         "choose",

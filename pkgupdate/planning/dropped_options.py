@@ -1,0 +1,32 @@
+"""Report what a chart's render loses because `--values` or `--api-versions` replaced its list."""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Iterator
+from pathlib import Path
+
+from pkgupdate.advice import shell_line
+from pkgupdate.secrets.printable import printable
+from pkgupdate.sources.helm import parse_options
+from pkgupdate.util.package_site import package_folder
+from pkgupdate.verdict.notes import NamedNote, Note
+
+
+def dropped_option_notes(root: Path | None, recorded: str, used: str) -> Iterator[NamedNote]:
+    """Name the items that are gone. recorded, used: the options, as the Kptfile stores them."""
+    old, new = parse_options(recorded), parse_options(used)
+
+    def dropped(option: str) -> list[str]:
+        return [str(item) for item in old.get(option, ()) if item not in new.get(option, ())]
+
+    paths = [package_folder(root) / name for name in dropped("valuesFiles")] if root else []
+    # A file that no longer exists was renamed or deleted on purpose.
+    files = [os.path.relpath(path) for path in paths if path.is_file()]
+    for flag, items in (("--values", files), ("--api-versions", dropped("apiVersions"))):
+        if items:
+            text = (
+                f"the chart is now rendered without {shell_line(*items)}, because {flag} replaces "
+                "the recorded list. If you meant to add to it, undo this and pass all items"
+            )
+            yield NamedNote(Note.CHART_OPTIONS_DROPPED, printable(text))

@@ -1,0 +1,110 @@
+"""Find the files of an update that would give Git a secret that it does not have.
+
+the secret comes from                           it is
+a values file that Git does not track           a value under a name such as `password`
+an ignored, encrypted or outside values file    that, or any value that ends up in a Secret
+a values file that cannot be read again         any new value in a Secret
+an untracked file of a committed package        any secret in that file
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from pathlib import Path
+from typing import Final, NamedTuple
+
+from pkgupdate.document.encoding import decode_lenient
+from pkgupdate.kptfile import BASE_FILE, KPTFILE
+from pkgupdate.kptfile.kptfile import read_kptfile
+from pkgupdate.package.changes import FileChange
+from pkgupdate.package.tree import FileState
+from pkgupdate.planning.checkout import UNTRACKED, Checkout
+from pkgupdate.sources.helm import parse_options, secret_values
+from pkgupdate.sources.helm_effects import values_with_source_file
+from pkgupdate.sources.masking import find_secret_values
+from pkgupdate.sources.scalars import decode_base64_text
+from pkgupdate.sources.secret_copies import plain_and_base64_forms, secret_copy_regex
+
+_MIN_LENGTH: Final = 4
+"""A shorter value occurs in most Secrets by chance."""
+
+
+class _PrivateValues(NamedTuple):
+    """named: values under a secret's name. others: those that count only inside a Secret."""
+
+    named: set[str]
+    others: set[str]
+    has_unread_file: bool
+
+    def found_in(self, files: Mapping[str, FileState]) -> set[str]:
+        """Return the private values that these files have."""
+        secrets = find_secret_values(dict(files))
+        in_secrets = "\n".join((*secrets, *map(decode_base64_text, secrets)))
+        found = {value for value in self.named | self.others if value in in_secrets}
+        text = "\n".join(decode_lenient(state.content) for state in files.values())
+        found |= {v for v in self.named if secret_copy_regex(plain_and_base64_forms(v), text)}
+        return found | secrets if self.has_unread_file else found
+
+
+def files_with_private_secrets(checkout: Checkout, changes: Sequence[FileChange]) -> set[str]:
+    """Return the changed files that have such a secret, whether or not Git would store them."""
+    written = {c.path: c.after for c in changes if c.after and c.path not in (KPTFILE, BASE_FILE)}
+    return {
+        *_untracked_with_secrets(checkout, changes, written),
+        *_rendered_with_private_values(checkout, changes, written),
+    }
+
+
+def _untracked_with_secrets(
+    checkout: Checkout, changes: Sequence[FileChange], written: Mapping[str, FileState]
+) -> Iterator[str]:
+    existing = [c.path for c in changes if c.before and c.path in written]
+    codes = checkout.git_status_codes if existing else {}
+    if codes.get(KPTFILE) == UNTRACKED:  # nothing was committed yet, so nothing was left out
+        return
+    for path in existing:
+        if codes.get(path) == UNTRACKED and find_secret_values({path: written[path]}):
+            yield path
+
+
+def _rendered_with_private_values(
+    checkout: Checkout, changes: Sequence[FileChange], written: Mapping[str, FileState]
+) -> Iterator[str]:
+    private = _private_values(checkout, _values_files(checkout, changes))
+    if not any(private):
+        return
+    before = {change.path: change.before for change in changes if change.before}
+    stored = {
+        name: state
+        for name, state in before.items()
+        if checkout.is_stored_in_plain_text(checkout.path_on_disk(name))
+    }
+    known = private.found_in(stored)
+    yield from (path for path, state in written.items() if private.found_in({path: state}) - known)
+
+
+def _values_files(checkout: Checkout, changes: Sequence[FileChange]) -> list[Path]:
+    """Return the values files of a chart that the update has rendered."""
+    after = {change.path: change.after for change in changes}
+    kptfile = after.get(KPTFILE) if BASE_FILE in after else None
+    if kptfile is None:
+        return []
+    options = parse_options(read_kptfile(kptfile.content).tracking.get("helm", ""))
+    folder = checkout.top / checkout.site.folder
+    return [(folder / str(name)).resolve() for name in options.get("valuesFiles", ())]
+
+
+def _private_values(checkout: Checkout, files: Iterable[Path]) -> _PrivateValues:
+    named: set[str] = set()
+    others: set[str] = set()
+    has_unread_file = False
+    for file in (file for file in files if not checkout.is_stored_in_plain_text(file)):
+        if not file.is_file():  # such as the pipe of `--values <(sops --decrypt …)`
+            has_unread_file = True
+            continue
+        given = values_with_source_file({file.name: file.read_bytes()})
+        named.update(secret_values(given))
+        if not checkout.would_store_in_plain_text(file):
+            others.update(value for _, value in given.values() if isinstance(value, str))
+    named, others = ({v for v in values if len(v) >= _MIN_LENGTH} for values in (named, others))
+    return _PrivateValues(named, others, has_unread_file)
