@@ -173,7 +173,7 @@ class ChartMerge:
         lock, results = self._lock_of(snapshot), []
         for reading, mixtures in zip(readings, (self._mixtures, self._mixtures[::-1]), strict=True):
             # A conflict that was resolved for the other branch has that branch's render.
-            for mixture in mixtures:
+            for mixture in [self._with_bases_of_taken_files(m, reading) for m in mixtures]:
                 reading = update.apply(reading, mixture, snapshot, keeps=declined)
             results.append(_with_files(reading, with_lock_of(reading, lock)))
         warnings = [*_warnings_of(snapshot)]
@@ -191,6 +191,16 @@ class ChartMerge:
         orders: tuple[Sides[Tree], ...] = Sides(base, winner, loser), Sides(base, loser, winner)
         trees = (merged_tree(sides, OnConflict.LOCAL) for sides in orders)
         return [*map(file_states, trees)]
+
+    def _with_bases_of_taken_files(self, mixture: Files, reading: Tree) -> Files:
+        """A file that the user took whole from one branch has only that branch's render."""
+        result = dict(mixture)
+        for name in changed_paths(self.loser.files, self.winner.files):
+            entry = reading.entries.get(name)
+            for branch in (self.loser, self.winner):
+                if name in branch.base.files and entry and entry == branch.files.entries.get(name):
+                    result[name] = branch.base.files[name]
+        return result
 
     @property
     def branches(self) -> Sides[_Branch]:

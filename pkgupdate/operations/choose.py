@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from functools import partial
 from pathlib import Path
 from typing import Any
@@ -12,8 +12,8 @@ from pkgupdate.field_paths import format_path
 from pkgupdate.functions.requirements import requirements_sentence
 from pkgupdate.journal.journal import apply_changes
 from pkgupdate.kptfile import KPTFILE
-from pkgupdate.merge.decisions import Choices
-from pkgupdate.merge.policy import Target
+from pkgupdate.merge.decisions import Choice, Choices, DecisionKey
+from pkgupdate.merge.policy import Policy, Target
 from pkgupdate.merge.protection_targets import protection_target
 from pkgupdate.merge.warnings import MergeWarning
 from pkgupdate.operations.next_steps import git_prefix_and_paths
@@ -21,7 +21,10 @@ from pkgupdate.package.changes import FileChange
 from pkgupdate.planning.last_update import LastUpdate
 from pkgupdate.planning.policy.policies import add_protection_changes
 from pkgupdate.planning.write_file import store_schema
+from pkgupdate.report.display import count
 from pkgupdate.report.report import Report, make_report
+from pkgupdate.secrets.printable import printable
+from pkgupdate.util.listing import abbreviate_names
 
 
 def amend_last_update(
@@ -44,6 +47,20 @@ def suggest_commit_commands(root: Path, last: LastUpdate) -> tuple[str, ...]:
         f"{git} add -- {place} && {git} diff --cached -- {place}",
         f"{git} commit --message {message}",
     )
+
+
+def answers_from_options(
+    last: LastUpdate, policy: Policy, root: Path, say: Callable[[str], None]
+) -> dict[DecisionKey, Choice]:
+    """Return the answers that options imply, except where the user has typed a value since."""
+    answers = last.answers_from_policy(policy)
+    edited = [collision for key, collision in last.edited_collisions.items() if key in answers]
+    if edited:
+        files = abbreviate_names(list(dict.fromkeys(c.new_path or c.file for c in edited)))
+        advice = f"to change that, run `{command('choose', root)}` in a terminal"
+        kept = f"kept your later edit of {count(len(edited), 'collision')} in {files}"
+        say(printable(f"{kept}; {advice}"))
+    return {key: answer for key, answer in answers.items() if key not in last.edited_collisions}
 
 
 def unknown_options_warning(

@@ -226,16 +226,7 @@ class LastUpdate:
         unanswered = LocalVersion(changed_tree(self.before, plan.changes), Stats())
         for decision in (q.as_merged for d in plan.collisions for q in d.questions):
             files = as_text if decision.subject is Subject.FILE else as_yaml
-            if decision.is_whole:
-                value = _current_side_of_deletion(files, decision)
-            elif decision.is_about_lines:
-                value = self._current_hunk_text(files, decision)
-            elif decision.config_format:
-                value = _current_key_value(files, decision)
-            elif positional_segments(decision.path):
-                value = _current_item_value(files, unanswered, decision)
-            else:
-                value = _current_value(files, decision)
+            value = self._value_in(files, unanswered, decision)
             if value is None or value == decision.result:
                 continue
             is_side = value in (decision.local, decision.upstream)
@@ -246,6 +237,39 @@ class LastUpdate:
                 written = value_source_text(files.text(path) or "", decision, value)
             found[decision.key] = side if is_side else FreeValue(value, written)
         return found
+
+    def _value_in(
+        self, files: PackageVersion, unanswered: PackageVersion, decision: Decision
+    ) -> MaybeValue | None:
+        """Return what these files have in the place of a collision; None if it is not found."""
+        if decision.is_whole:
+            return _current_side_of_deletion(files, decision)
+        if decision.is_about_lines:
+            return self._current_hunk_text(files, decision)
+        if decision.config_format:
+            return _current_key_value(files, decision)
+        if positional_segments(decision.path):
+            return _current_item_value(files, unanswered, decision)
+        return _current_value(files, decision)
+
+    @cached_property
+    def edited_collisions(self) -> dict[DecisionKey, Decision]:
+        """The collisions whose place has a third value by now, or was removed by hand."""
+        plan = self._as_made.plan({})
+        now = LocalVersion(self._now, Stats())
+        unanswered = LocalVersion(changed_tree(self.before, plan.changes), Stats())
+
+        def is_edited(decision: Decision) -> bool:
+            if answer := self.current_answers.get(decision.key):
+                return isinstance(answer, FreeValue)
+            is_field = decision.subject is Subject.VALUE and not decision.is_about_lines
+            if not is_field or MISSING in (decision.upstream, decision.local):
+                return False
+            was_found = self._value_in(unanswered, unanswered, decision) is not None
+            return was_found and self._value_in(now, unanswered, decision) is None
+
+        questions = (q.as_merged for d in plan.collisions for q in d.questions)
+        return {question.key: question for question in questions if is_edited(question)}
 
     def answers_from_policy(self, policy: Policy) -> dict[DecisionKey, Choice]:
         """Return the answers that a different policy implies.

@@ -28,6 +28,7 @@ from pkgupdate.merge.policy import Target
 from pkgupdate.merge.warnings import MergeWarning
 from pkgupdate.operations.choose import (
     amend_last_update,
+    answers_from_options,
     list_collisions,
     suggest_commit_commands,
     unknown_options_warning,
@@ -109,7 +110,8 @@ def choose(
             output.print_report(list_collisions(last, root, caveats(), repeated), form)
             return
         else:
-            answers = last.answers_from_policy(settings_with(flags).policy)
+            policy = settings_with(flags).policy
+            answers = answers_from_options(last, policy, root, console.print_note)
             plan = last.plan(answers)
         if not (answers or last.has_other_settings):
             console.print_note(
