@@ -27,6 +27,7 @@ from pkgupdate.git.merge_commits import MergeCommits, merge_in_progress
 from pkgupdate.git.merge_findings import (
     blocking_findings,
     outdated_resources,
+    package_warning,
     undone_deletions,
     wrongly_merged_files,
 )
@@ -158,8 +159,24 @@ def _check_package(
     names = wrongly_merged_files(root, state, package, inner)
     problems = [PackageProblem(Code.LEFTOVER, name, 0, text) for name in names]
     problems += outdated_resources(root, state, package, notes)
+    if not problems:
+        notes += _discarded_update_warnings(root, state, package)
     findings, others = apply_finding_rules(problems, folder, package)
     return findings, warnings + others
+
+
+def _discarded_update_warnings(root: Path, state: MergeState, package: str) -> list[str]:
+    sides, site = state.sides_of(package), site_among(package, state.index.entries)
+    had_conflicts = index_stages(Git(root), "--resolve-undo")
+    result = state.index.subtree(package)
+    resolved = {name for name in result.entries if site.path(name) in had_conflicts}
+    if not (sides and resolved) or state.commits.is_committed:
+        return []
+    from pkgupdate.git.discarded_updates import discarded_update_warning
+
+    packages: Sides[Tree] = sides.map(lambda tree: tree.subtree(package))
+    text = discarded_update_warning(path_for_user(root / package), packages, result, resolved)
+    return [package_warning(package, text)] if text else []
 
 
 def _unchecked_updates(folder: Path, state: MergeState, package: str) -> list[MergeWarning]:
