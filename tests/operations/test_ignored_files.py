@@ -59,8 +59,15 @@ def test_its_local_values_are_not_in_the_commit_message(fork):
 def test_password_does_not_follow_a_resource_into_git(team):
     others = "".join(f"---\n{config_map(name, k=1)}" for name in "xyz")
     team.release({"secret.yaml": None, "db.yaml": secret("one") + others}, "v1.0.1")
-    assert "not-applied" in team.ok("update", "p@v1.0.1", "--commit")
+    assert "secret-in-commit" in team.run("update", "p@v1.0.1", "--commit").err
+    done = team.run("update", "p@v1.0.1")
+    assert "plain-text-secret" in done.out and ".gitignore" in done.out
+    run_advised_add(done.out + done.err)
+    git(team.local, "commit", "-qm", "Update")
     assert "hunter2" in team.read("db.yaml") and "hunter2" not in git(team.local, "log", "--patch")
+
+    team.release({"db.yaml": secret("two") + others}, "v1.0.2")
+    assert "secret-in-commit" in team.run("update", "p@v1.0.2", "--commit", "--allow-dirty").err
 
 
 def test_password_does_not_follow_a_renamed_file_into_git(fork):

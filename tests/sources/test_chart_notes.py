@@ -137,7 +137,7 @@ def test_get_names_the_files_with_generated_secrets_before_the_commit(fork, char
     charts.publish("1.0.0", SECRET, name="secret.yaml")
     charts.publish("1.0.1", f"{SECRET}---\n{config_map('more', a='b')}", name="secret.yaml")
     shown = get(fork, charts)
-    assert re.search(r"in plain text in secret.yaml\. .* git commit .*# first encrypt", shown)
+    assert re.search(r"in plain text in secret.yaml\. .* git commit .*# leaves out", shown)
     fork.edit({"secret.yaml": None})
     _, notes = update(fork)
     assert "plain text" not in notes

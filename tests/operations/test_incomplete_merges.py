@@ -1,0 +1,89 @@
+"""The hook warns if a merge lacks a part of an update, or a step's output."""
+
+import subprocess
+
+import pytest
+
+from tests.support.example import git
+from tests.support.forks import config_map
+
+STEP = """\
+pipeline:
+  mutators:
+  - image: gcr.io/kpt-fn/set-labels:v0.2.0
+    configMap:
+      team: blue
+"""
+
+
+def start_merge(fork):
+    words = ["git", "merge", "--no-ff", "--no-commit", "update"]
+    subprocess.run(words, cwd=fork.local, capture_output=True, check=False)
+
+
+def hook_output(fork):
+    if git(fork.local, "ls-files", "--unmerged"):
+        fork.ok("resolve")
+    done = fork.run("hook", "run", "pre-commit")
+    assert done.code == 0, done.err
+    return " ".join((done.out + done.err).split())
+
+
+def update_on_branch(fork, *words):
+    git(fork.local, "switch", "-qc", "update")
+    fork.ok("update", "p@v1.0.1", "--commit", *words)
+    git(fork.local, "switch", "-q", "main")
+
+
+@pytest.mark.parametrize("added", ["dropped", "kept"])
+def test_a_resolution_that_drops_an_upstream_change_gets_advice_that_restores_it(fork, added):
+    fork.release({"a.yaml": config_map(k="old")}, "v1.0.0")
+    fork.release({"a.yaml": config_map(k="new", added="later")}, "v1.0.1")
+    fork.get("v1.0.0")
+    update_on_branch(fork)
+    fork.edit({"a.yaml": config_map(k="own")})
+    start_merge(fork)
+    complete = config_map(k="own", added="later")
+    (fork.local / "p/a.yaml").write_text(complete if added == "kept" else config_map(k="own"))
+    git(fork.local, "add", "p")
+    advice = "pkgupdate update p --original v1.0.0"
+    assert (advice in hook_output(fork)) == (added == "dropped")
+    fork.edit({})
+    fork.ok(*advice.split()[1:], "--on-conflict=local")
+    assert "added: later" in fork.read("a.yaml") and "k: own" in fork.read("a.yaml")
+
+
+@pytest.fixture
+def team(fork):
+    """Upstream's next version adds a resource."""
+    fork.release({"a.yaml": config_map("a", k=1)}, "v1.0.0")
+    fork.release({"b.yaml": config_map("b", k=1)}, "v1.0.1")
+    fork.get("v1.0.0")
+    return fork
+
+
+def add_step(fork, *, renders=True):
+    fork.edit({"Kptfile": fork.read("Kptfile") + STEP})
+    if renders:
+        fork.ok("render", "p")
+        fork.edit({})
+
+
+@pytest.mark.parametrize("copy", ["rendered", "unrendered"])
+def test_a_new_step_has_not_run_on_the_other_branchs_resource(team, copy):
+    update_on_branch(team)
+    add_step(team, renders=copy == "rendered")
+    start_merge(team)
+    shown = hook_output(team)
+    assert ("b.yaml" in shown and "pkgupdate render p" in shown) == (copy == "rendered")
+
+
+def test_a_removed_steps_output_remains_in_the_other_branchs_resource(team):
+    before = {name: team.read(name) for name in ("Kptfile", "a.yaml")}
+    add_step(team)
+    update_on_branch(team, "--render")
+    team.edit(before)
+    start_merge(team)
+    shown = hook_output(team)
+    assert "team: blue" in team.read("b.yaml")
+    assert "b.yaml" in shown and "removed the step set-labels" in shown

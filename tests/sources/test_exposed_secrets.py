@@ -1,0 +1,139 @@
+"""A secret that Git does not have reaches no commit that pkgupdate makes or advises."""
+
+import base64
+import json
+import subprocess
+from pathlib import Path
+
+import pytest
+
+from tests.support.example import git
+from tests.support.forks import POLICY, config_map
+from tests.support.helm_repository import helm_repository
+from tests.support.registry_fixtures import programs
+
+__all__ = ["programs"]
+pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("programs")]
+
+PASSWORD = "Tr0ub4dor-x"
+SECRET = "apiVersion: v1\nkind: Secret\nmetadata: {name: app}\n"
+GENERATED = SECRET + "stringData:\n  key: k{{ randAlphaNum 20 }}\n"
+USES = {
+    "plain": SECRET + "stringData:\n  password: {{ .Values.password }}\n",
+    "in-base64": SECRET + 'data:\n  url: {{ printf "db://%s@db" .Values.password | b64enc }}\n',
+    "other-name": SECRET + "stringData:\n  licence: {{ .Values.licence }}\n",
+    "no-secret": config_map("options", flags="-p{{ .Values.password }}"),
+}
+
+
+@pytest.fixture
+def charts(tmp_path, fork):
+    with helm_repository(tmp_path) as repository:
+        repository.publish("1.0.0", config_map(version="v{{ .Chart.Version }}"))
+        yield repository
+
+
+def get(fork, charts, ignored="private.yaml\n", version="1.0.0"):
+    Path(".gitignore").write_text(ignored)
+    Path("private.yaml").write_text(f"password: {PASSWORD}\nlicence: ABCD-1234\nhost: db.local\n")
+    return fork.ok("get", f"--chart={charts.url}/app@{version}", "p", "--values=private.yaml")
+
+
+def prepare_update(fork, charts, template, ignored="private.yaml\n"):
+    get(fork, charts, ignored)
+    fork.edit({})
+    charts.publish("1.0.1", template, name="new.yaml")
+
+
+def run_advised_add(report):
+    line = next(line for line in report.splitlines() if "git add" in line)
+    subprocess.run(line[line.index("git ") :], shell=True, check=True, capture_output=True)
+
+
+def reasons(fork, *words):
+    report = json.loads(fork.ok("update", "p@1.0.1", "--format=json", *words))
+    return [reason["name"] for reason in report["verdict"]["reasons"]]
+
+
+@pytest.mark.parametrize("template", [GENERATED, *USES.values()], ids=["generated", *USES])
+def test_a_commit_is_refused_and_the_advised_add_leaves_the_file_out(fork, charts, template):
+    prepare_update(fork, charts, template)
+    refused = fork.run("update", "p@1.0.1", "--commit")
+    assert refused.code and "secret-in-commit" in refused.err and "new.yaml" in refused.err
+    assert not git(fork.local, "status", "--porcelain")
+
+    done = fork.run("update", "p@1.0.1")
+    shown = refused.out + refused.err + done.out + done.err
+    assert "plain-text-secret" in done.out
+    assert PASSWORD not in shown and base64.b64encode(PASSWORD.encode()).decode() not in shown
+    run_advised_add(done.out + done.err)
+    assert git(fork.local, "ls-files", "--others", "--exclude-standard") == "p/new.yaml\n"
+    assert "p/Kptfile" in git(fork.local, "diff", "--cached", "--name-only")
+
+
+def test_get_advises_a_commit_without_the_password(fork, charts):
+    charts.publish("1.0.1", USES["plain"], name="new.yaml")
+    shown = get(fork, charts, ignored="", version="1.0.1")
+    assert "in plain text in new.yaml" in " ".join(shown.split())
+    run_advised_add(shown)
+    assert PASSWORD not in git(fork.local, "log", "--patch")
+
+
+def test_a_stored_plan_is_not_committed(fork, charts, tmp_path):
+    prepare_update(fork, charts, GENERATED)
+    fork.ok("plan", "p@1.0.1", "--output", str(tmp_path / "plan.json"))
+    assert "secret-in-commit" in fork.run("apply", str(tmp_path / "plan.json"), "--commit").err
+    assert not git(fork.local, "status", "--porcelain")
+
+
+@pytest.mark.parametrize(
+    ("template", "ignored"),
+    [
+        pytest.param(USES["plain"], "", id="tracked-values"),
+        pytest.param(USES["plain"], "private.yaml\nnew.yaml\n", id="ignored-result"),
+        pytest.param(GENERATED, "new.yaml\n", id="ignored-generated"),
+        pytest.param(config_map("new", host="{{ .Values.host }}"), "private.yaml\n", id="host"),
+        pytest.param(SECRET + "stringData:\n  mode: fixed\n", "private.yaml\n", id="constant"),
+    ],
+)
+def test_a_commit_that_exposes_nothing_is_made(fork, charts, template, ignored):
+    prepare_update(fork, charts, template, ignored)
+    assert "plain-text-secret" not in reasons(fork, "--commit")
+    assert "1.0.1" in git(fork.local, "log", "-1", "--format=%s")
+
+
+def test_a_file_with_a_filter_counts_as_encrypted(fork, charts):
+    Path(".gitattributes").write_text("new.yaml filter=crypt\n")
+    prepare_update(fork, charts, GENERATED)
+    assert "plain-text-secret" not in reasons(fork, "--commit")
+
+
+def test_a_waiver_allows_the_commit(fork, charts):
+    waiver = "warnings:\n- check: plain-text-secret\n  then: ignore\n"
+    Path("pkgupdate.yaml").write_text(POLICY + waiver)
+    prepare_update(fork, charts, GENERATED)
+    assert "plain-text-secret" not in reasons(fork, "--commit")
+    assert git(fork.local, "ls-files", "p/new.yaml")
+
+
+def test_only_a_changed_password_stops_a_team_that_committed_the_old_one(fork, charts):
+    prepare_update(fork, charts, USES["plain"])
+    fork.ok("update", "p@1.0.1")
+    fork.edit({})
+    charts.publish("1.0.2", USES["plain"] + "  user: app\n", name="new.yaml")
+    fork.ok("update", "p@1.0.2", "--commit")
+    Path("private.yaml").write_text("password: An0ther-one\n")
+    assert "secret-in-commit" in fork.run("update", "p", "--commit").err
+
+
+def test_the_hint_names_all_values_files_and_leaving_one_out_needs_a_review(fork, charts, tmp_path):
+    Path("values.yaml").write_text("a: 1\n")
+    (outside := tmp_path / "outside.yaml").write_text("b: 1\n")
+    chart = f"--chart={charts.url}/app@1.0.0"
+    fork.ok("get", chart, "p", "--values=values.yaml", f"--values={outside}")
+    fork.edit({})
+    charts.publish("1.0.1", config_map(version="v{{ .Chart.Version }}"))
+    flags = ["--values", "values.yaml", "--values", "../outside.yaml"]
+    assert " ".join(flags) in " ".join(fork.run("update", "p@1.0.1").err.split())
+    assert reasons(fork, "--dry-run", *flags) == []
+    assert reasons(fork, *flags[2:]) == ["guessed"]
