@@ -1,10 +1,12 @@
 """Find the files of an update that would give Git a secret that it does not have.
 
-the secret comes from                           it is
-a values file that Git does not track           a value under a name such as `password`
-an ignored, encrypted or outside values file    that, or any value that ends up in a Secret
-a values file that cannot be read again         any new value in a Secret
-an untracked file of a committed package        any secret in that file
+What counts as such a secret depends on where it comes from:
+
+    a values file that Git does not track           a value under a name such as `password`
+    an ignored, encrypted or outside values file    that, a value that looks random, or any value
+                                                    that ends up in a Secret
+    a values file that cannot be read again         any new value in a Secret
+    an untracked file of a committed package        any secret in that file
 """
 
 from __future__ import annotations
@@ -19,20 +21,23 @@ from pkgupdate.kptfile.kptfile import read_kptfile
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.tree import FileState
 from pkgupdate.planning.checkout import UNTRACKED, Checkout
-from pkgupdate.sources.helm import parse_options, secret_values
+from pkgupdate.sources.helm import parse_options, secret_values, walk_values
 from pkgupdate.sources.helm_effects import values_with_source_file
 from pkgupdate.sources.masking import find_secret_values
 from pkgupdate.sources.scalars import decode_base64_text
 from pkgupdate.sources.secret_copies import plain_and_base64_forms, secret_copy_regex
+from pkgupdate.util.regex import regex
 
 _MIN_LENGTH: Final = 4
 """A shorter value occurs in most Secrets by chance."""
+_RANDOM: Final = regex(r"(?<![^\W_])(?=[A-Za-z]*+\d)(?=\d*+[A-Za-z])[A-Za-z\d]{12}")
+"""A long run of both letters and digits, which names and hosts rarely have."""
 
 
 class _PrivateValues(NamedTuple):
-    """named: values under a secret's name. others: those that count only inside a Secret."""
+    """anywhere: values that are secret in any field. others: those that are so in a Secret."""
 
-    named: set[str]
+    anywhere: set[str]
     others: set[str]
     has_unread_file: bool
 
@@ -40,10 +45,14 @@ class _PrivateValues(NamedTuple):
         """Return the private values that these files have."""
         secrets = find_secret_values(dict(files))
         in_secrets = "\n".join((*secrets, *map(decode_base64_text, secrets)))
-        found = {value for value in self.named | self.others if value in in_secrets}
-        text = "\n".join(decode_lenient(state.content) for state in files.values())
-        found |= {v for v in self.named if secret_copy_regex(plain_and_base64_forms(v), text)}
+        found = {value for value in self.anywhere | self.others if value in in_secrets}
+        found |= self.found_in_text(*files.values())
         return found | secrets if self.has_unread_file else found
+
+    def found_in_text(self, *files: FileState) -> set[str]:
+        """Return the values that are secret in any field, if these files spell them out."""
+        text = "\n".join(decode_lenient(state.content) for state in files)
+        return {v for v in self.anywhere if secret_copy_regex(plain_and_base64_forms(v), text)}
 
 
 def files_with_private_secrets(checkout: Checkout, changes: Sequence[FileChange]) -> set[str]:
@@ -73,7 +82,7 @@ def _rendered_with_private_values(
     private = _private_values(checkout, _values_files(checkout, changes))
     if not any(private):
         return
-    before = {change.path: change.before for change in changes if change.before}
+    before = {c.path: c.before for c in changes if c.before and c.path != BASE_FILE}
     stored = {
         name: state
         for name, state in before.items()
@@ -81,6 +90,12 @@ def _rendered_with_private_values(
     }
     known = private.found_in(stored)
     yield from (path for path, state in written.items() if private.found_in({path: state}) - known)
+    # The stored base masks only what has a secret's name, or is in a Secret.
+    for path, old, new in changes:
+        if path == BASE_FILE and new:
+            earlier = private.found_in_text(old) if old else set()
+            if private.found_in_text(new) - earlier - known:
+                yield path
 
 
 def _values_files(checkout: Checkout, changes: Sequence[FileChange]) -> list[Path]:
@@ -95,7 +110,7 @@ def _values_files(checkout: Checkout, changes: Sequence[FileChange]) -> list[Pat
 
 
 def _private_values(checkout: Checkout, files: Iterable[Path]) -> _PrivateValues:
-    named: set[str] = set()
+    anywhere: set[str] = set()
     others: set[str] = set()
     has_unread_file = False
     for file in (file for file in files if not checkout.is_stored_in_plain_text(file)):
@@ -103,8 +118,13 @@ def _private_values(checkout: Checkout, files: Iterable[Path]) -> _PrivateValues
             has_unread_file = True
             continue
         given = values_with_source_file({file.name: file.read_bytes()})
-        named.update(secret_values(given))
+        anywhere.update(secret_values(given))
         if not checkout.would_store_in_plain_text(file):
-            others.update(value for _, value in given.values() if isinstance(value, str))
-    named, others = ({v for v in values if len(v) >= _MIN_LENGTH} for values in (named, others))
-    return _PrivateValues(named, others, has_unread_file)
+            leaves = (leaf for keys, (_, v) in given.items() for _, leaf in walk_values(keys, v))
+            strings = {leaf for leaf in leaves if isinstance(leaf, str)}
+            anywhere.update(filter(_RANDOM.search, strings))
+            others |= strings
+    anywhere, others = (
+        {v for v in values if len(v) >= _MIN_LENGTH} for values in (anywhere, others)
+    )
+    return _PrivateValues(anywhere, others, has_unread_file)

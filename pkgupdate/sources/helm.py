@@ -363,7 +363,7 @@ def _missing_apis(chart: Chart, options: Mapping[str, Any], trials: TrialRenders
 
 def _password_candidates(chart: Chart, given: Mapping[Keys, tuple[str, Any]]) -> tuple[str, ...]:
     """List the values that a salted hash may be made from, the likeliest first."""
-    own = [leaf for keys, (_, value) in given.items() for leaf in _walk_values(keys, value)]
+    own = [leaf for keys, (_, value) in given.items() for leaf in walk_values(keys, value)]
     named = [
         leaf
         for leaf in (*own, *chart.default_values.items())
@@ -375,16 +375,17 @@ def _password_candidates(chart: Chart, given: Mapping[Keys, tuple[str, Any]]) ->
 def secret_values(given: Mapping[Keys, tuple[str, Any]]) -> Iterator[str]:
     """Yield the user's values that reports would hide, such as `auth.password`."""
     for keys, (_, value) in given.items():
-        shown = set(map(repr, _walk_values(keys, hide_secrets(value, keys))))
-        for leaf in _walk_values(keys, value):
+        shown = set(map(repr, walk_values(keys, hide_secrets(value, keys))))
+        for leaf in walk_values(keys, value):
             if isinstance(leaf[1], str | int) and repr(leaf) not in shown:
                 yield str(leaf[1])
 
 
-def _walk_values(keys: Keys, value: Any) -> Iterator[tuple[Keys, Any]]:
+def walk_values(keys: Keys, value: Any) -> Iterator[tuple[Keys, Any]]:
+    """Yield a value, and if it is a list, the values inside its items."""
     for item in value if isinstance(value, list) else ():
         for leaf in leaf_values(item, keys):
-            yield from _walk_values(*leaf)
+            yield from walk_values(*leaf)
     yield keys, value
 
 

@@ -16,6 +16,13 @@ __all__ = ["programs"]
 pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("programs")]
 
 PASSWORD = "Tr0ub4dor-x"
+VALUES = f"""\
+password: {PASSWORD}
+licence: ABCD-1234
+host: db.local
+env:
+- value: Zq81x77Xk0Lm4
+"""
 SECRET = "apiVersion: v1\nkind: Secret\nmetadata: {name: app}\n"
 GENERATED = SECRET + "stringData:\n  key: k{{ randAlphaNum 20 }}\n"
 USES = {
@@ -35,7 +42,7 @@ def charts(tmp_path, fork):
 
 def get(fork, charts, ignored="private.yaml\n", version="1.0.0"):
     Path(".gitignore").write_text(ignored)
-    Path("private.yaml").write_text(f"password: {PASSWORD}\nlicence: ABCD-1234\nhost: db.local\n")
+    Path("private.yaml").write_text(VALUES)
     return fork.ok("get", f"--chart={charts.url}/app@{version}", "p", "--values=private.yaml")
 
 
@@ -77,6 +84,12 @@ def test_get_advises_a_commit_without_the_password(fork, charts):
     assert "in plain text in new.yaml" in " ".join(shown.split())
     run_advised_add(shown)
     assert PASSWORD not in git(fork.local, "log", "--patch")
+
+
+def test_a_random_value_under_an_ordinary_name_is_found_in_the_stored_base_too(fork, charts):
+    template = config_map("new", pepper="{{ (first .Values.env).value }}")
+    prepare_update(fork, charts, template, "private.yaml\nnew.yaml\n")
+    assert "in plain text in .pkgupdate-base" in fork.run("update", "p@1.0.1", "--commit").err
 
 
 def test_a_stored_plan_is_not_committed(fork, charts, tmp_path):
