@@ -85,6 +85,7 @@ class Note(Enum):
 
     # `customize` rules
     RULES_CHANGED = "rules-changed", _INFORMATION
+    RULES_BORROWED = "rules-borrowed", ReasonName.GUESSED
     RULE_HAS_NO_EFFECT = "rule-has-no-effect", ReasonName.NOT_CHECKED
     RULES_REMEMBERED = "rules-remembered", _INFORMATION
     IMAGES_TO_MIRROR = "images-to-mirror", _INFORMATION
