@@ -28,6 +28,7 @@ from pkgupdate.git.merge_findings import (
     blocking_findings,
     outdated_resources,
     package_warning,
+    same_update_warnings,
     undone_deletions,
     wrongly_merged_files,
 )
@@ -159,7 +160,9 @@ def _check_package(
     names = wrongly_merged_files(root, state, package, inner)
     problems = [PackageProblem(Code.LEFTOVER, name, 0, text) for name in names]
     problems += outdated_resources(root, state, package, notes)
-    if not problems:
+    if state.commits.is_committed:
+        notes += same_update_warnings(root, state, package, inner)
+    elif not problems:
         notes += _discarded_update_warnings(root, state, package)
     findings, others = apply_finding_rules(problems, folder, package)
     return findings, warnings + others
@@ -170,7 +173,7 @@ def _discarded_update_warnings(root: Path, state: MergeState, package: str) -> l
     had_conflicts = index_stages(Git(root), "--resolve-undo")
     result = state.index.subtree(package)
     resolved = {name for name in result.entries if site.path(name) in had_conflicts}
-    if not (sides and resolved) or state.commits.is_committed:
+    if not (sides and resolved):
         return []
     from pkgupdate.git.discarded_updates import discarded_update_warning
 

@@ -8,6 +8,7 @@ from functools import partial
 from pathlib import Path
 from typing import TYPE_CHECKING
 
+from pkgupdate.advice import shell_line
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.git.branch_merge import adapt_rules_to_branch_merge
 from pkgupdate.git.chart_values import read_merged_values
@@ -24,7 +25,7 @@ from pkgupdate.git.readings import (
     resolved_paths,
 )
 from pkgupdate.git.trees import GitTree, differing_paths
-from pkgupdate.git.two_updates import UnsettledLock
+from pkgupdate.git.two_updates import UnsettledLock, took_same_update
 from pkgupdate.git.undone_deletions import (
     DeletionSearch,
 )
@@ -82,6 +83,30 @@ def wrongly_merged_files(root: Path, state: MergeState, package: str, inner: Set
     site = site_among(package, state.index.entries)
     paths = staged.paths_changed_in(result)
     return sorted(site.stored_name(path.removeprefix(site.path(""))) for path in paths)
+
+
+def same_update_warnings(root: Path, state: MergeState, package: str, inner: Set[str]) -> list[str]:
+    """Warn if a finished rebase dropped what a branch changed in an update that both have.
+
+    Git takes that commit for one that is already applied, so no hook saw it.
+    """
+    sides = state.sides_of(package)
+    if not (sides and took_same_update(sides.map(lambda tree: tree.subtree(package)))):
+        return []
+    result = Readings(state.index, state.index)
+    try:
+        merge = whole_merge_of(root, state, package, inner, result, read_settings(Git(root)))
+        readings = merge.result(set()) if merge else result
+    except (PkgUpdateError, UncheckedMerge, UnsettledLock):
+        return []
+    # A file with a collision was the user's to decide.
+    paths = sorted(result.paths_changed_in(readings) - readings.open_paths)
+    if not paths:
+        return []
+    diff = shell_line("git", "diff", state.commits.theirs[0][:12], "HEAD", "--")
+    diff = f"{diff} {shell_line(*(f':/{path}' for path in paths))}"
+    text = f"both branches took the same update, and Git may have undone your edits of it: `{diff}`"
+    return [package_warning(package, text)]
 
 
 def outdated_resources(

@@ -97,7 +97,9 @@ def find_two_updates(
     Raises UnsettledLock and UncheckedMerge.
     """
     base, theirs, ours = kptfiles = packages.map(find_kptfile)
-    if not (base and theirs and ours and both_branches_updated(kptfiles)):
+    if not (base and theirs and ours):
+        return None
+    if not (both_branches_updated(kptfiles) or took_same_update(packages)):
         return None
     locks = {locked_commit(find_kptfile(tree)) for tree in readings}
     sides: dict[str | None, Winner] = {
@@ -115,6 +117,17 @@ def find_two_updates(
         packages = Sides(packages.original, packages.local, packages.upstream)
     kptfile = theirs if winner == "upstream" else ours
     return TwoUpdates(LocalPackage(root), packages, require_versions(packages, readings), kptfile)
+
+
+def took_same_update(packages: Sides[Tree]) -> bool:
+    """Return whether both branches updated to one version, and their files differ.
+
+    If one of them rejected a change, Git sees only that the other made it, and takes it.
+    """
+    old, theirs, ours = (locked_commit(find_kptfile(package)) for package in packages)
+    if old is None or theirs != ours or ours in (old, None):
+        return False
+    return bool(changed_paths(packages.upstream, packages.local))
 
 
 def _is_ancestor(repo: str, older: str, newer: str) -> bool:

@@ -188,7 +188,8 @@ def _parse_stored_plan(path: Path, data: dict[str, Any], root: Path | None) -> S
     tree = DiskTree(folder)
     # The Kptfile does not have the planned version yet.
     again = command("plan", folder, "--output", path, ref=data["packages"][0]["to"]["ref"])
-    plan_again = f"replace this file with a new plan: {again}"
+    # A plan does not record options such as --on-conflict.
+    plan_again = f"add your earlier options, and replace this file with a new plan: {again}"
     if not is_package(folder) or package_hash(folder, path) != data["packageHash"]:
         what, why = _describe_outdated_plan(folder, tree, files)
         hint = plan_again if why else ""  # without a cause, it was already applied

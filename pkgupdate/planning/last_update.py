@@ -27,6 +27,7 @@ from pkgupdate.merge.decisions import FreeValue, Kind, Rule, Subject
 from pkgupdate.merge.policy import OnConflict, Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.text.diff import track_lines
+from pkgupdate.merge.warnings import HINTS
 from pkgupdate.package.assemble.manual_values import value_source_text, write_manual_values
 from pkgupdate.package.changes import FileChange, Stats
 from pkgupdate.package.load.resource_index import file_documents
@@ -39,6 +40,7 @@ from pkgupdate.planning.origins import attach_origin
 from pkgupdate.planning.package_plan import Plan
 from pkgupdate.planning.planned_tree import plan_tree
 from pkgupdate.planning.previous_files import UpdateRecord, find_last_update
+from pkgupdate.planning.rendering.unrendered import PENDING_CHECK, RENDER_ONCE
 from pkgupdate.planning.repositories import Repositories
 from pkgupdate.planning.resource_merge import merge_with_settings
 from pkgupdate.planning.trees import changed_tree, may_have_mutators
@@ -128,7 +130,9 @@ class LastUpdate:
         """Return the warnings that the update gives only with these answers and settings."""
         known = {w._replace(hint="") for w in self._as_made.plan(self.current_answers).warnings}
         warnings = self.plan({**self.current_answers, **answers}).warnings
-        return [w._replace(is_fatal=False) for w in warnings if w._replace(hint="") not in known]
+        new = (w._replace(is_fatal=False) for w in warnings if w._replace(hint="") not in known)
+        # A plain `render` would overwrite the chosen value without naming it.
+        return [w._replace(hint=RENDER_ONCE) if w.hint == HINTS[PENDING_CHECK] else w for w in new]
 
     def plan(self, choices: Choices) -> Plan:
         """Plan the update with these answers. Raises as `plan_tree`.

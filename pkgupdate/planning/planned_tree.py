@@ -7,6 +7,7 @@ from functools import partial
 from pathlib import Path
 from typing import TYPE_CHECKING
 
+from pkgupdate.advice import PKG, command
 from pkgupdate.package.tree import Tree
 from pkgupdate.planning.package_plan import Plan
 from pkgupdate.planning.policy.policies import add_subpackage_protections
@@ -96,12 +97,23 @@ def plan_tree(
 
     check_files(plan, workspace, planner.package(""), log, settings, request)
 
+    if settings.versions.range and plan.warnings:
+        _name_version_in_render_hints(plan)
+
     # Build last, because the output of a build can confirm or clear a warning about the files.
     if check_builds and settings.build is not None and not log.is_partial:
         show_build = partial(show_step, "building what uses")
         check_users(plan, tree, request.package, log.originals, check_builds, show_build)
     show_step("preparing the report of", f"{len(plan.changes):,} changed files")
     return plan
+
+
+def _name_version_in_render_hints(plan: Plan) -> None:
+    """With a range, a command without a version would take the next release instead."""
+    ref = plan.packages[0].to_ref
+    plain, exact = (command("update", PKG, "--render", ref=each) for each in (None, ref))
+    for package in plan.packages:
+        package.warnings = [w._replace(hint=w.hint.replace(plain, exact)) for w in package.warnings]
 
 
 def _options_to_record(

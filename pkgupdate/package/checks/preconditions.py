@@ -10,6 +10,7 @@ from collections.abc import Callable, Iterable
 from typing import Any
 
 from pkgupdate.document.merge_comment import is_fetched_copy
+from pkgupdate.document.values import MISSING
 from pkgupdate.kptfile import is_kptfile
 from pkgupdate.merge.decisions import Kind, Rule
 from pkgupdate.package.checks.context import CheckContext, kustomization_index
@@ -133,6 +134,12 @@ def merges_resources(ctx: CheckContext) -> bool:
 def has_delete_edit_conflict(ctx: CheckContext) -> bool:
     """Require something that one side deleted and the other edited."""
     return any(d.rule in (Rule.DELETE_EDIT, Rule.EDIT_DELETE) for d in ctx.decisions)
+
+
+def changes_deleted_secret(ctx: CheckContext) -> bool:
+    """Upstream changed a file with a Secret, and a resource or file stays deleted locally."""
+    deleted = (d for d in ctx.decisions if d.is_whole and d.local is MISSING)
+    return any("Secret" in f"{d.resource}{ctx.sources.upstream.text(d.file)}" for d in deleted)
 
 
 def has_collisions(ctx: CheckContext) -> bool:

@@ -46,7 +46,7 @@ _CHOOSE_FIRST: Final = (
 _THEN_RENDER: Final = (
     f"Then run `{command('render', PKG)}`, which writes the setting to the resources."
 )
-_RENDER_ONCE: Final = (
+RENDER_ONCE: Final = (
     f"Commit this update, and run `{command('update', PKG, '--render')}`. "
     "Unlike `render`, it removes old output, and runs no step on that step's own output."
 )
@@ -101,11 +101,11 @@ def _correct_hints(plan: Plan, local: Tree, needs: str, *, needs_update: bool) -
     # A render would spread upstream's value to every resource that has the local one.
     lost_setting = _upstream_won_setting(plan.collisions, local)
     if lost_setting and needs_update:
-        hint = f"{_CHOOSE_FIRST} {_RENDER_ONCE}"
+        hint = f"{_CHOOSE_FIRST} {RENDER_ONCE}"
     elif lost_setting:
         hint = f"{_CHOOSE_FIRST} {_THEN_RENDER}"
     elif needs_update:
-        hint = _RENDER_ONCE
+        hint = RENDER_ONCE
     elif needs:
         hint = HINTS[PENDING_CHECK]
     else:
