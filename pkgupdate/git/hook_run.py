@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field
 from fnmatch import fnmatchcase
 from pathlib import Path
@@ -97,7 +97,19 @@ def check_staged_merge(root: Path, commits: MergeCommits) -> HookOutcome:
             warnings += _merge_warnings(root, state, package, inner, outcome.notes)
         outcome.findings += [finding for finding in findings if finding not in outcome.findings]
         outcome.warnings += [warning for warning in warnings if warning not in outcome.warnings]
+    outcome.notes += _rebased_update_warnings(root, commits)
     return outcome
+
+
+def _rebased_update_warnings(root: Path, commits: MergeCommits) -> Iterator[str]:
+    """Compare a finished rebase with a merge, unless the user left a commit out on purpose."""
+    replay = commits.replay
+    if not (replay and commits.is_committed) or replay.dropped:
+        return
+    whole = commits._replace(base=replay.base, theirs=(replay.theirs,), ours=replay.ours)
+    state = MergeState.read(Git(root), whole)
+    for package, inner in state.touched_packages().items():
+        yield from same_update_warnings(root, state, package, inner)
 
 
 def check_with_corrections(root: Path, commits: MergeCommits) -> HookOutcome:
@@ -160,9 +172,7 @@ def _check_package(
     names = wrongly_merged_files(root, state, package, inner)
     problems = [PackageProblem(Code.LEFTOVER, name, 0, text) for name in names]
     problems += outdated_resources(root, state, package, notes)
-    if state.commits.is_committed:
-        notes += same_update_warnings(root, state, package, inner)
-    elif not problems:
+    if not (problems or state.commits.is_committed):
         notes += _discarded_update_warnings(root, state, package)
     findings, others = apply_finding_rules(problems, folder, package)
     return findings, warnings + others

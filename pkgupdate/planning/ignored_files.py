@@ -5,7 +5,8 @@
     is new, and a chart or generator wrote secrets to it    no, and the update needs a review
     existed before                                          no: you keep it out of Git
 
-A file that receives the content of the last kind is not staged either.
+A file that receives the content of the last kind is not staged either. If Git would take such a
+file, or one with a secret from a values file that it lacks, see `exposed_secrets.py`.
 """
 
 from __future__ import annotations

@@ -87,3 +87,20 @@ def test_a_removed_steps_output_remains_in_the_other_branchs_resource(team):
     shown = hook_output(team)
     assert "team: blue" in team.read("b.yaml")
     assert "b.yaml" in shown and "removed the step set-labels" in shown
+
+
+@pytest.mark.parametrize("edit", ["in-the-update", "after-it"])
+def test_a_rebase_that_undoes_an_edit_of_an_update_that_both_branches_took_warns(fork, edit):
+    fork.release({"a.yaml": config_map(k="old", a=1, b=1)}, "v1.0.0")
+    fork.release({"a.yaml": config_map(k="new", a=1, b=1, unwanted=1)}, "v1.0.1")
+    fork.get("v1.0.0")
+    git(fork.local, "switch", "-qc", "update")
+    fork.ok("update", "p@v1.0.1", *["--commit"] * (edit == "after-it"))
+    fork.edit({"a.yaml": fork.read("a.yaml").replace("  unwanted: 1\n", "")})
+    git(fork.local, "switch", "-q", "main")
+    fork.ok("update", "p@v1.0.1", "--commit")
+    git(fork.local, "rebase", "-q", "main", "update")
+    shown = fork.run("hook", "run", "post-rewrite").err
+    is_undone = "unwanted" in fork.read("a.yaml")
+    assert is_undone == (edit == "in-the-update")
+    assert ("took the same update" in shown) == is_undone

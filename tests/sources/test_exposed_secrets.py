@@ -84,6 +84,7 @@ def test_get_advises_a_commit_without_the_password(fork, charts):
     assert "in plain text in new.yaml" in " ".join(shown.split())
     run_advised_add(shown)
     assert PASSWORD not in git(fork.local, "log", "--patch")
+    assert "new.yaml has secrets: ignore or encrypt it" in fork.run("update", "p").err
 
 
 def test_a_random_value_under_an_ordinary_name_is_found_in_the_stored_base_too(fork, charts):
