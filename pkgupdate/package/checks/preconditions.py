@@ -138,7 +138,8 @@ def has_delete_edit_conflict(ctx: CheckContext) -> bool:
 
 def changes_deleted_secret(ctx: CheckContext) -> bool:
     """Upstream changed a file with a Secret, and a resource or file stays deleted locally."""
-    deleted = (d for d in ctx.decisions if d.is_whole and d.local is MISSING)
+    absent = (d for d in ctx.decisions if d.is_whole and d.local is MISSING)
+    deleted = (d for d in absent if d.original is not MISSING)
     return any("Secret" in f"{d.resource}{ctx.sources.upstream.text(d.file)}" for d in deleted)
 
 
