@@ -444,3 +444,29 @@ def test_flag_that_the_original_repeats_takes_both_additions_silently(style) -> 
     sides = "a1 a2 b1 c1", "a1 a2 b1 c1 a3", "a1 a2 a4 b1 c1"
     merged = Result("pod.yaml", *(pod(style, side) for side in sides))
     assert (merged.text, merged.warnings) == (pod(style, "a1 a2 a4 b1 c1 a3"), [])
+
+
+def pod_with_ports(ports: str) -> str:
+    items = "".join(f"    - containerPort: {port}\n" for port in ports.split())
+    head = "apiVersion: v1\nkind: Pod\nmetadata:\n  name: a\nspec:\n  containers:\n"
+    return f"{head}  - name: a\n    ports:\n{items}"
+
+
+@pytest.mark.parametrize(
+    ("upstream", "local", "warnings"),
+    [
+        pytest.param("1 20 3", "1 21 3", 1, id="different-replacements"),
+        pytest.param("1 20 30", "1 21 31", 2, id="two-neighbours"),
+        pytest.param("10 20 3", "1 21 3", 1, id="beside-a-replacement-on-one-side"),
+        pytest.param("1 20 3", "1 20 3", 0, id="same-replacement"),
+        pytest.param("1 20 3", "1 3", 0, id="one-side-only-removes"),
+        pytest.param("1 3 20", "1 3 21", 0, id="additions-elsewhere"),
+        pytest.param("1 2 20 3", "1 2 21 3", 0, id="nothing-removed"),
+    ],
+)
+def test_two_replacements_of_a_keyed_item_are_reported(upstream, local, warnings) -> None:
+    for sides in permutations([upstream, local]):
+        merged = Result("pod.yaml", *map(pod_with_ports, ("1 2 3", *sides)))
+        duplicates = [w for w in merged.warnings if w.startswith("possible-duplicate")]
+        assert len(duplicates) == warnings
+        assert all("both sides replaced `ports[containerPort=" in w for w in duplicates)

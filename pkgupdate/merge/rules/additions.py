@@ -19,7 +19,15 @@ from pkgupdate.merge.match.item_names import (
     matches_profile_pattern,
 )
 from pkgupdate.merge.match.near_duplicates import is_near_duplicate
-from pkgupdate.merge.match.rows import Items, ListMatching, Row, list_items
+from pkgupdate.merge.match.rows import (
+    LOCAL,
+    UPSTREAM,
+    Items,
+    ListMatching,
+    Row,
+    list_items,
+    row_order_by_side,
+)
 from pkgupdate.merge.rules.context import Node
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.slots import is_list
@@ -47,6 +55,7 @@ def report_near_duplicates(node: Node, matching: ListMatching, first: int) -> No
     first: the number of decisions before the list was merged.
     """
     if matching.has_keys:
+        _report_two_replacements(node, matching, first)
         return
     _, upstream, local = items = node.sides.map(list_items)
     if any(map(is_flag, local + upstream)):  # a word's meaning depends on the flag before it
@@ -69,6 +78,45 @@ def report_near_duplicates(node: Node, matching: ListMatching, first: int) -> No
             node.record.warn_of_duplicate(
                 path, f"both sides added nearly the same item; upstream's `{name}`{difference}"
             )
+
+
+def _report_two_replacements(node: Node, matching: ListMatching, first: int) -> None:
+    """Warn if each side put a different item in the place of one that both removed.
+
+    Both may have changed its merge key, as in `containerPort: 80` to `8080` and to `9090`.
+    """
+    removed = [row for row in matching.rows if row.upstream is None and row.local is None]
+    if not removed:
+        return
+    segments = dict(zip(matching.rows, matching.segments, strict=True))
+    theirs, ours = (_replacements(matching.rows, side) for side in (UPSTREAM, LOCAL))
+    applied = {d.path for d in node.record.decisions[first:] if d.kind is Kind.APPLIED}
+    for row in (row for row in removed if row in theirs and row in ours):
+        old, new, own = ((*node.path, segments[r]) for r in (row, theirs[row], ours[row]))
+        if new in applied and own not in applied:
+            was, now = format_path(old[-2:]), format_path(new[-2:])
+            node.record.warn_of_duplicate(
+                own, f"both sides replaced `{was}`; the result also has upstream's `{now}`"
+            )
+
+
+def _replacements(rows: list[Row], side: int) -> dict[Row, Row]:
+    """Map the items that a side removed to those that only it has in the same places."""
+    orders = row_order_by_side(rows)
+    places: list[dict[tuple[Row | None, int], Row]] = []
+    for order in (orders.original, orders[side]):
+        places.append({})
+        predecessor: Row | None = None
+        distance = 0
+        for row in (rows[number] for number in order):
+            if row.original is not None and row[side] is not None:
+                predecessor, distance = row, 0
+                continue
+            distance += 1
+            if row.count(None) == 2:
+                places[-1][predecessor, distance] = row
+    removed, added = places
+    return {removed[place]: added[place] for place in removed.keys() & added.keys()}
 
 
 def _report_overrides(
