@@ -54,7 +54,10 @@ _SINGLE_VERSION_CHECKS = ("invalid-combination", "broken-file")
 _TEMPLATE = "{{"
 _UPDATE = command("update", PKG)
 _FIX = command("check --fix", PKG)
-_RESTORE_BASE = f"to restore the locked base from Git history, run: {_FIX}"
+_RESTORE_BASE = (
+    f"to restore the locked base from Git history, run: {_FIX}. "
+    f"If it was never committed, commit {BASE_FILE} in the clone that ran the update"
+)
 
 
 def check_package(
