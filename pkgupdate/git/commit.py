@@ -145,7 +145,7 @@ def commit_updates(
     paths += [
         policy_schema_path(root).resolve() for root in written if creates_policy_file(written[root])
     ]
-    paths += [path for root in written for path in _values_files(git, root, written[root])]
+    paths += [path for root in written for path in uncommitted_values_files(root, written[root])]
     # Prefer a full commit: after `--only`, the index lacks changes that a hook staged.
     staged = ("diff", "--cached", "--quiet", "--no-ext-diff", "--ignore-submodules=none")
     is_whole = git.run(*staged).status == 0
@@ -191,7 +191,7 @@ def commit_updates(
     return git.run_checked("rev-parse", "HEAD").text
 
 
-def _values_files(git: Git, root: Path, changes: Sequence[FileChange]) -> list[Path]:
+def uncommitted_values_files(root: Path, changes: Sequence[FileChange]) -> list[Path]:
     """Return the edited or new Helm values files that an update rendered, unless Git ignores them.
 
     Without them, the next update in a different clone would revert their effect.
@@ -208,6 +208,7 @@ def _values_files(git: Git, root: Path, changes: Sequence[FileChange]) -> list[P
     inside = [f":(literal){path}" for path in paths if path.is_relative_to(top) and path.is_file()]
     if not inside:
         return []
+    git = Git(top)
     edited = git.run(
         "diff", "--no-renames", "--name-only", "-z", "HEAD", "--", *inside
     ).output_names

@@ -7,6 +7,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from pathlib import Path
 
 from pkgupdate.advice import shell_line
+from pkgupdate.git.commit import uncommitted_values_files
 from pkgupdate.git.process import Git
 from pkgupdate.package.changes import FileChange
 from pkgupdate.planning.checkout import Checkout
@@ -34,11 +35,13 @@ def add_commands(
     is_inside = find_repository(top) == find_repository(Path())
     start = Path.cwd() if is_inside else top
     files = [*other_files]
+    values_files: list[Path] = []
     ignored: list[Path] = []
     old_spellings: list[Path] = []
     exposed = {package_path(p.root, name).resolve() for p in plans for name in exposed_files(p)}
     for root, changes in written.items():
         checkout = Checkout(root)
+        values_files += (f for f in uncommitted_values_files(root, changes) if f not in exposed)
         kept_out = files_kept_out_of_git(checkout, changes)
         ignored_names = checkout.ignored_among(change.path for change in changes)
         added = {change.path.casefold() for change in changes if change.before is None}
@@ -55,16 +58,17 @@ def add_commands(
     def from_start(paths: Iterable[Path]) -> list[Path]:
         return sorted(Path(os.path.relpath(p.parent.resolve() / p.name, start)) for p in paths)
 
-    known = from_start([*files, *ignored, *old_spellings, *exposed])
+    known = from_start([*files, *values_files, *ignored, *old_spellings, *exposed])
     own = {os.path.relpath(start / path, top) for path in known}
     exclusions = [f":(exclude,literal){path}" for path in from_start(exposed)]
     unstaged = _unstaged_paths(start, places)
     if old_spellings:
         own, unstaged = {*map(str.casefold, own)}, {*map(str.casefold, unstaged)}
+    covering = [*places, *exclusions] if files and unstaged <= own else from_start(files)
     commands: dict[str, Sequence[Path | str]] = {
         "rm --cached --quiet": from_start(old_spellings),
         "add --force": from_start(ignored),
-        "add": [*places, *exclusions] if files and unstaged <= own else from_start(files),
+        "add": [*covering, *from_start(values_files)],
     }
     return " && ".join(f"{git} {words} -- {shell_line(*p)}" for words, p in commands.items() if p)
 

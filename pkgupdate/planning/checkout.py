@@ -15,6 +15,7 @@ from functools import cached_property
 from pathlib import Path
 from typing import TYPE_CHECKING, Final
 
+from pkgupdate import profiles
 from pkgupdate.advice import shell_line
 from pkgupdate.errors import Location, PackageError, PkgUpdateError
 from pkgupdate.kptfile import KPTFILE
@@ -203,9 +204,16 @@ class Checkout:
         """Return whether `git add` takes a file as it is. A filter such as git-crypt encrypts."""
         if self.repository is None or not file.is_relative_to(self.top):
             return False
+        return not (self._encrypts(file) or self.search_output("check-ignore", "--", str(file)))
+
+    def _encrypts(self, file: Path) -> bool:
         attribute = self.search_output("check-attr", "-z", "filter", "--", str(file))
-        has_filter = attribute and attribute.split(b"\0")[2] not in (*_OFF, b"lfs")
-        return not (has_filter or self.search_output("check-ignore", "--", str(file)))
+        name = os.fsdecode(attribute.split(b"\0")[2]) if attribute else ""
+        if not any(tool in name.lower() for tool in profiles.names("credentials", "encryption")):
+            return False
+        # Git skips a filter that the clone has not set up, as in a locked or fresh one.
+        commands = (f"filter.{name}.{key}" for key in ("clean", "process"))
+        return any(self.search_output("config", "--get", key).strip() for key in commands)
 
     def is_stored_in_plain_text(self, file: Path) -> bool:
         """Return whether Git tracks a file, and does not encrypt it."""

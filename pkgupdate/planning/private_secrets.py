@@ -11,6 +11,7 @@ What counts as such a secret depends on where it comes from:
 
 from __future__ import annotations
 
+import os
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import Final, NamedTuple
@@ -56,12 +57,22 @@ class _PrivateValues(NamedTuple):
 
 
 def files_with_private_secrets(checkout: Checkout, changes: Sequence[FileChange]) -> set[str]:
-    """Return the changed files that have such a secret, whether or not Git would store them."""
+    """Return the update's files that have such a secret, whether or not Git would store them."""
     written = {c.path: c.after for c in changes if c.after and c.path not in (KPTFILE, BASE_FILE)}
     return {
         *_untracked_with_secrets(checkout, changes, written),
         *_rendered_with_private_values(checkout, changes, written),
+        *_untracked_values_with_secrets(checkout, changes),
     }
+
+
+def _untracked_values_with_secrets(
+    checkout: Checkout, changes: Sequence[FileChange]
+) -> Iterator[str]:
+    """A commit of the update would include these values files, which may be outside the package."""
+    for file in filter(Path.is_file, _values_files(checkout, changes)):
+        if checkout.would_store_in_plain_text(file) and _private_values(checkout, [file]).anywhere:
+            yield Path(os.path.relpath(file, checkout.top / checkout.site.folder)).as_posix()
 
 
 def _untracked_with_secrets(

@@ -81,7 +81,7 @@ def test_a_commit_is_refused_and_the_advised_add_leaves_the_file_out(fork, chart
 def test_get_advises_a_commit_without_the_password(fork, charts):
     charts.publish("1.0.1", USES["plain"], name="new.yaml")
     shown = get(fork, charts, ignored="", version="1.0.1")
-    assert "in plain text in new.yaml" in " ".join(shown.split())
+    assert "in plain text in ../private.yaml, new.yaml" in " ".join(shown.split())
     run_advised_add(shown)
     assert PASSWORD not in git(fork.local, "log", "--patch")
     assert "new.yaml has secrets: ignore or encrypt it" in fork.run("update", "p").err
@@ -116,10 +116,20 @@ def test_a_commit_that_exposes_nothing_is_made(fork, charts, template, ignored):
     assert "1.0.1" in git(fork.local, "log", "-1", "--format=%s")
 
 
-def test_a_file_with_a_filter_counts_as_encrypted(fork, charts):
-    Path(".gitattributes").write_text("new.yaml filter=crypt\n")
+@pytest.mark.parametrize(
+    ("name", "command", "is_exposed"),
+    [
+        pytest.param("git-crypt", "tr a-z n-za-m", False, id="encrypts"),
+        pytest.param("git-crypt", None, True, id="not-set-up-in-this-clone"),
+        pytest.param("tidy", "cat", True, id="formats"),
+    ],
+)
+def test_only_an_active_encrypting_filter_hides_a_secret(fork, charts, name, command, is_exposed):
+    Path(".gitattributes").write_text(f"new.yaml filter={name}\n")
+    if command:
+        git(fork.local, "config", f"filter.{name}.clean", command)
     prepare_update(fork, charts, GENERATED)
-    assert "plain-text-secret" not in reasons(fork, "--commit")
+    assert ("plain-text-secret" in reasons(fork)) is is_exposed
 
 
 def test_a_waiver_allows_the_commit(fork, charts):
@@ -151,3 +161,20 @@ def test_the_hint_names_all_values_files_and_leaving_one_out_needs_a_review(fork
     assert " ".join(flags) in " ".join(fork.run("update", "p@1.0.1").err.split())
     assert reasons(fork, "--dry-run", *flags) == []
     assert reasons(fork, *flags[2:]) == ["guessed"]
+
+
+def test_an_untracked_values_file_with_a_password_is_not_committed(fork, charts):
+    get(fork, charts)
+    fork.edit({})
+    Path(".gitignore").write_text("")
+    git(fork.local, "commit", "--all", "--message=Ignore nothing")
+    charts.publish("1.0.1", config_map("new"), name="new.yaml")
+    refused = fork.run("update", "p@1.0.1", "--commit")
+    assert PASSWORD not in git(fork.local, "log", "--patch")
+    assert "secret-in-commit" in refused.err and "private.yaml" in refused.err
+
+
+def test_get_advises_a_commit_with_a_values_file_that_has_no_secret(fork, charts):
+    Path("values.yaml").write_text("replicas: 2\n")
+    run_advised_add(fork.ok("get", f"--chart={charts.url}/app@1.0.0", "p", "--values=values.yaml"))
+    assert not git(fork.local, "status", "--porcelain")
