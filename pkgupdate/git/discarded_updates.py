@@ -14,7 +14,7 @@ from pkgupdate.advice import command
 from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.git.line_merge import has_same_documents
-from pkgupdate.git.locked_versions import locked_commit, merged_tree
+from pkgupdate.git.locked_versions import branches_behind_and_updated, locked_commit, merged_tree
 from pkgupdate.kptfile import BASE_FILE, KPTFILE
 from pkgupdate.kptfile.kptfile import Kptfile
 from pkgupdate.merge.policy import OnConflict
@@ -34,14 +34,11 @@ def discarded_update_warning(
 
     packages: at the merge base and on the two branches. resolved: the files that had conflicts.
     """
-    base, theirs, ours = packages
-    lock = locked_commit(find_kptfile(result))
-    has_lock = [locked_commit(find_kptfile(branch)) == lock for branch in (theirs, ours)]
-    if lock is None or has_lock.count(True) != 1:
+    if not (branches := branches_behind_and_updated(packages, result)):
         return None
-    behind, updated = (ours, theirs) if has_lock[0] else (theirs, ours)
-    if locked_commit(find_kptfile(base)) == lock:  # the result has neither branch's update
-        return None
+    base, (behind, updated) = packages.original, branches
+    if locked_commit(find_kptfile(base)) == locked_commit(find_kptfile(result)):
+        return None  # the result has neither branch's update
     names = resolved - {KPTFILE, BASE_FILE}
     trees: Sides[Tree] = Sides(base, updated, result)
     with suppress(PkgUpdateError):

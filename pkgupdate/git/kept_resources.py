@@ -17,14 +17,13 @@ from typing import NamedTuple
 
 from pkgupdate.git.line_merge import has_same_documents
 from pkgupdate.git.locked_versions import (
+    branches_behind_and_updated,
     changes_between_versions,
-    locked_commit,
     locked_upstream_trees,
 )
 from pkgupdate.git.repairs import Copy, copies_by_resource, replace_documents
 from pkgupdate.merge.policy import OnConflict, Policy
 from pkgupdate.merge.sides import Sides
-from pkgupdate.package.model.subpackages import find_kptfile
 from pkgupdate.package.tree import FileState, Tree
 from pkgupdate.planning.tracking.package import LocalPackage
 from pkgupdate.planning.trees import changed_paths, changed_tree
@@ -45,13 +44,10 @@ def update_kept_resources(
     other_reading: the same as `reading` if no conflict is open.
     packages: at the merge base and on the two branches.
     """
-    base, theirs, ours = packages
-    lock = locked_commit(find_kptfile(reading))
-    has_lock = [locked_commit(find_kptfile(branch)) == lock for branch in (theirs, ours)]
-    if lock is None or has_lock.count(True) != 1:
+    if not (by_lock := branches_behind_and_updated(packages, reading)):
         return KeptUpdate({}, {})
-    behind, updated = (ours, theirs) if has_lock[0] else (theirs, ours)
-    branches = Sides(base, behind, updated)
+    behind, updated = by_lock
+    branches = Sides(packages.original, behind, updated)
     kept = _kept_resources(reading, other_reading, branches)
     kept_files = _kept_files_without_resources(reading, branches)
     if not (kept or kept_files):

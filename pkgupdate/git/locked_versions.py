@@ -41,6 +41,19 @@ def both_branches_updated(kptfiles: Sides[Kptfile | None]) -> bool:
     return len(set(kptfiles.map(locked_commit)) - {None}) == len(kptfiles)
 
 
+def branches_behind_and_updated(packages: Sides[Tree], result: Tree) -> tuple[Tree, Tree] | None:
+    """Return the branch without the result's lock and the one with it, unless both or none has it.
+
+    packages: at the merge base and on the two branches.
+    """
+    _, theirs, ours = packages
+    lock = locked_commit(find_kptfile(result))
+    is_theirs, is_ours = (locked_commit(find_kptfile(branch)) == lock for branch in (theirs, ours))
+    if lock is None or is_theirs == is_ours:
+        return None
+    return (ours, theirs) if is_theirs else (theirs, ours)
+
+
 def loser_has_unique_changes(versions: Sides[Tree], winner: Winner) -> bool:
     """Return whether the losing version has changes that the winner lacks."""
     original, theirs, ours = versions

@@ -283,6 +283,13 @@ def port_and_label_references(manifest: Manifest) -> Iterator[Reference]:
             yield from (ref for ref in find_references(manifest, row) if ref.port or ref.labels)
 
 
+def secret_references(manifest: Manifest) -> Iterator[Reference]:
+    """Yield a resource's references to Secrets."""
+    rows = () if manifest.holds_arbitrary_data else profiles.rows("references", "reference")
+    for row in (row for row in rows if row.get("to") == "Secret"):
+        yield from find_references(manifest, row)
+
+
 def find_references(manifest: Manifest, row: Row) -> Iterator[Reference]:
     """Yield the references that one profile row finds in a document."""
     namespace = "" if row.get("any_namespace") else manifest.namespace

@@ -6,17 +6,14 @@ MetalLB 0.9 reads the Secret `memberlist`, which only its installation guide cre
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
-from typing import Final, NamedTuple
+from typing import NamedTuple
 
-from pkgupdate import profiles
 from pkgupdate.merge.resource_id import parse_resource_id
 from pkgupdate.planning.record import UpdateRecord
-from pkgupdate.references.index import Manifest, find_references
+from pkgupdate.references.index import Manifest, secret_references
 from pkgupdate.references.mentions import scalar_tokens
 from pkgupdate.report.image_inventory import manifests_of
 from pkgupdate.secrets.printable import printable
-
-_SECRET: Final = "Secret"
 
 
 class NeededSecret(NamedTuple):
@@ -61,10 +58,8 @@ def newly_needed_secrets(record: UpdateRecord) -> Iterator[NeededSecret]:
 
 
 def _needed_secrets(manifests: Iterable[Manifest]) -> list[tuple[str, str]]:
-    rows = [row for row in profiles.rows("references", "reference") if row.get("to") == _SECRET]
     workloads = (m for m in manifests if "containers" in m.text and "secret" in m.text.lower())
-    owners = (workload for workload in workloads if not workload.holds_arbitrary_data)
-    references = (ref for owner in owners for row in rows for ref in find_references(owner, row))
+    references = (ref for workload in workloads for ref in secret_references(workload))
     return list(dict.fromkeys((ref.owner, ref.name) for ref in references))
 
 

@@ -9,10 +9,9 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 from typing import Final
 
-from pkgupdate import profiles
 from pkgupdate.package.checks.context import CheckContext, Finding, place_of
 from pkgupdate.references.fields import value_at_path
-from pkgupdate.references.index import Manifest, ReferenceIndex, find_references
+from pkgupdate.references.index import Manifest, ReferenceIndex, secret_references
 from pkgupdate.util.listing import abbreviate_names
 
 _SECRET: Final = "Secret"
@@ -42,9 +41,6 @@ def _keys_by_name(index: ReferenceIndex) -> dict[str, set[str]]:
 
 
 def _users_of(name: str, manifests: Iterable[Manifest]) -> Iterator[Manifest]:
-    rows = [row for row in profiles.rows("references", "reference") if row.get("to") == _SECRET]
     for manifest in manifests:
-        if name in manifest.text and not manifest.holds_arbitrary_data:
-            references = (found for row in rows for found in find_references(manifest, row))
-            if any(reference.name == name for reference in references):
-                yield manifest
+        if name in manifest.text and any(ref.name == name for ref in secret_references(manifest)):
+            yield manifest
