@@ -10,6 +10,8 @@ from pathlib import Path
 
 import pytest
 
+from pkgupdate.kptfile.kptfile import read_package_kptfile
+from pkgupdate.sources.helm import parse_options
 from tests.support.example import git
 from tests.support.registry_fixtures import call, host, programs
 from tests.support.registry_server import registry
@@ -138,6 +140,14 @@ def test_rendered_chart_can_be_adopted(fork, charts):
     fork.ok("adopt", "p", f"--chart={charts.url}/app@1.0.0", "--values=values.yaml")
     fork.ok("update", "p@latest", "--allow-dirty", "--on-conflict=fail")
     assert documents(fork, "all.yaml")[1]["data"]["ca-1.1.0"] == before[0]["data"]["ca.crt"]
+
+
+def test_adopting_a_tracked_chart_again_keeps_its_options(fork, charts):
+    fork.ok("get", f"--chart={charts.url}/app@1.0.0", "p", "--values=values.yaml", "--namespace=x")
+    fork.edit({})
+    fork.ok("adopt", "p", f"--chart={charts.url}/app", "--original=1.0.0")
+    options = parse_options(read_package_kptfile(Path("p")).tracking["helm"])
+    assert (options["valuesFiles"], options["namespace"]) == (["../values.yaml"], "x")
 
 
 def test_fleet_and_action_update_charts(fork, charts, tmp_path, monkeypatch):

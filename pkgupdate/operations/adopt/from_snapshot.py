@@ -57,14 +57,17 @@ def adopt_snapshot(
 ) -> Adoption:
     """Adopt from the version that the address or the copy names, or an earlier one that fits.
 
-    address: None takes the source and its options from the Kptfile.
+    address: None takes the source from the Kptfile. That source keeps its recorded options, as
+        does a chart of the same name.
     """
     from pkgupdate.planning.snapshots import start_tracking, store_new_merge_base
 
     layout: dict[str, str] = {}
-    if address is None:
-        recorded = copy.kptfile.tracking
-        address = SourceAddress(recorded["type"], recorded.get("source", ""))
+    recorded = copy.kptfile.tracking
+    tracked = SourceAddress(recorded.get("type", ""), recorded.get("source", ""))
+    address = address or tracked
+    is_same_chart = address.type == tracked.type == "helm" and address.name == tracked.name
+    if address is tracked or is_same_chart:
         layout = {key: recorded[key] for key in ("helm", "where") if key in recorded}
     address = address._replace(version=request.original or address.version)
     if copy.kptfile.upstream and not copy.kptfile.source_type:
