@@ -98,9 +98,10 @@ def same_update_warnings(root: Path, state: MergeState, package: str, inner: Set
         merge = whole_merge_of(root, state, package, inner, result, read_settings(Git(root)))
         readings = merge.result(set()) if merge else result
     except (PkgUpdateError, UncheckedMerge, UnsettledLock):
-        return []
-    # A file with a collision was the user's to decide.
-    paths = sorted(result.paths_changed_in(readings) - readings.open_paths)
+        paths = [site_among(package, state.index.entries).folder]  # any file may be affected
+    else:
+        # A file with a collision was the user's to decide.
+        paths = sorted(result.paths_changed_in(readings) - readings.open_paths)
     if not paths:
         return []
     diff = shell_line("git", "diff", state.commits.theirs[0][:12], "HEAD", "--")

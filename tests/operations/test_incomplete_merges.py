@@ -89,8 +89,7 @@ def test_a_removed_steps_output_remains_in_the_other_branchs_resource(team):
     assert "b.yaml" in shown and "removed the step set-labels" in shown
 
 
-@pytest.mark.parametrize("edit", ["in-the-update", "after-it"])
-def test_a_rebase_that_undoes_an_edit_of_an_update_that_both_branches_took_warns(fork, edit):
+def rebase_onto_the_same_update(fork, edit):
     fork.release({"a.yaml": config_map(k="old", a=1, b=1)}, "v1.0.0")
     fork.release({"a.yaml": config_map(k="new", a=1, b=1, unwanted=1)}, "v1.0.1")
     fork.get("v1.0.0")
@@ -100,6 +99,20 @@ def test_a_rebase_that_undoes_an_edit_of_an_update_that_both_branches_took_warns
     git(fork.local, "switch", "-q", "main")
     fork.ok("update", "p@v1.0.1", "--commit")
     git(fork.local, "rebase", "-q", "main", "update")
+
+
+def test_a_rebase_onto_the_same_update_warns_if_upstream_is_gone(fork, tmp_path, monkeypatch):
+    rebase_onto_the_same_update(fork, "in-the-update")
+    fork.upstream.rename(tmp_path / "gone")
+    monkeypatch.setenv("PKGUPDATE_CACHE_DIR", str(tmp_path / "empty-cache"))
+    shown = " ".join(fork.run("hook", "run", "post-rewrite").err.split())
+    advised = shown.partition("took the same update")[2].split("`")[1]
+    assert "+  unwanted: 1" in git(fork.local, *advised.split()[1:])
+
+
+@pytest.mark.parametrize("edit", ["in-the-update", "after-it"])
+def test_a_rebase_that_undoes_an_edit_of_an_update_that_both_branches_took_warns(fork, edit):
+    rebase_onto_the_same_update(fork, edit)
     shown = fork.run("hook", "run", "post-rewrite").err
     is_undone = "unwanted" in fork.read("a.yaml")
     assert is_undone == (edit == "in-the-update")
