@@ -90,7 +90,7 @@ class _LocalIndex:
             matches = [
                 _Match(ours, (ours.features.masked & theirs.masked).total())
                 for ours in namesakes or self._by_file.get((stem, kind), [])
-                if ours not in closest
+                if ours not in closest and not _is_plain_beside_template(ours, name, theirs)
             ]
             if not matches:
                 continue
@@ -98,6 +98,20 @@ class _LocalIndex:
             if namesakes or best.shared >= MIN_SHARED_LINES * best.local.features.masked.total():
                 closest[best.local] = best
         return list(closest.values())
+
+
+def _is_plain_beside_template(ours: _LocalDocument, name: str, theirs: Features) -> bool:
+    """A plain manifest is no copy of a chart's template: updates would write tags into it."""
+
+    def is_in_chart(path: str) -> bool:
+        return "templates" in path.split("/")[:-1]
+
+    def has_tags(document: Features) -> bool:
+        return any("{{" in line for line in document.lines)
+
+    if not is_in_chart(name) or is_in_chart(ours.file):
+        return False
+    return has_tags(theirs) and not has_tags(ours.features)
 
 
 def find_copied_files(local: Documents, version: Documents) -> list[CopiedFile]:
