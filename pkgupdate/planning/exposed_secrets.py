@@ -24,8 +24,8 @@ _PROBLEMS: Final = {
     Note.PRIVATE_SECRETS_WRITTEN: "secrets from a file that Git does not store",
 }
 _REMEDY: Final = (
-    "Before you commit, add these files to .gitignore, encrypt them, as with SOPS, or remove the "
-    "secrets and create them in the cluster; later updates keep that"
+    "Before you commit, encrypt these files, as with SOPS, or remove the secrets and create them "
+    "in the cluster. If only this clone updates and deploys, you can add the files to .gitignore"
 )
 
 

@@ -28,7 +28,8 @@ from pkgupdate.verdict.notes import NamedNote, Note
 
 _GENERATING_SOURCES = ("helm", "generator")
 _TEXTS = {
-    Note.IGNORED_FILE_UPDATED: "updated, but left out of Git, which ignores them: {}",
+    Note.IGNORED_FILE_UPDATED: "updated, but left out of Git, which ignores them: {}. "
+    "Other clones keep their old copies",
     Note.IGNORED_SECRETS: "these files have generated secrets or content of an ignored file, "
     "and are left out of Git: {}. Store them elsewhere, or other clones will lack them",
 }

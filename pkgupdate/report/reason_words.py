@@ -25,6 +25,7 @@ PLAIN_WORDS: Final[dict[str, str]] = {
     Note.RESOURCE_IS_OUTSIDE.label: "a change to a resource that you keep outside the package",
     Note.NEIGHBOUR_STAYS_BEHIND.label: _STAYS_BEHIND,
     Note.UNTRACKED_PREREQUISITE_STAYS_BEHIND.label: _STAYS_BEHIND,
+    Note.IGNORED_FILE_IS_BEHIND.label: "an ignored file that misses an update",
     Note.MOVE_GUESSED.label: "a file that upstream moved",
     # A warning goes by the name of its check, if that is here.
     "build-failed": "a kustomization that no longer builds",

@@ -119,6 +119,7 @@ class Note(Enum):
 
     # Files that Git ignores
     IGNORED_FILE_UPDATED = "ignored-file-updated", _INFORMATION
+    IGNORED_FILE_IS_BEHIND = "ignored-file-is-behind", ReasonName.NOT_APPLIED
     IGNORED_SECRETS = "ignored-secrets", ReasonName.NOT_APPLIED
     PRIVATE_SECRETS_WRITTEN = "private-secrets-written", ReasonName.PLAIN_TEXT_SECRET
 
