@@ -51,6 +51,7 @@ def test_both_clones_learn_of_a_change_beyond_the_version_label(chart, version, 
     assert names_the_file(chart, f"p@{version}", "--commit") is is_named
     FILE.write_text(own)
     assert names_the_file(chart) is is_named
+    assert "gone back" not in chart.run("status", "p").out
 
 
 def test_a_reverted_value_is_named_until_it_is_corrected(chart):

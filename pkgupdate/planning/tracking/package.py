@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import os
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Set
 from functools import cache, cached_property
 from pathlib import Path
 from typing import TYPE_CHECKING, Final
@@ -93,6 +93,11 @@ class Package:
         ignored = self.repository.ignored(by_path) if by_path and self.repository else ()
         return {by_path[path] for path in ignored}
 
+    @property
+    def files_outside_git(self) -> Set[str]:
+        """The folder's files that `.gitignore` keeps out of Git. Only a work tree has any."""
+        return frozenset()
+
     def with_files(self, folder: Tree, directory: str = "") -> Package:
         """Return this package with planned files, or its subpackage in a directory."""
         site = PackageSite(path_in(self.site.folder, directory)) if directory else self.site
@@ -143,6 +148,11 @@ class LocalPackage(Package):
         owner, paths = self.ownership, all_listed_paths(self.checkout.ls_files_output)
         manifests = (path for path in paths if path.endswith(YAML_SUFFIXES))
         return not all(map(owner.owns_path, manifests))
+
+    @property
+    def files_outside_git(self) -> Set[str]:
+        """Raises as `Checkout.git_status_codes`."""
+        return self.checkout.ignored_files
 
     def _listed_policies(self) -> list[str]:
         return listed_paths_with(self.checkout.ls_files_output, _POLICY_NAME)

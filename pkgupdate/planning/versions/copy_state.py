@@ -265,7 +265,10 @@ class _Examination:
             assert locked
             base = manifest_texts(self.base)
             own = {sign.carrier for sign in self._signs_in(base, locked)}
-            signs = self._signs_in(self._texts(), release) - self._signs_in(base, release)
+            # An ignored file misses the updates of other clones, without any rollback.
+            ignored = self._copy.files_outside_git
+            texts = {name: text for name, text in self._texts().items() if name not in ignored}
+            signs = self._signs_in(texts, release) - self._signs_in(base, release)
             if any(sign.carrier in own for sign in signs):
                 return release.tag
         return ""
