@@ -271,6 +271,11 @@ class Decision(NamedTuple):
         return self._replace(resource=self.merged_id, merged_id="") if self.merged_id else self
 
     @property
+    def as_secret(self) -> Decision:
+        """The decision with its values, and those of its parts, marked to be masked."""
+        return self._replace(is_secret=True, parts=tuple(part.as_secret for part in self.parts))
+
+    @property
     def places(self) -> tuple[Decision, ...]:
         """The decisions to report: the parts if there are any, otherwise this decision."""
         return tuple(

@@ -58,13 +58,14 @@ def add_commands(
     def from_start(paths: Iterable[Path]) -> list[Path]:
         return sorted(Path(os.path.relpath(p.parent.resolve() / p.name, start)) for p in paths)
 
-    known = from_start([*files, *values_files, *ignored, *old_spellings, *exposed])
+    known = from_start([*files, *values_files, *ignored, *old_spellings])
     own = {os.path.relpath(start / path, top) for path in known}
-    exclusions = [f":(exclude,literal){path}" for path in from_start(exposed)]
     unstaged = _unstaged_paths(start, places)
     if old_spellings:
         own, unstaged = {*map(str.casefold, own)}, {*map(str.casefold, unstaged)}
-    covering = [*places, *exclusions] if files and unstaged <= own else from_start(files)
+    # An exclusion would not do: `git add` fails if it names a file that has since been ignored.
+    are_places_safe = files and not exposed and unstaged <= own
+    covering = places if are_places_safe else from_start(files)
     commands: dict[str, Sequence[Path | str]] = {
         "rm --cached --quiet": from_start(old_spellings),
         "add --force": from_start(ignored),

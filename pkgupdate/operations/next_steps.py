@@ -149,10 +149,12 @@ def next_steps_after_get(plan: Plan) -> Iterator[str]:
     """Suggest how to commit a new package, deploy it and check it for updates."""
     here, root = Path.cwd(), plan.root
     folder = root.relative_to(here) if root.is_relative_to(here) else root
-    if find_repository(root):
+    from pkgupdate.planning.exposed_secrets import exposed_files
+
+    # A commit without the stored base would break the package in other clones.
+    if find_repository(root) and BASE_FILE not in exposed_files(plan):
         message = shell_line(f"Fetch {root.name} {short_ref(plan.packages[0].to_ref)}")
         from pkgupdate.operations.add_commands import add_commands
-        from pkgupdate.planning.exposed_secrets import exposed_files
 
         add = add_commands("git", {folder: plan.changes}, [folder], plans=[plan])
         why = "   # Git ignores some of its files" if "--force" in add else ""

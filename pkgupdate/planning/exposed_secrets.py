@@ -10,6 +10,7 @@ from collections.abc import Iterable
 from typing import TYPE_CHECKING, Final
 
 from pkgupdate.errors import PkgUpdateError
+from pkgupdate.kptfile import BASE_FILE
 from pkgupdate.secrets.printable import printable
 from pkgupdate.util.listing import abbreviate_names
 from pkgupdate.verdict.notes import NamedNote, Note
@@ -27,13 +28,18 @@ _REMEDY: Final = (
     "Before you commit, encrypt these files, as with SOPS, or remove the secrets and create them "
     "in the cluster. If only this clone updates and deploys, you can add the files to .gitignore"
 )
+_REMEDY_FOR_BASE: Final = (
+    f"Every clone needs {BASE_FILE} as it is, so do not ignore or encrypt that. "
+    "Take the secret out of the chart's values, and let the chart use an existing Secret"
+)
 
 
 def secrets_note(name: Note, files: Iterable[str]) -> list[NamedNote]:
     """Return the note about files that have secrets in plain text; none if there are no files."""
     paths = tuple(sorted(set(files)))
     text = f"{_PROBLEMS[name]} are in plain text in {abbreviate_names(paths, most=_LISTED)}"
-    return [NamedNote(name, printable(f"{text}. {_REMEDY}"), files=paths)] if paths else []
+    remedies = [_REMEDY_FOR_BASE] * (BASE_FILE in paths) + [_REMEDY] * (paths != (BASE_FILE,))
+    return [NamedNote(name, printable(". ".join((text, *remedies))), files=paths)] if paths else []
 
 
 def exposing_notes(plan: Plan) -> list[NamedNote]:
@@ -57,6 +63,6 @@ def exposed_secrets_error(notes: Iterable[str]) -> PkgUpdateError | None:
         "secret-in-commit",
         "the commit would put secrets into Git, so nothing was written",
         why="\n".join(problems),
-        hint="add those files to .gitignore, or update in a clone without --commit, and encrypt "
-        f"them before you commit; to allow it, waive `{ReasonName.PLAIN_TEXT_SECRET}`",
+        hint="update in a clone without --commit, and follow the note about those files; "
+        f"to allow the commit, waive `{ReasonName.PLAIN_TEXT_SECRET}`",
     )

@@ -40,7 +40,7 @@ def files_kept_out_of_git(checkout: Checkout, changes: Sequence[FileChange]) -> 
     ignored = checkout.ignored_among(change.path for change in changes)
     existing = [change for change in changes if change.path in ignored and change.before]
     new = [change for change in changes if change.path in ignored and not change.before]
-    with_secrets = _with_secrets(new) if new and _generates_secrets(changes) else ()
+    with_secrets = _with_secrets(new) if new and may_generate_secrets(changes) else ()
     receivers = _receivers(existing, changes)
     kept_out = dict.fromkeys((*with_secrets, *receivers), Note.IGNORED_SECRETS)
     return kept_out | {change.path: Note.IGNORED_FILE_UPDATED for change in existing}
@@ -62,11 +62,17 @@ def exposed_among(checkout: Checkout, names: Iterable[str]) -> list[str]:
     return [n for n in names if checkout.would_store_in_plain_text(checkout.path_on_disk(n))]
 
 
-def with_hidden_values(decision: Decision) -> Decision:
-    """Hide the local values in such a file, since a report may become a commit message."""
+def with_hidden_values(decision: Decision, *, is_rendered: bool) -> Decision:
+    """Hide the local values in such a file, since a report may become a commit message.
+
+    is_rendered: a chart or generator wrote the file, so upstream's values may be private too.
+    """
+    if is_rendered:
+        return decision.as_secret
     if decision.kind is Kind.APPLIED and not decision.parts:
         return decision
-    return decision._replace(is_secret=True, parts=tuple(map(with_hidden_values, decision.parts)))
+    parts = (with_hidden_values(part, is_rendered=False) for part in decision.parts)
+    return decision._replace(is_secret=True, parts=tuple(parts))
 
 
 def stageable_changes(root: Path, changes: Sequence[FileChange]) -> list[FileChange]:
@@ -82,7 +88,8 @@ def ignored_file_notes(kept_out: Mapping[str, Note]) -> Iterator[NamedNote]:
             yield NamedNote(note, printable(text.format(abbreviate_names(paths))))
 
 
-def _generates_secrets(changes: Sequence[FileChange]) -> bool:
+def may_generate_secrets(changes: Sequence[FileChange]) -> bool:
+    """Return whether the changes come from a chart or a generator."""
     files = {change.path: change.after for change in changes}
     kptfile = files.get(KPTFILE) if BASE_FILE in files else None
     return kptfile is not None and read_kptfile(kptfile.content).source_type in _GENERATING_SOURCES

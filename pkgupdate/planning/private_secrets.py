@@ -22,6 +22,7 @@ from pkgupdate.kptfile.kptfile import read_kptfile
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.tree import FileState
 from pkgupdate.planning.checkout import UNTRACKED, Checkout
+from pkgupdate.secrets.documents import secret_spans
 from pkgupdate.sources.helm import parse_options, secret_values, walk_values
 from pkgupdate.sources.helm_effects import values_with_source_file
 from pkgupdate.sources.masking import find_secret_values
@@ -31,7 +32,7 @@ from pkgupdate.util.regex import regex
 
 _MIN_LENGTH: Final = 4
 """A shorter value occurs in most Secrets by chance."""
-_RANDOM: Final = regex(r"(?<![^\W_])(?=[A-Za-z]*+\d)(?=\d*+[A-Za-z])[A-Za-z\d]{12}")
+_RANDOM: Final = regex(r"(?<![^\W_])(?=[A-Za-z]*+\d)(?=\d*+[A-Za-z])[A-Za-z\d]{12,}")
 """A long run of both letters and digits, which names and hosts rarely have."""
 
 
@@ -129,13 +130,20 @@ def _private_values(checkout: Checkout, files: Iterable[Path]) -> _PrivateValues
             has_unread_file = True
             continue
         given = values_with_source_file({file.name: file.read_bytes()})
-        anywhere.update(secret_values(given))
+        anywhere.update(word for value in secret_values(given) for word in _secret_words(value))
         if not checkout.would_store_in_plain_text(file):
             leaves = (leaf for keys, (_, v) in given.items() for _, leaf in walk_values(keys, v))
             strings = {leaf for leaf in leaves if isinstance(leaf, str)}
             anywhere.update(filter(_RANDOM.search, strings))
+            # A config text holds its password as one word among others.
+            anywhere.update(word for text in strings for word in _RANDOM.findall(text))
             others |= strings
     anywhere, others = (
         {v for v in values if len(v) >= _MIN_LENGTH} for values in (anywhere, others)
     )
     return _PrivateValues(anywhere, others, has_unread_file)
+
+
+def _secret_words(value: str) -> list[str]:
+    """Return a secret value, and the credentials inside it, as in `requirepass PASSWORD`."""
+    return [value, *(value[start:end] for start, end in secret_spans(value) or ())]

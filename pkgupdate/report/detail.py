@@ -143,7 +143,7 @@ def expand_to_fields(
             if key and key not in by_resource:
                 key = _id_before_move(key, *map(resource_texts, change[1:]))
             fields = (d for d in by_resource.get(key, []) if not changes_only_fetch_annotations(d))
-            expanded = _drop_duplicates((d._replace(file=decision.file) for d in fields), by_place)
+            expanded = _drop_duplicates((_as_field_of(decision, d) for d in fields), by_place)
             is_moved = decision.new_path or change.path != decision.file
             is_described = not decision.resource and summarized[paths] and not is_moved
             if not expanded and not is_described:
@@ -158,6 +158,12 @@ def expand_to_fields(
             note = unreadable(change).get(decision.resource, "")
             found.append(with_summary(decision, ContentSummary(line_counts), note))
     return list(_label_unnamed_documents(found, by_path))
+
+
+def _as_field_of(whole: Decision, field: Decision) -> Decision:
+    """The comparison of two texts knows neither their file, nor whether that is private."""
+    field = field._replace(file=whole.file)
+    return field.as_secret if whole.is_secret else field
 
 
 def _edited_resources(before: Mapping[str, str], after: Mapping[str, str]) -> dict[str, _Versions]:

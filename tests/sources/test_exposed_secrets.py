@@ -87,10 +87,32 @@ def test_get_advises_a_commit_without_the_password(fork, charts):
     assert "new.yaml has secrets: ignore or encrypt it" in fork.run("update", "p").err
 
 
+def test_the_advised_commit_works_after_the_file_was_ignored(fork, charts):
+    charts.publish("1.0.1", USES["plain"], name="new.yaml")
+    shown = get(fork, charts, version="1.0.1")
+    Path(".gitignore").write_text("private.yaml\nnew.yaml\n")
+    run_advised_add(shown)
+    assert "p/Kptfile" in git(fork.local, "ls-tree", "-r", "HEAD")
+
+
+@pytest.mark.parametrize("is_committed", [False, True], ids=["untracked", "committed"])
+def test_adopt_advises_no_commit_of_a_live_password(fork, charts, is_committed):
+    charts.publish("1.0.1", GENERATED, name="new.yaml")
+    Path("p").mkdir()
+    Path("p/all.yaml").write_text(SECRET + "stringData:\n  key: kLive1234\n")
+    if is_committed:
+        fork.edit({})
+    shown = fork.ok("adopt", "p", f"--chart={charts.url}/app", "--original=1.0.1")
+    assert ("git add" in shown) is is_committed
+    assert ("in plain text in all.yaml" in " ".join(shown.split())) is not is_committed
+
+
 def test_a_random_value_under_an_ordinary_name_is_found_in_the_stored_base_too(fork, charts):
     template = config_map("new", pepper="{{ (first .Values.env).value }}")
     prepare_update(fork, charts, template, "private.yaml\nnew.yaml\n")
-    assert "in plain text in .pkgupdate-base" in fork.run("update", "p@1.0.1", "--commit").err
+    shown = " ".join(fork.run("update", "p@1.0.1", "--commit").err.split())
+    assert "in plain text in .pkgupdate-base" in shown
+    assert "do not ignore or encrypt that" in shown and ".gitignore" not in shown
 
 
 def test_a_stored_plan_is_not_committed(fork, charts, tmp_path):
@@ -178,3 +200,21 @@ def test_get_advises_a_commit_with_a_values_file_that_has_no_secret(fork, charts
     Path("values.yaml").write_text("replicas: 2\n")
     run_advised_add(fork.ok("get", f"--chart={charts.url}/app@1.0.0", "p", "--values=values.yaml"))
     assert not git(fork.local, "status", "--porcelain")
+
+
+@pytest.mark.parametrize(
+    ("line", "password"),
+    [
+        pytest.param("requirepass {}", "short-pw1", id="known-syntax"),
+        pytest.param("user default on >{} ~* +@all", "Zq81x77Xk0Lm4", id="random-word"),
+    ],
+)
+def test_a_password_in_a_config_text_reaches_no_commit_or_report(fork, charts, line, password):
+    text = config_map("new") + "  app.conf: |\n    port 1\n    {{ .Values.config }}\n"
+    charts.publish("1.0.1", text, name="new.yaml")
+    get(fork, charts, version="1.0.1")
+    fork.edit({})
+    Path("private.yaml").write_text(f"config: {line.format(password)}\n")
+    assert "secret-in-commit" in fork.run("update", "p", "--commit").err
+    done = fork.run("update", "p", "--verbose")
+    assert "plain-text-secret" in done.out and password not in done.out + done.err

@@ -196,7 +196,7 @@ def _report_lines(found: Adoption, dry_run: bool, remember: bool) -> Iterator[st
     yield ""
     folder, site = package_folder(found.root), site_on_disk(found.root)
     git, places = git_prefix_and_paths([folder])
-    if git:
+    if git and not found.exposed:
         paths = [*(change.path for change in found.changes), *found.files] if found.files else [""]
         names = shell_line(*dict.fromkeys(Path(places[folder], site.stored_name(p)) for p in paths))
         yield f"next: {git} add -- {names} && {git} commit --message 'Track upstream'"

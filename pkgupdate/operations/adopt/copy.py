@@ -92,6 +92,8 @@ class Adoption:
     """The text of each adopted manifest that updates will reach."""
     copies: list[Path] = field(default_factory=list, kw_only=True)
     """The subfolders that each hold the whole copy, if there are several."""
+    exposed: list[str] = field(default_factory=list, kw_only=True)
+    """The untracked files that a commit would give to Git with their secrets."""
 
     @property
     def is_in_doubt(self) -> bool:

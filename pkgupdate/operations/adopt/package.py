@@ -26,6 +26,10 @@ from pkgupdate.package.changes import Stats
 from pkgupdate.package.load.resource_index import file_documents
 from pkgupdate.package.model.file_types import Route, file_type
 from pkgupdate.package.model.sources import PackageVersion
+from pkgupdate.package.tree import read_file_state
+from pkgupdate.planning.checkout import UNTRACKED, Checkout
+from pkgupdate.planning.exposed_secrets import secrets_note
+from pkgupdate.planning.ignored_files import exposed_among, may_generate_secrets
 from pkgupdate.planning.packages import convert_read_errors
 from pkgupdate.planning.repositories import Repositories
 from pkgupdate.planning.source_adapters import has_other_versions
@@ -34,7 +38,9 @@ from pkgupdate.references.importance import is_workload
 from pkgupdate.report.brief import kind_and_name
 from pkgupdate.secrets.printable import printable
 from pkgupdate.sources.addresses import SourceAddress, parse_source
+from pkgupdate.sources.masking import find_secret_values
 from pkgupdate.upstream.remote import same_repo
+from pkgupdate.verdict.notes import Note
 
 
 def adopt_package(
@@ -111,7 +117,20 @@ def _plan_adoption(
             adoption.doubts += doubts
             adoption.notes += doubts
     note_repeats(copy, adoption)
+    _note_exposed_secrets(copy, adoption)
     return adoption
+
+
+def _note_exposed_secrets(copy: LocalCopy, adoption: Adoption) -> None:
+    """A saved `helm get manifest` has the live passwords."""
+    if not may_generate_secrets(adoption.changes):
+        return
+    checkout = Checkout(adoption.root)
+    untracked = (name for name in copy.contents if checkout.git_status_codes.get(name) == UNTRACKED)
+    files = {name: state for name in untracked if (state := read_file_state(copy.tree, name))}
+    with_secrets = (name for name, state in files.items() if find_secret_values({name: state}))
+    adoption.exposed = exposed_among(checkout, with_secrets)
+    adoption.notes += secrets_note(Note.PRIVATE_SECRETS_WRITTEN, adoption.exposed)
 
 
 def _adopt_known_copy(
