@@ -14,7 +14,13 @@ from pkgupdate.advice import command
 from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.git.line_merge import has_same_documents
-from pkgupdate.git.locked_versions import branches_behind_and_updated, locked_commit, merged_tree
+from pkgupdate.git.locked_versions import (
+    both_branches_updated,
+    branches_behind_and_updated,
+    locked_commit,
+    locked_upstream_trees,
+    merged_tree,
+)
 from pkgupdate.kptfile import BASE_FILE, KPTFILE
 from pkgupdate.kptfile.kptfile import Kptfile
 from pkgupdate.merge.policy import OnConflict
@@ -40,9 +46,14 @@ def discarded_update_warning(
     if locked_commit(find_kptfile(base)) == locked_commit(find_kptfile(result)):
         return None  # the result has neither branch's update
     names = resolved - {KPTFILE, BASE_FILE}
-    trees: Sides[Tree] = Sides(base, updated, result)
     with suppress(PkgUpdateError):
-        files = _incomplete_files(trees.map(lambda tree: FilteredTree(tree, names.__contains__)))
+        files = _incomplete_files(Sides(base, updated, result), names)
+        if files and both_branches_updated(packages.map(find_kptfile)):
+            # A branch that holds a value of the merge base has edited its own, later version.
+            locked = Sides(behind, behind, updated)
+            if versions := locked_upstream_trees(locked, [result, *packages], offline=False):
+                _, old, new = versions
+                files = _incomplete_files(Sides(old, new, result), set(files))
         if files:
             advice = _advice(shown, find_kptfile(behind), find_kptfile(updated))
             return (
@@ -52,8 +63,9 @@ def discarded_update_warning(
     return None
 
 
-def _incomplete_files(sides: Sides[Tree]) -> list[str]:
-    """Return the local files that merging upstream's side again would change, beyond layout."""
+def _incomplete_files(trees: Sides[Tree], names: Set[str]) -> list[str]:
+    """Return the named files that merging upstream's side again would change, beyond layout."""
+    sides: Sides[Tree] = trees.map(lambda tree: FilteredTree(tree, names.__contains__))
     result, complete = sides.local, merged_tree(sides, OnConflict.LOCAL)
 
     def is_incomplete(name: str) -> bool:
@@ -70,4 +82,5 @@ def _advice(shown: Path, behind: Kptfile | None, updated: Kptfile | None) -> str
     if not (old and new) or (is_chart and old.ref == new.ref):
         return f"restore what `{command('diff', shown)}` lists after the commit"
     original = old.ref if is_chart or is_exact_version(old.ref) else old.commit
-    return f"commit, and run `{command('update', shown, '--original', original)}`"
+    update = command("update", shown, "--original", original, "--on-conflict", "local")
+    return f"commit, and run `{update}`"

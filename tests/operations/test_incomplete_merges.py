@@ -46,10 +46,10 @@ def test_a_resolution_that_drops_an_upstream_change_gets_advice_that_restores_it
     complete = config_map(k="own", added="later")
     (fork.local / "p/a.yaml").write_text(complete if added == "kept" else config_map(k="own"))
     git(fork.local, "add", "p")
-    advice = "pkgupdate update p --original v1.0.0"
+    advice = "pkgupdate update p --original v1.0.0 --on-conflict local"
     assert (advice in hook_output(fork)) == (added == "dropped")
     fork.edit({})
-    fork.ok(*advice.split()[1:], "--on-conflict=local")
+    fork.ok(*advice.split()[1:])
     assert "added: later" in fork.read("a.yaml") and "k: own" in fork.read("a.yaml")
 
 
