@@ -159,6 +159,12 @@ class Trial:
         return is_rendered
 
     @property
+    def has_output(self) -> bool:
+        """Whether the functions change the original version of some file, but not the copy's."""
+        changed = self._run_on_original.changed_paths & self._before.entries.keys()
+        return bool(changed - self._pending_before)
+
+    @property
     def may_repeat_steps(self) -> bool:
         """Whether a render of the files as they are may apply a step to its own output."""
         return bool(self._run_before.skipped or self._changed_by_every_render)

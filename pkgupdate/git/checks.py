@@ -454,13 +454,21 @@ def new_field_notes(root: Path, start: Path) -> Iterator[str]:
 def package_warnings(root: Path, start: Path, fail: bool | None) -> list[MergeWarning]:
     """Return the warnings that need no earlier version. `fail` is `--fail-on-warning`."""
     from pkgupdate.git.expiring_certificates import expiring_certificates
+    from pkgupdate.planning.trees import may_have_mutators
 
     with convert_read_errors(root):
         tree, directory = _package_own_files(root, start)
         found = merge_warnings(root, Sides(EMPTY_TREE, EMPTY_TREE, EMPTY_TREE), tree, fail)
         warnings = [warning for warning in found if warning.check in _SINGLE_VERSION_CHECKS]
-        policy = config_after_merge(root, fail).policy()
-        warnings += apply_warning_rules(expiring_certificates(tree), policy)
+        config = config_after_merge(root, fail)
+        warnings += apply_warning_rules(expiring_certificates(tree), config.policy())
+        if may_have_mutators(tree.entries, tree.read):
+            from pkgupdate.git.unrendered_files import unrendered_file_warnings
+            from pkgupdate.planning.update_options import PackageSettings
+
+            mirrors = PackageSettings.from_config(config).function_mirrors
+            pending = unrendered_file_warnings(root, tree, mirrors)
+            warnings += apply_warning_rules(pending, config.policy())
     return located_warnings(warnings, root, directory)
 
 

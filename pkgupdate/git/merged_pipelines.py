@@ -32,13 +32,14 @@ def pending_render_warnings(
     warnings: list[MergeWarning] = []
     for branch in (sides.upstream, sides.local):
         with suppress(PkgUpdateError):  # an invalid pipeline has a finding of its own
-            if _has_other_pipeline(sides.original, branch):
+            if has_other_pipeline(sides.original, branch):
                 warnings += _missing_output(sides.original, branch, merged, mirrors)
                 warnings += _leftover_output(sides.original, branch, merged)
     return warnings
 
 
-def _has_other_pipeline(base: Tree, branch: Tree) -> bool:
+def has_other_pipeline(base: Tree, branch: Tree) -> bool:
+    """Return whether a branch changed the mutators, or one of their config files."""
     old_steps, steps = steps_in_order(base), steps_in_order(branch)
     if [step.entry for step in old_steps] != [step.entry for step in steps]:
         return True

@@ -117,3 +117,47 @@ def test_a_rebase_that_undoes_an_edit_of_an_update_that_both_branches_took_warns
     is_undone = "unwanted" in fork.read("a.yaml")
     assert is_undone == (edit == "in-the-update")
     assert ("took the same update" in shown) == is_undone
+
+
+def change_label(fork):
+    (fork.local / "p/Kptfile").write_text(fork.read("Kptfile").replace("blue", "green"))
+    fork.ok("render", "p")
+
+
+def revert_across_update(fork):
+    change_label(fork)
+    fork.edit({})
+    fork.ok("update", "p@v1.0.1", "--render", "--commit")
+    git(fork.local, "revert", "--no-edit", "HEAD^")
+
+
+def autostash_across_update(fork):
+    update_on_branch(fork, "--render")
+    change_label(fork)
+    git(fork.local, "pull", "--rebase", "--autostash", ".", "update")
+    fork.edit({})
+
+
+def commit_without_rendering(fork):
+    fork.ok("update", "p@v1.0.1", "--render", "--commit")
+    fork.edit({"Kptfile": fork.read("Kptfile").replace("blue", "green")})
+
+
+@pytest.mark.parametrize(
+    "history", [revert_across_update, autostash_across_update, commit_without_rendering]
+)
+def test_check_names_a_file_that_lacks_the_output_until_it_is_rendered(team, history):
+    add_step(team)
+    assert "render-pending" not in team.ok("check")
+    history(team)
+    shown = team.ok("check")
+    assert "render-pending" in shown and "b.yaml" in shown and "pkgupdate render p" in shown
+    team.ok("render", "p")
+    assert "render-pending" not in team.ok("check")
+
+
+def test_check_accepts_a_package_that_is_rendered_only_on_deployment(team):
+    add_step(team, renders=False)
+    team.ok("update", "p@v1.0.1", "--commit")
+    team.edit({"Kptfile": team.read("Kptfile").replace("blue", "green")})
+    assert "render-pending" not in team.ok("check")
