@@ -29,19 +29,22 @@ def add_commands(
 
     git: the start of each, which has `-C` if the user is outside the repository.
     places: few paths that cover the files. They are used unless they have other changes.
-    plans: the files in which these expose secrets are left out.
+    plans: their values files are included, and the files in which they expose secrets left out.
     """
     top = Checkout(next(iter(written))).top
     is_inside = find_repository(top) == find_repository(Path())
     start = Path.cwd() if is_inside else top
     files = [*other_files]
-    values_files: list[Path] = []
     ignored: list[Path] = []
     old_spellings: list[Path] = []
-    exposed = {package_path(p.root, name).resolve() for p in plans for name in exposed_files(p)}
+    exposed: set[Path] = set()
+    values_files: list[Path] = []
+    for plan in plans:
+        exposed.update(package_path(plan.root, name).resolve() for name in exposed_files(plan))
+        uncommitted = uncommitted_values_files(plan.root, plan.changes)
+        values_files += (file for file in uncommitted if file not in exposed)
     for root, changes in written.items():
         checkout = Checkout(root)
-        values_files += (f for f in uncommitted_values_files(root, changes) if f not in exposed)
         kept_out = files_kept_out_of_git(checkout, changes)
         ignored_names = checkout.ignored_among(change.path for change in changes)
         added = {change.path.casefold() for change in changes if change.before is None}
