@@ -37,9 +37,13 @@ _MESSAGE: Final = "this package is committed with its pipeline's output, which t
 
 def unrendered_file_warnings(root: Path, tree: Tree, mirrors: Sequence[str]) -> list[MergeWarning]:
     """Return the warnings. tree: the package's own files."""
+    checkout = Checkout(root)
+    folders = (checkout.top / checkout.site.folder).parents
+    if any((folder / KPTFILE).is_file() for folder in folders):
+        return []  # a parent's pipeline has the last word
     with suppress(PkgUpdateError):  # an invalid pipeline has a finding of its own
         paths = _pending_files(tree, mirrors)
-        changes = _pipeline_changes(Checkout(root), tree) if paths else ()
+        changes = _pipeline_changes(checkout, tree) if paths else ()
         if any(Trial({"": old}, new, new, (), mirrors).has_output for old, new in changes):
             return [MergeWarning(PENDING_CHECK, path, "", (), _MESSAGE) for path in paths]
     return []

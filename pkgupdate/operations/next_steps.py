@@ -152,15 +152,16 @@ def next_steps_after_get(plan: Plan) -> Iterator[str]:
     from pkgupdate.planning.exposed_secrets import exposed_files
 
     # A commit without the stored base would break the package in other clones.
-    if find_repository(root) and BASE_FILE not in exposed_files(plan):
+    git, places = git_prefix_and_paths([folder])
+    if git and BASE_FILE not in exposed_files(plan):
         message = shell_line(f"Fetch {root.name} {short_ref(plan.packages[0].to_ref)}")
         from pkgupdate.operations.add_commands import add_commands
 
-        add = add_commands("git", {folder: plan.changes}, [folder], plans=[plan])
+        add = add_commands(git, {folder: plan.changes}, [places[folder]], plans=[plan])
         why = "   # Git ignores some of its files" if "--force" in add else ""
         if exposed_files(plan):
             why = "   # leaves out the files with secrets"
-        yield f"{add} && git commit --message {message}{why}"
+        yield f"{add} && {git} commit --message {message}{why}"
     if is_non_git_source(plan.packages[0].repo):
         from pkgupdate.operations.apply_command import steps_after_get
         from pkgupdate.planning.findings.package_manifests import PackageManifests

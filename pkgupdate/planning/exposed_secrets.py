@@ -26,7 +26,8 @@ _PROBLEMS: Final = {
 }
 _REMEDY: Final = (
     "Before you commit, encrypt these files, as with SOPS, or remove the secrets and create them "
-    "in the cluster. If only this clone updates and deploys, you can add the files to .gitignore"
+    "in the cluster. If only this clone updates and deploys, you can add the files to .gitignore. "
+    "If they have only placeholders, commit them yourself"
 )
 _REMEDY_FOR_BASE: Final = (
     f"Every clone needs {BASE_FILE} as it is, so do not ignore or encrypt that. "

@@ -34,6 +34,8 @@ _MIN_LENGTH: Final = 4
 """A shorter value occurs in most Secrets by chance."""
 _RANDOM: Final = regex(r"(?<![^\W_])(?=[A-Za-z]*+\d)(?=\d*+[A-Za-z])[A-Za-z\d]{12,}")
 """A long run of both letters and digits, which names and hosts rarely have."""
+_HOST: Final = regex(r"(?<![\w.-])(?:[a-z\d-]++\.){2,}+[a-z]++(?![\w-])")
+"""Cloud providers put such runs into the names of load balancers."""
 
 
 class _PrivateValues(NamedTuple):
@@ -136,7 +138,8 @@ def _private_values(checkout: Checkout, files: Iterable[Path]) -> _PrivateValues
             strings = {leaf for leaf in leaves if isinstance(leaf, str)}
             anywhere.update(filter(_RANDOM.search, strings))
             # A config text holds its password as one word among others.
-            anywhere.update(word for text in strings for word in _RANDOM.findall(text))
+            texts = (_HOST.sub("", text) for text in strings)
+            anywhere.update(word for text in texts for word in _RANDOM.findall(text))
             others |= strings
     anywhere, others = (
         {v for v in values if len(v) >= _MIN_LENGTH} for values in (anywhere, others)

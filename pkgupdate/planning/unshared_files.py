@@ -5,7 +5,7 @@ version then counts as a local edit, and every later update keeps that.
 
     the ignored file                                             who is told
     is absent, and upstream changes it                           the clone that updates
-    is closer to an earlier stored base than to the locked one   the clone that has it
+    has a line of an earlier stored base, or lacks a later key   the clone that has it
 
 The second case follows a pull or a revert. Version labels count in neither.
 """
@@ -18,7 +18,6 @@ from contextlib import suppress
 from itertools import islice
 from typing import Final
 
-from pkgupdate import profiles
 from pkgupdate.advice import command
 from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.errors import PkgUpdateError
@@ -26,6 +25,8 @@ from pkgupdate.kptfile import BASE_FILE
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.tree import FileState, MemoryTree, read_file_state
 from pkgupdate.planning.checkout import Checkout
+from pkgupdate.planning.tracking.version_labels import VERSION_LABEL
+from pkgupdate.planning.versions.signs import CHART_LABELS
 from pkgupdate.secrets.printable import printable
 from pkgupdate.sources.base_file import Base, parse_base
 from pkgupdate.sources.masking import Masker
@@ -33,6 +34,7 @@ from pkgupdate.util.lines import plain_lines
 from pkgupdate.verdict.notes import NamedNote, Note
 
 _MAX_EARLIER_BASES: Final = 50
+_VERSION_LABELS: Final = (VERSION_LABEL, *CHART_LABELS)
 
 
 def absent_file_notes(
@@ -58,26 +60,31 @@ def stale_file_notes(checkout: Checkout, package: str) -> Iterator[NamedNote]:
     locked = _parse(checkout.files.read(BASE_FILE))
     if locked is None:
         return
-    own = {
-        name: state
-        for name in sorted(checkout.ignored_files & locked.files.keys())
-        if (state := read_file_state(checkout.files, name))
-    }
-    # Only a file that differs from the locked base can be closer to another one.
-    distances = {name: lines for name in own if (lines := _distance(locked, name, own[name]))}
-    versions = checkout.committed_versions(BASE_FILE) if distances else ()
+    names = sorted(checkout.ignored_files & locked.files.keys())
+    files = {name: state for name in names if (state := read_file_state(checkout.files, name))}
+    differing = [name for name, own in files.items() if _lines(own) != _restored(locked, name, own)]
+    versions = checkout.committed_versions(BASE_FILE) if differing else ()
     for earlier in filter(None, map(_parse, islice(versions, _MAX_EARLIER_BASES))):
-        for name in [name for name in distances if name in earlier.files]:
-            if _distance(earlier, name, own[name]) < distances[name]:
-                del distances[name]
-                text = (
-                    f"{name} lacks changes that came with a pull or a revert, because Git ignores "
-                    "it. Copy it from the clone that made them, or correct the fields that "
-                    f"`{command('diff', package)}` lists; a fresh `get` elsewhere has the values"
-                )
-                yield NamedNote(Note.IGNORED_FILE_IS_BEHIND, printable(text), subject=name)
-        if not distances:
+        for name in [name for name in differing if _is_behind(name, files[name], earlier, locked)]:
+            differing.remove(name)
+            text = (
+                f"{name} may lack changes that came with a pull or a revert, because Git ignores "
+                "it. Copy it from the clone that made them, or check the fields that "
+                f"`{command('diff', package)}` lists"
+            )
+            yield NamedNote(Note.IGNORED_FILE_IS_BEHIND, printable(text), subject=name)
+        if not differing:
             return
+
+
+def _is_behind(name: str, own: FileState, earlier: Base, locked: Base) -> bool:
+    """A value that neither base has is the user's own, so it is no sign."""
+    if name not in earlier.files:
+        return False
+    ours, old, new = _lines(own), _restored(earlier, name, own), _restored(locked, name, own)
+    has_old_line = (ours - new) & (old - new)
+    lacks_new_key = (_keys(new) - _keys(old)) & (_keys(new) - _keys(ours))
+    return bool(has_old_line or lacks_new_key)
 
 
 def _parse(content: bytes) -> Base | None:
@@ -86,15 +93,21 @@ def _parse(content: bytes) -> Base | None:
     return None
 
 
-def _distance(base: Base, name: str, own: FileState) -> int:
-    """Count the lines that only the base or only the local file has."""
+def _restored(base: Base, name: str, own: FileState) -> Counter[str]:
+    """Return the lines of a base's file, with the secrets that the local file has too."""
     stored = {name: base.files[name]}
-    restored = Masker(base.salt).restore_secrets(stored, MemoryTree({name: own}))[name]
-    ours, theirs = _lines(own), _lines(restored)
-    return (ours - theirs).total() + (theirs - ours).total()
+    return _lines(Masker(base.salt).restore_secrets(stored, MemoryTree({name: own}))[name])
 
 
 def _lines(state: FileState | None) -> Counter[str]:
-    labels = tuple(f"{name}:" for name in profiles.names("merge_rules", "version_label"))
     lines = map(str.strip, plain_lines(decode_lenient(state.content))) if state else ()
-    return Counter(line for line in lines if line and not line.startswith(labels))
+    return Counter(line for line in lines if line and _key(line) not in _VERSION_LABELS)
+
+
+def _keys(lines: Counter[str]) -> Counter[str]:
+    return Counter(map(_key, lines.elements()))
+
+
+def _key(line: str) -> str:
+    """Secrets embed config files, whose keys end at `=`."""
+    return line.partition(":")[0].partition("=")[0].strip()

@@ -161,3 +161,13 @@ def test_check_accepts_a_package_that_is_rendered_only_on_deployment(team):
     team.ok("update", "p@v1.0.1", "--commit")
     team.edit({"Kptfile": team.read("Kptfile").replace("blue", "green")})
     assert "render-pending" not in team.ok("check")
+
+
+def test_check_leaves_a_subpackage_to_its_parents_pipeline(team):
+    add_step(team)
+    parent = "apiVersion: kpt.dev/v1\nkind: Kptfile\nmetadata:\n  name: all\n"
+    (team.local / "Kptfile").write_text(parent + STEP.replace("blue", "green"))
+    team.ok("render", ".")
+    team.edit({})
+    assert "team: green" in team.read("a.yaml")
+    assert "render-pending" not in team.ok("check")

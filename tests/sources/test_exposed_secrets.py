@@ -53,7 +53,7 @@ def prepare_update(fork, charts, template, ignored="private.yaml\n"):
 
 
 def run_advised_add(report):
-    line = next(line for line in report.splitlines() if "git add" in line)
+    line = next(line for line in report.splitlines() if " add -- " in line)
     subprocess.run(line[line.index("git ") :], shell=True, check=True, capture_output=True)
 
 
@@ -196,9 +196,13 @@ def test_an_untracked_values_file_with_a_password_is_not_committed(fork, charts)
     assert "secret-in-commit" in refused.err and "private.yaml" in refused.err
 
 
-def test_get_advises_a_commit_with_a_values_file_that_has_no_secret(fork, charts):
+@pytest.mark.parametrize("start", [".", ".."], ids=["inside", "outside-the-repository"])
+def test_get_advises_a_commit_with_a_plain_values_file(fork, charts, start, monkeypatch):
     Path("values.yaml").write_text("replicas: 2\n")
-    run_advised_add(fork.ok("get", f"--chart={charts.url}/app@1.0.0", "p", "--values=values.yaml"))
+    monkeypatch.chdir(start)
+    top = fork.local.relative_to(Path.cwd())
+    chart, values = f"--chart={charts.url}/app@1.0.0", f"--values={top / 'values.yaml'}"
+    run_advised_add(fork.ok("get", chart, str(top / "p"), values))
     assert not git(fork.local, "status", "--porcelain")
 
 
@@ -218,3 +222,17 @@ def test_a_password_in_a_config_text_reaches_no_commit_or_report(fork, charts, l
     assert "secret-in-commit" in fork.run("update", "p", "--commit").err
     done = fork.run("update", "p", "--verbose")
     assert "plain-text-secret" in done.out and password not in done.out + done.err
+
+
+def test_the_hint_for_an_uncommitted_package_spares_the_stored_base(fork, charts):
+    charts.publish("1.0.1", GENERATED, name="new.yaml")
+    get(fork, charts, ignored="private.yaml\nnew.yaml\n", version="1.0.1")
+    refused = fork.run("update", "p").err
+    assert "package-dirty" in refused and "has secrets" not in refused
+
+
+def test_a_generated_host_name_in_a_config_text_is_no_secret(fork, charts):
+    text = config_map("new") + "  app.conf: |\n    port 1\n    {{ .Values.config }}\n"
+    prepare_update(fork, charts, text)
+    Path("private.yaml").write_text("config: proxy to lb-a1b2c3d4e5f6a7b8.elb.example.com now\n")
+    assert "plain-text-secret" not in reasons(fork, "--commit")

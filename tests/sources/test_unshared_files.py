@@ -20,6 +20,7 @@ metadata:
   name: app
   labels:
     helm.sh/chart: app-{{ .Chart.Version }}
+    chart: app-{{ .Chart.Version }}
 stringData:
   host: {{ .Values.host }}
   password: change-me
@@ -67,6 +68,12 @@ def test_own_edits_are_not_named_over_three_updates(chart):
     FILE.write_text(FILE.read_text().replace("change-me", "our-password") + "  extra: ours\n")
     for version in ("1.0.1", "1.0.2", "1.0.2"):
         assert not names_the_file(chart, f"p@{version}", "--commit")
+
+
+def test_an_own_value_for_a_new_key_is_not_named(chart):
+    chart.ok("update", "p@1.0.2", "--commit")
+    FILE.write_text(FILE.read_text().replace("user: app", "user: ours"))
+    assert not names_the_file(chart)
 
 
 @pytest.mark.parametrize("is_ignored", [True, False], ids=["ignored", "deleted"])

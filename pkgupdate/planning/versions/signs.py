@@ -24,7 +24,7 @@ _NUMBER: Final = regex(r"v?(\d+(?:\.\d+)+)(-[\w.-]+)?")
 _CONTENT: Final = regex(r"(?m)^[ \t-]*[^#\s-]")
 _VALUE: Final = r"[\"']?\s*:\s*[\"']?([\w.-]+)"
 CHART_LABEL: Final = "helm.sh/chart"
-_CHART_LABELS: Final = (CHART_LABEL, "chart")
+CHART_LABELS: Final = (CHART_LABEL, "chart")
 _CHART: Final = regex(r"[\w.-]{1,63}?-(v?\d+\.\d[\w.-]*)")
 _TAGS: Final = (
     regex(r":(v?\d+\.\d[\w.-]*)"),
@@ -155,7 +155,7 @@ def parse_signs(texts: Mapping[str, str], numbers: Collection[str]) -> set[Sign]
 def _versions_in_labels(labels: Mapping[str, object]) -> Iterator[tuple[str, str]]:
     if VERSION_LABEL in labels:
         yield VERSION_LABEL, str(labels[VERSION_LABEL])
-    for key in _CHART_LABELS:
+    for key in CHART_LABELS:
         if chart := _CHART.fullmatch(str(labels.get(key))):
             # A subchart has numbers of its own.
             yield f"{CHART_LABEL}={chart[0].removesuffix(chart[1])}", chart[1]
