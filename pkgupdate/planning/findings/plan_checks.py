@@ -77,7 +77,7 @@ def check_users(
         from pkgupdate.planning.versions.neighbours import neighbour_notes
 
         changes = plan.changes if plan.changes_content else []
-        plan.notes += neighbour_notes(package, step, changes, builds, plan.notes)
+        plan.notes += neighbour_notes(package, step, changes, builds, plan.notes, plan.decisions)
     # Only now is it known what a later stage would deploy, which earlier ones must have deployed.
     if package and any(own.promotion and own.promotion.runs for own in plan.packages):
         from pkgupdate.planning.findings.stage_comparison import compare_with_earlier_stages

@@ -16,6 +16,8 @@ from pkgupdate import profiles
 from pkgupdate.document.document import Document
 from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.errors import PkgUpdateError
+from pkgupdate.merge.decisions import Decision, Rule
+from pkgupdate.merge.resource_id import parse_resource_id
 from pkgupdate.package.model.file_types import KUSTOMIZATIONS, is_kustomization
 from pkgupdate.package.model.images import images_by_container
 from pkgupdate.package.model.kustomization import Kustomization, path_references
@@ -26,6 +28,7 @@ from pkgupdate.planning.tracking.surroundings import Surroundings
 from pkgupdate.planning.versions.addons import addon_of
 from pkgupdate.references.fields import field_values
 from pkgupdate.references.image_ref import ImageRef, base_name
+from pkgupdate.references.importance import is_workload
 from pkgupdate.secrets.printable import printable
 from pkgupdate.sources.addresses import parse_source, release_repository
 from pkgupdate.upstream.address import parse_address
@@ -54,6 +57,7 @@ def neighbour_notes(
     changes: Sequence[FileChange],
     builds: BuildReport | None,
     known: Sequence[NamedNote],
+    decisions: Iterable[Decision] = (),
 ) -> list[NamedNote]:
     """Name what stays behind. A pin that plainly belongs to the package asks for a review.
 
@@ -85,8 +89,16 @@ def neighbour_notes(
             f"the update does not raise {listed}, which you do not track;"
             f" raise by hand what comes from {pins.project}"
         )
-        notes.append(NamedNote(Note.UNTRACKED_COPY_STAYS_BEHIND, printable(text)))
+        # A workload that counts as deleted may be the untracked one, under a different name.
+        may_be_renamed = any(map(_withholds_workload, decisions))
+        name = Note.NEIGHBOUR_STAYS_BEHIND if may_be_renamed else Note.UNTRACKED_COPY_STAYS_BEHIND
+        notes.append(NamedNote(name, printable(text)))
     return notes
+
+
+def _withholds_workload(decision: Decision) -> bool:
+    is_withheld = decision.is_whole and decision.rule is Rule.EDIT_DELETE
+    return is_withheld and is_workload(parse_resource_id(decision.resource).kind)
 
 
 class _Pins:
