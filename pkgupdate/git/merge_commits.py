@@ -200,7 +200,9 @@ def merge_to_resolve(git: Git) -> MergeCommits | None:
         return commits
     if rebased := finished_rebase(git):
         return rebased
-    if commits and git.run("diff", "--quiet", "HEAD").status:
+    # A clean pick leaves its result in AUTO_MERGE, and a stash would have replaced that.
+    is_head_last_result = resolve_ref(git, "AUTO_MERGE") == resolve_ref(git, "HEAD^{tree}")
+    if commits and not is_head_last_result and git.run("diff", "--quiet", "HEAD").status:
         return commits  # a stash may have been applied since
     return _finished_cherry_pick(git) or commits
 
@@ -275,6 +277,12 @@ def _last_picks(
         has_merge = git.run("rev-list", "-1", "--merges", f"{base}..{originals[0]}").text
         if not has_merge and result.has_changes_of(git, base, originals[0]):
             return MergeCommits(operation, base, (originals[0],), ours, start)
+        if has_merge and count == 1 and operation is Operation.CHERRY_PICK:
+            # Git does not record `-m`, so only the result shows which parent was the base.
+            parents = _parents(git, originals[0])
+            bases = [p for p in parents if result.has_only_changes_of(git, p, originals[0])]
+            if len(bases) == 1:
+                return MergeCommits(operation, bases[0], (originals[0],), ours, start)
     return MergeCommits(operation, start, (), start, start)
 
 

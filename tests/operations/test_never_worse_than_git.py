@@ -23,6 +23,7 @@ NAMES = ("anna", "bert", "carl", "dora", "emil")
 FILES = ("one.yaml", "two.yaml", "three.yaml")
 KEYS = {"own": "k1", "other": "k2"}
 DRAFT = "# draft\n"
+CLEAN_PICK = 117  # this seed always runs: it picks a merge commit without a conflict
 UNTRACKED = {"p/secret.yaml": config_map("secret", k="hunter2"), "p/notes.txt": "notes\n"}
 
 
@@ -176,7 +177,10 @@ def add_uncommitted_work(name):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("seed", seeds(320, default=16))
+@pytest.mark.parametrize(
+    "seed",
+    [CLEAN_PICK if n == CLEAN_PICK else seed for n, seed in enumerate(seeds(320, default=16))],
+)
 def test_result_and_uncommitted_work(fork, seed, tmp_path, monkeypatch):
     rng, way = random.Random(seed), WAYS[seed % len(WAYS)]
     if seed // len(WAYS) % 2:
