@@ -3,7 +3,7 @@
 The lock travels with Git, but an ignored file does not. Whatever the file lacks of the locked
 version then counts as a local edit, and every later update keeps that.
 
-    the ignored file                                             who is told
+    the ignored file                                             reported in
     is absent, and upstream changes it                           the clone that updates
     has a line of an earlier stored base, or lacks a later key   the clone that has it
 
@@ -78,7 +78,7 @@ def stale_file_notes(checkout: Checkout, package: str) -> Iterator[NamedNote]:
 
 
 def _is_behind(name: str, own: FileState, earlier: Base, locked: Base) -> bool:
-    """A value that neither base has is the user's own, so it is no sign."""
+    """A value that neither base has is a local edit, so it does not count."""
     if name not in earlier.files:
         return False
     ours, old, new = _lines(own), _restored(earlier, name, own), _restored(locked, name, own)
