@@ -356,10 +356,10 @@ def _merge_structurally(
     winner = "" if merged.protected_changes else settings.winner
     _print_warnings(arguments.path, merged, winner)
     _print_policy_notes(arguments.path, contents, policy)
-    if site_of_kptfile(arguments.path):
+    if site := site_of_kptfile(arguments.path):
         from pkgupdate.git.driver_notes import render_note
 
-        if note := render_note(arguments.path, contents):
+        if note := render_note(site.address, contents):
             _print_message(f"{arguments.path}: {note}")
     for decision in merged.collisions:
         if decision.kind is Kind.COLLISION and not decision.is_unsettled:

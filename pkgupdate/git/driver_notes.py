@@ -13,7 +13,6 @@ from pkgupdate.kptfile import KPTFILE
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.planning.policy.misnamed_policies import misnamed_policies_on_disk
-from pkgupdate.util.package_site import site_of_kptfile
 
 if TYPE_CHECKING:
     from pkgupdate.package.tree import Tree
@@ -34,7 +33,7 @@ def policy_notes_for_file(path: str, contents: Sides[bytes], policy: Policy) -> 
     return notes
 
 
-def render_note(path: str, contents: Sides[bytes]) -> str | None:
+def render_note(package: str, contents: Sides[bytes]) -> str | None:
     """Advise a render if an update meets a pipeline change outside a `git merge`.
 
     No hook compares the two after a clean revert or `stash pop`. An autostash hides this note.
@@ -45,8 +44,7 @@ def render_note(path: str, contents: Sides[bytes]) -> str | None:
     from pkgupdate.package.tree import MemoryTree
     from pkgupdate.references.fields import value_at_path
 
-    site = site_of_kptfile(path)
-    if not site or heads_in_environment() or not any(b"mutators" in text for text in contents):
+    if heads_in_environment() or not any(b"mutators" in text for text in contents):
         return None
     kptfiles = contents.map(lambda content: find_kptfile(MemoryTree({KPTFILE: content})))
     base_lock, *locks = kptfiles.map(locked_commit)
@@ -58,7 +56,7 @@ def render_note(path: str, contents: Sides[bytes]) -> str | None:
         return None
     return (
         "one side changed the pipeline, and the other updated the package; if you commit "
-        f"rendered files, run `{command('render', site.address or '.')}` afterwards"
+        f"rendered files, run `{command('render', package or '.')}` afterwards"
     )
 
 

@@ -174,8 +174,12 @@ def _confirmed(git: Git, candidates: list[MergeCommits]) -> MergeCommits:
     result, first = GitResult.in_progress(git), candidates[0]
     if len(candidates) == 1:
         return first._replace(is_confirmed=_is_three_way_merge(git, first, result))
+    return _only_match(git, candidates, result) or first._replace(is_confirmed=False)
+
+
+def _only_match(git: Git, candidates: list[MergeCommits], result: GitResult) -> MergeCommits | None:
     matching = [c for c in candidates if result.has_only_changes_of(git, c.base, c.theirs[0])]
-    return matching[0] if len(matching) == 1 else first._replace(is_confirmed=False)
+    return matching[0] if len(matching) == 1 else None
 
 
 def _is_three_way_merge(git: Git, commits: MergeCommits, result: GitResult) -> bool:
@@ -200,11 +204,15 @@ def merge_to_resolve(git: Git) -> MergeCommits | None:
         return commits
     if rebased := finished_rebase(git):
         return rebased
-    # A clean pick leaves its result in AUTO_MERGE, and a stash would have replaced that.
-    is_head_last_result = resolve_ref(git, "AUTO_MERGE") == resolve_ref(git, "HEAD^{tree}")
-    if commits and not is_head_last_result and git.run("diff", "--quiet", "HEAD").status:
-        return commits  # a stash may have been applied since
+    if commits and _may_have_applied_stash(git):
+        return commits
     return _finished_cherry_pick(git) or commits
+
+
+def _may_have_applied_stash(git: Git) -> bool:
+    """A clean pick leaves its result in AUTO_MERGE, and a stash would have replaced that."""
+    is_head_last_result = resolve_ref(git, "AUTO_MERGE") == resolve_ref(git, "HEAD^{tree}")
+    return not is_head_last_result and bool(git.run("diff", "--quiet", "HEAD").status)
 
 
 def finished_rebase(git: Git) -> MergeCommits | None:
@@ -280,9 +288,9 @@ def _last_picks(
         if has_merge and count == 1 and operation is Operation.CHERRY_PICK:
             # Git does not record `-m`, so only the result shows which parent was the base.
             parents = _parents(git, originals[0])
-            bases = [p for p in parents if result.has_only_changes_of(git, p, originals[0])]
-            if len(bases) == 1:
-                return MergeCommits(operation, bases[0], (originals[0],), ours, start)
+            candidates = [MergeCommits(operation, p, (originals[0],), ours, start) for p in parents]
+            if pick := _only_match(git, candidates, result):
+                return pick
     return MergeCommits(operation, start, (), start, start)
 
 

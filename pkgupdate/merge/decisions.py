@@ -314,6 +314,11 @@ class Decision(NamedTuple):
         return self.subject in WHOLES and not self.path
 
     @property
+    def is_deleted_locally(self) -> bool:
+        """Whether upstream edited an entire file, resource or package that the copy lacks."""
+        return self.is_whole and self.rule is Rule.EDIT_DELETE
+
+    @property
     def config_format(self) -> str:
         """The format of the config file whose key this concerns; empty for other decisions."""
         from pkgupdate.document.config_files import config_format_by_name

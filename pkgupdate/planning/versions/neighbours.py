@@ -16,7 +16,7 @@ from pkgupdate import profiles
 from pkgupdate.document.document import Document
 from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.errors import PkgUpdateError
-from pkgupdate.merge.decisions import Decision, Rule
+from pkgupdate.merge.decisions import Decision
 from pkgupdate.merge.resource_id import parse_resource_id
 from pkgupdate.package.model.file_types import KUSTOMIZATIONS, is_kustomization
 from pkgupdate.package.model.images import images_by_container
@@ -97,8 +97,7 @@ def neighbour_notes(
 
 
 def _withholds_workload(decision: Decision) -> bool:
-    is_withheld = decision.is_whole and decision.rule is Rule.EDIT_DELETE
-    return is_withheld and is_workload(parse_resource_id(decision.resource).kind)
+    return decision.is_deleted_locally and is_workload(parse_resource_id(decision.resource).kind)
 
 
 class _Pins:

@@ -9,7 +9,7 @@ from itertools import accumulate, chain
 from typing import Final
 
 from pkgupdate import profiles
-from pkgupdate.merge.decisions import Kind, Rule
+from pkgupdate.merge.decisions import Kind
 from pkgupdate.merge.warnings import MergeWarning
 from pkgupdate.planning.record import Caution
 from pkgupdate.report.brief import (
@@ -167,7 +167,7 @@ def _lagging_image_items(report: Report) -> Iterator[str]:
 def _absent_crd_items(report: Report) -> Iterator[str]:
     """The program needs its CRDs, so a copy without them installs them in some other way."""
     withheld = (item.decision for item in report.items_of_kind(Kind.WITHHELD))
-    absent = (d for d in withheld if d.is_whole and d.rule is Rule.EDIT_DELETE and is_crd(d))
+    absent = (d for d in withheld if d.is_deleted_locally and is_crd(d))
     names = list(dict.fromkeys(inline_code(short_kind_and_name(d.resource)[1]) for d in absent))
     with_places = (Note.UNTRACKED_PREREQUISITE_STAYS_BEHIND, Note.RESOURCE_IS_OUTSIDE)
     is_said = any(note.name in with_places for note in report.notes)

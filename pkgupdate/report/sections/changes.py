@@ -8,7 +8,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from typing import Final, NamedTuple
 
 from pkgupdate.kptfile import BASE_FILE, KPTFILE
-from pkgupdate.merge.decisions import Decision, Kind, Rule
+from pkgupdate.merge.decisions import Decision, Kind
 from pkgupdate.references.importance import is_workload
 from pkgupdate.report.applied import with_common_names
 from pkgupdate.report.brief import (
@@ -185,7 +185,7 @@ def _render_rows(topic: Topic, rows: dict[str, list[Phrase]], detail: _Detail) -
 def _withheld_item(report: Report) -> Iterator[str]:
     decisions = (item.decision for item in report.items_of_kind(Kind.WITHHELD))
     # A resource or file that the copy lacks would be named by every update that edits it.
-    news = (d for d in decisions if not (d.is_whole and d.rule is Rule.EDIT_DELETE))
+    news = (d for d in decisions if not d.is_deleted_locally)
     places = dict.fromkeys(
         _place(d) for d in sorted(news, key=importance_key) if d.subject not in COMMENTS
     )
