@@ -1,4 +1,4 @@
-"""A chart's date and release notes, from a Helm repository on loopback."""
+"""A chart's date, release notes and secrets, from a Helm repository on loopback."""
 
 import os
 import re
@@ -6,19 +6,15 @@ from pathlib import Path
 
 import pytest
 
-from pkgupdate.bot import job
 from tests.support.conda_programs import program
 from tests.support.forks import config_map
 from tests.support.helm_repository import helm_repository
-from tests.support.memory_host import MemoryHost
 
 pytestmark = pytest.mark.slow
 WORDS = ("chart", "--auto-merge=squash", "--minimum-release-age=3d")
 
 
-def test_a_chart_waits_for_the_date_in_its_index(runner, tmp_path, monkeypatch):
-    host = MemoryHost()
-    monkeypatch.setattr(job, "host_of_job", lambda: host)
+def test_a_chart_waits_for_the_date_in_its_index(runner, host, tmp_path, monkeypatch):
     monkeypatch.setenv("PATH", str(Path(program("helm")).parent), prepend=os.pathsep)
     with helm_repository(tmp_path) as charts:
         charts.publish("1.0.0", config_map(a=1))
@@ -31,3 +27,16 @@ def test_a_chart_waits_for_the_date_in_its_index(runner, tmp_path, monkeypatch):
         index.write_text(re.sub("created: .*", "created: 2020-01-02T03:04:05Z", index.read_text()))
         assert "1 merging" in runner.job(*WORDS)
         assert "> - Warms the pot" in host.requests[0].body
+
+
+def test_a_generated_secret_is_not_pushed(runner, host, tmp_path, monkeypatch):
+    monkeypatch.setenv("PATH", str(Path(program("helm")).parent), prepend=os.pathsep)
+    secret = "apiVersion: v1\nkind: Secret\nmetadata: {name: app}\n"
+    generated = secret + "stringData:\n  key: k{{ randAlphaNum 20 }}\n"
+    with helm_repository(tmp_path) as charts:
+        charts.publish("1.0.0", config_map(a=1))
+        runner.ok("get", "--chart", f"{charts.url}/app@1.0.0", "chart")
+        runner.push({})
+        charts.publish("1.0.1", generated, name="new.yaml")
+        assert "secret-in-commit" in runner.job("chart", code=1)
+    assert not host.requests and not runner.pushed("up-*")

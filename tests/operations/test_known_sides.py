@@ -183,6 +183,24 @@ def test_draft_is_stashed_as_advised_and_stays_out_of_the_repair(fork, user):
     assert fork.read("a.yaml") == draft + config_map(a=1, b=1)
 
 
+@pytest.mark.parametrize("drafted", ["b.yaml", "c.yaml"])
+def test_draft_that_is_applied_after_a_clean_pick_stays_out_of_the_repair(fork, user, drafted):
+    ours = {"b.yaml": config_map(b=1), "c.yaml": config_map("other", c=1)}
+    diverge(fork, {}, {"a.yaml": config_map(a=1)}, ours)
+    draft = "# draft\n"
+    Path("p", drafted).write_text(draft + fork.read(drafted))
+    git(fork.local, "stash")
+    assert "pkgupdate resolve" in try_git("cherry-pick", "other")[1]
+    git(fork.local, "stash", "pop")
+    fork.run("resolve")
+    assert git(fork.local, "status", "-s") == f" M p/{drafted}\n"
+    git(fork.local, "stash")
+    git(fork.local, *user.resolve(), "-m", "repair")
+    git(fork.local, "stash", "pop")
+    assert git(fork.local, "show", "HEAD:p/b.yaml") == config_map(b=1, a=1)
+    assert fork.read(drafted).startswith(draft)
+
+
 def test_staged_work_is_not_taken_for_a_repair(fork, user):
     diverge(fork, {}, {"a.yaml": WEB}, {"b.yaml": DB})
     git(fork.local, "rebase", "other")
