@@ -19,6 +19,7 @@ MAX_CHARACTERS = 100_000
 COUNTING_WORK = (
     "test_a_package_without_edits_is_not_checked",
     "test_unchanged_files_are_not_parsed",
+    "test_an_addition_parses_no_unchanged_file",
     "test_rest_of_the_package_is_read_only_if_access_changes",
 )
 WITHOUT_PRECONDITIONS = {
