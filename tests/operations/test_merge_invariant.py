@@ -194,8 +194,17 @@ def test_commit_has_the_locked_version_and_the_edits_of_both_branches(
     values, locked = values_of(result), values_of(versions[version])
     edits = {branch: values_of(tip) for branch, tip in tips.items()}
     edited = {name for side in edits.values() for (name, _), v in side.items() if "team-" in v}
+    # A rebase or a pick has committed a resource that the team moved and upstream removed.
+    moved = {
+        name: f"p/{file}: one branch deleted it"
+        for tip in (tips.values() if operation in ("rebase", "cherry-pick") else ())
+        for name, (file, _) in tip.items()
+        if name in base.keys() - versions[version].keys() and file != base[name][0]
+    }
     for question in user.questions:
-        assert "team-" in question or any(name in question for name in team.deleted), question
+        causes = ("team-", *team.deleted, *moved.values())
+        assert any(cause in question for cause in causes), question
+    edited |= {name for name, question in moved.items() if question in asked}
     for branch, side in edits.items():
         is_chosen = (branch == "own") == (user.answer == "l")
         for field, value in side.items():
