@@ -1,21 +1,19 @@
 """A chart's date, release notes and secrets, from a Helm repository on loopback."""
 
-import os
 import re
-from pathlib import Path
 
 import pytest
 
-from tests.support.conda_programs import program
 from tests.support.forks import config_map
 from tests.support.helm_repository import helm_repository
+from tests.support.registry_fixtures import programs
 
-pytestmark = pytest.mark.slow
+__all__ = ["programs"]
+pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("programs")]
 WORDS = ("chart", "--auto-merge=squash", "--minimum-release-age=3d")
 
 
-def test_a_chart_waits_for_the_date_in_its_index(runner, host, tmp_path, monkeypatch):
-    monkeypatch.setenv("PATH", str(Path(program("helm")).parent), prepend=os.pathsep)
+def test_a_chart_waits_for_the_date_in_its_index(runner, host, tmp_path):
     with helm_repository(tmp_path) as charts:
         charts.publish("1.0.0", config_map(a=1))
         runner.ok("get", "--chart", f"{charts.url}/app@1.0.0", "chart")
@@ -29,8 +27,7 @@ def test_a_chart_waits_for_the_date_in_its_index(runner, host, tmp_path, monkeyp
         assert "> - Warms the pot" in host.requests[0].body
 
 
-def test_a_generated_secret_is_not_pushed(runner, host, tmp_path, monkeypatch):
-    monkeypatch.setenv("PATH", str(Path(program("helm")).parent), prepend=os.pathsep)
+def test_a_generated_secret_is_not_pushed(runner, host, tmp_path):
     secret = "apiVersion: v1\nkind: Secret\nmetadata: {name: app}\n"
     generated = secret + "stringData:\n  key: k{{ randAlphaNum 20 }}\n"
     with helm_repository(tmp_path) as charts:
