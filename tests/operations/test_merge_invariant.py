@@ -204,7 +204,8 @@ def test_commit_has_the_locked_version_and_the_edits_of_both_branches(
     for question in user.questions:
         causes = ("team-", *team.deleted, *moved.values())
         assert any(cause in question for cause in causes), question
-    edited |= {name for name, question in moved.items() if question in asked}
+    chosen = tips["own" if user.answer == "l" else "other"]
+    edited |= {name for name in moved.keys() & chosen.keys() if moved[name] in asked}
     for branch, side in edits.items():
         is_chosen = (branch == "own") == (user.answer == "l")
         for field, value in side.items():
