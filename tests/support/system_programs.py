@@ -11,6 +11,7 @@ import subprocess
 import sys
 
 DEBIAN_PACKAGES = {
+    "git-crypt": "git-crypt",
     "man": "man-db",
     "npm": "npm",
     "openssl": "openssl",
