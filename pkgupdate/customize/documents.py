@@ -33,13 +33,13 @@ from pkgupdate.document.write.edits import (
 )
 from pkgupdate.document.write.plain_scalars import replace_words
 from pkgupdate.errors import DocumentError
-from pkgupdate.merge.rules.secrets import is_encrypted
 from pkgupdate.package.model.file_types import Route, file_type, is_kustomization
 from pkgupdate.package.model.identity import document_identity
 from pkgupdate.package.model.local_config import is_local_config
 from pkgupdate.references.image_fields import image_keys
 from pkgupdate.references.image_ref import ImageRef, full_name
 from pkgupdate.schema.lists import LIST_KIND, resources_in
+from pkgupdate.secrets.encryption import is_encrypted
 from pkgupdate.settings.customization import Customization
 from pkgupdate.util.regex import regex
 

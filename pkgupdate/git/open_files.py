@@ -51,10 +51,10 @@ from pkgupdate.merge.decisions import (
 )
 from pkgupdate.merge.judge import Case, pick_winner
 from pkgupdate.merge.policy import Policy
-from pkgupdate.merge.rules.secrets import is_encrypted
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.three_way import forced_collision
 from pkgupdate.secrets.documents import Mask
+from pkgupdate.secrets.encryption import is_encrypted
 from pkgupdate.secrets.printable import printable
 from pkgupdate.util.lines import indent_width, lines_of, match_line_endings, plain_lines
 from pkgupdate.util.locks import open_file

@@ -24,9 +24,9 @@ from pkgupdate.git.open_files import OpenFile, is_valid_resolution
 from pkgupdate.git.own_work import unstaged_paths
 from pkgupdate.git.process import Git
 from pkgupdate.git.trees import FILE_KINDS, GitTree, differing_paths, index_tree, tree_of_commit
-from pkgupdate.merge.rules.secrets import is_encrypted
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.tree import FileKind, FileState, read_file_state
+from pkgupdate.secrets.encryption import is_encrypted
 
 _MODES = {kind: mode for mode, kind in FILE_KINDS.items()}
 

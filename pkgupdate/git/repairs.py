@@ -17,13 +17,13 @@ from pkgupdate.git.findings import PackageProblem
 from pkgupdate.git.line_merge import has_same_documents
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.merge.policy import Policy
-from pkgupdate.merge.rules.secrets import is_encrypted
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.three_way import Winner
 from pkgupdate.package.model.file_types import Route, file_type, is_kustomization
 from pkgupdate.package.model.identity import document_identity
 from pkgupdate.package.tree import FileState, Tree
 from pkgupdate.references.files import find_file_references
+from pkgupdate.secrets.encryption import is_encrypted
 
 
 class Copy(NamedTuple):

@@ -12,10 +12,10 @@ from pkgupdate.merge.judge import Verdict, pick_config_key_winner
 from pkgupdate.merge.policy import OnConflict
 from pkgupdate.merge.rules.context import Node
 from pkgupdate.merge.rules.embedded import Combined
-from pkgupdate.merge.rules.secrets import is_encrypted
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.text.keys import merge_keys
 from pkgupdate.merge.three_way import Outcome
+from pkgupdate.secrets.encryption import is_encrypted
 
 
 def merge_config_keys(node: Node, format: str) -> Combined | None:

@@ -37,10 +37,10 @@ from pkgupdate.merge.match.lists import match_resources
 from pkgupdate.merge.match.order import common_orders, insertion_points
 from pkgupdate.merge.match.rows import Row, row_order_by_side
 from pkgupdate.merge.policy import OnConflict, Policy
-from pkgupdate.merge.rules.secrets import is_encrypted
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.text.diff3 import merge_lines
 from pkgupdate.merge.three_way import decide_three_way
+from pkgupdate.secrets.encryption import is_encrypted
 from pkgupdate.util.regex import regex
 
 if TYPE_CHECKING:

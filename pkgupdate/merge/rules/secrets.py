@@ -1,4 +1,4 @@
-"""Detect secret values that must not be mixed: SOPS, Sealed Secrets and `stringData`."""
+"""Detect secret values that must not be mixed: Sealed Secrets and `stringData`."""
 
 from __future__ import annotations
 
@@ -9,21 +9,12 @@ from pkgupdate.document.values import MaybeValue, Value, key_text
 from pkgupdate.field_paths import Path, format_path
 from pkgupdate.merge.policy import OnConflict, Policy
 from pkgupdate.merge.sides import Sides
-from pkgupdate.util.regex import regex
 
 if TYPE_CHECKING:
     from pkgupdate.document.document import Document
 
 _CLUSTER_WIDE = "sealedsecrets.bitnami.com/cluster-wide"
 _NAMESPACE_WIDE = "sealedsecrets.bitnami.com/namespace-wide"
-_VALUE = "ENC[AES256_GCM,"
-_SOPS = regex(r"""(?m)^(?:sops:|[ \t]*"sops":|sops_mac=|\[sops\])""")
-"""The SOPS metadata in YAML, JSON, env and INI files."""
-
-
-def is_encrypted(text: str) -> bool:
-    """Return whether SOPS encrypted the text. Its MAC covers all values, so a merge breaks it."""
-    return _VALUE in text and _SOPS.search(text) is not None
 
 
 def is_resealed(values: Sides[MaybeValue], path: Path) -> bool:

@@ -44,7 +44,6 @@ from pkgupdate.merge.judge import (
 from pkgupdate.merge.match.guesses import note_refused_match
 from pkgupdate.merge.policy import OnConflict, Policy
 from pkgupdate.merge.rules.images import image_moved_elsewhere, revert_registry_changes
-from pkgupdate.merge.rules.secrets import is_encrypted
 from pkgupdate.merge.rules.setters import SUBSTITUTED, upstream_setters
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.text.diff3 import merge_lines
@@ -95,6 +94,7 @@ from pkgupdate.package.model.file_types import (
 )
 from pkgupdate.package.tree import fingerprint
 from pkgupdate.references.image_fields import count_images
+from pkgupdate.secrets.encryption import is_encrypted
 
 
 @dataclass(frozen=True, slots=True)

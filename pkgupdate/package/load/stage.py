@@ -10,7 +10,6 @@ from typing import TYPE_CHECKING, NamedTuple
 from pkgupdate.document.template_tags import without_template_suffix
 from pkgupdate.merge.decisions import MatchedBy
 from pkgupdate.merge.policy import Policy
-from pkgupdate.merge.rules.secrets import is_encrypted
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.changes import Stats
 from pkgupdate.package.load.headers import align_headers
@@ -30,6 +29,7 @@ from pkgupdate.package.model.sources import PackageVersion, PackageVersions
 from pkgupdate.package.model.subpackages import kptfile_dirs
 from pkgupdate.package.tree import FileKind, Tree
 from pkgupdate.schema.lists import LIST_KIND
+from pkgupdate.secrets.encryption import is_encrypted
 from pkgupdate.util.limits import check_line_limit
 
 if TYPE_CHECKING:

@@ -12,7 +12,7 @@ from pkgupdate.document.stream import Part
 from pkgupdate.document.yaml_events import scalars_before_error
 from pkgupdate.errors import DocumentError
 from pkgupdate.kptfile import KPTFILE
-from pkgupdate.merge.rules.secrets import is_encrypted
+from pkgupdate.secrets.encryption import is_encrypted
 from pkgupdate.util.file_names import INSTALL_SUFFIX, YAML_SUFFIXES
 from pkgupdate.util.regex import regex
 

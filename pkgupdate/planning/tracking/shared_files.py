@@ -8,7 +8,6 @@ from collections.abc import Collection, Mapping, Set
 from pkgupdate.document.document import BOM
 from pkgupdate.document.encoding import decode_lenient, encode_like_previous
 from pkgupdate.document.stream import Stream
-from pkgupdate.merge.rules.secrets import is_encrypted
 from pkgupdate.package.model.file_types import why_file_is_template
 from pkgupdate.package.tree import FileKind, FileState, MemoryTree, Overlay, Tree, read_file_state
 from pkgupdate.package.write_check import check_write
@@ -19,6 +18,7 @@ from pkgupdate.planning.tracking.definitions import (
     match_definitions,
     may_define_resources,
 )
+from pkgupdate.secrets.encryption import is_encrypted
 
 
 class SharedFile:
