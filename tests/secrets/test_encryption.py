@@ -42,9 +42,7 @@ def test_keys_are_readable_in_each_form(form):
         pytest.param(f"a: {HIDDEN}\n", id="copied ciphertext"),
         pytest.param(f"- {HIDDEN}\n", id="list"),
         pytest.param(f"a: [{HIDDEN}\n", id="invalid, without metadata"),
-        pytest.param(
-            f'data:\n  a: |\n    {{\n    "sops": {{"mac": "{HIDDEN}"}}}}\n', id="inner"
-        ),
+        pytest.param(f'data:\n  a: |\n    {{\n    "sops": {{"mac": "{HIDDEN}"}}}}\n', id="inner"),
     ],
 )
 def test_text_that_only_resembles_a_sops_file(text):
