@@ -22,7 +22,8 @@ from pkgupdate.errors import DocumentError
 from pkgupdate.field_paths import Segment
 from pkgupdate.git.block_fields import locate_lines, original_texts
 from pkgupdate.git.file_texts import is_yaml
-from pkgupdate.git.git_state import index_stages
+from pkgupdate.git.filters import as_checked_out, has_filter, is_untouched
+from pkgupdate.git.git_state import index_stages, resolve_ref
 from pkgupdate.git.markers import (
     GIT_SIDES,
     MARK,
@@ -66,6 +67,10 @@ _ENCRYPTED = (
     "SOPS encrypted this file, and one checksum covers all its values, so they cannot be mixed; "
     "take one side, then repeat the other's change with sops"
 )
+_FILTERED = (
+    "Git stores this file through a filter, and could not merge it; "
+    "take one side, then repeat the other's change"
+)
 
 
 @dataclass(frozen=True, slots=True)
@@ -77,6 +82,7 @@ class OpenFile:
     base: the text of the merge base, if there is one.
     names: what Git calls the sides.
     paths: if the branches gave it different names, those of the base, theirs and ours.
+    is_filtered: both sides have it, and Git stores it through a filter such as git-crypt.
     """
 
     path: str
@@ -86,6 +92,7 @@ class OpenFile:
     names: Sides[str] = GIT_SIDES
     is_encrypted: bool = False
     paths: Sides[str] | None = None
+    is_filtered: bool = False
 
     def blob_of(self, side: str) -> str | None:
         """Return the id of the `base`, `ours` or `theirs` version, if that side has the file."""
@@ -221,7 +228,11 @@ class OpenFile:
         values = ids.map(short_id)
         case = Case(Place(self.path), subject=Subject.FILE, values=values)
         rule = Rule.BINARY if ids.upstream and ids.local else Rule.DELETE_EDIT
-        note = _ENCRYPTED * self.is_encrypted
+        note = ""
+        if self.is_encrypted:
+            note = _ENCRYPTED
+        elif self.is_filtered:
+            note = _FILTERED
         if rule is Rule.DELETE_EDIT and ids.original == (ids.upstream or ids.local) != "":
             keeps, deletes = "ul" if ids.upstream else "lu"
             note = f"one branch deleted it, and the other has it unchanged; {keeps} keeps it, "
@@ -255,7 +266,7 @@ def unresolved_files(
     commits: the merge, if it is known already. Raises PackageError `not-a-repository`.
     """
     root = work_tree_root(directory)
-    here = Git(directory)
+    here, top = Git(directory), Git(root)
     commits = commits or merge_to_resolve(here)
     unmerged = index_stages(here, "--unmerged", below=".")
     marked = here.run("grep", "-z", "-l", "-a", "--full-name", "-e", f"^{MARK}").output_names
@@ -276,19 +287,19 @@ def unresolved_files(
     for path in sorted({*unmerged, *marked}.difference(*renames)):
         text, stages = _read_text(root / path), versions.get(path, {})
         has_blocks = text is not None and has_conflict_markers(text)
-        if not has_blocks and not (path in unmerged and _is_file_unresolved(root / path, stages)):
+        if not has_blocks and not (path in unmerged and _is_file_unresolved(top, path, stages)):
             continue
         has_both_sides = _STAGES["ours"] in stages and _STAGES["theirs"] in stages
+        is_filtered = has_both_sides and has_filter(top, path)
         if text is not None and is_encrypted(text) and has_both_sides:
             files.append(OpenFile(path, None, stages, names=names, is_encrypted=True))
         elif text is not None and not stages and _MARKER_OF_UPDATE.search(text):
             files.append(OpenFile(path, text, stages))  # no merge of Git swapped these sides
         elif has_blocks:
-            files.append(
-                OpenFile(path, text, stages, _base_text(here, path, stages, commits), names)
-            )
+            base = _base_text(top, path, stages, commits, is_filtered=is_filtered)
+            files.append(OpenFile(path, text, stages, base, names, is_filtered=is_filtered))
         else:
-            files.append(OpenFile(path, None, stages, names=names))
+            files.append(OpenFile(path, None, stages, names=names, is_filtered=is_filtered))
     return files
 
 
@@ -317,13 +328,20 @@ def _most_similar(path: str, others: Iterable[str]) -> str:
 
 
 def _base_text(
-    git: Git, path: str, stages: Mapping[int, str], commits: MergeCommits | None
+    git: Git,
+    path: str,
+    stages: Mapping[int, str],
+    commits: MergeCommits | None,
+    *,
+    is_filtered: bool,
 ) -> str | None:
     name = stages.get(_STAGES["base"])
     is_base_known = commits and commits.has_known_sides and path not in commits.paths_without_base
     if not stages and commits and commits.base and is_base_known:
         name = f"{commits.base}:{path}"
-    content = git.read_blobs([name]).get(name) if name else None
+    if not name:
+        return None
+    content = as_checked_out(git, path, name) if is_filtered else git.read_blobs([name]).get(name)
     return None if content is None else decode(content)
 
 
@@ -336,11 +354,9 @@ def require_unedited(git: Git, files: Iterable[OpenFile]) -> None:
     for file in files:
         path = Path(git.directory or "", file.path)
         is_one_sided = not (file.blob_of("ours") and file.blob_of("theirs"))
-        if file.text is None and is_one_sided and path.is_file() and not path.is_symlink():
-            content = git.run("hash-object", "--", file.path).text
-            as_it_is = git.run("hash-object", "--no-filters", "--", file.path).text
-            if {content, as_it_is}.isdisjoint(file.stages.values()):
-                edited.add(file.path)
+        may_be_edited = file.text is None and is_one_sided and _is_regular_file(path)
+        if may_be_edited and not is_untouched(git, file.path, file.stages.values()):
+            edited.add(file.path)
     if edited:
         raise uncommitted_work_error(git, edited)
 
@@ -420,14 +436,19 @@ def _keep_name(git: Git, root: Path, paths: Sides[str], kept: str) -> None:
     git.stage([paths.original, declined, *[kept] * is_resolved], removed={paths.original})
 
 
-def _is_file_unresolved(path: Path, stages: Mapping[int, str]) -> bool:
+def _is_file_unresolved(git: Git, path: str, stages: Mapping[int, str]) -> bool:
     """Return whether the work tree still has the version that Git left there."""
-    from pkgupdate.package.tree import blob_id
-
-    sides = [oid for stage, oid in stages.items() if stage != _STAGES["base"]]
-    if len(sides) < 2 or not path.is_file() or path.is_symlink():
+    versions = [oid for stage, oid in stages.items() if stage != _STAGES["base"]]
+    if len(versions) < 2 or not _is_regular_file(Path(git.directory or "", path)):
         return True
-    return blob_id(path.read_bytes(), len(sides[0])) in sides
+    # Git puts its markers into the stored form, and a filter may make anything of that.
+    if has_filter(git, path) and (marked := resolve_ref(git, f"AUTO_MERGE:{path}")):
+        versions.append(marked)
+    return is_untouched(git, path, versions, if_unreadable=True)
+
+
+def _is_regular_file(path: Path) -> bool:
+    return path.is_file() and not path.is_symlink()
 
 
 def is_valid_resolution(path: str, text: str) -> bool:

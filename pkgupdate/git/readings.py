@@ -18,7 +18,12 @@ from pkgupdate.document.encoding import decode
 from pkgupdate.git.file_replay import unexplained_paths
 from pkgupdate.git.file_texts import read_text, text_of, with_text
 from pkgupdate.git.git_state import changed_blobs, index_stages, resolve_ref, uncommitted_result
-from pkgupdate.git.markers import MarkerForm, resolve_conflicts_with_side, write_conflict_markers
+from pkgupdate.git.markers import (
+    MarkerForm,
+    has_conflict_markers,
+    resolve_conflicts_with_side,
+    write_conflict_markers,
+)
 from pkgupdate.git.merge_state import MergeState
 from pkgupdate.git.open_files import OpenFile, is_valid_resolution
 from pkgupdate.git.own_work import unstaged_paths
@@ -67,7 +72,9 @@ def read_merge(
         if entry and entry.kind is FileKind.SUBMODULE:
             continue
         current = read_file_state(work.only([file.path]), file.path)
-        is_replaced = result is not None and result.entries.get(file.path) != entry
+        has_other_id = result is not None and result.entries.get(file.path) != entry
+        # A filter may store the same content differently each time.
+        is_replaced = has_other_id and not file.is_filtered
         if file.text is None and is_replaced and len(file.stages) == 3 and _can_mark(current):
             continue  # as after `git checkout --theirs`
         if file.paths:
@@ -116,7 +123,9 @@ def _automatic_result(git: Git, state: MergeState) -> GitTree | None:
 def _side_of_file(
     git: Git, file: OpenFile, current: FileState | None, side: str
 ) -> FileState | None:
-    if file.text is not None and current:
+    # A merge driver may have marked the plain text of a file that Git stores encrypted.
+    are_markers_hidden = file.is_filtered and not has_conflict_markers(text_of(current))
+    if file.text is not None and current and not are_markers_hidden:
         return with_text(current, resolve_conflicts_with_side(text_of(current) or file.text, side))
     oid = file.blob_of(side)
     kind = current.kind if current else FileKind.FILE
