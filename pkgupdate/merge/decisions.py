@@ -75,6 +75,8 @@ class Rule(StrEnum):
     EDIT_EDIT = "edit-edit"
     SECRET = "secret"
     """Both sides edited a value of a Secret: the local one stays."""
+    ENCRYPTED = "encrypted"
+    """The local file is encrypted with SOPS, and stays: only sops can apply upstream's change."""
     DELETE_EDIT = "delete-edit"
     """Upstream deleted what the local side edited."""
     EDIT_DELETE = "edit-delete"
@@ -297,6 +299,11 @@ class Decision(NamedTuple):
     def is_question(self) -> bool:
         """Whether the user can override it. Inside a string, only collisions qualify."""
         return not self.is_beside_merge and (self.text is None or self.kind is Kind.COLLISION)
+
+    @property
+    def is_worth_choosing(self) -> bool:
+        """Whether `choose` can help. Upstream's plain text is no choice for an encrypted file."""
+        return self.kind is Kind.COLLISION and self.rule is not Rule.ENCRYPTED
 
     @property
     def is_beside_merge(self) -> bool:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Mapping, Sequence
+from dataclasses import replace
 from functools import partial
 from pathlib import Path
 from typing import Any
@@ -13,7 +14,7 @@ from pkgupdate.functions.requirements import requirements_sentence
 from pkgupdate.journal.journal import apply_changes
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.merge.decisions import Choice, Choices, DecisionKey
-from pkgupdate.merge.policy import Policy, Target
+from pkgupdate.merge.policy import OnConflict, Policy, Target
 from pkgupdate.merge.protection_targets import protection_target
 from pkgupdate.merge.warnings import MergeWarning
 from pkgupdate.operations.next_steps import git_prefix_and_paths
@@ -53,7 +54,13 @@ def answers_from_options(
     last: LastUpdate, policy: Policy, root: Path, say: Callable[[str], None]
 ) -> dict[DecisionKey, Choice]:
     """Return the answers that options imply, except where the user has typed a value since."""
-    answers = last.answers_from_policy(policy)
+    encrypted = [d for d in last.plan({}).collisions if not d.is_worth_choosing]
+    staying: dict[DecisionKey, Choice] = {decision.key: "local" for decision in encrypted}
+    implied = last.answers_from_policy(replace(policy, choices={**policy.choices, **staying}))
+    answers = {key: answer for key, answer in implied.items() if key not in staying}
+    if encrypted and policy.on_conflict is OnConflict.UPSTREAM:
+        files = abbreviate_names(list(dict.fromkeys(decision.file for decision in encrypted)))
+        say(printable(f"kept what you encrypted in {files}; repeat upstream's change with sops"))
     edited = [collision for key, collision in last.edited_collisions.items() if key in answers]
     if edited:
         files = abbreviate_names(list(dict.fromkeys(c.new_path or c.file for c in edited)))
@@ -102,7 +109,8 @@ def list_collisions(
     """
     plan = last.current_plan({})
     last.attach_commit_origins(plan)
-    questions = [place for decision in plan.collisions for place in decision.questions]
+    revisable = (decision for decision in plan.decisions if decision.is_worth_choosing)
+    questions = [place for decision in revisable for place in decision.questions]
     lost = [place for place in questions if place.result != place.local]
     choose, steps = partial(command, "choose", root, *_flag_words(flags or {})), []
     if lost:

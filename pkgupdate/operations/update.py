@@ -65,7 +65,7 @@ class PackageUpdates:
         """Suggest commands for the packages updated so far."""
         changed = {plan.root: plan.changes for plan in self._written.values()}
         commits = 1 if self.one_commit else len(changed) * self.commit
-        collided = [plan.root for plan in self._written.values() if plan.collisions]
+        collided = [plan.root for plan in self._written.values() if plan.has_choice]
         plans = self._written.values()
         steps = (
             next_steps(changed, commits=commits, collided=collided, plans=plans) if changed else ()

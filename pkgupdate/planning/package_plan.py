@@ -158,6 +158,11 @@ class Plan:
         return [decision for decision in self.decisions if decision.kind is Kind.COLLISION]
 
     @property
+    def has_choice(self) -> bool:
+        """Whether it has a collision that `choose` can revise."""
+        return any(decision.is_worth_choosing for decision in self.decisions)
+
+    @property
     def is_empty(self) -> bool:
         """Whether the plan changes no files."""
         return not self.changes

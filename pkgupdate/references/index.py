@@ -283,14 +283,16 @@ def port_and_label_references(manifest: Manifest) -> Iterator[Reference]:
             yield from (ref for ref in find_references(manifest, row) if ref.port or ref.labels)
 
 
-def secret_references(manifest: Manifest) -> Iterator[Reference]:
-    """Yield a resource's references to Secrets."""
+def secret_references(manifest: Manifest, *, with_optional: bool = False) -> Iterator[Reference]:
+    """Yield a resource's references to Secrets; by default only those that it requires."""
     rows = () if manifest.holds_arbitrary_data else profiles.rows("references", "reference")
     for row in (row for row in rows if row.get("to") == "Secret"):
-        yield from find_references(manifest, row)
+        yield from find_references(manifest, row, with_optional=with_optional)
 
 
-def find_references(manifest: Manifest, row: Row) -> Iterator[Reference]:
+def find_references(
+    manifest: Manifest, row: Row, *, with_optional: bool = False
+) -> Iterator[Reference]:
     """Yield the references that one profile row finds in a document."""
     namespace = "" if row.get("any_namespace") else manifest.namespace
     for path, found in manifest.values_matching_rule(row):
@@ -303,7 +305,7 @@ def find_references(manifest: Manifest, row: Row) -> Iterator[Reference]:
                 yield ref._replace(path=(*path, row["selector"].partition(".")[0]))
             if ref.labels or row.get("empty_selects_all"):
                 yield from _port_references(ref, found, row)
-        elif value_at_path(found, "optional") is not True:
+        elif with_optional or value_at_path(found, "optional") is not True:
             yield from _name_references(ref, found, row)
 
 

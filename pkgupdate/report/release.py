@@ -197,7 +197,7 @@ def _render_long_loops(parts: Iterable[_Part]) -> str:
 
 def _choose_options(report: Report) -> Iterator[str]:
     for item in report.items_of_kind(Kind.COLLISION):
-        if is_settled(item.decision):
+        if is_settled(item.decision) or not item.decision.is_worth_choosing:
             continue
         target = protection_target(item.decision)
         place = f"{glob.escape(target.resource)}:{format_path(target.path)}"

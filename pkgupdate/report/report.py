@@ -154,6 +154,13 @@ class Report(UpdateRecord):
         """The number of decisions of each kind, except those that restate warnings."""
         return self.totals or _count_kinds(item.decision for item in self.items)
 
+    @property
+    def has_choice(self) -> bool:
+        """Whether it has a collision that `choose` can revise."""
+        if self.totals:  # it has no items that could say more
+            return self.totals[Kind.COLLISION] > 0
+        return any(item.decision.is_worth_choosing for item in self.items)
+
     def items_of_kind(self, kind: Kind) -> list[Item]:
         """Return the items of one kind, in the order of the merge."""
         return [item for item in self.items if item.decision.kind is kind]

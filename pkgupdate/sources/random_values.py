@@ -43,6 +43,7 @@ from pkgupdate.document.stream import Part
 from pkgupdate.errors import DocumentError
 from pkgupdate.merge.warnings import MergeWarning
 from pkgupdate.package.model.identity import Identity, document_identity
+from pkgupdate.secrets.encryption import is_ciphertext, is_encrypted
 from pkgupdate.secrets.printable import printable
 from pkgupdate.sources.certificates import deciding_certificate
 from pkgupdate.sources.masking import PLACEHOLDER
@@ -78,6 +79,12 @@ _DATA: Final = ("data", "stringData")
 _REPLACED: Final = "a generated value was replaced, because its previous place is unclear"
 _UNVERIFIED: Final = "this salted hash was kept unverified; if its password changed, it is outdated"
 _FROZEN: Final = "upstream's changes to this text are not applied: its generated part was not found"
+_UNCOMPARED: Final = (
+    "you encrypted this text, so upstream's changes around its generated part are unknown"
+)
+_HINTS: Final = {
+    _UNCOMPARED: "Compare the chart's template with your value, and edit it with sops."
+}
 
 
 class Stabilized(NamedTuple):
@@ -201,7 +208,7 @@ def keep_generated_values(
     generated = list(_find_generated_values(first, second))
     previous = PreviousResources(base, first)
     local_values = _previous_values(generated, PreviousResources(local, first))
-    kept_words = _find_kept_words(generated, previous, local_values)
+    kept_words = _find_kept_words(generated, previous, local_values, local)
     _renew_hashes(generated, kept_words, [*passwords, *_secret_texts(first)])
     for value in generated:
         value.apply_kept_values(kept_words)
@@ -214,7 +221,8 @@ def keep_generated_values(
     for value in generated:
         if value.problem:
             place = value.file, str(value.identity), value.steps
-            stabilized.warnings.append(MergeWarning("generated-value", *place, value.problem))
+            hint = _HINTS.get(value.problem, "")
+            stabilized.warnings.append(MergeWarning("generated-value", *place, value.problem, hint))
         if value.is_checksum:  # it is no secret, and follows the data that it covers
             continue
         name = printable(" ".join((value.identity.kind, value.identity.name, *value.steps[-1:])))
@@ -255,6 +263,7 @@ def _find_kept_words(
     generated: Sequence[_GeneratedValue],
     base: PreviousResources,
     local_values: Mapping[_GeneratedValue, tuple[str, str]],
+    local: Files,
 ) -> dict[str, str]:
     """Look up the previous parts of each value, and map each generated word to the one to keep."""
     for value, (text, source) in _previous_values(generated, base).items():
@@ -264,7 +273,12 @@ def _find_kept_words(
         # The base has only a digest of a secret that the team edited; the local file has its text.
         is_masked = PLACEHOLDER.fullmatch(value.old)
         value.find_previous_parts("" if is_masked else value.old)
-        if is_masked and value in local_values and has_fixed_text(value.text, value.spans):
+        if is_masked and _is_encrypted_locally(value, local, local_values):
+            # Beside its hash, an htpasswd entry has only the user, which the chart's values set.
+            is_hash = re.search(SALTED_HASH, value.text) and len(value.text.split()) == 1
+            has_unknown_text = has_fixed_text(value.text, value.spans) and not is_hash
+            value.problem = _UNCOMPARED if has_unknown_text else None
+        elif is_masked and value in local_values and has_fixed_text(value.text, value.spans):
             local_text, _ = local_values[value]
             value.find_previous_parts(local_text)
             if not all(value.parts):
@@ -275,6 +289,16 @@ def _find_kept_words(
                 own_words[word] = part
         kept_words = own_words | kept_words  # the first value that has a word decides
     return kept_words
+
+
+def _is_encrypted_locally(
+    value: _GeneratedValue, local: Files, local_values: Mapping[_GeneratedValue, tuple[str, str]]
+) -> bool:
+    if value in local_values:
+        local_text, _ = local_values[value]
+        return is_ciphertext(local_text)
+    parts = split_into_documents(local[value.file]) if value.file in local else []
+    return any(is_encrypted(part.text) for part in parts)  # SOPS may hide the resource's name
 
 
 def _find_generated_values(first: Files, second: Files) -> Iterator[_GeneratedValue]:

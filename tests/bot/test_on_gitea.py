@@ -3,18 +3,47 @@
 import os
 import time
 import urllib.request
+from pathlib import Path
 
 import pytest
 
 from pkgupdate.bot.hosts import rest
 from pkgupdate.bot.hosts.gitea import Gitea
 from pkgupdate.bot.runner import job_url
+from tests.support.conda_programs import program
+from tests.support.encrypted_secrets import RECIPIENT, sops
 from tests.support.example import git
 from tests.support.gitea_server import running_gitea
+from tests.support.helm_repository import helm_repository
 
 pytestmark = pytest.mark.slow
 AUTO = "--auto-merge=true"
 SQUASH = "--auto-merge=squash"
+CHART_SECRET = """\
+apiVersion: v1
+kind: Secret
+metadata:
+  name: db
+  labels:
+    helm.sh/chart: app-{{ .Chart.Version }}
+type: Opaque
+stringData:
+  password: {{ randAlphaNum 16 | quote }}
+  users: {{ htpasswd "app" "change-me" | quote }}
+"""
+CHART_WORKLOAD = """\
+apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: web
+spec:
+  template:
+    spec:
+      containers:
+      - name: web
+        image: example.org/web:{{ .Chart.Version }}
+        envFrom: [{secretRef: {name: db}}]
+"""
 
 
 @pytest.fixture
@@ -83,6 +112,39 @@ def test_clean_releases_merge_and_the_others_wait(runner, gitea):
     assert "1 in review" in runner.job(AUTO)
     (proposed,) = gitea.ask("config/pulls?state=open")
     assert proposed["title"] == "Update p from v1.1.0 to v2.0.1"
+
+
+@pytest.mark.parametrize(
+    "rule", [["--encrypted-regex=^(data|stringData)$"], []], ids=["data-only", "default"]
+)
+def test_patches_of_a_chart_with_an_encrypted_secret_merge_themselves(
+    runner, gitea, tmp_path, monkeypatch, rule
+):
+    monkeypatch.setenv("PATH", str(Path(program("helm")).parent), prepend=os.pathsep)
+    words, file = ("chart", AUTO), Path("chart/secret.yaml")
+    with helm_repository(tmp_path) as charts:
+        charts.publish("1.0.0", CHART_SECRET, name="secret.yaml")
+        charts.publish("1.0.0", CHART_WORKLOAD)
+        runner.ok("get", "--chart", f"{charts.url}/app@1.0.0", "chart")
+        sops("encrypt", "--in-place", f"--age={RECIPIENT}", *rule, file)
+        encrypted, plain = file.read_text(), sops("decrypt", file)
+        runner.push({})
+        for number in (1, 2, 3):
+            charts.publish(f"1.0.{number}", CHART_WORKLOAD)
+            assert "1 merging" in runner.job(*words)
+            gitea.pass_check("config", number)
+            assert gitea.is_merged_within(60, "config", number)
+            git(runner.local, "switch", "-q", "main")
+            git(runner.local, "pull", "-q", "origin", "main")
+        assert "web:1.0.3" in Path("chart/manifests.yaml").read_text()
+        assert (file.read_text(), sops("decrypt", file)) == (encrypted, plain)
+        assert "gone back" not in runner.ok("status", "chart")
+
+        charts.publish("1.0.4", f"{CHART_SECRET}  salt: change-me\n", name="secret.yaml")
+        assert "1 in review" in runner.job(*words)
+        body = gitea.ask("config/pulls/4")["body"]
+        assert "upstream adds `stringData.salt`; edit your encrypted file with sops" in body
+        assert "pkgupdate choose" not in body
 
 
 @pytest.mark.full

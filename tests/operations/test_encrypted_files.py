@@ -1,36 +1,26 @@
-"""A SOPS file is one question, and either answer can still be decrypted."""
+"""A SOPS file stays in one piece, in a merge of branches and in an update."""
 
 from __future__ import annotations
 
-import subprocess
 from pathlib import Path
 
 import pytest
 import yaml
 
-from tests.support.conda_programs import program
+from tests.support.encrypted_secrets import RECIPIENT, sops
 from tests.support.example import git
+from tests.support.forks import config_map
 from tests.support.merging_user import Follower, try_git
 
 SECRET = "apiVersion: v1\nkind: Secret\nmetadata:\n  name: db\nstringData:\n" + "".join(
     f"  {key}: old\n" for key in ("user", "host", "port", "token")
 )
-# An age key pair whose private key is 32 times 0x42. It protects nothing.
-RECIPIENT = "age1zvkyg2lqzraa2lnjvqej32nkuu0ues2s82hzrye869xeexvn73equnujwj"
-IDENTITY = "AGE-SECRET-KEY-1GFPYYSJZGFPYYSJZGFPYYSJZGFPYYSJZGFPYYSJZGFPYYSJZGFPQ4EGAEX"
-
-
-def sops(*words: str) -> str:
-    command = [program("sops"), *words]
-    return subprocess.run(command, capture_output=True, text=True, check=True).stdout
 
 
 @pytest.mark.parametrize(
     ("answer", "is_staged", "changed"), [("l", False, "token"), ("u", True, "user")]
 )
 def test_answer_takes_one_sides_entire_file(fork, monkeypatch, answer, is_staged, changed):
-    monkeypatch.setenv("SOPS_AGE_KEY", IDENTITY)
-    monkeypatch.setenv("SOPS_DISABLE_VERSION_CHECK", "1")
     fork.ok("git", "enable")
     Path("db.yaml").write_text(SECRET)
     sops("encrypt", "--in-place", f"--age={RECIPIENT}", "db.yaml")
@@ -48,3 +38,41 @@ def test_answer_takes_one_sides_entire_file(fork, monkeypatch, answer, is_staged
     assert "SOPS encrypted this file" in question
     values = yaml.safe_load(sops("decrypt", "db.yaml"))["stringData"]
     assert [key for key, value in values.items() if value == "new"] == [changed]
+
+
+@pytest.mark.parametrize(
+    "rule", [["--encrypted-regex=^(data|stringData)$"], []], ids=["data-only", "default"]
+)
+class TestUpstreamAddsKey:
+    @pytest.fixture
+    def encrypted(self, fork, rule):
+        fork.release({"db.yaml": SECRET, "web.yaml": config_map(a="old")}, "v1.0.0")
+        fork.get("v1.0.0")
+        sops("encrypt", "--in-place", f"--age={RECIPIENT}", *rule, "p/db.yaml")
+        fork.edit({})
+        fork.release(
+            {"db.yaml": f"{SECRET}  salt: new\n", "web.yaml": config_map(a="new")}, "v1.0.1"
+        )
+        return fork.read("db.yaml")
+
+    def test_sops_is_advised_instead_of_choose(self, fork, encrypted):
+        for words in (["update", "p@v1.0.1"], ["choose", "p"]):
+            done = fork.run(*words)
+            output = " ".join(f"{done.out} {done.err}".split())
+            assert "upstream adds `stringData.salt`; edit your encrypted file with sops" in output
+            assert "pkgupdate choose" not in output
+        assert fork.read("db.yaml") == encrypted
+
+    def test_choose_decides_only_the_other_collisions(self, fork, encrypted):
+        fork.edit({"web.yaml": fork.read("web.yaml").replace("old", "mine")})
+        assert "pkgupdate choose" in fork.ok("update", "p@v1.0.1", "--on-conflict=local")
+        done = fork.run("choose", "p", "--on-conflict=upstream")
+        assert "kept what you encrypted in db.yaml" in done.err
+        assert "new" in fork.read("web.yaml")
+        assert fork.read("db.yaml") == encrypted
+
+    def test_protected_file_is_clean_while_nothing_needs_the_key(self, fork, encrypted):
+        fork.ok("protect", "--package", "p", "db.yaml")
+        fork.edit({})
+        assert "Verdict: clean" in fork.ok("update", "p@v1.0.1")
+        assert fork.read("db.yaml") == encrypted

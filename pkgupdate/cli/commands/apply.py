@@ -23,7 +23,6 @@ from pkgupdate.cli.options import (
 from pkgupdate.cli.output import print_outcome
 from pkgupdate.cli.plan_place import PLAN_FILE, PlanArgument
 from pkgupdate.errors import PkgUpdateError
-from pkgupdate.merge.decisions import Kind
 from pkgupdate.merge.warnings import apply_warning_rules, fatal_warning_error
 from pkgupdate.operations.next_steps import next_steps
 from pkgupdate.operations.plan import apply_stored_plan
@@ -75,7 +74,8 @@ def apply(
                 report = replace(report, notes=(*report.notes, *made))
                 if report.changes:
                     written[folder] = report.changes
-                    collided += [folder] * (report.counts[Kind.COLLISION] > 0)
+                    if report.has_choice:
+                        collided.append(folder)
             except PkgUpdateError as failure:
                 if not are_many:
                     raise

@@ -78,20 +78,21 @@ def references_to_removed_keys(ctx: CheckContext) -> Iterator[Finding]:
 def _loses_data_key(old: Manifest, new: Manifest) -> bool:
     if new.kind not in ("ConfigMap", "Secret"):
         return False
-    return bool(_data_keys([old]) - _data_keys([new]))
+    return bool(data_keys([old]) - data_keys([new]))
 
 
-def _data_keys(manifests: Iterable[Manifest]) -> set[object]:
-    keys: set[object] = set()
+def data_keys(manifests: Iterable[Manifest]) -> set[str]:
+    """Return the keys that some ConfigMaps or Secrets have."""
+    keys: set[str] = set()
     for manifest in manifests:
         for field in ("data.*", "stringData.*", "binaryData.*"):
-            keys.update(path[-1] for path, _ in find_fields(manifest.data, field))
+            keys.update(str(path[-1]) for path, _ in find_fields(manifest.data, field))
     return keys
 
 
 def referenced_key_exists(ref: Reference, index: ReferenceIndex) -> bool:
     """Return whether a ConfigMap or Secret of the index has the key."""
-    return ref.key in _data_keys(index.find_by_name(ref.kind, ref.name, ref.namespace))
+    return ref.key in data_keys(index.find_by_name(ref.kind, ref.name, ref.namespace))
 
 
 def new_dangling_references(ctx: CheckContext) -> Iterator[Finding]:

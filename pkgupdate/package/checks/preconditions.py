@@ -17,6 +17,7 @@ from pkgupdate.package.checks.context import CheckContext, kustomization_index
 from pkgupdate.package.model.manifests import split_manifests
 from pkgupdate.references.fields import field_values, value_at_path
 from pkgupdate.references.index import ReferenceIndex
+from pkgupdate.secrets.encryption import is_encrypted
 from pkgupdate.util.file_names import MANIFEST_SUFFIXES
 from pkgupdate.util.limits import MIN_PARALLEL_CHARACTERS
 
@@ -141,6 +142,17 @@ def changes_deleted_secret(ctx: CheckContext) -> bool:
     absent = (d for d in ctx.decisions if d.is_whole and d.local is MISSING)
     deleted = (d for d in absent if d.original is not MISSING)
     return any("Secret" in f"{d.resource}{ctx.sources.upstream.text(d.file)}" for d in deleted)
+
+
+def restructures_user_of_secrets(ctx: CheckContext) -> bool:
+    """Require a resource that mentions a Secret, and changed in more than labels and images."""
+    return any("secret" in new.text.lower() for _, new in ctx.restructured_resources)
+
+
+def withholds_encrypted_change(ctx: CheckContext) -> bool:
+    """Require a withheld change to an encrypted file. A collision names the keys itself."""
+    withheld = (d for d in ctx.decisions if d.kind is Kind.WITHHELD and d.is_whole)
+    return any(is_encrypted(ctx.sources.local.text(d.file) or "") for d in withheld)
 
 
 def has_collisions(ctx: CheckContext) -> bool:

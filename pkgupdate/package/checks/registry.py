@@ -97,6 +97,8 @@ CHECKS: Final[Mapping[str, Sequence[Probe]]] = {
         Probe("dangling_names.references_to_removed_keys", when.edits_kind("ConfigMap", "Secret")),
         Probe("dangling_names.new_dangling_references", when.restructures_resources),
         Probe("absent_secrets.new_keys_of_absent_secrets", when.changes_deleted_secret),
+        Probe("required_keys.missing_required_keys", when.restructures_user_of_secrets),
+        Probe("required_keys.new_keys_of_encrypted_secrets", when.withholds_encrypted_change),
         Probe("dangling_names.unexpanded_variables", when.mixes_both_sides_of_resource),
         Probe("functions.invalid_pipelines", when.may_break_pipeline),
         Probe("functions.dangling_config_refs", when.has_config_refs),

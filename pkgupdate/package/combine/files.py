@@ -208,13 +208,14 @@ class FileMerger:
             return local
         upstream = self._sources.upstream.file_state(file.paths.upstream)
         assert upstream is not None
-        note = ""
+        note, texts = "", None
         if outcome.kind is Kind.COLLISION:
             original = self._sources.original.file_state(file.paths.original)
             contents = (original.content if original else b"", upstream.content, local.content)
             kinds = {content_type(content) for content in contents}
-            if kinds == {Content.TEXT}:
+            if kinds <= {Content.TEXT, Content.ENCRYPTED}:
                 texts = Sides(*(decode(content) or "" for content in contents))
+            if texts and Content.ENCRYPTED not in kinds:
                 return self._merge_by_lines(file, texts, upstream, local, outcome, decisions)
             outcome = outcome._replace(rule=Rule.BINARY, winner="local")
             what = next(words for kind, words in _NO_LINES.items() if kind in kinds)
@@ -229,8 +230,13 @@ class FileMerger:
                 " or --on-conflict upstream)"
             )
         verdict = pick_winner(outcome, self._policy, file.file_case)
+        about_keys = ""
+        if texts:
+            from pkgupdate.package.combine.encrypted import explain_encrypted
+
+            verdict, about_keys = explain_encrypted(verdict, texts, file.path, self._policy)
         is_taken = verdict.winner == "upstream"
-        decisions.append(verdict.decision(note="" if is_taken else note))
+        decisions.append(verdict.decision(note=about_keys or ("" if is_taken else note)))
         return upstream if is_taken else local
 
     def _merge_by_lines(

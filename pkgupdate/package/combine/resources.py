@@ -509,9 +509,15 @@ class UnitMerger:
         at = restriction_at(self._policy, case.place, ())
         if at.allowed is Allowed.PART:
             at = at._replace(allowed=Allowed.NOTHING)
-        verdict = pick_winner(resource_outcome(unit), self._policy, case, at)
+        outcome, note = resource_outcome(unit), ""
+        verdict = pick_winner(outcome, self._policy, case, at)
+        if outcome.kind is Kind.COLLISION:
+            from pkgupdate.package.combine.encrypted import explain_encrypted
+
+            texts = unit.map(lambda resource: resource.part.text if resource else "")
+            verdict, note = explain_encrypted(verdict, texts, local.path, self._policy)
         winner = unit.upstream if verdict.winner == "upstream" else local
-        return winner.part.text, [verdict.decision(note="it is encrypted as a whole")]
+        return winner.part.text, [verdict.decision(note=note or "it is encrypted as a whole")]
 
     def _merge_as_data(self, unit: Unit, local: Resource) -> tuple[str, list[Decision]]:
         if any(resource and is_encrypted(resource.part.text) for resource in unit):
@@ -623,6 +629,8 @@ def _update_identity_comments(text: str, unit: Unit) -> str:
     """Update the fetch marks after upstream renamed the resource."""
     original, upstream, local = (r.identity if r else None for r in unit)
     if not (original and upstream and local) or original == upstream or not upstream.is_named:
+        return text
+    if is_encrypted(text):
         return text
     text = update_kpt_identifier(text, original, upstream)
     if read_merge_comment(text) != original.merge_comment:

@@ -16,6 +16,7 @@ from pkgupdate.package.load.document_text import normalize_document_text
 from pkgupdate.package.load.normalize import without_fetch_metadata
 from pkgupdate.package.model.identity import Identity, document_identity, identity_when_fetched
 from pkgupdate.package.similarity import FILE, line_features, string_features, value_features
+from pkgupdate.secrets.encryption import mentions_ciphertext
 from pkgupdate.util.regex import regex
 
 _HASH: Final = regex(r"-[bcdfghkmt2456789]{10}\Z")
@@ -40,8 +41,15 @@ class Resource:
 
     @cached_property
     def identity(self) -> Identity | None:
-        """The current group, kind, namespace and name."""
-        return document_identity(self.part)
+        """The current group, kind, namespace and name. Ciphertext identifies nothing."""
+        return None if self.is_identity_hidden else document_identity(self.part)
+
+    @cached_property
+    def is_identity_hidden(self) -> bool:
+        """Whether SOPS has encrypted its kind or name, as it does by default."""
+        if not mentions_ciphertext(self.part.text):
+            return False
+        return mentions_ciphertext(str(document_identity(self.part)))
 
     @property
     def is_named(self) -> bool:

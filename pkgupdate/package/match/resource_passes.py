@@ -242,6 +242,13 @@ def _match_last_unmatched_document(m: ResourceMatcher) -> Pairs[Resource]:
     return m.propose_pairs_by_key(lambda r: (r.path, r.part.is_empty), when=is_compatible)
 
 
+def _match_encrypted_by_file(m: ResourceMatcher) -> Pairs[Resource]:
+    """Match documents whose identity SOPS hides by their file. SOPS keeps their order."""
+    for olds, news in m.group_unmatched_items(lambda r: None if r.part.is_empty else r.path):
+        if len(olds) == len(news) and all(new.is_identity_hidden for new in news):
+            yield from zip(olds, news, strict=True)
+
+
 def _match_moved_function_config(m: ResourceMatcher) -> Pairs[Resource]:
     moved = m.config_paths
     return m.propose_pairs_by_key(
@@ -511,6 +518,7 @@ _EQUAL: Final[tuple[ResourcePass, ...]] = (
     Pass("resource-text", "exact", _match_by_same_text),
     Pass("resource-identity", "exact", partial(_match_by_identity, _identity)),
     Pass("resource-merge-comment", "declared", partial(_match_by_identity, _fetched)),
+    Pass("resource-encrypted-file", "declared", _match_encrypted_by_file),
 )
 _LONE: Final[ResourcePass] = Pass(
     "resource-lone-document", "heuristic", _match_last_unmatched_document

@@ -15,6 +15,7 @@ from pkgupdate.package.model.sources import FilteredTree
 from pkgupdate.package.tree import MemoryTree, Tree
 from pkgupdate.planning.tracking.version_labels import VERSION_LABEL
 from pkgupdate.references.image_ref import base_name
+from pkgupdate.secrets.encryption import is_encrypted
 from pkgupdate.settings.policy_file import is_policy_file
 from pkgupdate.util.file_names import MANIFEST_SUFFIXES
 from pkgupdate.util.regex import regex
@@ -121,7 +122,10 @@ def deployed_texts(kptfile: Kptfile, tree: Tree) -> dict[str, str]:
 
 
 def manifest_texts(tree: Tree) -> dict[str, str]:
-    """Read the manifests and kustomizations of a tree, except those of its subpackages."""
+    """Read the manifests and kustomizations of a tree, except those of its subpackages.
+
+    An encrypted file counts as empty: no update changes its version labels.
+    """
     inner = tuple(p.removesuffix("Kptfile") for p in tree.entries if p.endswith("/Kptfile"))
     texts = {}
     for path in tree.entries:
@@ -130,7 +134,8 @@ def manifest_texts(tree: Tree) -> dict[str, str]:
             texts[path] = ""
             with suppress(PkgUpdateError, OSError):  # the merge reports a file that it needs
                 if tree.entries[path].kind.is_file:
-                    texts[path] = decode(tree.read(path)) or ""
+                    text = decode(tree.read(path)) or ""
+                    texts[path] = "" if is_encrypted(text) else text
     return texts
 
 

@@ -95,7 +95,8 @@ def collision_actions(collisions: Iterable[Item], names: Names, hint: str = "") 
 
 def _risk_key(item: Item) -> tuple[bool, bool, int]:
     """Put lost edits first, and last the edits that stay where upstream has nothing."""
-    is_kept = item.winner == "local" and not item.decision.is_overridden
+    needs_edit = item.decision.is_overridden or item.decision.rule is Rule.ENCRYPTED
+    is_kept = item.winner == "local" and not needs_edit
     return is_kept, is_kept and isinstance(item.decision.upstream, Missing), urgency_key(item)
 
 
@@ -126,6 +127,8 @@ def _outcome(item: Item) -> str:
         return f"yours stays in the file, but **{escape_prose(decision.note)}.**"
     if is_kept and decision.is_whole and decision.rule is Rule.DELETE_EDIT:
         return "**stays because you edited it,** although upstream removes it."
+    if decision.rule is Rule.ENCRYPTED:
+        return f"**{escape_prose(printable(decision.note))}.**"
     is_visible = has_values(decision) and not differs_only_in_hidden_values(decision)
     if not is_visible or winner not in values:
         return f"**{escape(describe_outcome(decision, item.winner))}.**"
@@ -236,7 +239,7 @@ def revise_collisions_hint(reports: Iterable[Report]) -> str:
         inline_code(command("choose", Path(report.directory)))
         for report in reports
         if report.command in ("update", "apply")
-        if report.counts[Kind.COLLISION] and not report.dry_run
+        if report.has_choice and not report.dry_run
     )
     return (
         commands and f"To pick the other side of a collision, run {commands} at this branch's root."

@@ -1,0 +1,147 @@
+"""Report a Secret's key that a workload needs from this update on, and that cannot be found.
+
+A pod does not start without such a key. Upstream makes `web` read the key `salt` of `db`:
+
+    the Secret `db`                                       result
+    has `salt`, even as ciphertext                        nothing
+    is encrypted with SOPS, and lacks it                  a warning
+    lacks it, although upstream's has it                  a warning
+    lacks it upstream too, so the program writes it       nothing
+    is outside the package, which already used it         a warning
+    is outside the package, and new to it                 nothing; see `report/needed_secrets.py`
+"""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Iterable, Iterator, Set
+from typing import Final
+
+from pkgupdate import profiles
+from pkgupdate.package.checks.absent_secrets import (
+    added_secret_keys,
+    new_keys_of_absent_secrets,
+    secret_definitions,
+    secrets_named,
+)
+from pkgupdate.package.checks.context import CheckContext, Finding, place_of
+from pkgupdate.package.checks.dangling_names import data_keys
+from pkgupdate.references.fields import find_fields
+from pkgupdate.references.index import Manifest, secret_references
+from pkgupdate.secrets.encryption import is_encrypted
+from pkgupdate.util.listing import abbreviate_names
+
+_SECRET: Final = "Secret"
+_MAX_NAMED: Final = 8
+_ENCRYPTED_LACKS: Final = "your encrypted file lacks"
+_ADD_WITH_SOPS: Final = "Add it to the Secret with sops before you deploy."
+_ADD_OUTSIDE: Final = "Check that the Secret has it, wherever you keep that, before you deploy."
+_ADD: Final = "Add it to the Secret before you deploy."
+
+
+def missing_required_keys(ctx: CheckContext) -> Iterator[Finding]:
+    """Report once for each workload and Secret. Namespaces are ignored: a copy often has others."""
+    if not ctx.original.paths:  # a first fetch
+        return
+    for old, new in ctx.restructured_resources:
+        if not _may_read_secrets(new) or ctx.is_ignored(new.file):
+            continue
+        before = _required_keys([old] if old else [])
+        for name, keys in _required_keys([new]).items():
+            if new_keys := keys - before[name]:
+                yield from _report_missing(ctx, new, name, new_keys)
+
+
+def _report_missing(
+    ctx: CheckContext, workload: Manifest, name: str, keys: Set[str]
+) -> Iterator[Finding]:
+    secrets = secret_definitions(ctx, name)
+    missing = keys - data_keys(secrets)
+    if not missing:
+        return
+    if any(is_encrypted(secret.text) for secret in secrets):
+        problem, hint = _ENCRYPTED_LACKS, _ADD_WITH_SOPS
+    elif secrets:
+        missing &= data_keys(secrets_named(ctx.upstream, name))
+        problem, hint = "this copy lacks", _ADD
+    else:
+        missing = _unknown_outside_keys(ctx, name, missing)
+        problem, hint = "cannot be found in this package", _ADD_OUTSIDE
+    if missing:
+        message = f"now needs {_listed(missing)} of the Secret `{name}`, which {problem}"
+        yield Finding(place_of(workload), message, hint=hint)
+
+
+def new_keys_of_encrypted_secrets(ctx: CheckContext) -> Iterator[Finding]:
+    """Report upstream's new keys if a workload takes all keys, as with `envFrom` or a volume."""
+    for name, keys in sorted(added_secret_keys(ctx).items()):
+        secrets = secret_definitions(ctx, name)
+        missing = keys - data_keys(secrets)
+        if not missing or not any(is_encrypted(secret.text) for secret in secrets):
+            continue
+        for workload in ctx.result.restrict_to_files_with_words({name}).manifests:
+            if _may_read_secrets(workload) and _takes_all_keys(workload, name):
+                # A key that it also requires by name has its own warning.
+                unnamed = missing - _required_keys([workload])[name]
+                if unnamed:
+                    message = f"reads the whole Secret `{name}`, to which upstream adds"
+                    message += f" {_listed(unnamed)}, which {_ENCRYPTED_LACKS}"
+                    yield Finding(place_of(workload), message, hint=_ADD_WITH_SOPS)
+
+
+def _takes_all_keys(workload: Manifest, name: str) -> bool:
+    references = [reference for reference in secret_references(workload) if reference.name == name]
+    with_keys = {reference.path for reference in references if reference.key}
+    return any(reference.path not in with_keys for reference in references)
+
+
+def _listed(keys: Set[str]) -> str:
+    noun = "key" if len(keys) == 1 else "keys"
+    return f"the {noun} " + abbreviate_names([f"`{key}`" for key in sorted(keys)], most=_MAX_NAMED)
+
+
+def _unknown_outside_keys(ctx: CheckContext, name: str, keys: Set[str]) -> Set[str]:
+    """Return the keys that nothing shows to exist, of a Secret that the result does not define."""
+    mentioning = ctx.local.restrict_to_files_with_words({name}).manifests
+    workloads = [manifest for manifest in mentioning if _may_read_secrets(manifest)]
+    uses = (ref for w in workloads for ref in secret_references(w, with_optional=True))
+    if not any(reference.name == name for reference in uses):
+        return set()
+    # A pod that runs with a key shows that it exists.
+    unknown = keys - _required_keys(workloads)[name]
+    if any(detector is new_keys_of_absent_secrets for detector, _ in ctx.reported):
+        unknown -= added_secret_keys(ctx).get(name, set())
+    return {key for key in unknown if not _is_generated(ctx, name, key)}
+
+
+def _is_generated(ctx: CheckContext, name: str, key: str) -> bool:
+    """Return whether a SealedSecret, an ExternalSecret or another source of a Secret has a key."""
+    rows = [row for row in profiles.rows("references", "generated") if row["is"] == _SECRET]
+    for source in ctx.result.restrict_to_files_with_words({name}).manifests:
+        for row in rows:
+            names = (value for _, value in source.values_matching_rule(row))
+            if name in names and _source_has_key(source, row, key):
+                return True
+    return False
+
+
+def _source_has_key(source: Manifest, row: profiles.Row, key: str) -> bool:
+    texts = list(row.get("always_has", ()))
+    for field in row.get("keys_at", ()):
+        for _, value in find_fields(source.data, field):
+            texts += value if isinstance(value, dict) else [value]
+    # kustomize's entries are `KEY=value`, `KEY=path` or a path.
+    return any(str(text).partition("=")[0].rpartition("/")[2] == key for text in texts)
+
+
+def _may_read_secrets(manifest: Manifest) -> bool:
+    return "ontainers" in manifest.text and "secret" in manifest.text.lower()
+
+
+def _required_keys(workloads: Iterable[Manifest]) -> defaultdict[str, set[str]]:
+    keys = defaultdict(set)
+    for workload in workloads:
+        for reference in secret_references(workload):
+            if reference.key:
+                keys[reference.name].add(reference.key)
+    return keys
