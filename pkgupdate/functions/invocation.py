@@ -23,6 +23,7 @@ from pkgupdate.util.regex import regex
 
 if TYPE_CHECKING:
     from pkgupdate.functions.kpt_render import RenderSettings
+    from pkgupdate.functions.rendering import Rendering
     from pkgupdate.package.changes import FileChange
 
 EVAL_TRAILER: Final = "Function-Eval"
@@ -82,6 +83,10 @@ class Invocation(NamedTuple):
         return entry
 
     def run(self, tree: Tree, settings: RenderSettings) -> list[FileChange]:
+        """Return the changes of `render`."""
+        return self.render(tree, settings).changes
+
+    def render(self, tree: Tree, settings: RenderSettings) -> Rendering:
         """Run the function on a tree. Raises the errors of `run_pipelines`."""
         from pkgupdate.functions.kpt_render import run_pipelines
 
@@ -95,12 +100,13 @@ class Invocation(NamedTuple):
         # A trailer records the image, so exactly that image has to run.
         exact = settings._replace(best_effort=False, substitutes_versions=False)
         try:
-            changes = run_pipelines(package, exact, pipeline).changes
+            rendering = run_pipelines(package, exact, pipeline)
         except PackageError as error:
             if error.where.file == KPTFILE:  # the entry is not in the user's Kptfile
                 error.where = Location()
             raise
-        return [change for change in changes if has_kptfile or change.path != KPTFILE]
+        rendering.changes = [c for c in rendering.changes if has_kptfile or c.path != KPTFILE]
+        return rendering
 
     def trailer_value(self) -> str:
         """Format the invocation so that `parse_invocation` reads it back."""

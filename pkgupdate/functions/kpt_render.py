@@ -24,7 +24,13 @@ _RAN: Final = regex(r"^ *Exit code: (?!125$)\d+$", re.MULTILINE)
 """kpt's output for a function that ran and failed. Exit code 125 means that the container did not
 start.
 """
-FAILURES: Final = ("function-config", "function-failed", "function-unknown", "render-failed")
+FAILURES: Final = (
+    "encrypted-input",
+    "function-config",
+    "function-failed",
+    "function-unknown",
+    "render-failed",
+)
 """The error codes of rendering."""
 
 
@@ -36,6 +42,7 @@ class RenderSettings(NamedTuple):
     built_in_only: bool = False
     mirrors: tuple[str, ...] = ()
     substitutes_versions: bool = True
+    edits_encrypted: bool = False
 
     @classmethod
     def from_config(cls, config: Config, *, best_effort: bool) -> RenderSettings:
@@ -70,6 +77,7 @@ def _run_steps(
         steps=steps,
         runs_scripts=True,
         substitutes_versions=settings.substitutes_versions and not settings.built_in_only,
+        edits_encrypted=settings.edits_encrypted,
     )
 
 

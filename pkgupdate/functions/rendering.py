@@ -18,6 +18,12 @@ from pkgupdate.functions.catalog import (
     substitute_version,
     supported_version,
 )
+from pkgupdate.functions.encrypted_files import (
+    SkippedEdit,
+    encrypted_config_warning,
+    keep_encrypted_files,
+    without_sops_metadata,
+)
 from pkgupdate.functions.external import Renderer, run_externally
 from pkgupdate.functions.failures import (
     InvalidConfig,
@@ -38,6 +44,7 @@ from pkgupdate.package.changes import FileChange
 from pkgupdate.package.tree import FileKind, Tree, read_file_state
 from pkgupdate.patch.json_values import Map
 from pkgupdate.patch.kubernetes_data import is_local_config
+from pkgupdate.secrets.encryption import is_encrypted
 from pkgupdate.util.regex import regex
 from pkgupdate.verdict.notes import NamedNote, Note
 
@@ -58,6 +65,8 @@ class Rendering:
     warnings: the validators that failed.
     inputs, outputs: the resources before and after. An output's `origin` is its input's position.
     edits: what each mutator changed or generated, in their order.
+    skipped_edits: what the encrypted files did not get.
+    unread_configs: a warning for each script or program whose config is encrypted.
     """
 
     changes: list[FileChange] = field(default_factory=list)
@@ -68,6 +77,8 @@ class Rendering:
     inputs: list[FileResource] = field(default_factory=list, repr=False)
     outputs: list[FileResource] = field(default_factory=list, repr=False)
     edits: list[StepEdit] = field(default_factory=list, repr=False, kw_only=True)
+    skipped_edits: list[SkippedEdit] = field(default_factory=list, kw_only=True)
+    unread_configs: list[MergeWarning] = field(default_factory=list, kw_only=True)
 
     @property
     def changed_paths(self) -> set[str]:
@@ -97,10 +108,22 @@ class Rendering:
         ]
 
     @property
+    def encryption_warnings(self) -> list[MergeWarning]:
+        """What needs a review because the steps can neither read nor edit an encrypted file."""
+        skipped = [edit.warning for edit in self.skipped_edits if edit.needs_review]
+        return skipped + self.unread_configs
+
+    @property
+    def encryption_notes(self) -> list[NamedNote]:
+        """The labels and annotations that encrypted files did not get."""
+        return [edit.note for edit in self.skipped_edits if not edit.needs_review]
+
+    @property
     def notes(self) -> list[NamedNote]:
         """Notes for the report."""
         ran = ", ".join(dict.fromkeys(self.ran))
         notes = [NamedNote(Note.RENDERED, f"rendered by {ran}")] if self.changes and ran else []
+        notes += self.encryption_notes
         for image, version in self.substituted.items():
             text = f"{image} cannot run on this machine, so the built-in {version} ran instead"
             notes.append(NamedNote(Note.LATEST_FUNCTION_SUBSTITUTED, text))
@@ -125,6 +148,7 @@ def render(
     steps: Sequence[PipelineStep] | None = None,
     substitutes_versions: bool = True,
     runs_scripts: bool = False,
+    edits_encrypted: bool = False,
 ) -> Rendering:
     """Run the pipelines of a package and its subpackages.
 
@@ -135,9 +159,10 @@ def render(
     steps: run these instead of all mutators.
     substitutes_versions: if an image cannot be started, run its `substitute_version`.
     runs_scripts: the user asked for rendering, so upstream's Starlark may run.
+    edits_encrypted: the caller applies `keep_encrypted_files` to what it writes.
 
-    Raises PackageError `function-config`, `function-unknown` or `function-failed`, and the errors
-    of `external`.
+    Raises PackageError `function-config`, `function-unknown`, `function-failed` or
+    `encrypted-input`, and the errors of `external`.
     """
     result = Rendering()
     if steps is None:
@@ -153,7 +178,8 @@ def render(
         before = [replace(item) for item in resources.items]
         try:
             if is_validator:  # it gets a copy, because its changes do not count
-                runner.run(step, Resources(resources.edited_tree()))
+                files, _ = keep_encrypted_files(tree, resources.edited_tree(), ())
+                runner.run(step, Resources(files))
             elif after := runner.run(step, resources):
                 resources = after
                 result.ran.append(step.name)
@@ -168,10 +194,25 @@ def render(
                 )
             else:
                 raise
-    result.changes = list(_file_changes(tree, resources.edited_tree()))
-    result.outputs = resources.items
+    rendered, result.outputs = resources.edited_tree(), resources.items
+    if not edits_encrypted:
+        rendered = _take_back_encrypted_edits(result, tree, rendered)
+    result.changes = list(_file_changes(tree, rendered))
+    result.unread_configs = runner.unread_configs
     result.substituted = runner.substituted
     return result
+
+
+def _take_back_encrypted_edits(result: Rendering, tree: Tree, rendered: Tree) -> Tree:
+    """Return the files to write, and make the result's resources and edits agree with them."""
+    kept, result.skipped_edits = keep_encrypted_files(tree, rendered, result.edits)
+    if kept is rendered:
+        return rendered
+    restored = {change.path for change in _file_changes(rendered, kept)}
+    result.outputs = [item for item in result.outputs if item.path not in restored]
+    result.outputs += (replace(item) for item in result.inputs if item.path in restored)
+    result.edits = [edit for edit in result.edits if edit.after.path not in restored]
+    return kept
 
 
 @dataclass(slots=True)
@@ -184,6 +225,7 @@ class _StepRunner:
     substitutes_versions: bool
     runs_scripts: bool
     substituted: dict[str, str] = field(default_factory=dict)
+    unread_configs: list[MergeWarning] = field(default_factory=list)
 
     def run(self, step: PipelineStep, resources: Resources) -> Resources | None:
         """Return the resources after a step, or None if its `when` is false."""
@@ -229,11 +271,19 @@ class _StepRunner:
                 hint=f"install kpt, or {SKIP_ADVICE}",
             )
         try:
-            return run_externally(self.external, step, resources, self.configs or resources)
+            after = run_externally(self.external, step, resources, self.configs or resources)
         except PackageError as error:
             if error.code in _CANNOT_RUN:
                 error.why = f"kpt is needed because {reason}\n{error.why}"
             raise
+        self._check_config_is_readable(step, resources)
+        return after
+
+    def _check_config_is_readable(self, step: PipelineStep, resources: Resources) -> None:
+        """A built-in function only copies ciphertext, which can be found. Others may test it."""
+        config = step.find_config_resource(self.configs or resources)
+        if step.section == "mutators" and config and is_encrypted(config.document.text):
+            self.unread_configs.append(encrypted_config_warning(step, config.path))
 
     def _run_built_in(self, step: PipelineStep, resources: Resources) -> Resources | None:
         if step.unknown:
@@ -247,10 +297,12 @@ class _StepRunner:
         if fields := fields_not_built_in(step.entry):
             raise Unsupported(f"its field `{fields[0]}` is not built in")
         configs = self.configs or resources
-        config = step.function_config(configs)
+        config = without_sops_metadata(step, step.function_config(configs))
         require_known_config(version, config)
         if version["runs"] == "starlark":
-            return self._run_script(step, config, items, resources)
+            after = self._run_script(step, config, items, resources)
+            self._check_config_is_readable(step, resources)
+            return after
         _reject_runtime_annotations(config | {"metadata": None})
 
         def read_sources() -> list[Map]:

@@ -29,6 +29,7 @@ from pkgupdate.functions.selection import (
     scalar_text,
 )
 from pkgupdate.patch.json_values import Map
+from pkgupdate.secrets.encryption import is_ciphertext
 from pkgupdate.util.regex import regex
 
 _Step: TypeAlias = "str | int | tuple[str, str]"
@@ -106,7 +107,7 @@ def _source_value(resources: Sequence[Map], source: Map) -> Any:
     if value in (None, {}, []):
         raise InvalidConfig(f"the source has no value at {path}")
     options = _parse_options(source)
-    if not options.delimiter:
+    if not options.delimiter or is_ciphertext(value):  # a part of it could not be recognised
         return value
     parts = _scalar_to_string(value).split(options.delimiter)
     if not 0 <= options.part < len(parts):

@@ -7,6 +7,7 @@ from contextlib import suppress
 from functools import cached_property
 
 from pkgupdate.errors import PkgUpdateError
+from pkgupdate.functions.encrypted_files import SkippedEdit
 from pkgupdate.functions.rendering import Rendering, render
 from pkgupdate.functions.resources import FileResource, Resources, written_over
 from pkgupdate.functions.selection import is_selected, map_at_path
@@ -41,6 +42,7 @@ class Trial:
         self._originals, self._before, self._after = originals, before, after
         self._changes = {change.path: change for change in changes if not is_kptfile(change.path)}
         self._mirrors, self._first_files = mirrors, first_files
+        self._skipped_edits: list[SkippedEdit] = []
 
     def leftovers(self, *, is_strict: bool) -> tuple[list[str], list[str]]:
         """Return the files that a render would now change, and the functions that were not tried.
@@ -57,6 +59,7 @@ class Trial:
             paths = self._after.entries.keys() if has_other_steps else self._changes.keys()
             run = try_steps(steps, self._after, paths, self._mirrors)
             pending = run.changed_paths
+            self._skipped_edits = [edit for edit in run.skipped_edits if edit.path in paths]
             untried = [s.name for s in run.skipped if s in new or self._selects_a_change(s)]
         except PkgUpdateError:
             has_other_steps = False
@@ -75,6 +78,13 @@ class Trial:
         # The functions had nothing to do so far, as when upstream commits their output too.
         has_new_function = {step.name for step in steps} - {step.name for step in old_steps}
         return [] if has_new_function else sorted(pending & self._changes.keys()), []
+
+    def skipped_edits(self, *, is_strict: bool) -> list[SkippedEdit]:
+        """Return what no render can add to the encrypted files that `leftovers` has tried."""
+        if not self._skipped_edits:
+            return []
+        is_rendered = self._may_be_rendered
+        return self._skipped_edits if is_rendered or (is_strict and is_rendered is None) else []
 
     def steps_with_old_output(
         self, upstreams: Mapping[str, Tree], *, is_strict: bool
@@ -161,8 +171,13 @@ class Trial:
     @property
     def has_output(self) -> bool:
         """Whether the functions change the original version of some file, but not the copy's."""
-        changed = self._run_on_original.changed_paths & self._before.entries.keys()
-        return bool(changed - self._pending_before)
+        return bool(self._files_to_render - self._pending_before)
+
+    @property
+    def _files_to_render(self) -> set[str]:
+        """The copy's files whose original the functions change, and that can take their output."""
+        encrypted = {edit.path for edit in self._run_before.skipped_edits}
+        return (self._run_on_original.changed_paths & self._before.entries.keys()) - encrypted
 
     @property
     def may_repeat_steps(self) -> bool:
@@ -176,7 +191,7 @@ class Trial:
         local one. Most must be, since one may have a hand edit or the output of a skipped function.
         """
         pending = self._pending_before - self._changed_by_every_render
-        rendered = (self._run_on_original.changed_paths & self._before.entries.keys()) - pending
+        rendered = self._files_to_render - pending
         if pending and (first_files := self._first_files()) is not None:
             pending &= first_files  # a plain update adds files as they are, also to a rendered copy
         if rendered:

@@ -35,6 +35,7 @@ from pkgupdate.merge.sides import Sides
 from pkgupdate.package.model.sources import FilteredTree
 from pkgupdate.package.model.subpackages import find_kptfile
 from pkgupdate.package.tree import FileState, MemoryTree, Overlay, Tree, read_file_state
+from pkgupdate.planning.ciphertext import refuse_derived_fields
 from pkgupdate.planning.repositories import Repositories
 from pkgupdate.planning.snapshots import Snapshot, fetch_non_git_versions, file_states
 from pkgupdate.planning.tracking.package import LocalPackage
@@ -176,6 +177,9 @@ class ChartMerge:
             for mixture in [self._with_bases_of_taken_files(m, reading) for m in mixtures]:
                 reading = update.apply(reading, mixture, snapshot, keeps=declined)
             results.append(_with_files(reading, with_lock_of(reading, lock)))
+        if snapshot.download and snapshot.download.from_ciphertext:
+            for reading, result in zip(readings, results, strict=True):
+                refuse_derived_fields(snapshot.download.from_ciphertext, reading, result)
         warnings = [*_warnings_of(snapshot)]
         if "valuesFiles" in self._options_changed_by_both:
             warnings.append("both branches changed the list of values files; check its order")

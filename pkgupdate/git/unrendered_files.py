@@ -6,6 +6,7 @@ resources that were rendered without it.
     a recent change of the pipeline or its config    a render now changes   result
     was committed with its output                    service.yaml           a warning
     was committed with its output                    nothing                none
+    was committed with its output                    a SOPS file's labels   none
     was not: the package is rendered on deployment   service.yaml           none
 """
 
@@ -42,20 +43,24 @@ def unrendered_file_warnings(root: Path, tree: Tree, mirrors: Sequence[str]) -> 
     if any((folder / KPTFILE).is_file() for folder in folders):
         return []  # a parent's pipeline has the last word
     with suppress(PkgUpdateError):  # an invalid pipeline has a finding of its own
-        paths = _pending_files(tree, mirrors)
-        changes = _pipeline_changes(checkout, tree) if paths else ()
+        warnings = _missing_output(tree, mirrors)
+        changes = _pipeline_changes(checkout, tree) if warnings else ()
         if any(Trial({"": old}, new, new, (), mirrors).has_output for old, new in changes):
-            return [MergeWarning(PENDING_CHECK, path, "", (), _MESSAGE) for path in paths]
+            return warnings
     return []
 
 
-def _pending_files(tree: Tree, mirrors: Sequence[str]) -> list[str]:
+def _missing_output(tree: Tree, mirrors: Sequence[str]) -> list[MergeWarning]:
     first = render(tree, best_effort=True, mirrors=mirrors)
-    if first.skipped or not first.changed_paths:  # a skipped step may have the last word
+    if first.skipped:  # a skipped step may have the last word
         return []
+    if not first.changed_paths:
+        return first.encryption_warnings
     # A step that acts on its own output changes a rendered file too.
     second = render(first.applied_to(tree), best_effort=True, mirrors=mirrors)
-    return sorted(p for p in first.changed_paths - second.changed_paths if not is_kptfile(p))
+    paths = sorted(p for p in first.changed_paths - second.changed_paths if not is_kptfile(p))
+    pending = [MergeWarning(PENDING_CHECK, path, "", (), _MESSAGE) for path in paths]
+    return pending + first.encryption_warnings
 
 
 def _pipeline_changes(checkout: Checkout, tree: Tree) -> Iterator[tuple[Tree, Tree]]:

@@ -35,6 +35,7 @@ from pkgupdate.merge.sides import Sides
 from pkgupdate.package.changes import PackageMerge
 from pkgupdate.package.model.sources import path_in
 from pkgupdate.package.tree import Tree
+from pkgupdate.planning.ciphertext import refuse_copied_ciphertext
 from pkgupdate.planning.resource_merge import MergeSettings, resource_merge
 from pkgupdate.planning.strategies import DEFAULT_STRATEGY
 from pkgupdate.planning.trees import Workspace, changed_tree
@@ -129,7 +130,14 @@ class StepReplay:
         settings = self.render._replace(allow_exec=False, built_in_only=not is_allowed)
         try:
             for workspace in workspaces:
-                changes = invocation.run(workspace.tree(invocation.directory), settings)
+                files = workspace.tree(invocation.directory)
+                rendering = invocation.render(files, settings)
+                changes = rendering.changes
+                refuse_copied_ciphertext(changes, rendering.applied_to(files))
+                if warnings := rendering.encryption_warnings:
+                    self.outcome = ReplayOutcome.FAILED
+                    self.reason = f"{invocation.name} cannot edit the encrypted {warnings[0].file}"
+                    return False
                 # An untrusted function must not redirect the package or weaken its policy.
                 changes = [c for c in changes if not (is_kptfile(c.path) or is_policy_file(c.path))]
                 workspace.add_changes(invocation.directory, changes)

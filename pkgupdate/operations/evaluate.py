@@ -14,6 +14,7 @@ from pkgupdate.journal.state import lock_package, require_no_unfinished_change
 from pkgupdate.operations.next_steps import next_steps
 from pkgupdate.package.model.sources import FilteredTree
 from pkgupdate.planning.checkout import Checkout
+from pkgupdate.planning.ciphertext import refuse_copied_ciphertext
 from pkgupdate.planning.packages import own_view
 from pkgupdate.planning.refusals import require_clean_work_tree
 from pkgupdate.report.report import Report, make_report
@@ -35,7 +36,9 @@ def evaluate_function(
             require_clean_work_tree(checkout, allow_dirty=False, written=view.shared)
             message = _commit_message(invocation._replace(directory=path_in_repository(root)))
         files = FilteredTree(view.tree, lambda path: path not in checkout.ignored_files)
-        changes = view.changes_in_folder(invocation.run(files, settings))
+        rendering = invocation.render(files, settings)
+        refuse_copied_ciphertext(rendering.changes, rendering.applied_to(files))
+        changes = view.changes_in_folder(rendering.changes)
         steps: list[str] = []
         if changes and not dry_run:
             apply_changes(root, changes)
@@ -47,6 +50,8 @@ def evaluate_function(
         "eval",
         (),
         changes,
+        notes=rendering.encryption_notes,
+        warnings=rendering.encryption_warnings,
         next_steps=steps,
         dry_run=dry_run,
         standing=f"{invocation.name} changes nothing.",

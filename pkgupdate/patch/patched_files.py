@@ -23,6 +23,8 @@ from pkgupdate.patch.local import to_yaml
 from pkgupdate.patch.writeback import update_document_text
 from pkgupdate.schema import SchemaSet
 from pkgupdate.secrets.documents import HIDDEN
+from pkgupdate.secrets.encrypted_edits import still_decrypts
+from pkgupdate.secrets.encryption import is_encrypted
 from pkgupdate.settings.policy_file import KIND, POLICY_FILE, find_policy_file
 
 PatchType: TypeAlias = Literal["strategic", "merge", "json"]
@@ -104,8 +106,8 @@ def apply_patches(
     patch_type: of the patches that are maps; by default strategic for Kubernetes' own kinds and
         merge for others. `$patch: delete` at the top of a patch deletes the resource, and
         `$patch: replace` adds it if there is none.
-    Raises PatchError: `patch-target`, and the codes of each patch type, with file and
-    resource; DocumentError: `edit-failed`.
+    Raises PatchError: `patch-target`, `patch-encrypted`, and the codes of each patch type, with
+    file and resource; DocumentError: `edit-failed`.
     """
     streams = {path: Stream(text, name=path) for path, text in files.items()}
     places = [place for path, stream in streams.items() for place in _file_resources(path, stream)]
@@ -122,7 +124,21 @@ def apply_patches(
             why = f"there is no {patch.target}; `$patch: replace` would add it"
             raise _missing_target_error(why if patch.target else "")
     changed = _render_files(streams, places, schemas)
-    return changed | _write_added_resources(files, changed, added)
+    changed |= _write_added_resources(files, changed, added)
+    for path, text in changed.items():
+        _require_still_decrypts(path, files.get(path, ""), text)
+    return changed
+
+
+def _require_still_decrypts(path: str, old: str, new: str | None) -> None:
+    if new is not None and is_encrypted(old) and not still_decrypts(old, new):
+        raise PatchError(
+            "patch-encrypted",
+            "a patch would edit an encrypted file",
+            where=Location(path),
+            why="SOPS's checksum covers its values, so sops could no longer decrypt it",
+            hint="make the change with `sops edit`, and leave this resource out of the patch",
+        )
 
 
 def _file_resources(path: str, stream: Stream) -> Iterator[_Resource]:

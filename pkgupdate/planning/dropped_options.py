@@ -7,8 +7,13 @@ from collections.abc import Iterator
 from pathlib import Path
 
 from pkgupdate.advice import shell_line
+from pkgupdate.document.encoding import decode_lenient
+from pkgupdate.errors import PackageError
+from pkgupdate.planning.source_adapters import read_recorded_values
+from pkgupdate.secrets.encryption import is_encrypted
 from pkgupdate.secrets.printable import printable
 from pkgupdate.sources.helm import parse_options
+from pkgupdate.sources.values_files import PIPE, is_pipe, pipe_note
 from pkgupdate.util.package_site import package_folder
 from pkgupdate.verdict.notes import NamedNote, Note
 
@@ -20,7 +25,13 @@ def dropped_option_notes(root: Path | None, recorded: str, used: str) -> Iterato
     def dropped(option: str) -> list[str]:
         return [str(item) for item in old.get(option, ()) if item not in new.get(option, ())]
 
-    paths = [package_folder(root) / name for name in dropped("valuesFiles")] if root else []
+    folder = root and package_folder(root)
+    names = dropped("valuesFiles")
+    if PIPE in new.get("valuesFiles", ()):
+        names = [name for name in names if not _is_encrypted(folder, name)]  # the pipe replaces it
+        if not any(is_pipe(str(name)) for name in old.get("valuesFiles", ())):
+            yield pipe_note()
+    paths = [folder / name for name in names] if folder else []
     # A file that no longer exists was renamed or deleted on purpose.
     files = [os.path.relpath(path) for path in paths if path.is_file()]
     for flag, items in (("--values", files), ("--api-versions", dropped("apiVersions"))):
@@ -30,3 +41,10 @@ def dropped_option_notes(root: Path | None, recorded: str, used: str) -> Iterato
                 "the recorded list. If you meant to add to it, undo this and pass all items"
             )
             yield NamedNote(Note.CHART_OPTIONS_DROPPED, printable(text))
+
+
+def _is_encrypted(folder: Path | None, name: str) -> bool:
+    try:
+        return is_encrypted(decode_lenient(read_recorded_values(folder, name)))
+    except PackageError:
+        return False

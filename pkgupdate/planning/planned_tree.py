@@ -8,12 +8,14 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 
 from pkgupdate.advice import PKG, command
+from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.package.tree import Tree
 from pkgupdate.planning.package_plan import Plan
 from pkgupdate.planning.policy.policies import add_subpackage_protections
 from pkgupdate.planning.policy.policy_changes import settle_policy_files
 from pkgupdate.planning.trees import Workspace
 from pkgupdate.planning.update_options import PackageSettings, UpdateRequest
+from pkgupdate.secrets.encryption import ciphertexts
 from pkgupdate.settings.config import ACCEPT_UPSTREAM, ORIGINAL, MergeOptions
 from pkgupdate.upstream.remote import is_non_git_source
 from pkgupdate.util.garbage import collect_after
@@ -78,6 +80,9 @@ def plan_tree(
     # Guard the policy after rendering, because a function could weaken it as a merge could.
     settle_policy_files(plan, tree, planner.package(""), has_policy=bool(settings.policy_files))
 
+    # The merge substitutes setters too, so this is needed even without a render.
+    _refuse_copied_ciphertext(plan.changes, workspace, request.root)
+
     # The files are final now. Where more than a merge changed them, compare them with the disk.
     if rewritten := log.prepared | _paths_that_differ(merged, plan.changes):
         from pkgupdate.planning.accounting import account_for_changes
@@ -106,6 +111,16 @@ def plan_tree(
         check_users(plan, tree, request.package, log.originals, check_builds, show_build)
     show_step("preparing the report of", f"{len(plan.changes):,} changed files")
     return plan
+
+
+def _refuse_copied_ciphertext(
+    changes: list[FileChange], workspace: Workspace, root: Path | None
+) -> None:
+    """Load the check only for an update that writes any ciphertext."""
+    if any(ciphertexts(decode_lenient(change.after.content)) for change in changes if change.after):
+        from pkgupdate.planning.ciphertext import refuse_copied_ciphertext
+
+        refuse_copied_ciphertext(changes, workspace.tree(""), root)
 
 
 def _name_version_in_render_hints(plan: Plan) -> None:

@@ -9,12 +9,11 @@ from functools import cache, partial
 from pathlib import Path
 from typing import TYPE_CHECKING, Final, Protocol, cast
 
-from pkgupdate.advice import PKG, command, shell_line
+from pkgupdate.advice import PKG, command
 from pkgupdate.errors import Location, PackageError, UpstreamError, UsageError
 from pkgupdate.kptfile.kptfile import Kptfile
 from pkgupdate.planning.update_options import RunOptions, SourceInput, UpdateRequest
 from pkgupdate.releases.project import Release
-from pkgupdate.secrets.printable import printable
 from pkgupdate.sources.addresses import VERSION, SourceAddress
 from pkgupdate.sources.source import Download, Source
 from pkgupdate.sources.versions import VersionList
@@ -164,29 +163,44 @@ def chart_source(
     tracking: Mapping[str, str], request: UpdateRequest, repositories: _Repositories
 ) -> HelmSource:
     """Create a chart's adapter with the recorded options and values, or the request's."""
+    from pkgupdate.sources.encrypted_values import encrypted_file_names
     from pkgupdate.sources.helm import HelmSource, parse_options
+    from pkgupdate.sources.values_files import PIPE, ValuesFiles, paths_from_here, recorded_name
 
     address, run = SourceAddress("helm", tracking.get("source", "")), repositories.run
     _require_online(address, run)
     given = request.source or SourceInput()
     root = request.root and package_folder(request.root)
     render = {"releaseName": address.name, **parse_options(tracking.get("helm", "")), **given.helm}
+    is_plain_update = "base" in tracking and given.helm.keys() <= {"valuesFiles"}
     if named := given.helm.get("valuesFiles"):
         assert root
-        values = {name: _read_values(Path(name)) for name in named}
-        render["valuesFiles"] = [os.path.relpath(Path(n).resolve(), root.resolve()) for n in named]
+        values = {name: _read_named_values(name, given) for name in named}
+        render["valuesFiles"] = [recorded_name(name, root) for name in named]
+        paths = [PIPE if recorded_name(name, root) == PIPE else name for name in named]
     else:
         read = given.read_values or partial(read_recorded_values, root)
         names = [*map(str, render.get("valuesFiles", ()))]
-        paths = [os.path.relpath(root / name) if root else name for name in names]
+        paths = paths_from_here(names, root)
+        recorded = ValuesFiles(paths, is_plain_update=is_plain_update)
+        if PIPE in paths:
+            raise recorded.missing_pipe_error()
         try:
             values = {path: read(name) for path, name in zip(paths, names, strict=True)}
         except PackageError as error:
             if len(paths) > 1:
-                flags = shell_line(*(word for path in paths for word in ("--values", path)))
-                error.hint = printable(f"name all files, since they replace the list: {flags}")
+                error.hint = f"name all files, since they replace the list: {recorded.options}"
             raise
-    return HelmSource(address.source, repositories.charts, run.timeout, render, values)
+    files = ValuesFiles(paths, encrypted_file_names(values), is_plain_update)
+    return HelmSource(
+        address.source, repositories.charts, run.timeout, render, values, values_files=files
+    )
+
+
+def _read_named_values(name: str, given: SourceInput) -> bytes:
+    if name not in given.named_values:
+        given.named_values[name] = _read_values(Path(name))
+    return given.named_values[name]
 
 
 def _require_online(address: SourceAddress, run: RunOptions) -> None:

@@ -31,6 +31,7 @@ class SourceInput:
 
     paths: a generator's output. helm: render options that replace the recorded ones.
     read_values: reads a recorded values file where there is no work tree.
+    named_values: the files of `--values` that were read. A pipe can be read only once.
     """
 
     def __init__(self, read_values: Callable[[str], bytes] | None = None) -> None:
@@ -39,6 +40,7 @@ class SourceInput:
         self.rotate = self.accept_digest = False
         self.userinfo = ""
         self.read_values = read_values
+        self.named_values: dict[str, bytes] = {}
         self.downloads: dict[tuple[Path | None, str], Download] = {}
 
     def require_applicable_options(self, source_type: str) -> None:

@@ -24,6 +24,7 @@ Git filters such as git-crypt leave plain text in the work tree; `planning/check
 
 from __future__ import annotations
 
+import base64
 import re
 from collections.abc import Iterator, Mapping
 from contextlib import suppress
@@ -40,6 +41,10 @@ KeyPath: TypeAlias = tuple[str | int, ...]
 
 METADATA_KEY: Final = "sops"
 _CIPHERTEXT_START: Final = "ENC[AES256_GCM,"
+_CIPHERTEXT: Final = regex(r"ENC\[AES256_GCM,[\w+/=:,-]*\]")
+_START_IN_BASE64: Final = ("RU5DW0FFUzI1Nl9HQ00s", "VOQ1tBRVMyNTZfR0NNL", "FTkNbQUVTMjU2X0dDTS")
+"""At each of the three offsets that it can have in the encoded text."""
+_BASE64: Final = regex(r"[A-Za-z0-9+/]{20,}")
 _ENV_PREFIX: Final = "sops_"
 _ENV_MAC: Final = regex(r"(?m)^sops_mac=")
 _INI_METADATA: Final = regex(r"(?m)^\[sops\]")
@@ -112,9 +117,35 @@ def is_ciphertext(value: object) -> bool:
     return isinstance(value, str) and value.startswith(_CIPHERTEXT_START) and value.endswith("]")
 
 
+def may_be_equal(one: object, other: object) -> bool:
+    """Compare plain data in which ciphertext can be any value. Each encryption gives a new one."""
+    if is_ciphertext(one) or is_ciphertext(other):
+        return True
+    if isinstance(one, dict) and isinstance(other, dict):
+        return one.keys() == other.keys() and all(may_be_equal(one[k], other[k]) for k in one)
+    if isinstance(one, list) and isinstance(other, list):
+        return len(one) == len(other) and all(map(may_be_equal, one, other))
+    return one == other
+
+
 def mentions_ciphertext(text: str) -> bool:
     """Return whether ciphertext appears anywhere in a text, also inside a longer value."""
     return _CIPHERTEXT_START in text
+
+
+def hidden_type(value: object) -> str:
+    """Return the type of the value behind ciphertext, such as `bool`; empty for a plain value."""
+    if not is_ciphertext(value):
+        return ""
+    return str(value).removesuffix("]").rpartition(",type:")[2]
+
+
+def ciphertexts(text: str) -> set[str]:
+    """Return each ciphertext in a text, also inside a longer value or in base64."""
+    texts = [text] if mentions_ciphertext(text) else []
+    if any(start in text for start in _START_IN_BASE64):
+        texts += map(_decode_base64, _BASE64.findall(text))
+    return {ciphertext for part in texts for ciphertext in _CIPHERTEXT.findall(part)}
 
 
 def is_encrypted(text: str) -> bool:
@@ -135,6 +166,12 @@ def sops_documents(text: str) -> list[SopsDocument]:
         return []
     documents = map(as_sops_document, _read_documents(text.removeprefix(BOM)))
     return [document for document in documents if document is not None]
+
+
+def plain_documents(text: str) -> list[str]:
+    """Return the documents of a text that are neither empty nor encrypted."""
+    parts = (part for part in Stream(text).parts if not part.is_empty)
+    return [part.text for part in parts if not is_encrypted(part.text)]
 
 
 def as_sops_document(data: object) -> SopsDocument | None:
@@ -207,6 +244,13 @@ def _read_ini(text: str) -> dict[str, Any]:
         elif equals and not line.startswith(("#", ";")):
             sections.setdefault(section, {})[name.strip()] = value.strip()
     return sections
+
+
+def _decode_base64(word: str) -> str:
+    try:
+        return base64.b64decode(f"{word}==").decode(errors="replace")
+    except ValueError:  # no encoded text has this length
+        return ""
 
 
 def _matches_any(pattern: str, keys: list[str]) -> bool | None:

@@ -27,6 +27,7 @@ from pkgupdate.secrets.printable import printable
 from pkgupdate.sources.addresses import SourceAddress, parse_oci
 from pkgupdate.sources.chart_projects import chart_releases
 from pkgupdate.sources.content import DEFAULT_NAME
+from pkgupdate.sources.encrypted_values import derived_fields, without_hidden_values
 from pkgupdate.sources.helm_chart import (
     Chart,
     Keys,
@@ -35,12 +36,7 @@ from pkgupdate.sources.helm_chart import (
     leaf_values,
     load_values,
 )
-from pkgupdate.sources.helm_effects import (
-    MAX_TRIALS,
-    TrialRenders,
-    unused_values,
-    values_with_source_file,
-)
+from pkgupdate.sources.helm_effects import MAX_TRIALS, TrialRenders, unused_values
 from pkgupdate.sources.helm_hooks import is_never_deployed, is_one_time_hook, is_teardown_hook
 from pkgupdate.sources.helm_index import ChartVersions
 from pkgupdate.sources.helm_notes import chart_notes
@@ -48,7 +44,15 @@ from pkgupdate.sources.helm_repositories import ChartRepositories, configured_re
 from pkgupdate.sources.helm_upgrade import UpgradeDifferences, upgrade_differences
 from pkgupdate.sources.oci import OciSource
 from pkgupdate.sources.programs import run_program
-from pkgupdate.sources.source import Download, Files, bad_content_error, is_loopback, oci_digest
+from pkgupdate.sources.source import (
+    Download,
+    Files,
+    FromCiphertext,
+    bad_content_error,
+    is_loopback,
+    oci_digest,
+)
+from pkgupdate.sources.values_files import ValuesFiles
 from pkgupdate.upstream.remote import raise_bad_address
 from pkgupdate.upstream.versions import compare_versions, parse_version
 from pkgupdate.util.file_names import INSTALL_SUFFIX, YAML_SUFFIXES
@@ -150,6 +154,7 @@ class HelmSource:
 
     values: the content of each values file, by its name for messages.
     note: receives the deprecation of the chart while its versions are listed.
+    values_files: how to pass the values again.
     """
 
     source: str
@@ -158,6 +163,7 @@ class HelmSource:
     options: Mapping[str, Any] = field(default_factory=dict)
     values: Mapping[str, bytes] = field(default_factory=dict)
     note: Callable[[str], None] | None = None
+    values_files: ValuesFiles = field(default_factory=ValuesFiles)
 
     def versions(self) -> list[str]:
         """List the chart's versions. Helm cannot list a registry, so that takes `oras`."""
@@ -232,7 +238,10 @@ class HelmSource:
             (first, omitted), (second, _) = map(split, outputs)
             if not first:
                 raise bad_content_error(self.source, "renders no resources")
-            trials, given = TrialRenders(render, *outputs), values_with_source_file(self.values)
+            trials, given = TrialRenders(render, *outputs), without_hidden_values(self.values)
+            derived = tuple(
+                derived_fields(chart, self.values, lambda v: split(render(v, ()))[0], first, second)
+            )
             apis = _missing_apis(chart, options, trials)
             unused = tuple(unused_values(chart, given, trials))
             on_upgrade = UpgradeDifferences()
@@ -272,6 +281,7 @@ class HelmSource:
             documents=chart.documents,
             releases=chart_releases(self.source, chart.metadata),
             values=tuple((Path(name).name, text) for name, text in self.values.items()),
+            from_ciphertext=FromCiphertext(self.values_files, derived) if derived else None,
         )
 
     def releases(self, version: str) -> tuple[Release, ...]:
@@ -317,7 +327,10 @@ class HelmSource:
         if is_upgrade:
             words.append("--is-upgrade")
         names = {}
-        files = [*self.values.items(), ("a trial value", json.dumps(overrides).encode())]
+        files = [
+            *self.values.items(),
+            ("a trial value", json.dumps(overrides, default=str).encode()),
+        ]
         for number, (name, content) in enumerate(files):
             (copy := archive.with_name(f"values-{number}.yaml")).write_bytes(content)
             words.append(f"--values={copy}")
@@ -328,9 +341,13 @@ class HelmSource:
             why = re.sub("|".join(map(re.escape, names)), lambda m: names[m[0]], error.why)
             hint = "check the chart's values; if it requires an API, add --api-versions"
             if "requires kubeVersion" in why:
-                hint = f"pass your cluster's --kube-version instead of {options['kubeVersion']}"
+                hint = printable(
+                    f"pass your cluster's --kube-version instead of {options['kubeVersion']}"
+                )
+            elif why and self.values_files.encrypted:  # a schema may want a number, for example
+                why, hint = f"{why.strip()}\n{self.values_files.cause}", self.values_files.ways_on
             raise UpstreamError(
-                error.code, error.what, why=why, hint=printable(hint) if why else error.hint
+                error.code, error.what, why=why, hint=hint if why else error.hint
             ) from None
 
     def _chart_reference(self) -> list[str]:

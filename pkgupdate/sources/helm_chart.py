@@ -26,6 +26,7 @@ _WHOLE: Final = (
 _ASKED = re.compile(r"""(?:APIVersions\.Has|apiVersions\.has" \(dict "version") +"([\w./-]+)\"""")
 _ACTION = re.compile(r"\{\{(.*?)\}\}", re.DOTALL)
 _COMMENT_OR_STRING = re.compile(r'/\*.*?\*/|"(?:[^"\\]|\\.)*"|`[^`]*`', re.DOTALL)
+_COMPARISON = re.compile(r"(?<![\w.$])(?:eq|ne|has|contains|hasPrefix|hasSuffix) ")
 _NOW = re.compile(r"(?<![\w.$])(?:now|ago)\b")
 
 
@@ -66,6 +67,12 @@ def builtin_api_versions(kube_version: str) -> list[str]:
     return list(dict.fromkeys(found))
 
 
+def _full_path(subchart: Keys, path: str) -> Keys:
+    """Return the keys of a path after `.Values`, as the top chart's values file has them."""
+    keys = tuple(path.split(".")[1:])
+    return keys if path.startswith(".global") else (*subchart, *keys)
+
+
 class Chart:
     """A chart archive with its subcharts, whose values are below the subchart's name."""
 
@@ -104,11 +111,26 @@ class Chart:
         exact, whole = self._used_value_paths
         return keys in exact or any(keys[:n] in whole for n in range(1, len(keys)))
 
+    def constants_compared_with(self, keys: Keys) -> list[str]:
+        """Return the strings that templates visibly compare with a value, as `eq` does."""
+        constants = []
+        for prefix, action in self._comparisons:
+            if any(_full_path(prefix, path) == keys for path in re.findall(_PATH, action)):
+                constants += re.findall(r'"([^"\\]*)"', action)
+        return [constant for constant in dict.fromkeys(constants) if constant]
+
+    @cached_property
+    def _comparisons(self) -> list[tuple[Keys, str]]:
+        comparisons = []
+        for prefix, text in self._templates:
+            comparisons += [(prefix, a) for a in _ACTION.findall(text) if _COMPARISON.search(a)]
+        return comparisons
+
     @cached_property
     def _used_value_paths(self) -> tuple[set[Keys], set[Keys]]:
         def find_value_paths(*patterns: str) -> set[Keys]:
             return {
-                (*(() if path.startswith(".global") else prefix), *path.split(".")[1:])
+                _full_path(prefix, path)
                 for prefix, text in self._templates
                 for pattern in patterns
                 for path in re.findall(pattern, text)

@@ -89,7 +89,7 @@ def unused_values(
         # Either change alone can be invisible: `x | default 1` hides removal, `if x` an edit.
         return all(
             trials.is_render_unchanged(
-                _nest_values({keys: change(given[keys][1]) for keys in group})
+                nest_values({keys: change(given[keys][1]) for keys in group})
             )
             for change in (_altered_value, _empty_value)
         )
@@ -113,7 +113,8 @@ def _altered_value(value: Any) -> Any:
     return [] if isinstance(value, list) else f"{value}x"
 
 
-def _nest_values(values: Mapping[Keys, Any]) -> dict[str, Any]:
+def nest_values(values: Mapping[Keys, Any]) -> dict[str, Any]:
+    """Return values as a values file has them."""
     tree: dict[str, Any] = {}
     for keys, value in values.items():
         node = tree

@@ -5,7 +5,7 @@ from __future__ import annotations
 import hashlib
 import ipaddress
 from contextlib import suppress
-from typing import NamedTuple, Protocol
+from typing import TYPE_CHECKING, NamedTuple, Protocol
 from urllib.parse import urlsplit
 
 from pkgupdate.errors import UpstreamError
@@ -14,6 +14,9 @@ from pkgupdate.releases.project import Release
 from pkgupdate.secrets.printable import printable
 from pkgupdate.upstream.remote import raise_bad_address
 from pkgupdate.verdict.notes import NamedNote
+
+if TYPE_CHECKING:
+    from pkgupdate.sources.values_files import ValuesFiles
 
 Files = dict[str, FileState]
 
@@ -24,6 +27,28 @@ class UnusedValue(NamedTuple):
     file: str
     keys: tuple[str, ...]
     successor: tuple[str, ...] = ()
+
+
+class DerivedField(NamedTuple):
+    """A field of a chart's output that depends on an encrypted value.
+
+    resource: its kind and name. rendered, with_stand_ins: the field's values in both renders.
+    is_resource_rendered: false if only the stand-ins give that resource.
+    """
+
+    file: str
+    resource: tuple[str, str]
+    keys: tuple[str, ...]
+    rendered: frozenset[str]
+    with_stand_ins: frozenset[str]
+    is_resource_rendered: bool
+
+
+class FromCiphertext(NamedTuple):
+    """What a chart made of encrypted values files."""
+
+    files: ValuesFiles
+    fields: tuple[DerivedField, ...]
 
 
 class Download(NamedTuple):
@@ -37,6 +62,7 @@ class Download(NamedTuple):
     upgrade_only: the resources that a chart renders only for `helm upgrade`; not in `files`.
     documents: a chart's release notes, by path. releases: see `Source.releases`.
     values: the content of a chart's values files, by name.
+    from_ciphertext: None unless the output depends on what SOPS hides in them.
     """
 
     files: Files
@@ -53,6 +79,7 @@ class Download(NamedTuple):
     documents: dict[str, str] | None = None
     releases: tuple[Release, ...] = ()
     values: tuple[tuple[str, bytes], ...] = ()
+    from_ciphertext: FromCiphertext | None = None
 
 
 class Source(Protocol):

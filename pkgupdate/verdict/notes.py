@@ -77,6 +77,7 @@ class Note(Enum):
     VALUES_WITHOUT_EFFECT = "values-without-effect", _INFORMATION
     CHART_OPTIONS_DROPPED = "chart-options-dropped", ReasonName.GUESSED
     VALUES_NOT_CHECKED = "values-not-checked", ReasonName.NOT_CHECKED
+    VALUES_FROM_PIPE = "values-from-pipe", _INFORMATION
     CHART_DEPRECATED = "chart-deprecated", _INFORMATION
     CHART_HOOKS = "chart-hooks", _INFORMATION
     CHART_RENDERED_FOR_INSTALL = "chart-rendered-for-install", _INFORMATION
@@ -107,6 +108,7 @@ class Note(Enum):
     # Functions and builds
     RENDERED = "rendered", _INFORMATION
     LATEST_FUNCTION_SUBSTITUTED = "latest-function-substituted", _INFORMATION
+    ENCRYPTED_FILE_LACKS_LABELS = "encrypted-file-lacks-labels", _INFORMATION
     FUNCTION_SKIPPED = "function-skipped", ReasonName.NOT_CHECKED
     VALIDATOR_SKIPPED = "validator-skipped", ReasonName.NOT_CHECKED
     OLD_OUTPUT_UNKNOWN = "old-output-unknown", ReasonName.NOT_CHECKED

@@ -2,11 +2,20 @@
 
 from __future__ import annotations
 
+import base64
 import json
 
 import pytest
 
-from pkgupdate.secrets.encryption import SopsDocument, is_ciphertext, is_encrypted, sops_documents
+from pkgupdate.secrets.encryption import (
+    SopsDocument,
+    ciphertexts,
+    hidden_type,
+    is_ciphertext,
+    is_encrypted,
+    may_be_equal,
+    sops_documents,
+)
 
 HIDDEN = "ENC[AES256_GCM,data:c2U=,iv:aXY=,tag:dGFn,type:str]"
 YAML = f"a: {HIDDEN}\nb: plain\nsops:\n  mac: {HIDDEN}\n  mac_only_encrypted: true\n"
@@ -89,3 +98,27 @@ def test_rule_decides_which_paths_are_encrypted(rule, path, expected):
     assert not SopsDocument({}, rule).allows_edit(path)
     with_partial_mac = SopsDocument({}, {**rule, "mac_only_encrypted": True})
     assert with_partial_mac.allows_edit(path) == (expected is False)
+
+
+@pytest.mark.parametrize("before", ["", "a", "a:"])
+def test_ciphertext_is_found_in_base64_at_any_offset(before):
+    encoded = base64.b64encode(f"{before}{HIDDEN}@db".encode()).decode()
+    assert ciphertexts(f"url: {encoded}\nname: {'x' * 21}\n") == {HIDDEN}
+
+
+def test_type_of_a_hidden_value_is_readable():
+    assert hidden_type(HIDDEN.replace("str", "bool")) == "bool"
+    assert hidden_type("a,type:bool]") == ""
+
+
+@pytest.mark.parametrize(
+    ("one", "other", "expected"),
+    [
+        pytest.param({"a": [HIDDEN]}, {"a": ["b"]}, True, id="hidden item"),
+        pytest.param({"a": HIDDEN}, {"b": HIDDEN}, False, id="different key"),
+        pytest.param([HIDDEN], [HIDDEN, HIDDEN], False, id="different length"),
+        pytest.param([HIDDEN, 1], [HIDDEN, 2], False, id="different readable value"),
+    ],
+)
+def test_ciphertext_may_equal_any_value(one, other, expected):
+    assert may_be_equal(one, other) is expected

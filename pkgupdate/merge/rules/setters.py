@@ -56,6 +56,7 @@ from pkgupdate.merge.slots import (
     slot_value,
 )
 from pkgupdate.merge.three_way import decide_three_way
+from pkgupdate.secrets.encryption import is_encrypted
 
 SUBSTITUTED: Final = "setters substituted"
 _OVERRIDDEN: Final = "its setters have different local values"
@@ -249,6 +250,11 @@ def _substitute_in_document(
         text = apply_edits(document, edits)
     except DocumentError:
         return document
+    if is_encrypted(document.text):
+        from pkgupdate.secrets.encrypted_edits import still_decrypts
+
+        if not still_decrypts(document.text, text):
+            return document
     return Document(text, name=document.name, first_line=document.first_line)
 
 

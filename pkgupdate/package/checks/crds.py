@@ -18,6 +18,7 @@ from pkgupdate.package.model.manifests import split_manifests
 from pkgupdate.package.model.resource_changes import is_deployed
 from pkgupdate.references.fields import field_values, find_fields, value_at_path
 from pkgupdate.references.index import Manifest
+from pkgupdate.secrets.encryption import METADATA_KEY, as_sops_document, mentions_ciphertext
 from pkgupdate.util.file_names import MANIFEST_SUFFIXES
 from pkgupdate.util.regex import regex
 from pkgupdate.util.text_cache import TextCache
@@ -177,6 +178,8 @@ def _find_violations(resource: Manifest, definition: Any, *, validates: bool) ->
         data.pop("status", None)
     found: Violations = {}
     stored = _prune_and_default(data, schema, (), found) if isinstance(schema, dict) else None
+    if as_sops_document(data):  # decrypting removes it
+        found.pop(((METADATA_KEY,), "unknown"), None)
     if not (stored and validates):
         return found
     from pkgupdate.schema.validation import schema_errors
@@ -197,7 +200,8 @@ def _depends_on_placeholder(error: Any) -> bool:
     if error.validator == "required":  # `{{ key }}: 1` may supply the field
         return any(_PLACEHOLDER.search(str(key)) for key in error.instance)
     if isinstance(error.instance, str) or error.validator in _ABOUT_CONTENT:
-        return bool(_PLACEHOLDER.search(str(error.instance)))
+        text = str(error.instance)
+        return bool(_PLACEHOLDER.search(text)) or mentions_ciphertext(text)
     return False
 
 

@@ -5,6 +5,7 @@
     the update changes                                               result
     a Deployment's selector                                          a warning
     a claim's storage from 2Gi to 1Gi                                a warning; it may only grow
+    the ciphertext of a Secret's type                                nothing
     a Job's image                                                    a warning
     the same, but the Job is deleted within an hour of finishing     nothing
     the same, but the Job is a hook, in a chart                      nothing
@@ -36,6 +37,7 @@ from pkgupdate.references.fields import (
 )
 from pkgupdate.references.index import Manifest
 from pkgupdate.schema.quantity import parse_quantity
+from pkgupdate.secrets.encryption import is_ciphertext, may_be_equal
 
 IMMUTABLE_FIELD: Final = "immutable-field"
 MAX_EXPIRED_TTL: Final = 3600
@@ -188,7 +190,7 @@ def _describe_field_change(mode: str, before: Any, after: Any) -> str | None:
         return None
     is_allowed_removal = after is None and mode != "fields"
     is_allowed_addition = before is None and mode == "settable"
-    if before == after or is_allowed_removal or is_allowed_addition:
+    if may_be_equal(before, after) or is_allowed_removal or is_allowed_addition:
         return None
     return "the update changes this immutable field"
 
@@ -199,7 +201,8 @@ def _fold_string_data(manifest: Manifest) -> Any:
         return manifest.data
     data = {path[-1]: value for path, value in find_fields(manifest.data, "data.*")}
     for path, value in find_fields(manifest.data, "stringData.*"):
-        data[path[-1]] = b64encode(str(value).encode(errors="replace")).decode()
+        encoded = b64encode(str(value).encode(errors="replace")).decode()
+        data[path[-1]] = value if is_ciphertext(value) else encoded
     return manifest.data | {"data": data}
 
 

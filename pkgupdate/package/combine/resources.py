@@ -80,6 +80,7 @@ from pkgupdate.package.load.normalize import (
     without_fetch_metadata,
 )
 from pkgupdate.package.load.resource import Resource
+from pkgupdate.package.load.resource_index import file_documents
 from pkgupdate.package.load.setters import policy_for_setters
 from pkgupdate.package.load.stage import Loaded
 from pkgupdate.package.match.files import unfollowed_move_note
@@ -268,6 +269,8 @@ class UnitMerger:
         identity = (upstream.as_upstream or upstream).identity
         if not self._loaded.options.merge_comments or not identity or not identity.is_named:
             return upstream.part.text
+        if is_encrypted(upstream.part.text):
+            return upstream.part.text
         return add_merge_comment(upstream.part.text, *identity.merge_comment)
 
     def _decide_local_deletion(self, unit: Unit) -> Merged:
@@ -448,6 +451,7 @@ class UnitMerger:
         case = resource_case(unit, self._policy)._replace(values=Sides(*paths))
         verdict = pick_winner(outcome._replace(rule=move_rule(unit)), self._policy, case)
         note = self._why_cannot_move_to_json(original, upstream, local)
+        note = note or self._why_encrypted_file_stays(upstream, local)
         if verdict.winner == "upstream" and note:
             return local.path, [
                 note_decision(resource_case(unit, self._policy), move_rule(unit), note)
@@ -455,6 +459,16 @@ class UnitMerger:
         if verdict.winner == "upstream":
             return upstream.path, [verdict.decision(new_path=upstream.path)]
         return local.path, [verdict.decision(note=unfollowed_move_note(upstream.path))]
+
+    def _why_encrypted_file_stays(self, upstream: Resource, local: Resource) -> str:
+        """Explain why a resource that was encrypted locally cannot join other documents."""
+        if not is_encrypted(local.part.text) or is_encrypted(upstream.part.text):
+            return ""
+        neighbours = file_documents(self._loaded.sources.upstream, upstream.path)
+        is_alone = sum(not resource.part.is_empty for resource in neighbours) == 1
+        if is_alone and upstream.path not in self._files_with_local_documents:
+            return ""
+        return f"upstream has it in {upstream.path} now; it is encrypted, so it keeps its own file"
 
     def _why_cannot_move_to_json(
         self, original: Resource, upstream: Resource, local: Resource

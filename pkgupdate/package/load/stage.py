@@ -227,6 +227,8 @@ def _reasons_to_treat_as_text(path: str, loaded: Loaded) -> Reason | None:
     is_yaml = loaded.file_type(path) is Route.RESOURCES
     if is_edited and is_yaml and has_cr_line_ends(sources.local.text(path) or ""):
         return Reason(CR_LINE_ENDS, as_text=False)
+    if is_edited and is_yaml and _would_join_encrypted_file(path, loaded):
+        return Reason("it is encrypted, so it cannot take a further document")
     entries = {source.entry(path) for source in sources} - {None}
     if len(entries) < len(sources) or not is_yaml:
         return None
@@ -237,3 +239,14 @@ def _reasons_to_treat_as_text(path: str, loaded: Loaded) -> Reason | None:
     if max(map(len, sides)) > 1 and any(is_encrypted(part.text) for part in parts):
         return Reason("its documents are encrypted together")
     return None
+
+
+def _would_join_encrypted_file(path: str, loaded: Loaded) -> bool:
+    """Return whether upstream has a new resource in a file that either side has encrypted."""
+    original, upstream, local = loaded.sources
+    if path not in upstream.paths or path not in local.paths:
+        return False
+    if not any(is_encrypted(side.text(path) or "") for side in (upstream, local)):
+        return False
+    old, new = ({r.identity for r in file_documents(side, path)} for side in (original, upstream))
+    return not new <= old

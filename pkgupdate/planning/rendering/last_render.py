@@ -88,6 +88,7 @@ class LastRender:
         """Run the pipelines, add what they report to the plan, and return their changes."""
         tree, run, unsafe = self._rendered_files()
         self._warn([_unsafe_warning(resource) for resource in unsafe])
+        self._warn(run.encryption_warnings)
         validation = run_validators(tree, self._render)
         self._warn(validation.warnings)
 

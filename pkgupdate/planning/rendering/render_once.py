@@ -28,6 +28,7 @@ from pkgupdate.document.values import MISSING
 from pkgupdate.document.write.apply import apply_edits
 from pkgupdate.errors import DocumentError, PackageError
 from pkgupdate.field_paths import Path
+from pkgupdate.functions.encrypted_files import keep_encrypted_files
 from pkgupdate.functions.kpt_render import RenderSettings, run_pipelines
 from pkgupdate.functions.rendering import Rendering
 from pkgupdate.functions.resources import FileResource, Position, Resources, written_over
@@ -42,6 +43,7 @@ from pkgupdate.package.load.document_text import normalize_document_text
 from pkgupdate.package.tree import Tree
 from pkgupdate.patch.json_values import json_equal
 from pkgupdate.planning.rendering.rendered_version import Output, RenderedVersion
+from pkgupdate.planning.trees import changed_paths
 from pkgupdate.schema import SchemaSet
 
 _EDITS_STAY: Final = Policy(on_conflict=OnConflict.LOCAL)
@@ -77,6 +79,17 @@ def render_once(
     """
     if not steps_in_order(files):
         return RenderedOnce(files, Rendering())
+    # The output is also taken out of an encrypted file, so only the end shows whether it changes.
+    once = _render_all(files, version, render._replace(edits_encrypted=True), may_repeat=may_repeat)
+    tree, skipped = keep_encrypted_files(files, once.tree, once.run.edits)
+    if tree is not once.tree and not changed_paths(files, tree):
+        tree = files
+    return once._replace(tree=tree, run=replace(once.run, skipped_edits=skipped))
+
+
+def _render_all(
+    files: Tree, version: RenderedVersion, render: RenderSettings, *, may_repeat: bool
+) -> RenderedOnce:
     unrendered = _Unrendered(files, version.outputs)
     first, run = _new_results(unrendered, render)
     if not first:

@@ -6,6 +6,7 @@
     a resource that set-annotations changes     the warning `render-pending` for its file
     a resource that a script selects            a note that the script did not run
     a pipeline without a step that wrote here   the warning `render-pending` for the Kptfile
+    an encrypted file that a step would change  what `functions/encrypted_files.py` reports
 
 The hint of each `render-pending` warning, including those from the merge, depends on the pipeline:
 
@@ -69,6 +70,11 @@ def report_pending_render(
     upstreams = {directory: sides.upstream for directory, sides in log.sides.items()}
     outdated = trial.steps_with_old_output(upstreams, is_strict=settings.is_strict)
     paths, untried = trial.leftovers(is_strict=settings.is_strict)
+    for edit in trial.skipped_edits(is_strict=settings.is_strict):
+        if edit.needs_review:
+            plan.packages[0].warnings += apply_warning_rules([edit.warning], settings.policy)
+        else:
+            plan.notes.append(edit.note)
 
     reported = {warning.file for warning in plan.warnings if warning.check == PENDING_CHECK}
     unreported = (path for path in paths if path not in reported)

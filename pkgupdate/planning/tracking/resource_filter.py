@@ -38,6 +38,7 @@ from pkgupdate.package.model.subpackages import (
 from pkgupdate.package.tree import FileState, MemoryTree, Overlay, Tree
 from pkgupdate.references.files import find_file_references
 from pkgupdate.schema.lists import expand_list, is_list_data
+from pkgupdate.secrets.encryption import is_encrypted
 from pkgupdate.secrets.printable import printable
 from pkgupdate.settings.conditions import resource_condition
 from pkgupdate.settings.policy_file import is_policy_file
@@ -189,7 +190,7 @@ def _edit_documents(tree: Tree, paths: list[str], edit: _Edit) -> Tree:
             part.forget_document()
         if texts and texts == dict.fromkeys(parts):
             dropped.add(path)
-        elif texts:
+        elif texts and not is_encrypted(stream.text):  # one checksum covers all its documents
             files[path] = FileState.whole(
                 kind, encode_like_previous(content, stream.render(texts).encode())
             )
