@@ -7,6 +7,7 @@ field and the config. Otherwise kpt runs the function, or rendering fails.
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from typing import Final
 
@@ -281,9 +282,10 @@ class _StepRunner:
 
     def _check_config_is_readable(self, step: PipelineStep, resources: Resources) -> None:
         """A built-in function only copies ciphertext, which can be found. Others may test it."""
-        config = step.find_config_resource(self.configs or resources)
-        if step.section == "mutators" and config and is_encrypted(config.document.text):
-            self.unread_configs.append(encrypted_config_warning(step, config.path))
+        with suppress(InvalidConfig):  # the step has run, and may have renamed its config
+            config = step.find_config_resource(self.configs or resources)
+            if step.section == "mutators" and config and is_encrypted(config.document.text):
+                self.unread_configs.append(encrypted_config_warning(step, config.path))
 
     def _run_built_in(self, step: PipelineStep, resources: Resources) -> Resources | None:
         if step.unknown:

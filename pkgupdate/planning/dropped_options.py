@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 import os
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from pathlib import Path
+from typing import Any
 
 from pkgupdate.advice import shell_line
 from pkgupdate.document.encoding import decode_lenient
@@ -27,13 +28,16 @@ def dropped_option_notes(root: Path | None, recorded: str, used: str) -> Iterato
 
     folder = root and package_folder(root)
     names = dropped("valuesFiles")
-    if PIPE in new.get("valuesFiles", ()):
-        names = [name for name in names if not _is_encrypted(folder, name)]  # the pipe replaces it
-        if not any(is_pipe(str(name)) for name in old.get("valuesFiles", ())):
-            yield pipe_note()
+    old_pipes, new_pipes = _count_pipes(old), _count_pipes(new)
+    if new_pipes:
+        names = [name for name in names if not _is_encrypted(folder, name)]  # a pipe replaces it
+    if new_pipes and not old_pipes:
+        yield pipe_note()
     paths = [folder / name for name in names] if folder else []
     # A file that no longer exists was renamed or deleted on purpose.
     files = [os.path.relpath(path) for path in paths if path.is_file()]
+    if new_pipes < old_pipes:
+        files.append(PIPE)
     for flag, items in (("--values", files), ("--api-versions", dropped("apiVersions"))):
         if items:
             text = (
@@ -41,6 +45,10 @@ def dropped_option_notes(root: Path | None, recorded: str, used: str) -> Iterato
                 "the recorded list. If you meant to add to it, undo this and pass all items"
             )
             yield NamedNote(Note.CHART_OPTIONS_DROPPED, printable(text))
+
+
+def _count_pipes(options: Mapping[str, Any]) -> int:
+    return sum(is_pipe(str(name)) for name in options.get("valuesFiles", ()))
 
 
 def _is_encrypted(folder: Path | None, name: str) -> bool:

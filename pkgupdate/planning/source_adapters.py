@@ -214,6 +214,10 @@ def _require_online(address: SourceAddress, run: RunOptions) -> None:
 
 def read_recorded_values(root: Path | None, name: str) -> bytes:
     """Read a values file that the Kptfile names. A cloned one must not reach other files."""
+    from pkgupdate.sources.values_files import PIPE, is_pipe
+
+    if is_pipe(name):
+        raise unreadable_values_error(PIPE, "they came from a pipe, which has to be passed again")
     if root is None:
         raise unreadable_values_error(name, "the package is not on disk")
     path, repository = (root / name).resolve(), find_repository(root)

@@ -94,6 +94,7 @@ class History:
         return f"p@v1.0.{self.number}"
 
     def commit(self, files=()):
+        """Spare the hook's start-up. Only the merge of two branches needs it."""
         git(self.fork.local, "config", "core.hooksPath", "/dev/null")
         self.fork.edit(dict(files))
         git(self.fork.local, "config", "--unset", "core.hooksPath")

@@ -153,6 +153,15 @@ def test_advised_pipe_works_and_is_asked_for_again(fork, charts):
     assert not git(fork.local, "status", "--porcelain")
 
 
+def test_pipe_that_is_left_out_needs_a_review(fork, charts):
+    publish(charts, "{{- if .Values.password }}\n" + SECRET + "{{- end }}\n")
+    encrypt()
+    in_shell(f"pkgupdate get --chart={charts.url}/app@1.0.0 p {PIPE_OPTIONS}")
+    fork.edit({})
+    report = json.loads(fork.ok("update", "p@1.0.1", "--values=plain.yaml", "--format=json"))
+    assert any("without '(pipe)'" in reason["message"] for reason in report["verdict"]["reasons"])
+
+
 def test_merge_of_two_branches_is_not_rendered_from_ciphertext(fork, charts):
     publish(charts, SECRET)
     fork.ok("get", f"--chart={charts.url}/app@1.0.0", "p", *GET_OPTIONS)

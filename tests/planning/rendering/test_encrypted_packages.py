@@ -10,6 +10,7 @@ import pytest
 from tests.support.command_fixtures import fork, isolated_home, run
 from tests.support.encrypted_secrets import look_encrypted
 from tests.support.forks import config_map
+from tests.support.merging_user import try_git
 
 __all__ = ["fork", "isolated_home", "run"]
 pytestmark = pytest.mark.usefixtures("processes")
@@ -63,8 +64,9 @@ def refusal(fork, *words):
     return done.err
 
 
-def test_missing_label_is_a_note_that_check_accepts(fork):
+def test_missing_label_is_a_note_that_check_and_the_hook_accept(fork):
     start(fork, {"Kptfile": kptfile(LABEL)})
+    fork.ok("git", "enable")
     fork.edit({"db.yaml": look_encrypted(secret())})
     report = update(fork, "--render", "--commit")
     assert report["verdict"]["status"] == "clean"
@@ -73,7 +75,8 @@ def test_missing_label_is_a_note_that_check_accepts(fork):
     )
     fork.edit({"Kptfile": fork.read("Kptfile").replace("blue", "green")})
     fork.ok("render", "p", "--fail-on-warning")
-    fork.edit({})
+    status, hook_output = try_git("commit", "--all", "--message=Render")
+    assert status == 0 and "db.yaml" not in hook_output
     fork.ok("check", "p", "--fail-on-warning")
     assert fork.read("db.yaml") == look_encrypted(secret())
 
