@@ -136,6 +136,16 @@ def test_new_chart_versions_take_one_index(runner, host, charts):
 
 
 @pytest.mark.slow
+def test_chart_with_a_recorded_pipe_says_that_the_bot_cannot_update_it(runner, host, charts):
+    kptfile = Path("one/Kptfile").read_text()
+    runner.push({"../one/Kptfile": kptfile.replace("../values.yaml", "(pipe)")})
+    charts.publish("1.0.1", config_map(a="'{{ .Values.size }}'", b=1), "size: small\n")
+    summary = runner.job(code=1)
+    assert "the bot cannot update such a package" in summary
+    assert len(host.requests) == 1
+
+
+@pytest.mark.slow
 def test_edited_values_and_options_are_rendered(runner, host, charts):
     write_values(runner, "size: large  # no effect\n")
     assert "All packages are up to date" in runner.job()
