@@ -227,6 +227,7 @@ COMMANDS = (
 )
 
 
+@pytest.mark.timeout(600)
 @pytest.mark.parametrize("seed", seeds(12, default=len(RULES)))
 def test_each_encrypted_file_still_decrypts(fork, monkeypatch, seed):
     history = History(fork, monkeypatch, seed)
