@@ -67,12 +67,14 @@ class RenderedChart(NamedTuple):
 
     disputed: the files in which the user has to choose a secret first. No others changed then.
     outdated: the chart's files that the render changed, whether the readings have them or not.
+    snapshot: the render, if it was merged into the readings.
     """
 
     readings: Sequence[Tree]
     disputed: Set[str] = frozenset()
     warnings: Sequence[str] = ()
     outdated: Sequence[str] = ()
+    snapshot: Snapshot | None = None
 
 
 class _Branch(NamedTuple):
@@ -186,7 +188,7 @@ class ChartMerge:
         if declined & present:
             warnings.append("it has generated secrets of both branches; check that they match")
         outdated = changed_paths(MemoryTree(snapshot.old.files), MemoryTree(snapshot.new.files))
-        return RenderedChart(results, warnings=warnings, outdated=outdated)
+        return RenderedChart(results, warnings=warnings, outdated=outdated, snapshot=snapshot)
 
     @cached_property
     def _mixtures(self) -> list[Files]:

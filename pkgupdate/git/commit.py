@@ -23,9 +23,9 @@ from pkgupdate.journal.journal import last_update_contents, undo, undo_changes
 from pkgupdate.kptfile import BASE_FILE
 from pkgupdate.kptfile.kptfile import read_package_kptfile
 from pkgupdate.planning.checkout import Checkout
-from pkgupdate.planning.ignored_files import stageable_changes
 from pkgupdate.planning.policy.policies import creates_policy_file
 from pkgupdate.planning.record import PackageRecord
+from pkgupdate.planning.written import Written
 from pkgupdate.report.report import (
     Changelog,
     Report,
@@ -41,7 +41,6 @@ from pkgupdate.util.subjects import with_prefix
 from pkgupdate.verdict.versions import version_of
 
 if TYPE_CHECKING:
-    from pkgupdate.package.changes import FileChange
     from pkgupdate.planning.package_plan import PackagePlan
     from pkgupdate.planning.repositories import Repositories
     from pkgupdate.planning.update_options import RunOptions
@@ -121,31 +120,29 @@ def author_and_committer(place: Path | None = None) -> tuple[str, str]:
     return found[0].text, found[1].text
 
 
-def commit_updates(
-    written: Mapping[Path, Sequence[FileChange]], message: str, *, date: str = ""
-) -> str:
+def commit_updates(packages: Sequence[Written], message: str, *, date: str = "") -> str:
     """Commit only the files that updates wrote in one repository, and return the commit id.
 
-    written: the changes by package folder. date: the author date; by default, now.
+    date: the author date; by default, now.
 
-    Helm values and the schema that a new policy file references are included. See
-    `ignored_files.py` for the files that are left out.
+    Helm values and the schema that a new policy file references are included.
     On failure, the files and index are restored and ApplyError `commit-failed` is raised.
     """
-    git = Git(work_tree_root(next(iter(written))))
+    written = {package.root: package.changes for package in packages}
+    git = Git(work_tree_root(packages[0].root))
     index = _git_path(git, "index")
     before = index.read_bytes() if index.exists() else None
     results = {
-        package_path(root.resolve(), change.path): change.after
-        for root, changes in written.items()
-        for change in stageable_changes(root, changes)
+        package_path(package.root.resolve(), change.path): change.after
+        for package in packages
+        for change in package.staged
     }
     removed = {path for path, after in results.items() if after is None}
     paths = list(results)
     paths += [
         policy_schema_path(root).resolve() for root in written if creates_policy_file(written[root])
     ]
-    paths += [path for root in written for path in uncommitted_values_files(root, written[root])]
+    paths += [path for package in packages for path in uncommitted_values_files(package)]
     # Prefer a full commit: after `--only`, the index lacks changes that a hook staged.
     staged = ("diff", "--cached", "--quiet", "--no-ext-diff", "--ignore-submodules=none")
     is_whole = git.run(*staged).status == 0
@@ -191,20 +188,22 @@ def commit_updates(
     return git.run_checked("rev-parse", "HEAD").text
 
 
-def uncommitted_values_files(root: Path, changes: Sequence[FileChange]) -> list[Path]:
-    """Return the edited or new Helm values files that an update rendered, unless Git ignores them.
+def uncommitted_values_files(package: Written) -> list[Path]:
+    """Return the edited or new Helm values files that an update rendered, and may stage.
 
     Without them, the next update in a different clone would revert their effect.
     """
+    root, changes, staging = package
     if all(change.path != BASE_FILE for change in changes):
         return []
     from pkgupdate.sources.helm import parse_options
 
     options = parse_options(read_package_kptfile(root).tracking.get("helm", ""))
     top = work_tree_root(root).resolve()
-    paths = (
-        (package_folder(root) / str(name)).resolve() for name in options.get("valuesFiles", ())
+    names = (
+        name for name in map(str, options.get("valuesFiles", ())) if name not in staging.left_out
     )
+    paths = ((package_folder(root) / name).resolve() for name in names)
     inside = [f":(literal){path}" for path in paths if path.is_relative_to(top) and path.is_file()]
     if not inside:
         return []
@@ -235,18 +234,38 @@ def undo_update(root: Path, *, whole_walk: bool = False) -> list[str]:
     changes = undo_changes(root, whole_walk=whole_walk)
     restored = {stored(c.path): c.after for c in changes}
     staged = (restored.keys() & tracked) - differing
-    # Only a file that the update deleted can have left the index, and only if Git tracked it.
-    deleted = {c.path for c in changes if c.before is None and stored(c.path) not in tracked}
-    ignored = {*map(stored, Checkout(root).ignored_among(deleted))}
-    committed = git.read_blobs(f"{rev}:./{path}" for rev in ("HEAD", "HEAD^") for path in ignored)
-    staged |= {*map(stored, deleted)} - ignored | {name.partition(":./")[2] for name in committed}
+    # Only a file that the update deleted can have left the index.
+    deleted = {stored(c.path) for c in changes if c.before is None} - tracked
     contents = last_update_contents(root, whole_walk=whole_walk)
     staged |= _partly_staged_files(git, {stored(p): c for p, c in contents.items()}, differing)
-    if staged:
+    if staged or deleted:
         check_index(git)
     paths = undo(root, whole_walk=whole_walk)
     git.stage(sorted(staged), removed={path for path, after in restored.items() if not after})
+    # A restored file may be ignored, untracked or decrypted, so the index gets only what Git has.
+    for revision, names in _last_committed(git, root, deleted).items():
+        listed = b"\0".join(map(os.fsencode, names))
+        git.run_checked(
+            "--literal-pathspecs", "reset", "-q", revision, *PATHS_FROM_STDIN, stdin=listed
+        )
     return paths
+
+
+def _last_committed(git: Git, root: Path, names: Set[str]) -> dict[str, list[str]]:
+    """Group files by the newest commit that has them. An untracked one is left out."""
+    by_revision: dict[str, list[str]] = {}
+    for revision in ("HEAD", "HEAD^"):
+        blobs = git.read_blobs(f"{revision}:./{name}" for name in names) if names else {}
+        if blobs:
+            by_revision[revision] = sorted(name.partition(":./")[2] for name in blobs)
+            names -= {*by_revision[revision]}
+    # An ignored file that Git had long ago was taken out on purpose.
+    stored = site_on_disk(root).stored_name
+    ignored = {*map(stored, Checkout(root).ignored_among(map(stored, names)))}
+    for name in sorted(names - ignored):
+        if deletion := git.run("--literal-pathspecs", "rev-list", "-1", "HEAD", "--", name).text:
+            by_revision.setdefault(f"{deletion}^", []).append(name)
+    return by_revision
 
 
 def _partly_staged_files(

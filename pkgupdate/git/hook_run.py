@@ -274,12 +274,11 @@ def _update_and_stage_package(
 ) -> None:
     """Update and stage a package. Undecided collisions raise."""
     from pkgupdate.merge.policy import OnConflict
-    from pkgupdate.planning.checkout import Checkout
-    from pkgupdate.planning.ignored_files import files_kept_out_of_git, stageable_changes
     from pkgupdate.planning.plan import Plan, plan_update
     from pkgupdate.planning.repositories import Repositories
     from pkgupdate.planning.update import run_update
     from pkgupdate.planning.update_options import PackageSettings, RunOptions, UpdateRequest
+    from pkgupdate.planning.written import Written
 
     folder = root / package
     shown = path_for_user(folder)
@@ -296,9 +295,8 @@ def _update_and_stage_package(
 
     def plan(repositories: Repositories) -> Plan:
         planned = plan_update(folder, settings, UpdateRequest(), repositories)
-        written = (site.path(change.path) for change in planned.changes)
-        ignored = map(site.path, files_kept_out_of_git(Checkout(folder), planned.changes))
-        if edited := sorted(unstaged_among(git, written).difference(ignored)):
+        written = (site.path(change.path) for change in Written.by(planned).staged)
+        if edited := sorted(unstaged_among(git, written)):
             raise PkgUpdateError(
                 "uncommitted-work",
                 f"updating {package or 'the package'} during the merge would stage your changes",
@@ -319,7 +317,7 @@ def _update_and_stage_package(
         )
         if done.error:
             raise done.error
-    git.stage(site.path(change.path) for change in stageable_changes(folder, done.plan.changes))
+    git.stage(site.path(change.path) for change in Written.by(done.plan).staged)
     outcome.updated += [package] if done.plan.changes else []
     outcome.warnings += located_warnings(done.plan.warnings, folder, package)
     outcome.notes += (readdress(note, shown) for note in done.plan.notes)

@@ -169,7 +169,8 @@ def write_readings(
     conflicts = {path: v for path, v in versions.items() if v.upstream != v.local}
     if stages:
         for path, (original, theirs, ours) in conflicts.items():
-            _set_index_entries(git, path, {1: original, 2: ours, 3: theirs})
+            if path not in unstaged:
+                _set_index_entries(git, path, {1: original, 2: ours, 3: theirs})
     present = {path: state for path, state in files.items() if state}
     for path in files.keys() - present.keys():
         Path(git.directory or "", path).unlink(missing_ok=True)

@@ -48,17 +48,15 @@ from pkgupdate.merge.three_way import Winner
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.tree import Tree, read_file_state
 from pkgupdate.planning.checkout import Checkout
-from pkgupdate.planning.exposed_secrets import secrets_note
-from pkgupdate.planning.ignored_files import (
-    files_exposing_secrets,
-    files_kept_out_of_git,
-    ignored_file_notes,
-)
+from pkgupdate.planning.private.inputs import Work
+from pkgupdate.planning.private.staging import StagingDecision
+from pkgupdate.planning.private.storage import WorkTree
 from pkgupdate.planning.trees import changed_paths
+from pkgupdate.planning.update_options import PackageSettings
 from pkgupdate.secrets.printable import printable
+from pkgupdate.settings.config import load_config
 from pkgupdate.settings.policy_file import POLICY_FILES
 from pkgupdate.util.package_site import plain_name, site_among
-from pkgupdate.verdict.notes import Note
 
 if TYPE_CHECKING:
     from pkgupdate.git.chart_merge import ChartMerge
@@ -196,13 +194,12 @@ class Resolver:
         written = [
             FileChange(n, read_file_state(before[1], n), new) for n, new in changes[1].items()
         ]
-        checkout = Checkout(self._root / package)
-        kept_out = files_kept_out_of_git(checkout, written)
-        exposed = files_exposing_secrets(checkout, written)
-        self.kept_out_of_git |= {*map(site.path, (*kept_out, *exposed))}
+        work = Work(before[1], written, snapshot=rendered.snapshot)
+        rules = PackageSettings.from_config(load_config(self._root / package)).verdict_rules
+        decision = StagingDecision(WorkTree(Checkout(self._root / package)), work, rules)
+        self.kept_out_of_git |= {*map(site.path, decision.staging.left_out)}
         self._find_untracked(package, rendered.outdated)
-        secrets = secrets_note(Note.PRIVATE_SECRETS_WRITTEN, exposed)
-        for text in (*rendered.warnings, *ignored_file_notes(kept_out), *secrets):
+        for text in (*map(decision.hiding.text, rendered.warnings), *decision.notes):
             self._warn(package, text)
         version = printable(chart.winner.base.version)
         self.done.notes.append(

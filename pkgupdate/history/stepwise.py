@@ -45,8 +45,9 @@ from pkgupdate.planning.plan import Plan, check_builds_in_checkout, plan_tree, p
 from pkgupdate.planning.record import UpdateRecord
 from pkgupdate.planning.tracking.package import LocalPackage
 from pkgupdate.planning.trees import changed_tree
-from pkgupdate.planning.update import UpdateResult, staging_error, write_update
+from pkgupdate.planning.update import UpdateResult, write_update
 from pkgupdate.planning.versions.locks import version_of_locked_commit
+from pkgupdate.planning.written import Written
 from pkgupdate.report.message import path_text
 from pkgupdate.report.report import (
     Item,
@@ -220,13 +221,13 @@ class Walk:
             self._record_step(step, outcome, plan)
             self.state = self.state._replace(base="")
             return
-        if error := staging_error(plan):
+        if error := plan.staging.error:
             raise error
         write_update(result, is_step=True)
         trailers = self._replay.trailers(path_in_repository(self.root))
         report = report_plan("update", plan)
         message = stepwise_commit_message(report, step.commit, step.ref) + trailers
-        commit = commit_updates({plan.root: plan.changes}, message, date=step.commit.date)
+        commit = commit_updates([Written.by(plan)], message, date=step.commit.date)
         self._record_step(step, outcome, plan, commit, report.items)
         self.state = self.state._replace(base="", head=commit, made=(*self.state.made, commit))
 

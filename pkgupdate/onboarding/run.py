@@ -45,6 +45,7 @@ from pkgupdate.package.model.file_types import KUSTOMIZATIONS
 from pkgupdate.package.model.sources import is_below
 from pkgupdate.package.tree import FileKind, FileState
 from pkgupdate.planning.update_options import RunOptions
+from pkgupdate.planning.written import Written
 from pkgupdate.secrets.printable import escape_ci_commands, printable
 from pkgupdate.settings.config import load_config
 from pkgupdate.settings.policy_file import (
@@ -304,7 +305,8 @@ def _commit(
     body = "\n".join(neutralize_prose(printable(line)) for line in lines)
     subject = neutralize_prose(with_prefix(prefix, "Set up pkgupdate"))
     try:
-        commit = commit_updates(written, escape_ci_commands(f"{subject}\n\n{body}\n"))
+        changed = [Written.without_plan(root, changes) for root, changes in written.items()]
+        commit = commit_updates(changed, escape_ci_commands(f"{subject}\n\n{body}\n"))
     except ApplyError as error:
         hint = (
             "the files and the index were restored; fix the cause and run setup again, "

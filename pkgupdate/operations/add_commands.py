@@ -3,55 +3,42 @@
 from __future__ import annotations
 
 import os
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Iterable, Sequence
 from pathlib import Path
 
 from pkgupdate.advice import shell_line
 from pkgupdate.git.commit import uncommitted_values_files
 from pkgupdate.git.process import Git
-from pkgupdate.package.changes import FileChange
 from pkgupdate.planning.checkout import Checkout
-from pkgupdate.planning.exposed_secrets import exposed_files
-from pkgupdate.planning.ignored_files import files_kept_out_of_git
-from pkgupdate.planning.package_plan import Plan
+from pkgupdate.planning.written import Written
 from pkgupdate.util.package_site import package_path
 from pkgupdate.util.repository import find_repository
 
 
 def add_commands(
     git: str,
-    written: Mapping[Path, Sequence[FileChange]],
+    packages: Sequence[Written],
     places: Sequence[Path | str],
     other_files: Iterable[Path] = (),
-    plans: Iterable[Plan] = (),
 ) -> str:
-    """Return the commands, joined by `&&`.
+    """Return the commands, joined by `&&`. They include the values files of a chart.
 
     git: the start of each, which has `-C` if the user is outside the repository.
     places: few paths that cover the files. They are used unless they have other changes.
-    plans: their values files are included, and the files in which they expose secrets left out.
     """
-    top = Checkout(next(iter(written))).top
+    top = Checkout(packages[0].root).top
     is_inside = find_repository(top) == find_repository(Path())
     start = Path.cwd() if is_inside else top
     files = [*other_files]
     ignored: list[Path] = []
     old_spellings: list[Path] = []
-    exposed: set[Path] = set()
-    values_files: list[Path] = []
-    for plan in plans:
-        exposed.update(package_path(plan.root, name).resolve() for name in exposed_files(plan))
-        uncommitted = uncommitted_values_files(plan.root, plan.changes)
-        values_files += (file for file in uncommitted if file not in exposed)
-    for root, changes in written.items():
-        checkout = Checkout(root)
-        kept_out = files_kept_out_of_git(checkout, changes)
-        ignored_names = checkout.ignored_among(change.path for change in changes)
-        added = {change.path.casefold() for change in changes if change.before is None}
-        for change in (change for change in changes if change.path not in kept_out):
-            path = package_path(root, change.path)
-            if path.resolve() in exposed:
-                continue
+    values_files = [file for package in packages for file in uncommitted_values_files(package)]
+    has_secrets = any(package.staging.problems for package in packages)
+    for package in packages:
+        ignored_names = Checkout(package.root).ignored_among(c.path for c in package.changes)
+        added = {change.path.casefold() for change in package.changes if change.before is None}
+        for change in package.staged:
+            path = package_path(package.root, change.path)
             # If the disk ignores case, `git add` keeps the old spelling of a renamed path.
             if change.after is None and change.path.casefold() in added:
                 old_spellings.append(path)
@@ -67,7 +54,7 @@ def add_commands(
     if old_spellings:
         own, unstaged = {*map(str.casefold, own)}, {*map(str.casefold, unstaged)}
     # An exclusion would not do: `git add` fails if it names a file that has since been ignored.
-    are_places_safe = files and not exposed and unstaged <= own
+    are_places_safe = files and not has_secrets and unstaged <= own
     covering = places if are_places_safe else from_start(files)
     commands: dict[str, Sequence[Path | str]] = {
         "rm --cached --quiet": from_start(old_spellings),

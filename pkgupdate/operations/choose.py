@@ -17,11 +17,14 @@ from pkgupdate.merge.decisions import Choice, Choices, DecisionKey
 from pkgupdate.merge.policy import OnConflict, Policy, Target
 from pkgupdate.merge.protection_targets import protection_target
 from pkgupdate.merge.warnings import MergeWarning
+from pkgupdate.operations.add_commands import add_commands
 from pkgupdate.operations.next_steps import git_prefix_and_paths
 from pkgupdate.package.changes import FileChange
 from pkgupdate.planning.last_update import LastUpdate
+from pkgupdate.planning.package_plan import Plan
 from pkgupdate.planning.policy.policies import add_protection_changes
 from pkgupdate.planning.write_file import store_schema
+from pkgupdate.planning.written import Written
 from pkgupdate.report.display import count
 from pkgupdate.report.report import Report, make_report
 from pkgupdate.secrets.printable import printable
@@ -29,23 +32,32 @@ from pkgupdate.util.listing import abbreviate_names
 
 
 def amend_last_update(
-    root: Path, last: LastUpdate, answers: Choices, protected: Sequence[Target]
+    root: Path, last: LastUpdate, answers: Choices, protected: Sequence[Target], plan: Plan
 ) -> list[FileChange]:
-    """Write answers and protections. One `undo` reverts them with an update from the journal."""
+    """Write answers and protections. One `undo` reverts them with an update from the journal.
+
+    plan: that of the answers. It gets the changes that are to be staged, and the decision on them.
+    """
     changes = add_protection_changes(root, last.changes_for_answers(answers), protected)
+    if changes:
+        plan.root = root
+        last.decide_staging(plan, answers, changes)
     apply_changes(root, changes, amends=not last.commit, options=last.options)
     if protected:
         store_schema(root)
     return changes
 
 
-def suggest_commit_commands(root: Path, last: LastUpdate) -> tuple[str, ...]:
+def suggest_commit_commands(plan: Plan, last: LastUpdate) -> tuple[str, ...]:
     """Suggest how to inspect and commit the correction of a committed update."""
-    git, places = git_prefix_and_paths([root])
-    place = shell_line(places[root])
+    git, places = git_prefix_and_paths([plan.root])
+    add = add_commands(git, [Written.by(plan)], [places[plan.root]])
+    if not add:
+        return ()
+    place = shell_line(places[plan.root])
     message = shell_line(f"Revise the collisions of {last.commit[:12]}")
     return (
-        f"{git} add -- {place} && {git} diff --cached -- {place}",
+        f"{add} && {git} diff --cached -- {place}",
         f"{git} commit --message {message}",
     )
 

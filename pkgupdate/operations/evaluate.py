@@ -17,6 +17,7 @@ from pkgupdate.planning.checkout import Checkout
 from pkgupdate.planning.ciphertext import refuse_copied_ciphertext
 from pkgupdate.planning.packages import own_view
 from pkgupdate.planning.refusals import require_clean_work_tree
+from pkgupdate.planning.written import Written
 from pkgupdate.report.report import Report, make_report
 from pkgupdate.secrets.printable import printable, redact
 from pkgupdate.util.repository import path_in_repository
@@ -43,7 +44,9 @@ def evaluate_function(
         if changes and not dry_run:
             apply_changes(root, changes)
             if commit:
-                steps = [f"git show {commit_updates({root: changes}, message)[:7]}"]
+                steps = [
+                    f"git show {commit_updates([Written.without_plan(root, changes)], message)[:7]}"
+                ]
             else:
                 steps = list(next_steps({root: changes}, undone="the function's changes"))
     return make_report(

@@ -17,6 +17,7 @@ from pkgupdate.package.model.ownership import ownership_on_disk
 from pkgupdate.package.tree import DiskTree, read_file_state
 from pkgupdate.planning.plan import Plan
 from pkgupdate.planning.policy.policies import creates_policy_file
+from pkgupdate.planning.record import Staging
 from pkgupdate.report.report import PackageReport, short_ref
 from pkgupdate.settings.policy_file import policy_schema_path
 from pkgupdate.upstream.remote import is_non_git_source
@@ -66,11 +67,11 @@ def next_steps(
     collided: Sequence[Path] = (),
     has_undo: bool = True,
     undone: str = "the update",
-    plans: Iterable[Plan] = (),
+    staging: Mapping[Path, Staging] | None = None,
 ) -> tuple[str, ...]:
     """Suggest how to inspect, revise and revert what was written.
 
-    undone: what `undo` reverts. plans: the updates, whose files with secrets are not to be staged.
+    undone: what `undo` reverts. staging: what the plan of each package decided, if it has one.
     """
     written = {root: list(changes) for root, changes in written.items()}
     effect = f"reverts {undone}" if len(written) == 1 else "reverts the updates"
@@ -96,9 +97,18 @@ def next_steps(
         look = f"{git} show" if commits == 1 else f"{git} log --patch -{commits}"
     elif any(change.before is None for changes in written.values() for change in changes):
         from pkgupdate.operations.add_commands import add_commands
+        from pkgupdate.planning.written import Written
 
-        add = add_commands(git, written, places, [*filter(Path.exists, schemas)], plans)
-        look = f"{add} && {git} diff --cached"  # which shows new files, too
+        decided = staging or {}
+        packages = [
+            Written(root, changes, decided[root])
+            if root in decided
+            else Written.without_plan(root, changes)
+            for root, changes in written.items()
+        ]
+        add = add_commands(git, packages, places, [*filter(Path.exists, schemas)])
+        # This diff shows new files, too.
+        look = f"{add} && {git} diff --cached" if add else f"{git} diff"
     else:
         look = f"{git} diff"
     return f"{look} -- {shell_line(*places)}", *steps
@@ -149,17 +159,15 @@ def next_steps_after_get(plan: Plan) -> Iterator[str]:
     """Suggest how to commit a new package, deploy it and check it for updates."""
     here, root = Path.cwd(), plan.root
     folder = root.relative_to(here) if root.is_relative_to(here) else root
-    from pkgupdate.planning.exposed_secrets import exposed_files
-
-    # A commit without the stored base would break the package in other clones.
     git, places = git_prefix_and_paths([folder])
-    if git and BASE_FILE not in exposed_files(plan):
+    if git:
         message = shell_line(f"Fetch {root.name} {short_ref(plan.packages[0].to_ref)}")
         from pkgupdate.operations.add_commands import add_commands
+        from pkgupdate.planning.written import Written
 
-        add = add_commands(git, {folder: plan.changes}, [places[folder]], plans=[plan])
+        add = add_commands(git, [Written(folder, plan.changes, plan.staging)], [places[folder]])
         why = "   # Git ignores some of its files" if "--force" in add else ""
-        if exposed_files(plan):
+        if plan.staging.problems:
             why = "   # leaves out the files with secrets"
         yield f"{add} && {git} commit --message {message}{why}"
     if is_non_git_source(plan.packages[0].repo):

@@ -4,13 +4,19 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from dataclasses import replace
+from pathlib import Path
 from typing import Any, Final
 
+from pkgupdate.kptfile import BASE_FILE, KPTFILE
 from pkgupdate.package.tree import MemoryTree
+from pkgupdate.planning.checkout import Checkout
+from pkgupdate.planning.record import Staging
 from pkgupdate.references.rbac import PolicyRule
 from pkgupdate.report.report import Item, Report
+from pkgupdate.report.verdict import decide_verdict
 from pkgupdate.util.regex import regex
 from pkgupdate.verdict.decide import Reason, UpdateVerdict
+from pkgupdate.verdict.notes import Note
 from pkgupdate.verdict.reasons import ReasonName, not_checked
 from pkgupdate.verdict.versions import VersionStep
 
@@ -27,6 +33,21 @@ def with_recovered_facts(report: Report, data: Mapping[str, Any]) -> Report:
         return _with_review_reasons(report)
     reasons = tuple(map(_with_fields, report.stored_verdict.reasons))
     return replace(report, stored_verdict=UpdateVerdict(reasons))
+
+
+def with_staging(report: Report, folder: Path) -> Report:
+    """Decide what may be staged of a plan from before 0.12.0, as its notes and verdict said."""
+    if report.staging is not None:
+        return report
+    has_ignored_secrets = any(note.name is Note.IGNORED_SECRETS for note in report.notes)
+    candidates = (c.path for c in report.changes if c.before or has_ignored_secrets)
+    left_out = Checkout(folder).ignored_among(candidates)
+    reasons = decide_verdict(report).reasons
+    problems = tuple(r.message for r in reasons if r.name == ReasonName.PLAIN_TEXT_SECRET)
+    if problems:  # such a plan names the files only in a sentence, and may abbreviate that
+        left_out |= {change.path for change in report.changes}
+    left_out -= {KPTFILE, BASE_FILE}
+    return replace(report, staging=Staging(tuple(sorted(left_out)), problems))
 
 
 def _with_grant(item: Item, data: Mapping[str, Any]) -> Item:

@@ -22,7 +22,7 @@ from pkgupdate.kptfile import KPTFILE
 from pkgupdate.merge.decisions import Rule
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
-from pkgupdate.operations.old_plans import with_recovered_facts
+from pkgupdate.operations.old_plans import with_recovered_facts, with_staging
 from pkgupdate.operations.target import default_plan_path, enclosing_package
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.model.ownership import without_neighbours
@@ -201,7 +201,7 @@ def _parse_stored_plan(path: Path, data: dict[str, Any], root: Path | None) -> S
     directory = path_in_repository(folder)
     report = read_report(data, changes, command="plan", directory=directory)
     report = replace(report, shares_folder=bool(site_on_disk(folder).file))
-    report = with_recovered_facts(report, data)
+    report = with_staging(with_recovered_facts(report, data), folder)
     return StoredPlan(folder, changes, report.readdressed(folder))
 
 

@@ -215,7 +215,8 @@ def review_update(  # noqa: C901
         )
     if report is None or report.dry_run:
         return None
-    steps = next_steps({root: report.changes}, plans=applied) if report.changes else ()
+    staging = {root: applied[-1].staging} if applied else {}
+    steps = next_steps({root: report.changes}, staging=staging) if report.changes else ()
     return replace(report, next_steps=tuple(steps))
 
 
@@ -247,9 +248,10 @@ def review_last_update(
         answers = {k: new for k, new in decided.choices.items() if standing.get(k) != new}
         with lock_and_recover(root):
             notes.extend(protection_notes(root, decided.protected_targets))
-            changes = amend_last_update(
-                root, LastUpdate(root, settings, run), answers, decided.protected_targets
-            )
+            current = LastUpdate(root, settings, run)
+            plan = current.plan(answers)
+            changes = amend_last_update(root, current, answers, decided.protected_targets, plan)
+            notes.extend(note for note in plan.notes if note.name.is_about_staging)
         return f"Revised: {count(len(changes), 'file')} changed."
 
     title = printable(f"The last update of {root}")

@@ -66,9 +66,11 @@ class PackageUpdates:
         changed = {plan.root: plan.changes for plan in self._written.values()}
         commits = 1 if self.one_commit else len(changed) * self.commit
         collided = [plan.root for plan in self._written.values() if plan.has_choice]
-        plans = self._written.values()
+        staging = {plan.root: plan.staging for plan in self._written.values()}
         steps = (
-            next_steps(changed, commits=commits, collided=collided, plans=plans) if changed else ()
+            next_steps(changed, commits=commits, collided=collided, staging=staging)
+            if changed
+            else ()
         )
         if self._outdated and self.targets.are_many:
             if everywhere:
@@ -184,10 +186,11 @@ def _commit_written_updates(
 ) -> str:
     """Commit the updates together and return the short commit id."""
     from pkgupdate.git.commit import commit_message, commit_updates, read_changelog
+    from pkgupdate.planning.written import Written
 
     changelogs = [read_changelog(plan.packages, run) for plan in plans]
     message = commit_message(reports, changelogs)
-    return commit_updates({plan.root: plan.changes for plan in plans}, message)[:12]
+    return commit_updates([Written.by(plan) for plan in plans], message)[:12]
 
 
 def _commit_together(

@@ -15,7 +15,6 @@ from functools import cached_property
 from pathlib import Path
 from typing import TYPE_CHECKING, Final
 
-from pkgupdate import profiles
 from pkgupdate.advice import shell_line
 from pkgupdate.errors import Location, PackageError, PkgUpdateError
 from pkgupdate.kptfile import KPTFILE
@@ -52,6 +51,9 @@ _OFF: Final = (b"unspecified", b"unset")
 IGNORED: Final = "!!"
 """The `git status` code of an ignored file."""
 UNTRACKED: Final = "??"
+_ATTRIBUTES: Final = ".gitattributes"
+RULE_FILES: Final = (".gitignore", _ATTRIBUTES)
+"""They decide whether Git ignores or encrypts a file."""
 
 
 class Checkout:
@@ -71,6 +73,7 @@ class Checkout:
         self.site = site._replace(folder="/".join(self._root.relative_to(self.top).parts))
         self._as_stored: dict[str, FileState] = {}
         self._with_crlf: set[str] = set()
+        self._has_met_filter = False  # one may also come from the user's own attributes
 
     @cached_property
     def files(self) -> Tree:
@@ -200,26 +203,29 @@ class Checkout:
         ignored = (Path(os.fsdecode(path)) for path in output.split(b"\0") if path)
         return {self._name_in_package(path.relative_to(self.top).as_posix()) for path in ignored}
 
-    def would_store_in_plain_text(self, file: Path) -> bool:
-        """Return whether `git add` takes a file as it is. A filter such as git-crypt encrypts."""
-        if self.repository is None or not file.is_relative_to(self.top):
-            return False
-        return not (self._encrypts(file) or self.search_output("check-ignore", "--", str(file)))
+    @cached_property
+    def edited_unnoticed(self) -> Set[str]:
+        """The edited files that `git status` omits, being skip-worktree or assume-unchanged."""
+        if self.repository is None:
+            return set()
+        entries = self.files.entries
+        marked = self._assume_unchanged_files.items()
+        return {name for name, stored in marked if name in entries and entries[name] != stored}
 
-    def _encrypts(self, file: Path) -> bool:
-        attribute = self.search_output("check-attr", "-z", "filter", "--", str(file))
-        name = os.fsdecode(attribute.split(b"\0")[2]) if attribute else ""
-        if not any(tool in name.lower() for tool in profiles.names("credentials", "encryption")):
+    @property
+    def may_have_filters(self) -> bool:
+        """Whether a file of the package may have a Git filter. This starts no process."""
+        if self.repository is None:
             return False
-        # Git skips a filter that the clone has not set up, as in a locked or fresh one.
-        commands = (f"filter.{name}.{key}" for key in ("clean", "process"))
-        return any(self.search_output("config", "--get", key).strip() for key in commands)
-
-    def is_stored_in_plain_text(self, file: Path) -> bool:
-        """Return whether Git tracks a file, and does not encrypt it."""
-        if not self.would_store_in_plain_text(file):
-            return False
-        return bool(self.search_output("ls-files", "--", f":(literal){file}"))
+        around = (folder for folder in self._root.parents if folder.is_relative_to(self.top))
+        files = [folder / _ATTRIBUTES for folder in (self._root, *around)]
+        files.append(self.repository[1] / "info" / "attributes")
+        if self._root.is_dir():
+            inside = (name for name in self.files.entries if name.endswith(f"/{_ATTRIBUTES}"))
+            files += map(self.path_on_disk, inside)
+        return self._has_met_filter or any(
+            b"filter" in f.read_bytes() for f in files if f.is_file()
+        )
 
     @property
     def is_hidden_by_sparse_checkout(self) -> bool:
@@ -397,7 +403,9 @@ class Checkout:
             return set()
         found = self._run_git("check-attr", "-z", "--stdin", *_FILTERS, stdin=listed).split(b"\0")
         named = zip(found[::3], found[2::3], strict=False)
-        return {self._name_in_package(os.fsdecode(p)) for p, value in named if value not in _OFF}
+        names = {self._name_in_package(os.fsdecode(p)) for p, value in named if value not in _OFF}
+        self._has_met_filter |= bool(names)
+        return names
 
     def _hash_files(
         self, paths: Iterable[str], *options: str, git: Gateway | None = None

@@ -36,9 +36,10 @@ from pkgupdate.package.model.sources import PackageVersion, path_in
 from pkgupdate.package.model.subpackages import find_kptfile
 from pkgupdate.package.package_merge import merge_trees
 from pkgupdate.package.tree import DiskTree, MemoryTree, Tree, read_file_state
+from pkgupdate.planning.checkout import Checkout
 from pkgupdate.planning.origins import attach_origin
 from pkgupdate.planning.package_plan import Plan
-from pkgupdate.planning.planned_tree import plan_tree
+from pkgupdate.planning.planned_tree import draft_plan, plan_tree
 from pkgupdate.planning.previous_files import UpdateRecord, find_last_update
 from pkgupdate.planning.rendering.unrendered import PENDING_CHECK, RENDER_ONCE
 from pkgupdate.planning.repositories import Repositories
@@ -52,11 +53,12 @@ from pkgupdate.settings.config import ACCEPT_UPSTREAM, ORIGINAL, MergeOptions
 from pkgupdate.util.lines import lines_of
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator
+    from collections.abc import Iterable, Iterator, Sequence
 
     from pkgupdate.merge.decisions import Choice, Choices, Decision, DecisionKey
     from pkgupdate.merge.warnings import MergeWarning
     from pkgupdate.package.changes import PackageMerge
+    from pkgupdate.planning.private.inputs import Work
 
 _KEPT_PLANS: Final = 4
 _DELETED_LOCALLY: Final = [True, True, False]
@@ -330,6 +332,34 @@ class LastUpdate:
         plan = self._plan_with_policy(policy)
         return changed_tree(self.before, plan.changes)
 
+    def decide_staging(self, plan: Plan, answers: Choices, changes: Sequence[FileChange]) -> None:
+        """Record in the plan of some answers what may be staged. Their changes are not written yet.
+
+        Unless the update is committed, its own files are still to be staged, too.
+        """
+        from pkgupdate.planning.plan import decide_staging_in_checkout
+
+        policy = replace(self._settings.policy, choices={**self.current_answers, **answers})
+        settings = self._settings._replace(policy=policy)
+        plan.changes = list(changes)
+        if not self.commit:
+            result = changed_tree(self._now, changes)
+            names = sorted({change.path for change in (*self._record.changes, *changes)})
+            states = (
+                (n, read_file_state(self.before, n), read_file_state(result, n)) for n in names
+            )
+            plan.changes = [FileChange(name, old, new) for name, old, new in states if old != new]
+
+        with Repositories(self._run) as repositories:
+
+            def describe_work() -> Work:
+                draft = draft_plan(self.before, settings, self._request, repositories)
+                work = draft.work(plan.changes)
+                # Git's history lacks the private files from before the update.
+                return work._replace(before=self._now, repeat=None) if self.commit else work
+
+            decide_staging_in_checkout(plan, Checkout(self._root), describe_work)
+
     def _plan_with_policy(self, policy: Policy) -> Plan:
         """One command needs most plans several times, and each may run the whole pipeline."""
         plan = next((plan for known, plan in self._plans if known == policy), None)
@@ -338,8 +368,9 @@ class LastUpdate:
             with Repositories(self._run) as repositories:
                 plan = plan_tree(self.before, settings, self._request, repositories)
             self._plans.append((replace(policy, choices=dict(policy.choices)), plan))
-        # Callers replace the decisions.
-        return replace(plan, packages=[replace(package) for package in plan.packages])
+        # Callers replace the decisions, and add notes.
+        packages = [replace(package) for package in plan.packages]
+        return replace(plan, packages=packages, notes=list(plan.notes))
 
     def changes_for_answers(self, answers: Choices) -> list[FileChange]:
         """Return the changes that apply these answers to the current files."""

@@ -11,7 +11,7 @@ from pkgupdate.merge.decisions import Decision, Kind
 from pkgupdate.merge.warnings import MergeWarning
 from pkgupdate.package.model.sources import path_in
 from pkgupdate.planning.policy.upstream_settings import UpstreamSettings
-from pkgupdate.planning.record import PackageRecord, ReleaseNotes, UpdateRecord
+from pkgupdate.planning.record import PackageRecord, ReleaseNotes, Staging, UpdateRecord
 from pkgupdate.settings.customization import NO_CUSTOMIZATION, Customization
 from pkgupdate.util.package_site import site_on_disk
 from pkgupdate.util.repository import path_in_repository
@@ -117,6 +117,16 @@ class Plan:
             notes=tuple(self.notes),
             warnings=tuple(self.warnings),
         )
+
+    @property
+    def staging(self) -> Staging:
+        """What may be staged. Every plan that a front end gets has decided that."""
+        assert self.found.staging is not None
+        return self.found.staging
+
+    @staging.setter
+    def staging(self, staging: Staging) -> None:
+        self.found = replace(self.found, staging=staging)
 
     @property
     def builds(self) -> list[Build]:

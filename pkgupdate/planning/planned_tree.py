@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from functools import partial
 from pathlib import Path
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, NamedTuple
 
 from pkgupdate.advice import PKG, command
 from pkgupdate.document.encoding import decode_lenient
@@ -13,6 +14,7 @@ from pkgupdate.package.tree import Tree
 from pkgupdate.planning.package_plan import Plan
 from pkgupdate.planning.policy.policies import add_subpackage_protections
 from pkgupdate.planning.policy.policy_changes import settle_policy_files
+from pkgupdate.planning.record import Staging
 from pkgupdate.planning.trees import Workspace
 from pkgupdate.planning.update_options import PackageSettings, UpdateRequest
 from pkgupdate.secrets.encryption import ciphertexts
@@ -21,10 +23,14 @@ from pkgupdate.upstream.remote import is_non_git_source
 from pkgupdate.util.garbage import collect_after
 
 if TYPE_CHECKING:
+    from pkgupdate.merge.sides import Sides
     from pkgupdate.package.changes import FileChange
     from pkgupdate.planning.findings.deployment import CheckBuilds
     from pkgupdate.planning.merging import Narrow
+    from pkgupdate.planning.planner import Planner
+    from pkgupdate.planning.private.inputs import Repeat, Work
     from pkgupdate.planning.repositories import Repositories
+    from pkgupdate.planning.snapshots import Snapshot
 
 
 def plan_tree(
@@ -42,17 +48,71 @@ def plan_tree(
     check_builds: builds what uses the package; None if there is no repository around it.
     Raises the package and upstream errors of `plan_update`, and OSError for unreadable files.
     """
-    from pkgupdate.planning.package_walk import NestedPackages
+    draft = draft_plan(tree, settings, request, repositories, narrow, check_builds=check_builds)
+    has_generated_secrets = draft.snapshot is not None and bool(draft.snapshot.private)
+    if has_generated_secrets:  # without a work tree, nothing else can be private
+        from pkgupdate.planning.private.staging import decide_staging
+        from pkgupdate.planning.private.storage import Storage
+
+        decide_staging(draft.plan, Storage(), draft.work(draft.plan.changes))
+    else:
+        draft.plan.staging = Staging()
+    return draft.plan
+
+
+class Draft(NamedTuple):
+    """A plan for which it is still open what may be staged, with what that decision needs."""
+
+    plan: Plan
+    tree: Tree
+    upstream: Mapping[str, Sides[Tree]]
+    snapshot: Snapshot | None
+    repeat: Repeat
+
+    def work(self, changes: Sequence[FileChange]) -> Work:
+        """Describe the update, given its final changes."""
+        from pkgupdate.planning.private.inputs import Work
+
+        return Work(self.tree, changes, self.upstream, self.snapshot, self.repeat)
+
+
+def draft_plan(
+    tree: Tree,
+    settings: PackageSettings,
+    request: UpdateRequest,
+    repositories: Repositories,
+    narrow: Narrow = lambda directory, sides: sides,
+    *,
+    check_builds: CheckBuilds | None = None,
+) -> Draft:
+    """Do all of `plan_tree` except for deciding what may be staged."""
     from pkgupdate.planning.planner import Planner
 
+    def repeat(local: Tree, snapshot: Snapshot | None) -> list[FileChange]:
+        again = request._replace(snapshot=snapshot, deferred=None)
+        return draft_plan(local, settings, again, repositories, narrow).plan.changes
+
     # A subpackage may be merged with its parent, so its protections must be known beforehand.
-    settings = settings._replace(policy=add_subpackage_protections(settings.policy, tree))
+    protected = settings._replace(policy=add_subpackage_protections(settings.policy, tree))
+    planner = Planner(Workspace(tree), repositories, protected, request, narrow)
+    plan = _plan_with(planner, tree, protected, request, repositories, check_builds)
+    return Draft(plan, tree, planner.merger.log.sides, planner.snapshot, repeat)
+
+
+def _plan_with(
+    planner: Planner,
+    tree: Tree,
+    settings: PackageSettings,
+    request: UpdateRequest,
+    repositories: Repositories,
+    check_builds: CheckBuilds | None,
+) -> Plan:
+    from pkgupdate.planning.package_walk import NestedPackages
 
     # Fetch, customise and merge each package. The result is only in the workspace.
-    workspace = Workspace(tree)
+    workspace = planner.workspace
     if request.deferred:
         workspace.add_changes("", request.deferred.changes)
-    planner = Planner(workspace, repositories, settings, request, narrow)
     packages = NestedPackages(planner, strategy=settings.strategy, recurse=settings.recurse)
     packages.merge_all(request.ref or None)
     plan = Plan(Path(), packages.plans, [], planner.notes, verdict_rules=settings.verdict_rules)

@@ -15,6 +15,7 @@ from itertools import dropwhile
 from typing import Annotated, NamedTuple
 
 from pkgupdate.builds.outcome import Build, final_build_results
+from pkgupdate.errors import PkgUpdateError
 from pkgupdate.merge.warnings import MergeWarning
 from pkgupdate.package.changes import FileChange
 from pkgupdate.planning.facts import (
@@ -39,6 +40,7 @@ from pkgupdate.settings.policy_file import POLICY_FILE
 from pkgupdate.upstream.web_pages import comparison_url
 from pkgupdate.util.package_site import PackageSite
 from pkgupdate.verdict.notes import NamedNote
+from pkgupdate.verdict.reasons import ReasonName
 from pkgupdate.verdict.versions import Effect, VersionStep, largest_effect, version_of
 
 ReleaseNotes = tuple[ReleaseNote, ...] | None
@@ -267,6 +269,39 @@ class PolicyLocation(NamedTuple):
 _NO_POLICY = PolicyLocation()
 
 
+class Staging(NamedTuple):
+    """What of an update may reach Git, as `planning/private/` decides it.
+
+    left_out: the files that nothing may stage. A values file is named from the package's folder.
+    problems: why nothing may commit the update for the user; each names files with secrets.
+    """
+
+    left_out: tuple[str, ...] = ()
+    problems: tuple[str, ...] = ()
+
+    @property
+    def error(self) -> PkgUpdateError | None:
+        """Why the update must not be staged or committed for the user, if so."""
+        if not self.problems:
+            return None
+        return PkgUpdateError(
+            "secret-in-commit",
+            "the commit would put secrets into Git, so nothing was written",
+            why="\n".join(self.problems),
+            hint="update in a clone without --commit, and follow the note about those files; "
+            f"to allow the commit, waive `{ReasonName.PLAIN_TEXT_SECRET}`",
+        )
+
+
+def _all_staging(steps: Sequence[Step[Staging | None]]) -> Staging | None:
+    decided = [staging for staging in written(steps) if staging is not None]
+    if not decided:
+        return first(steps)
+    left_out = dict.fromkeys(name for staging in decided for name in staging.left_out)
+    problems = dict.fromkeys(problem for staging in decided for problem in staging.problems)
+    return Staging(tuple(left_out), tuple(problems))
+
+
 @dataclass(frozen=True, kw_only=True)
 class UpdateRecord:
     """The facts about the update of a package and its subpackages. Paths start at that package.
@@ -282,6 +317,7 @@ class UpdateRecord:
     effect: an `Effect`. It is only examined if the number of a version may need a review.
     undeployed_images: the new images of the files that are in no build, as `name:tag`.
     options: those that shaped the files, for the journal; None if they are unknown.
+    staging: None if that was not decided, as in the plan of a release before 0.12.0.
     """
 
     directory: Annotated[str, Fact(first, is_stored=False)] = ""
@@ -298,6 +334,7 @@ class UpdateRecord:
     shares_folder: Annotated[bool, Fact(first, is_stored=False)] = False
     undeployed_images: Annotated[tuple[str, ...], Fact(union)] = ()
     options: Annotated[MergeOptions | None, Fact(last)] = None
+    staging: Annotated[Staging | None, Fact(_all_staging)] = None
 
     @property
     def site(self) -> PackageSite:

@@ -8,14 +8,13 @@ from functools import partial
 from typing import Final, NamedTuple
 
 from pkgupdate.advice import PKG, REF, command
-from pkgupdate.document.encoding import decode, decode_lenient
+from pkgupdate.document.encoding import decode
 from pkgupdate.errors import Location, PackageError, UpstreamError
 from pkgupdate.kptfile import ATTRIBUTES_FILE, BASE_FILE, GENERATED_BASE, KPTFILE
 from pkgupdate.kptfile.kptfile import Kptfile, read_kptfile
 from pkgupdate.kptfile.rewrite import set_tracking
 from pkgupdate.merge.warnings import MergeWarning, apply_warning_rules
 from pkgupdate.package.tree import FileKind, FileState, MemoryTree, Tree, blob_id, read_file_state
-from pkgupdate.planning.exposed_secrets import secrets_note
 from pkgupdate.planning.repositories import Repositories
 from pkgupdate.planning.source_adapters import fetch_source, has_other_versions
 from pkgupdate.planning.tracking.views import upstream_view
@@ -25,6 +24,7 @@ from pkgupdate.secrets.printable import printable
 from pkgupdate.sources.addresses import VERSION, SourceAddress
 from pkgupdate.sources.base_file import Base, read_base
 from pkgupdate.sources.masking import Masker, find_placeholders
+from pkgupdate.sources.private_text import PrivateText
 from pkgupdate.sources.source import Download, Files, bad_content_error
 from pkgupdate.upstream.address import check_ref
 from pkgupdate.upstream.repository import Upstream
@@ -38,7 +38,10 @@ _LISTED: Final = 8
 
 
 class Snapshot(NamedTuple):
-    """The two upstream sides of a merge, and what to record afterwards."""
+    """The two upstream sides of a merge, and what to record afterwards.
+
+    private: the fragments of `upstream` that were generated, or come from private values.
+    """
 
     original: Tree
     upstream: Tree
@@ -48,6 +51,27 @@ class Snapshot(NamedTuple):
     notes: list[NamedNote]
     warnings: Sequence[MergeWarning] = ()
     download: Download | None = None
+    private: Sequence[PrivateText] = ()
+
+    @property
+    def is_generating(self) -> bool:
+        """Whether a chart or a generator wrote the files, for this team alone."""
+        return self.tracking.get("type") in ("helm", "generator")
+
+    @property
+    def values_files(self) -> list[str]:
+        """A chart's values files, from the package's folder."""
+        if not self.tracking.get("helm"):
+            return []
+        from pkgupdate.sources.helm import parse_options
+
+        return [*map(str, parse_options(self.tracking["helm"]).get("valuesFiles", ()))]
+
+    @property
+    def secret_values(self) -> Mapping[str, str]:
+        """The secrets in the private values files, each with its file."""
+        trials = self.download.trials if self.download else None
+        return trials.secrets if trials else {}
 
 
 def fetch_non_git_versions(
@@ -107,9 +131,12 @@ def fetch_non_git_versions(
     files, findings = _upstream_files(download, tracking, old, masker, local, rotate=given.rotate)
     as_exported = _export_converter(files, local)
     files = as_exported(files, version)
-    new = Base(follows.repo, version, old.salt, masker.mask_secrets(files, download.secrets))
+    private = _private_fragments(files, download, findings.unrotated, kptfile.source_type)
+    masked = masker.mask_secrets(files, download.secrets, private)
+    new = Base(follows.repo, version, old.salt, masked)
     # A base may have been stored before the copy was recognized as an export.
     original = as_exported(masker.restore_secrets(old.files, local), old.version)
+    new = old if original == files and _hides_more(old, new) else new
     if other_base:
         earlier = download_version(other_base)
         original, _ = _upstream_files(earlier, dict(tracking), old, masker, local, rotate=False)
@@ -149,7 +176,34 @@ def fetch_non_git_versions(
         notes,
         warnings,
         download,
+        private,
     )
+
+
+def _hides_more(old: Base, new: Base) -> bool:
+    """Once a values file is committed, less of the same output is masked. That is no update."""
+    is_same_version = (old.source, old.version) == (new.source, new.version)
+    return is_same_version and find_placeholders(new.files) < find_placeholders(old.files)
+
+
+def _private_fragments(
+    files: Files, download: Download, unrotated: Files | None, source_type: str
+) -> list[PrivateText]:
+    """unrotated: with `--rotate`, the files as they would be without it."""
+    has_generated = download.second is not None and download.second != download.files
+    is_single_run = source_type == "generator" and download.second is None
+    if not (has_generated or is_single_run or download.trials):
+        return []
+    from pkgupdate.sources import private_output
+
+    if download.second is None:
+        return private_output.likely_generated_secrets(files)
+    private = private_output.generated_secrets(files, download.second, unrotated or files)
+    if download.trials:
+        private += private_output.rendered_from_private_values(
+            files, download.second, download.trials
+        )
+    return private
 
 
 def _replaced_release_notes(
@@ -181,7 +235,8 @@ def _locked_renders(
     """Return the stored base, and its version rendered again with the same generated values."""
     locked = fetch(base.version)
     again, _ = _upstream_files(locked, dict(tracking), base, masker, local, rotate=False)
-    masker.mask_secrets(again, locked.secrets)  # finds the values behind the base's digests
+    # This finds the values behind the base's digests.
+    masker.mask_secrets(again, locked.secrets, _private_fragments(again, locked, None, "helm"))
     return masker.restore_secrets(base.files, local), again
 
 
@@ -209,6 +264,7 @@ def _export_converter(upstream: Files, local: Tree) -> Callable[[Files, str], Fi
 class _Findings(NamedTuple):
     notes: list[NamedNote]
     warnings: list[MergeWarning]
+    unrotated: Files | None = None
 
 
 def _upstream_files(
@@ -230,16 +286,17 @@ def _upstream_files(
         [*download.notes],
     )
     _check_has_resources(old.files, files)
-    if rotate or not download.second or download.second == download.files:
+    if not download.second or download.second == download.files:
         return files, _Findings(notes, [])
     from pkgupdate.sources.random_values import keep_generated_values
 
     second = file_states(upstream_view(MemoryTree(download.second), _layout_annotations(tracking)))
     own = file_states(local)
     previous = masker.restore_secrets(old.files, local) if old.files else own
-    files, kept, new, warnings, new_lines = keep_generated_values(
-        files, second, previous, own, download.passwords
-    )
+    stabilized = keep_generated_values(files, second, previous, own, download.passwords)
+    if rotate:
+        return files, _Findings(notes, [], stabilized.files)
+    files, kept, new, warnings = stabilized
     if kept:
         text = f"generated values were kept (--rotate replaces them): {_abbreviate_names(kept)}"
         notes.append(NamedNote(Note.GENERATED_VALUES_KEPT, text))
@@ -249,11 +306,6 @@ def _upstream_files(
         notes.append(NamedNote(Note.GENERATED_VALUES_MIXED, f"{text}; {caveat}"))
     elif new:
         notes.append(NamedNote(Note.GENERATED_VALUES_ADDED, text))
-    # The team has already decided how to store a file that had secrets.
-    decided = {path for path, state in old.files.items() if find_placeholders({path: state})}
-    undecided_lines = [(path, line) for path, line in new_lines if path not in decided]
-    secret_files = _files_with_secret_lines(files, undecided_lines, masker)
-    notes += secrets_note(Note.GENERATED_SECRETS_WRITTEN, secret_files)
     is_first_fetch = not old.files and own.keys() <= {KPTFILE}
     if new and is_first_fetch and download.helm:
         text = (
@@ -263,16 +315,6 @@ def _upstream_files(
         )
         notes.append(NamedNote(Note.LIVE_RELEASE_HAS_OTHER_VALUES, text))
     return files, _Findings(notes, warnings)
-
-
-def _files_with_secret_lines(
-    files: Files, lines: Sequence[tuple[str, str]], masker: Masker
-) -> list[str]:
-    """Return the files in which masking hides one of these lines. A timestamp would stay."""
-    masked = masker.mask_secrets(files) if lines else {}
-    return [
-        path for path, line in lines if line.strip() not in decode_lenient(masked[path].content)
-    ]
 
 
 def _check_unused_helm_values(

@@ -27,6 +27,7 @@ if TYPE_CHECKING:
     from pkgupdate.planning.releases.release_lookup import ReleaseLookup
     from pkgupdate.sources.helm import HelmSource
     from pkgupdate.sources.helm_repositories import ChartRepositories
+    from pkgupdate.sources.private_text import PrivateFile
 
 _MAX_KEPT_BYTES: Final = 16 * 2**20
 
@@ -192,9 +193,26 @@ def chart_source(
                 error.hint = f"name all files, since they replace the list: {recorded.options}"
             raise
     files = ValuesFiles(paths, encrypted_file_names(values), is_plain_update)
-    return HelmSource(
-        address.source, repositories.charts, run.timeout, render, values, values_files=files
-    )
+    chart = HelmSource(address.source, repositories.charts, run.timeout, render, values, values_files=files)
+    if request.root and values:
+        recorded_names = dict(zip(named or paths, map(str, render["valuesFiles"]), strict=True))
+        chart.find_private = partial(_private_values_files, request.root, recorded_names)
+    return chart
+
+
+def _private_values_files(root: Path, names: Mapping[str, str]) -> dict[str, PrivateFile]:
+    """names: the name that the Kptfile records for each path."""
+    from pkgupdate.planning.checkout import Checkout
+    from pkgupdate.planning.private.storage import privacy_of_files
+    from pkgupdate.sources.private_text import PrivateFile
+
+    files = {path: Path(path).resolve() for path in names}
+    privacy = privacy_of_files(Checkout(root), files.values())
+    return {
+        path: PrivateFile(names[path], privacy[file])
+        for path, file in files.items()
+        if file in privacy
+    }
 
 
 def _read_named_values(name: str, given: SourceInput) -> bytes:

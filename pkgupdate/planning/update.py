@@ -56,7 +56,7 @@ def run_update(
         result = plan_and_ask(root, config, merge, ask, on_collisions, dry_run=dry_run)
         result.plan.notes[:0] = notes
         if is_staged and not result.error:
-            result = result._replace(error=staging_error(result.plan))
+            result = result._replace(error=result.plan.staging.error)
         if dry_run or result.error:
             return result
         write_update(result)
@@ -106,13 +106,6 @@ def refusal_error(
     fails = config.on_collision(can_prompt=can_prompt).refuses
     is_refused = any(d.keeps_from_writing(collisions_fail=fails) for d in decisions)
     return collisions_error(collisions) if is_refused else None
-
-
-def staging_error(plan: Plan) -> PkgUpdateError | None:
-    """Return the error that prevents staging or committing a plan for the user, if any."""
-    from pkgupdate.planning.exposed_secrets import exposed_secrets_error, exposing_notes
-
-    return exposed_secrets_error(exposing_notes(plan))
 
 
 def write_update(result: UpdateResult, *, is_step: bool = False) -> None:

@@ -17,6 +17,7 @@ if TYPE_CHECKING:
     from pkgupdate.merge.warnings import MergeWarning
     from pkgupdate.package.changes import FileChange, PackageMerge
     from pkgupdate.package.tree import Tree
+    from pkgupdate.planning.snapshots import Snapshot
     from pkgupdate.planning.tracking.package import Package
     from pkgupdate.planning.versions.answers import Arrival, VersionChoice
     from pkgupdate.schema.entries import SchemaEntry
@@ -200,6 +201,7 @@ class UpdateRequest(NamedTuple):
     trace_kept: attribute kept local values to commits, in addition to collisions.
     trace_all: attribute every decision. trace_sources: also identify values from upstream.
     deferred: is applied first, if the package stays at its version.
+    snapshot: replaces the download and the stored base, to repeat an update without its secrets.
     """
 
     ref: str | None = None
@@ -223,6 +225,7 @@ class UpdateRequest(NamedTuple):
     package: Package | None = None
     pending: Sequence[Path] = ()
     deferred: DeferredRender | None = None
+    snapshot: Snapshot | None = None
 
 
 def _render_settings(config: Config) -> RenderSettings | None:

@@ -23,9 +23,9 @@ from pkgupdate.sources.source import Files, oci_digest
 from pkgupdate.util.limits import check_size_limit
 
 _HEADER: Final = "%pkgupdate-base "
-_FORMAT: Final = "2"
-_READABLE: Final = ("1", _FORMAT)
-"""Format 2 has the same JSON, with digests of values that a reader of format 1 cannot restore."""
+_FORMAT: Final = "3"
+_READABLE: Final = ("1", "2", _FORMAT)
+"""All have the same JSON. Each adds digests that a reader of the one before cannot restore."""
 
 
 class Base(NamedTuple):

@@ -8,7 +8,7 @@ import time
 from collections import defaultdict
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import suppress
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from functools import cmp_to_key, partial
 from pathlib import Path
 from typing import Any, Final
@@ -43,11 +43,13 @@ from pkgupdate.sources.helm_notes import chart_notes
 from pkgupdate.sources.helm_repositories import ChartRepositories, configured_repositories
 from pkgupdate.sources.helm_upgrade import UpgradeDifferences, upgrade_differences
 from pkgupdate.sources.oci import OciSource
+from pkgupdate.sources.private_text import PrivateFile
 from pkgupdate.sources.programs import run_program
 from pkgupdate.sources.source import (
     Download,
     Files,
     FromCiphertext,
+    StandInRenders,
     bad_content_error,
     is_loopback,
     oci_digest,
@@ -155,6 +157,7 @@ class HelmSource:
     values: the content of each values file, by its name for messages.
     note: receives the deprecation of the chart while its versions are listed.
     values_files: how to pass the values again.
+    find_private: returns those of the values files that Git does not store in plain text.
     """
 
     source: str
@@ -164,6 +167,7 @@ class HelmSource:
     values: Mapping[str, bytes] = field(default_factory=dict)
     note: Callable[[str], None] | None = None
     values_files: ValuesFiles = field(default_factory=ValuesFiles)
+    find_private: Callable[[], Mapping[str, PrivateFile]] = dict
 
     def versions(self) -> list[str]:
         """List the chart's versions. Helm cannot list a registry, so that takes `oras`."""
@@ -244,6 +248,7 @@ class HelmSource:
             )
             apis = _missing_apis(chart, options, trials)
             unused = tuple(unused_values(chart, given, trials))
+            stand_in_renders = self._render_with_stand_ins(archive, options, chart)
             on_upgrade = UpgradeDifferences()
             if chart.distinguishes_upgrades:
                 # Charts that `lookup` their passwords refuse an upgrade without a cluster.
@@ -282,7 +287,22 @@ class HelmSource:
             releases=chart_releases(self.source, chart.metadata),
             values=tuple((Path(name).name, text) for name, text in self.values.items()),
             from_ciphertext=FromCiphertext(self.values_files, derived) if derived else None,
+            trials=stand_in_renders,
         )
+
+    def _render_with_stand_ins(
+        self, archive: Path, options: Mapping[str, Any], chart: Chart
+    ) -> StandInRenders | None:
+        private = self.find_private()
+        if not private:
+            return None
+        from pkgupdate.sources.private_values import render_with_stand_ins
+
+        def render(values: Mapping[str, bytes]) -> Files:
+            output = replace(self, values=values)._render(archive, options, {}, ())
+            return split_render(output)[0]
+
+        return render_with_stand_ins(self.values, private, chart, render)
 
     def releases(self, version: str) -> tuple[Release, ...]:
         """Download a chart for its `Chart.yaml`, without rendering it."""

@@ -106,6 +106,12 @@ class Chart:
             leaf for prefix, text in files for leaf in leaf_values(load_values(text), prefix)
         )
 
+    @property
+    def source_texts(self) -> list[str]:
+        """Its templates and default values."""
+        defaults = [decode_lenient(content) for _, content in self._defaults]
+        return [*defaults, *(text for _, text in self._templates)]
+
     def templates_read_value(self, keys: Keys) -> bool:
         """Return whether a template visibly reads a value. It may also do so through a variable."""
         exact, whole = self._used_value_paths

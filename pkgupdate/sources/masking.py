@@ -1,41 +1,48 @@
 """Keep secret values out of the stored base.
 
-Whatever reports hide as a secret is replaced by a salted digest. Before a merge, a digest is
-replaced again by the upstream or local value that matches it. If neither does, both sides changed
-the value, and the digest correctly differs from both.
+Whatever reports hide as a secret is replaced by a salted digest, and so is whatever a render made
+of a secret. Before a merge, a digest is replaced again by the upstream or local value that matches
+it. If neither does, both sides changed the value, and the digest correctly differs from both.
 """
 
 from __future__ import annotations
 
 import hashlib
 import re
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Mapping, Set
 from contextlib import suppress
-from functools import lru_cache
-from typing import Any, Final
+from functools import lru_cache, partial
+from itertools import islice
+from typing import Final
 
 from pkgupdate.document import nodes
 from pkgupdate.document.document import Document
 from pkgupdate.document.encoding import decode
 from pkgupdate.document.stream import Part
-from pkgupdate.document.values import NULL
 from pkgupdate.errors import DocumentError
 from pkgupdate.kptfile import BASE_FILE
 from pkgupdate.package.tree import FileState, Tree, read_file_state
 from pkgupdate.secrets.credentials import BOOLEAN, find_passwords, password_name_pattern
 from pkgupdate.secrets.documents import (
-    HIDDEN,
     credential_spans,
     hide_secrets,
     may_be_redacted,
     secret_spans,
 )
+from pkgupdate.secrets.encryption import is_encrypted
 from pkgupdate.secrets.lines import Span
 from pkgupdate.secrets.printable import replace_spans
+from pkgupdate.sources.fragments import Fragment, find_fragments, lines_without, replace_fragments
+from pkgupdate.sources.known_text import WORD, KnownText
+from pkgupdate.sources.private_text import PrivateText
 from pkgupdate.sources.scalars import (
+    CRD,
+    PRIVATE_KEY,
+    SENSITIVE,
     decode_base64_text,
     replace_scalars,
     scalar_source,
+    secret_scalars,
     split_into_documents,
     walk_scalars,
     with_document_texts,
@@ -48,11 +55,11 @@ from pkgupdate.sources.secret_copies import (
 from pkgupdate.sources.source import Files
 from pkgupdate.util.file_names import INSTALL_SUFFIX, MANIFEST_SUFFIXES
 
-PLACEHOLDER: Final = re.compile(r"pkgupdate-secret-[0-9a-f]{32}")
-_PRIVATE_KEY: Final = "PRIVATE KEY-----"
-_SENSITIVE = re.compile(rf"""kind["']?:\s*["']?Secret|secretGenerator|{_PRIVATE_KEY}""")
+_PLACEHOLDER_START: Final = "pkgupdate-secret-"
+PLACEHOLDER: Final = re.compile(_PLACEHOLDER_START + "[0-9a-f]{32}")
 _BOOLEANS: Final = ("true", "false", "True", "False", "TRUE", "FALSE")
-_CRD: Final = "\nkind: CustomResourceDefinition"
+_MAX_FRAGMENTS: Final = 200
+"""Local fragments tried per file; each costs a slow hash."""
 
 
 class Masker:
@@ -67,10 +74,13 @@ class Masker:
         self._other_extents: set[str] = set()
         self._documents: list[Part] = []
 
-    def mask_secrets(self, files: Files, inputs: Iterable[str] = ()) -> Files:
+    def mask_secrets(
+        self, files: Files, inputs: Iterable[str] = (), private: Iterable[PrivateText] = ()
+    ) -> Files:
         """Replace secret values by placeholders, and remember the values for `restore_secrets`.
 
         inputs: secrets that the files were rendered from, which may appear under any name.
+        private: the fragments that depend on a private input, whatever they look like.
         """
         masked, secrets = self._mask_values(files)
         secrets.update(*map(plain_and_base64_forms, inputs))
@@ -84,7 +94,26 @@ class Masker:
                 ) != text:
                     masked[path] = with_document_texts(masked[path], [new])
         self._secrets |= secrets
+        if derived := {text.text: text for text in private if text.is_secret}:
+            mask = partial(self._mask_derived_fragment, derived)
+            wanted = [*derived, _PLACEHOLDER_START]
+            masked = {
+                path: replace_fragments(path, state, mask, lines_without(wanted, state))
+                for path, state in masked.items()
+            }
         return masked
+
+    def _mask_derived_fragment(self, derived: Mapping[str, PrivateText], fragment: Fragment) -> str:
+        """Mask an entire fragment, unless its secret words already have placeholders."""
+        original = self._with_known_values(fragment.text)
+        if original not in derived:
+            return fragment.text
+        visible_words = WORD.findall(PLACEHOLDER.sub(" ", fragment.text))
+        is_masked = original != fragment.text and derived[original].words.isdisjoint(visible_words)
+        return fragment.text if is_masked else self._raw_text_placeholder(original)
+
+    def _with_known_values(self, text: str) -> str:
+        return PLACEHOLDER.sub(lambda match: self._known.get(match[0], match[0]), text)
 
     def _mask_values(self, files: Files) -> tuple[Files, set[str]]:
         """Mask entire values and files; also return the secrets to look for in the rest."""
@@ -127,15 +156,29 @@ class Masker:
                 self._restored.add(word)
                 if needed <= self._known.keys():
                     break
+        for tree in trees:
+            self._remember_local_fragments(tree, files, wanted)
         # A value restored in one place may have copies that only its Secret identified.
         self._restored |= {self._known.get(each, "") for each in needed} & self._secrets
         return files | {
-            path: with_document_texts(
-                files[path], [PLACEHOLDER.sub(lambda m: self._known.get(m[0], m[0]), text)]
-            )
+            path: with_document_texts(files[path], [self._with_known_values(text)])
             for path, text in texts.items()
             if wanted[path]
         }
+
+    def _remember_local_fragments(
+        self, tree: Tree, base: Files, wanted: Mapping[str, Set[str]]
+    ) -> None:
+        """Try what a local file has and the base lacks. No detector finds a derived secret."""
+        for path, placeholders in wanted.items():
+            state = None if placeholders <= self._known.keys() else read_file_state(tree, path)
+            if state is None or is_encrypted(decode(state.content) or ""):
+                continue
+            fragments = find_fragments(path, state, KnownText.of_files([base[path]]).lines)
+            for fragment in islice(fragments, _MAX_FRAGMENTS):
+                self._raw_text_placeholder(fragment.text)
+                if placeholders <= self._known.keys():
+                    break
 
     def _remember_booleans(self) -> None:
         """Before 0.10.0, a base had digests of `token: true` in text, and of `--token=true`."""
@@ -172,9 +215,9 @@ class Masker:
 
     def _mask_document(self, part: Part) -> str:
         text = part.text
-        if _CRD not in text and any(word in text for word in _BOOLEANS):
+        if CRD not in text and any(word in text for word in _BOOLEANS):
             self._documents.append(part)
-        if _CRD in text:
+        if CRD in text:
             return self._replace_with_placeholders(text, secret_spans(text, is_crd=True) or ())
         if not may_be_redacted(text):
             return text
@@ -182,7 +225,7 @@ class Masker:
             document = part.document
         except DocumentError:
             return self._mask_text(text)
-        found = set(_secret_scalars(document.root, hide_secrets(document.data)))
+        found = set(secret_scalars(document.root, hide_secrets(document.data)))
         self._found.update(scalar.text for scalar in found)
         sources = {s: self._make_placeholder(s.text, scalar_source(document, s)) for s in found}
         for _, scalar in walk_scalars(document.root):
@@ -216,7 +259,7 @@ class Masker:
     def _mask_text(self, text: str, is_secret: bool = False) -> str:
         """Mask unparsed text, entirely if it has a Secret and is not a template."""
         is_template = "{{" in text
-        if is_secret or _PRIVATE_KEY in text or (_SENSITIVE.search(text) and not is_template):
+        if is_secret or PRIVATE_KEY in text or (SENSITIVE.search(text) and not is_template):
             return self._raw_text_placeholder(text)
         return self._mask_secret_spans(text, is_example=is_template)
 
@@ -255,7 +298,7 @@ class Masker:
     def _make_placeholder(self, value: str, source: str) -> str:
         if PLACEHOLDER.fullmatch(source):
             return source
-        placeholder = f"pkgupdate-secret-{_hash_secret(value, self.salt)}"
+        placeholder = _PLACEHOLDER_START + _hash_secret(value, self.salt)
         self._known.setdefault(placeholder, source)
         return placeholder
 
@@ -282,28 +325,6 @@ def find_placeholders(files: Files) -> set[str]:
 
 def _decode_files(files: Files) -> dict[str, str]:
     return {path: decode(s.content) or "" for path, s in files.items() if s.kind.is_file}
-
-
-def _secret_scalars(node: nodes.Node | None, shown: Any) -> Iterator[nodes.Scalar]:
-    """Yield the scalars that hold secrets. shown: the node's data as reports show it."""
-    node = node.target if isinstance(node, nodes.Alias) else node
-    if isinstance(node, nodes.Scalar):
-        if node.text and node.data != NULL and _is_secret(node, shown):
-            yield node
-    elif isinstance(node, nodes.Mapping | nodes.Sequence):
-        children = list(shown.values()) if isinstance(shown, dict) else shown
-        if not isinstance(children, list) or len(children) != len(node.entries):
-            children = [None if shown in (None, node.data) else HIDDEN] * len(node.entries)
-        for entry, child in zip(node.entries, children, strict=True):
-            yield from _secret_scalars(entry.value, child)
-
-
-def _is_secret(scalar: nodes.Scalar, shown: Any) -> bool:
-    """Return whether to mask an entire scalar. A config file must keep its lines to be merged."""
-    if shown == HIDDEN or _PRIVATE_KEY in scalar.text:
-        return True
-    is_redacted = isinstance(shown, str) and shown != scalar.text
-    return is_redacted and ("\n" not in scalar.text or bool(_SENSITIVE.search(scalar.text)))
 
 
 @lru_cache(1 << 12)

@@ -88,16 +88,12 @@ _HINTS: Final = {
 
 
 class Stabilized(NamedTuple):
-    """The files, and the locations of generated values that were kept or are new.
-
-    new_lines: the file and the text of each generated line that is new.
-    """
+    """The files, and the locations of generated values that were kept or are new."""
 
     files: Files
     kept: list[str]
     new: list[str]
     warnings: list[MergeWarning]
-    new_lines: list[tuple[str, str]]
 
 
 @dataclass(eq=False)
@@ -126,11 +122,6 @@ class _GeneratedValue:
     @property
     def generated_words(self) -> list[str]:
         return [self.text[span.start : span.end] for span in self.spans]
-
-    @property
-    def generated_lines(self) -> list[str]:
-        fixed_lines = set(self.other.split("\n"))
-        return [line for line in self.scalar.text.split("\n") if line not in fixed_lines]
 
     @property
     def is_checksum(self) -> bool:
@@ -217,7 +208,7 @@ def keep_generated_values(
     files = _write_kept_values(first, generated)
     _flag_regenerated_values(generated, base, files)
 
-    stabilized = Stabilized(files, kept=[], new=[], warnings=[], new_lines=[])
+    stabilized = Stabilized(files, kept=[], new=[], warnings=[])
     for value in generated:
         if value.problem:
             place = value.file, str(value.identity), value.steps
@@ -228,7 +219,6 @@ def keep_generated_values(
         name = printable(" ".join((value.identity.kind, value.identity.name, *value.steps[-1:])))
         if value.result == value.scalar.text:
             stabilized.new.append(name)
-            stabilized.new_lines.extend((value.file, line) for line in value.generated_lines)
         else:
             stabilized.kept.append(name)
     stabilized.warnings.extend(_stale_certificates(local_values))

@@ -5,14 +5,21 @@ from __future__ import annotations
 import base64
 import json
 from collections.abc import Iterable, Iterator, Mapping
+from typing import Any, Final
 
 from pkgupdate.document import nodes
 from pkgupdate.document.document import BOM, Document
 from pkgupdate.document.encoding import decode, detect_encoding, encode
 from pkgupdate.document.stream import Part, Stream
+from pkgupdate.document.values import NULL
 from pkgupdate.package.tree import FileState
+from pkgupdate.secrets.documents import HIDDEN
+from pkgupdate.util.regex import regex
 
 Steps = tuple[str, ...]
+CRD: Final = "\nkind: CustomResourceDefinition"
+PRIVATE_KEY: Final = "PRIVATE KEY-----"
+SENSITIVE: Final = regex(rf"""kind["']?:\s*["']?Secret|secretGenerator|{PRIVATE_KEY}""")
 
 
 def split_into_documents(state: FileState) -> list[Part]:
@@ -38,6 +45,28 @@ def walk_scalars(
             label = entry.key or name
             step = label.text if isinstance(label, nodes.Scalar) else str(index)
             yield from walk_scalars(entry.value, (*steps, step))
+
+
+def secret_scalars(node: nodes.Node | None, shown: Any) -> Iterator[nodes.Scalar]:
+    """Yield the scalars that hold secrets. shown: the node's data as reports show it."""
+    node = node.target if isinstance(node, nodes.Alias) else node
+    if isinstance(node, nodes.Scalar):
+        if node.text and node.data != NULL and _is_secret(node, shown):
+            yield node
+    elif isinstance(node, nodes.Mapping | nodes.Sequence):
+        children = list(shown.values()) if isinstance(shown, dict) else shown
+        if not isinstance(children, list) or len(children) != len(node.entries):
+            children = [None if shown in (None, node.data) else HIDDEN] * len(node.entries)
+        for entry, child in zip(node.entries, children, strict=True):
+            yield from secret_scalars(entry.value, child)
+
+
+def _is_secret(scalar: nodes.Scalar, shown: Any) -> bool:
+    """Return whether to mask an entire scalar. A config file must keep its lines to be merged."""
+    if shown == HIDDEN or PRIVATE_KEY in scalar.text:
+        return True
+    is_redacted = isinstance(shown, str) and shown != scalar.text
+    return is_redacted and ("\n" not in scalar.text or bool(SENSITIVE.search(scalar.text)))
 
 
 def scalar_source(document: Document, scalar: nodes.Scalar) -> str:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import hashlib
 import ipaddress
+from collections.abc import Mapping
 from contextlib import suppress
 from typing import TYPE_CHECKING, NamedTuple, Protocol
 from urllib.parse import urlsplit
@@ -51,6 +52,21 @@ class FromCiphertext(NamedTuple):
     fields: tuple[DerivedField, ...]
 
 
+class StandInRenders(NamedTuple):
+    """A chart's output with stand-ins for the values that Git does not store.
+
+    secrets, others: the file that each of those values comes from. others: are no known secrets.
+    without_secrets, without_any: the output; None if the chart refuses every stand-in.
+    chart_texts: what is public then: the templates, and the values that Git stores.
+    """
+
+    secrets: Mapping[str, str]
+    others: Mapping[str, str]
+    without_secrets: Files | None
+    without_any: Files | None
+    chart_texts: tuple[str, ...]
+
+
 class Download(NamedTuple):
     """One version of a source.
 
@@ -63,6 +79,7 @@ class Download(NamedTuple):
     documents: a chart's release notes, by path. releases: see `Source.releases`.
     values: the content of a chart's values files, by name.
     from_ciphertext: None unless the output depends on what SOPS hides in them.
+    trials: the chart's output without the private ones among those values, if there are any.
     """
 
     files: Files
@@ -80,6 +97,7 @@ class Download(NamedTuple):
     releases: tuple[Release, ...] = ()
     values: tuple[tuple[str, bytes], ...] = ()
     from_ciphertext: FromCiphertext | None = None
+    trials: StandInRenders | None = None
 
 
 class Source(Protocol):

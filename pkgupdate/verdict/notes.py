@@ -119,11 +119,13 @@ class Note(Enum):
     OVERLAY_HIDES_CHANGE = "overlay-hides-change", _INFORMATION
     OVERLAY_HIDES_IMAGE = "overlay-hides-image", _INFORMATION
 
-    # Files that Git ignores
+    # Files that Git ignores or encrypts
     IGNORED_FILE_UPDATED = "ignored-file-updated", _INFORMATION
     IGNORED_FILE_IS_BEHIND = "ignored-file-is-behind", ReasonName.NOT_APPLIED
     IGNORED_SECRETS = "ignored-secrets", ReasonName.NOT_APPLIED
     PRIVATE_SECRETS_WRITTEN = "private-secrets-written", ReasonName.PLAIN_TEXT_SECRET
+    PRIVATE_VALUES_WRITTEN = "private-values-written", ReasonName.PRIVATE_VALUE
+    DECRYPTED_VALUES = "decrypted-values", _INFORMATION
 
     # The command itself
     STRATEGY_NOT_SAVED = "strategy-not-saved", _INFORMATION
@@ -141,6 +143,11 @@ class Note(Enum):
         self.label = name
         self.reason = reason
         self.cause = name if reason is ReasonName.NOT_CHECKED else ""
+
+    @property
+    def is_about_staging(self) -> bool:
+        """Whether it names files that would give Git something private."""
+        return self.reason in (ReasonName.PLAIN_TEXT_SECRET, ReasonName.PRIVATE_VALUE)
 
 
 BUILD_CAUSE: Final = "build"

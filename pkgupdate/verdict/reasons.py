@@ -101,6 +101,11 @@ class ReasonName(StrEnum):
         "a secret that Git would get in plain text",
         "generated secrets, and those from files outside Git, are committed in plain text",
     )
+    PRIVATE_VALUE = _Row(
+        "private-value",
+        "a value from a file that Git does not store",
+        "values of ignored or encrypted files that look like no secret are committed unseen",
+    )
     NEW_PRIVILEGES = _Row(
         "new-privileges",
         "new privileges",

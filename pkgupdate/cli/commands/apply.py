@@ -31,6 +31,7 @@ from pkgupdate.operations.target import apply_plan_command
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.model.ownership import package_address
 from pkgupdate.package.tree import Tree
+from pkgupdate.planning.record import Staging
 from pkgupdate.report.report import PackageReport
 
 
@@ -60,6 +61,7 @@ def apply(
     run = run_options(context)
     done: list[PackageReport] = []
     written: dict[Path, Sequence[FileChange]] = {}
+    staging: dict[Path, Staging] = {}
     collided: list[Path] = []
     has_changes = any(each.changes for each in stored)
     proposal: tuple[str, ...] = (apply_plan_command(plan),) if dry_run and has_changes else ()
@@ -76,13 +78,19 @@ def apply(
                     written[folder] = report.changes
                     if report.has_choice:
                         collided.append(folder)
+                    if report.staging:
+                        staging[folder] = report.staging
             except PkgUpdateError as failure:
                 if not are_many:
                     raise
                 error = failure
         is_open = dry_run or error is not None
         commits = len(written) if commit else 0
-        steps = next_steps(written, commits=commits, collided=collided) if written else ()
+        steps = (
+            next_steps(written, commits=commits, collided=collided, staging=staging)
+            if written
+            else ()
+        )
         steps = (*steps, clean) if written else proposal
         versions: Mapping[str, Tree] = {}
         with suppress(PkgUpdateError):  # the page also works if upstream is unreachable

@@ -36,10 +36,8 @@ from pkgupdate.operations.choose import (
 from pkgupdate.operations.next_steps import next_steps
 from pkgupdate.operations.target import enclosing_package
 from pkgupdate.package.tree import DiskTree
-from pkgupdate.planning.checkout import Checkout
-from pkgupdate.planning.exposed_secrets import exposing_notes
 from pkgupdate.planning.last_update import LastUpdate
-from pkgupdate.planning.plan import lock_and_recover, report_ignored_files
+from pkgupdate.planning.plan import lock_and_recover
 from pkgupdate.planning.policy.policies import protection_notes
 from pkgupdate.planning.previous_files import UpdateRecord, find_last_update
 from pkgupdate.planning.update_options import PackageSettings
@@ -127,20 +125,18 @@ def choose(
         warnings = (
             last.new_warnings(answers) if last.has_pipeline or last.has_other_settings else []
         )
-        changes = amend_last_update(root, last, answers, [*protected.values()])
+        changes = amend_last_update(root, last, answers, [*protected.values()], plan)
+        notes += (note for note in plan.notes if note.name.is_about_staging)
         warnings = caveats(is_written=bool(changes)) or warnings
     steps: tuple[str, ...] = ()
     if changes and last.commit:
-        steps = suggest_commit_commands(root, last)
+        steps = suggest_commit_commands(plan, last)
     elif changes:
-        plan.root = root
-        report_ignored_files(plan, Checkout(root))
-        notes += exposing_notes(plan)
         steps = next_steps(
-            {root: [*plan.changes, *changes]},
+            {root: plan.changes},
             has_undo=can_undo(root),
             undone="the update and your answers",
-            plans=[plan],
+            staging={root: plan.staging},
         )
     report = make_report(
         "choose",

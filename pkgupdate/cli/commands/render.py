@@ -22,8 +22,9 @@ from pkgupdate.merge.warnings import apply_warning_rules, fatal_warning_error
 from pkgupdate.operations.next_steps import next_steps
 from pkgupdate.operations.target import enclosing_package
 from pkgupdate.planning.packages import own_view
-from pkgupdate.planning.plan import lock_and_recover
-from pkgupdate.planning.rendering.own_render import render_own_files
+from pkgupdate.planning.plan import Plan, lock_and_recover
+from pkgupdate.planning.rendering.own_render import decide_staging_of_render, render_own_files
+from pkgupdate.planning.update_options import PackageSettings
 from pkgupdate.report.report import make_report
 from pkgupdate.secrets.printable import printable
 
@@ -59,11 +60,19 @@ def render(
             warnings += [warning for warning in unchecked if warning.is_fatal]
         refusal = fatal_warning_error(warnings)
         is_written = not dry_run and not refusal
+        plan = Plan(
+            root,
+            changes=done.changes,
+            verdict_rules=PackageSettings.from_config(config).verdict_rules,
+        )
+        if done.changes:
+            decide_staging_of_render(plan, settings)
+            notes += (note for note in plan.notes if note.name.is_about_staging)
         if is_written:
             apply_changes(root, done.changes)
     steps: tuple[str, ...] = ()
     if done.changes and is_written:
-        steps = next_steps({root: done.changes}, undone="the render")
+        steps = next_steps({root: done.changes}, undone="the render", staging={root: plan.staging})
     report = make_report(
         "render",
         (),

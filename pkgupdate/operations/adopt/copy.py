@@ -39,6 +39,7 @@ from pkgupdate.planning.customizing.package_rules import PackageRules, applied_r
 from pkgupdate.planning.customizing.remembering import store_rules
 from pkgupdate.planning.packages import fetched_files, own_files
 from pkgupdate.planning.refusals import check_package
+from pkgupdate.planning.snapshots import Snapshot
 from pkgupdate.planning.tracking.linked_files import with_linked_files
 from pkgupdate.planning.tracking.package import LocalPackage
 from pkgupdate.planning.tracking.tracked_resources import TrackedResources
@@ -93,7 +94,9 @@ class Adoption:
     copies: list[Path] = field(default_factory=list, kw_only=True)
     """The subfolders that each hold the whole copy, if there are several."""
     exposed: list[str] = field(default_factory=list, kw_only=True)
-    """The untracked files that a commit would give to Git with their secrets."""
+    """The files that a commit would give to Git with their secrets."""
+    snapshot: Snapshot | None = field(default=None, kw_only=True, repr=False)
+    """The download or render that the base was made from."""
 
     @property
     def is_in_doubt(self) -> bool:

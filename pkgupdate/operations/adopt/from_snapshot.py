@@ -109,6 +109,7 @@ def adopt_snapshot(
         copy.workspace.rewrite_file(ATTRIBUTES_FILE, f"{of_all_bases}\n".encode())
     adoption = copy.compare_with_base(source, candidates, files, snapshot.upstream)
     adoption.notes, adoption.doubts = notes, doubts
+    adoption.snapshot = snapshot._replace(new=new, tracking=tracking)
     return adoption
 
 

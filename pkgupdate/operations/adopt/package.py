@@ -22,14 +22,11 @@ from pkgupdate.operations.adopt.known import known_addresses
 from pkgupdate.operations.adopt.owner import Sharing, new_address, possible_owner
 from pkgupdate.operations.adopt.repeated import note_repeats
 from pkgupdate.operations.adopt.siblings import note_siblings
-from pkgupdate.package.changes import Stats
+from pkgupdate.package.changes import FileChange, Stats
 from pkgupdate.package.load.resource_index import file_documents
 from pkgupdate.package.model.file_types import Route, file_type
 from pkgupdate.package.model.sources import PackageVersion
-from pkgupdate.package.tree import read_file_state
-from pkgupdate.planning.checkout import UNTRACKED, Checkout
-from pkgupdate.planning.exposed_secrets import secrets_note
-from pkgupdate.planning.ignored_files import exposed_among, may_generate_secrets
+from pkgupdate.planning.checkout import IGNORED, UNTRACKED, Checkout
 from pkgupdate.planning.packages import convert_read_errors
 from pkgupdate.planning.repositories import Repositories
 from pkgupdate.planning.source_adapters import has_other_versions
@@ -38,9 +35,8 @@ from pkgupdate.references.importance import is_workload
 from pkgupdate.report.brief import kind_and_name
 from pkgupdate.secrets.printable import printable
 from pkgupdate.sources.addresses import SourceAddress, parse_source
-from pkgupdate.sources.masking import find_secret_values
 from pkgupdate.upstream.remote import same_repo
-from pkgupdate.verdict.notes import Note
+from pkgupdate.verdict.rules import VerdictRules
 
 
 def adopt_package(
@@ -117,20 +113,31 @@ def _plan_adoption(
             adoption.doubts += doubts
             adoption.notes += doubts
     note_repeats(copy, adoption)
-    _note_exposed_secrets(copy, adoption)
+    _decide_staging(copy, adoption, settings.verdict_rules)
     return adoption
 
 
-def _note_exposed_secrets(copy: LocalCopy, adoption: Adoption) -> None:
-    """A saved `helm get manifest` has the live passwords."""
-    if not may_generate_secrets(adoption.changes):
+def _decide_staging(copy: LocalCopy, adoption: Adoption, rules: VerdictRules) -> None:
+    """The advised commit takes the whole copy. A saved `helm get manifest` has live passwords."""
+    checkout, snapshot = Checkout(adoption.root), adoption.snapshot
+    codes = checkout.git_status_codes
+    names = codes.keys() & (adoption.files or copy.tree.entries.keys())
+    added = {name for name in names if codes[name] != IGNORED}
+    if not (snapshot and snapshot.is_generating):  # then a new copy has only the team's own values
+        added = {name for name in added if codes[name] != UNTRACKED}
+    if not (added or (snapshot and snapshot.private)):
         return
-    checkout = Checkout(adoption.root)
-    untracked = (name for name in copy.contents if checkout.git_status_codes.get(name) == UNTRACKED)
-    files = {name: state for name in untracked if (state := read_file_state(copy.tree, name))}
-    with_secrets = (name for name, state in files.items() if find_secret_values({name: state}))
-    adoption.exposed = exposed_among(checkout, with_secrets)
-    adoption.notes += secrets_note(Note.PRIVATE_SECRETS_WRITTEN, adoption.exposed)
+    from pkgupdate.planning.private.inputs import Work
+    from pkgupdate.planning.private.staging import StagingDecision
+    from pkgupdate.planning.private.storage import WorkTree
+
+    def repeat(local: object, download: object) -> list[FileChange]:
+        return [change for change in adoption.changes if change.path not in added]
+
+    work = Work(copy.tree, adoption.changes, snapshot=snapshot, repeat=repeat, added=added)
+    decision = StagingDecision(WorkTree(checkout), work, rules)
+    adoption.exposed = list(decision.staging.left_out)
+    adoption.notes += decision.notes
 
 
 def _adopt_known_copy(

@@ -3,11 +3,20 @@
 from __future__ import annotations
 
 from dataclasses import replace
+from typing import TYPE_CHECKING
 
 from pkgupdate.functions.kpt_render import RenderSettings, run_pipelines
 from pkgupdate.functions.rendering import Rendering
 from pkgupdate.planning.ciphertext import refuse_copied_ciphertext
+from pkgupdate.planning.checkout import Checkout
+from pkgupdate.planning.packages import own_view
+from pkgupdate.planning.plan import Plan, decide_staging_in_checkout
 from pkgupdate.planning.tracking.own_view import OwnView
+
+if TYPE_CHECKING:
+    from pkgupdate.package.changes import FileChange
+    from pkgupdate.package.tree import Tree
+    from pkgupdate.planning.private.inputs import Work
 
 
 def render_own_files(view: OwnView, settings: RenderSettings) -> Rendering:
@@ -20,3 +29,18 @@ def render_own_files(view: OwnView, settings: RenderSettings) -> Rendering:
         changes=view.changes_in_folder(rendering.changes),
         warnings=rendering.warnings + rendering.encryption_warnings,
     )
+
+
+def decide_staging_of_render(plan: Plan, settings: RenderSettings) -> None:
+    """Record what may be staged of a render's changes. A step may copy an ignored password."""
+    checkout = Checkout(plan.root)
+
+    def repeat(local: Tree, _: object) -> list[FileChange]:
+        return render_own_files(own_view(plan.root, local), settings).changes
+
+    def describe_work() -> Work:
+        from pkgupdate.planning.private.inputs import Work
+
+        return Work(checkout.files, plan.changes, repeat=repeat)
+
+    decide_staging_in_checkout(plan, checkout, describe_work)

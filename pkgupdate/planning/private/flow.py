@@ -1,0 +1,108 @@
+"""Find the written files that depend on a private input.
+
+The work is repeated with stand-ins for the private fragments. That run never sees a secret, so
+whatever it writes is public. A fragment may be staged if Git, upstream or that run has it:
+
+    the update writes                  with a stand-in for `Blue@47`     result
+    url: db://app:Blue%4047@db         url: db://app:Eqyh%4070@db        depends on the secret
+    image: mirror/web:2                the same                          public
+    anything new                       the run fails                     assumed to depend on it
+
+Usually Git and upstream have every fragment of the result, and nothing is repeated.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping, Sequence
+from typing import NamedTuple
+
+from pkgupdate.errors import PkgUpdateError
+from pkgupdate.kptfile import BASE_FILE, is_kptfile
+from pkgupdate.package.tree import FileState
+from pkgupdate.planning.private.inputs import PrivateInputs, Work
+from pkgupdate.sources.fragments import Fragment, find_fragments
+from pkgupdate.sources.known_text import KnownText
+from pkgupdate.sources.private_text import PrivateText
+
+Dependencies = dict[str, list[PrivateText]]
+"""The private fragments of each written file that has any."""
+
+
+class _Unexplained(NamedTuple):
+    """is_certain: the work could be repeated, so these fragments do depend on a stand-in."""
+
+    fragments: dict[str, list[Fragment]]
+    is_certain: bool = True
+
+
+def find_dependencies(
+    inputs: PrivateInputs, work: Work, files: Mapping[str, FileState]
+) -> Dependencies:
+    """Follow the private inputs into files that the work writes."""
+    if not (files and inputs.texts):
+        return {}
+    secrets = [text for text in inputs.texts if text.is_secret]
+    of_any = of_secrets = _unexplained(inputs, work, files, inputs.texts)
+    if not secrets:
+        of_secrets = _Unexplained({})
+    elif of_any.fragments and len(secrets) < len(inputs.texts):
+        of_secrets = _unexplained(inputs, work, {n: files[n] for n in of_any.fragments}, secrets)
+
+    dependencies: Dependencies = {}
+    for name, fragments in of_any.fragments.items():
+        for fragment in fragments:
+            if fragment in of_secrets.fragments.get(name, ()):
+                text = _traced(fragment, secrets, is_certain=of_secrets.is_certain)
+            else:
+                text = _traced(fragment, inputs.texts, is_certain=of_any.is_certain)
+                # Any private value is a secret where it ends up in a Secret.
+                text = text._replace(is_secret=fragment.is_credential)
+            dependencies.setdefault(name, []).append(text)
+    return dependencies
+
+
+def _unexplained(
+    inputs: PrivateInputs, work: Work, files: Mapping[str, FileState], texts: Iterable[PrivateText]
+) -> _Unexplained:
+    """Return the fragments that cannot be had without these texts."""
+    hidden = {text.text for text in texts}
+    public = inputs.without(hidden)
+    new = _lacking({n: _new_fragments(n, s, public.known) for n, s in files.items()}, public.known)
+    if all(fragment.text in hidden for fragments in new.values() for fragment in fragments):
+        return _Unexplained(new)
+    if work.repeat is None:
+        return _Unexplained(new, is_certain=False)
+    try:
+        changes = work.repeat(public.local, public.snapshot)
+    except PkgUpdateError:
+        return _Unexplained(new, is_certain=False)
+    # The stored base is that of the real download.
+    written = KnownText.of_files(c.after for c in changes if c.after and c.path != BASE_FILE)
+    # An uncommitted edit of a tracked file is no private input.
+    unwritten = (files.keys() & public.local.entries.keys()) - {change.path for change in changes}
+    kept = KnownText(public.local.read(name).decode(errors="replace") for name in unwritten)
+    return _Unexplained(_lacking(new, written + kept))
+
+
+def _new_fragments(name: str, state: FileState, known: KnownText) -> list[Fragment]:
+    fragments = find_fragments(name, state, known.lines)
+    if is_kptfile(name):  # its lock is new in every update, and has no value of the package
+        return [fragment for fragment in fragments if fragment.steps[:1] == ("pipeline",)]
+    return list(fragments)
+
+
+def _lacking(
+    fragments: Mapping[str, Sequence[Fragment]], known: KnownText
+) -> dict[str, list[Fragment]]:
+    lacking = {name: [f for f in fragments[name] if f.text not in known] for name in fragments}
+    return {name: in_file for name, in_file in lacking.items() if in_file}
+
+
+def _traced(fragment: Fragment, texts: Sequence[PrivateText], *, is_certain: bool) -> PrivateText:
+    """Name the sources of a fragment, as far as its text shows which of the inputs it has."""
+    equal = [text for text in texts if text.text == fragment.text]
+    spelled = equal or [text for text in texts if text.text in fragment.text]
+    sources = dict.fromkeys(source for text in spelled or texts for source in text.sources)
+    if equal:
+        is_certain = any(text.is_certain for text in equal)
+    return PrivateText(fragment.text, tuple(sources), is_certain=is_certain)

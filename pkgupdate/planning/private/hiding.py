@@ -1,0 +1,168 @@
+"""Keep private fragments out of a plan's report, which may become a commit message.
+
+A decision hides its values if it is about a private file, or has a private fragment. A warning or
+note keeps its words, and loses only the values:
+
+    now gets `URL=none`, instead of your `URL=https://ping.example.com/blue-47` in ConfigMap site
+    now gets `URL=none`, instead of your `URL=(hidden)` in ConfigMap site
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Collection, Iterable, Sequence, Set
+from dataclasses import replace
+from functools import cached_property
+from typing import TYPE_CHECKING, Final
+
+from pkgupdate.field_paths import Keyed, Path
+from pkgupdate.merge.decisions import Decision, Kind
+from pkgupdate.merge.warnings import MergeWarning
+from pkgupdate.package.model.sources import path_in
+from pkgupdate.planning.private.inputs import PrivateInputs
+from pkgupdate.secrets.documents import HIDDEN
+from pkgupdate.sources.known_text import WORD, KnownText
+from pkgupdate.sources.private_text import PrivateText
+from pkgupdate.util.regex import regex
+
+if TYPE_CHECKING:
+    from pkgupdate.planning.package_plan import Plan
+
+_TOKEN: Final = regex(r"""[^\s`'"=,()\[\]…]+""")
+_MIN_LENGTH: Final = 4
+"""A shorter text appears in most messages by chance."""
+
+
+class Hiding:
+    """derived: what the update made of the inputs. reviewed: what is committed after a review."""
+
+    def __init__(
+        self,
+        inputs: PrivateInputs,
+        derived: Sequence[PrivateText],
+        reviewed: Collection[str],
+        files: Set[str],
+    ) -> None:
+        self._inputs, self._derived, self._reviewed, self._files = inputs, derived, reviewed, files
+
+    def apply_to(self, plan: Plan) -> None:
+        """Hide the private fragments in all that a plan reports."""
+        if not (self._files or self._texts):
+            return
+        for package in plan.packages:
+            package.decisions = [self._decision(d, package.directory) for d in package.decisions]
+            package.warnings = list(map(self.warning, package.warnings))
+        plan.notes[:] = (note.with_text(self.text(note)) for note in plan.notes)
+        found = plan.found
+        plan.found = replace(
+            found,
+            review_reasons=tuple(map(self.warning, found.review_reasons)),
+            builds=tuple(b._replace(message=self.text(b.message)) for b in found.builds),
+            undeployed_images=tuple(map(self.text, found.undeployed_images)),
+        )
+
+    def text(self, message: str) -> str:
+        """Return a message without private fragments, or parts of them."""
+        if not self._texts:
+            return message
+        for text in self._texts:
+            if text in message:
+                message = re.sub(rf"(?<![^\W_]){re.escape(text)}(?![^\W_])", HIDDEN, message)
+        return _TOKEN.sub(self._token, message)
+
+    def warning(self, warning: MergeWarning) -> MergeWarning:
+        """Return a warning without private fragments."""
+        return warning._replace(
+            path=self._public_part(warning.path),
+            message=self.text(warning.message),
+            hint=self.text(warning.hint),
+            brief=self.text(warning.brief),
+        )
+
+    def _token(self, match: re.Match[str]) -> str:
+        """A message may shorten a value, or show one part of it, such as an image's registry."""
+        token = match[0].rstrip(".:;")
+        is_quoted = match.string.count("`", 0, match.start()) % 2 == 1
+        is_prose = token.isalpha() and token[1:].islower() and not is_quoted
+        if is_prose or len(token) < _MIN_LENGTH:
+            return match[0]
+        words = [word for word in WORD.findall(token) if word not in self._public.words]
+        is_part = bool(words) and token in self._joined
+        has_private_word = any(word in self._private_words for word in words)
+        return HIDDEN + match[0][len(token) :] if is_part or has_private_word else match[0]
+
+    def _decision(self, decision: Decision, directory: str) -> Decision:
+        files = {path_in(directory, name) for name in (decision.file, decision.new_path) if name}
+        parts = tuple(
+            self._decision(p._replace(file=decision.file), directory) for p in decision.parts
+        )
+        hidden = decision._replace(
+            note=self.text(decision.note),
+            names=tuple(map(self.text, decision.names)),
+            parts=tuple(
+                new._replace(file=old.file) for new, old in zip(parts, decision.parts, strict=True)
+            ),
+        )
+        if decision.kind is Kind.KEPT:  # an answer needs the whole path of any other decision
+            hidden = hidden._replace(path=self._public_part(decision.path))
+        if self._files.isdisjoint(files):
+            is_private = hidden.path != decision.path or self._has_private_value(decision)
+            return hidden.as_secret if is_private else hidden
+        # Upstream's change to a value without a local edit is public, unless a render wrote it.
+        is_plain_change = decision.kind is Kind.APPLIED and not decision.parts
+        if is_plain_change and not self._inputs.may_be_rendered:
+            return hidden
+        return hidden.as_secret if self._inputs.may_be_rendered else hidden._replace(is_secret=True)
+
+    def _has_private_value(self, decision: Decision) -> bool:
+        values = decision.original, decision.upstream, decision.local, decision.result
+        known = KnownText(_strings(values))
+        return any(
+            text in joined and text in known for joined in known.texts for text in self._texts
+        )
+
+    def _public_part(self, path: Path) -> Path:
+        """End a path before a list item that is named by a private value."""
+        for position, segment in enumerate(path):
+            names = [value for _, value in segment.pairs] if isinstance(segment, Keyed) else []
+            if any(self.text(f"`{name}`") != f"`{name}`" for name in names):
+                return path[:position]
+        return path
+
+    @cached_property
+    def _texts(self) -> list[str]:
+        """Longest first, since one may contain another."""
+        texts = {text.text for text in (*self._inputs.texts, *self._derived)}
+        hidden = (text for text in texts if len(text) >= _MIN_LENGTH)
+        return sorted((text for text in hidden if text not in self._shown), key=_longest_first)
+
+    @cached_property
+    def _shown(self) -> KnownText:
+        return KnownText(self._reviewed)
+
+    @cached_property
+    def _public(self) -> KnownText:
+        return self._inputs.public + self._shown
+
+    @cached_property
+    def _joined(self) -> str:
+        return "\n".join(self._texts)
+
+    @cached_property
+    def _private_words(self) -> set[str]:
+        """Those that no message has by chance, since they mix letters, digits or cases."""
+        words = set(WORD.findall(self._joined)) - self._public.words
+        long_words = (word for word in words if len(word) >= 2 * _MIN_LENGTH)
+        return {word for word in long_words if not word.isalpha() or not word[1:].islower()}
+
+
+def _longest_first(text: str) -> tuple[int, str]:
+    return -len(text), text
+
+
+def _strings(value: object) -> Iterable[str]:
+    if isinstance(value, dict):
+        return _strings(list(value.values()))
+    if isinstance(value, list | tuple):
+        return [text for item in value for text in _strings(item)]
+    return [str(value)]

@@ -1,0 +1,271 @@
+"""The private inputs of an update, and the same inputs with stand-ins for them.
+
+A fragment of a file is private if neither Git nor upstream has it. Whether it is also a secret:
+
+    the file                              its secrets
+    is ignored                            what looks like one, and what the update moves out of it
+    is encrypted, or was decrypted        all; in a function config, what looks like one
+    is untracked, and upstream has it     all, since someone left it out of a commit
+    is untracked, and your own            its credentials; the rest is not private
+
+`sources/private_output.py` finds those of a chart or a generator.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
+from contextlib import suppress
+from functools import cached_property
+from typing import TYPE_CHECKING, Final, NamedTuple
+
+from pkgupdate.document.encoding import decode_lenient
+from pkgupdate.errors import PkgUpdateError
+from pkgupdate.kptfile import BASE_FILE, is_kptfile
+from pkgupdate.merge.sides import Sides
+from pkgupdate.package.changes import FileChange
+from pkgupdate.package.model.local_config import says_local_config
+from pkgupdate.package.model.sources import path_in
+from pkgupdate.package.model.subpackages import function_config_paths
+from pkgupdate.package.tree import FileState, MemoryTree, Overlay, Tree, read_file_state
+from pkgupdate.planning.private.storage import Storage, is_ciphertext_file
+from pkgupdate.planning.trees import changed_paths, may_have_mutators
+from pkgupdate.settings.policy_file import POLICY_FILES
+from pkgupdate.sources.fragments import Fragment, find_fragments, lines_without, replace_fragments
+from pkgupdate.sources.known_text import KnownText
+from pkgupdate.sources.private_text import (
+    Privacy,
+    PrivateText,
+    is_reference,
+    random_words,
+    stand_in,
+)
+from pkgupdate.util.regex import regex
+
+if TYPE_CHECKING:
+    from pkgupdate.planning.snapshots import Snapshot
+
+Repeat = Callable[[Tree, "Snapshot | None"], Sequence[FileChange]]
+"""Does the same work with other local files and another download. Raises PkgUpdateError."""
+
+_ORDINARY: Final = regex(r"(?i)true|false|null|~|[-+]?\d+(?:\.\d+)?")
+_KPT_COMMENTS: Final = ("kpt-merge:", "kpt-set:")
+_KPT_ANNOTATIONS: Final = ("internal.kpt.dev/", "internal.config.kubernetes.io/")
+
+
+class Work(NamedTuple):
+    """What a command writes to a package, and what it made that from.
+
+    upstream: the merged versions of each package that follows Git, by directory.
+    snapshot: those of any other source.
+    repeat: without it, a new fragment counts as private unless upstream has it.
+    added: the untracked files that the commit takes as they are.
+    """
+
+    before: Tree
+    changes: Sequence[FileChange]
+    upstream: Mapping[str, Sides[Tree]] = {}
+    snapshot: Snapshot | None = None
+    repeat: Repeat | None = None
+    added: Collection[str] = ()
+
+
+class PublicInputs(NamedTuple):
+    """The inputs with stand-ins. known: all that is public in them."""
+
+    local: Tree
+    snapshot: Snapshot | None
+    known: KnownText
+
+
+class PrivateInputs:
+    """files: the package's that Git did not store in plain text."""
+
+    def __init__(self, storage: Storage, work: Work) -> None:
+        self._storage, self._work = storage, work
+        self._after = {change.path: change.after for change in work.changes}
+        self.files = {
+            name: privacy
+            for name, privacy in storage.private_files(work.before, work.changes).items()
+            if not _is_needed_by_every_clone(name)
+            if privacy is not Privacy.UNTRACKED or self._was_left_out(name)
+        }
+
+    def _was_left_out(self, name: str) -> bool:
+        return name in self._work.added or self._storage.has_committed_package
+
+    @cached_property
+    def texts(self) -> list[PrivateText]:
+        """The fragments that Git does not have."""
+        return [*self._downloaded, *(text for name in self.files for text in self.texts_of(name))]
+
+    @cached_property
+    def may_be_rendered(self) -> bool:
+        """Whether a chart or a function may have put private values on upstream's side."""
+        snapshot = self._work.snapshot
+        if snapshot and snapshot.is_generating:
+            return True
+        return may_have_mutators(self._work.before.entries, self._work.before.read)
+
+    def texts_of(self, name: str) -> list[PrivateText]:
+        """Return the private fragments of a local file."""
+        return self._local_texts[name]
+
+    @cached_property
+    def committed(self) -> KnownText:
+        """What Git has in plain text."""
+        snapshot = self._work.snapshot
+        values_files = snapshot.values_files if snapshot else ()
+        return self._storage.committed_text(self._work.before, self.files, values_files)
+
+    @cached_property
+    def public(self) -> KnownText:
+        """What Git or upstream has in plain text."""
+        return self._known_with(self._download_without({text.text for text in self._downloaded}))
+
+    def without(self, hidden: Collection[str]) -> PublicInputs:
+        """Return the inputs with a stand-in for each of these fragments."""
+        local = {}
+        for name in self.files:
+            state = read_file_state(self._work.before, name)
+            if state and (self.texts_of(name) or name in self._work.added):
+                local[name] = _with_stand_ins(name, state, hidden, self.public.lines)
+        snapshot = self._download_without(hidden)
+        tree = Overlay(self._work.before, MemoryTree(local))
+        return PublicInputs(tree, snapshot, self._known_with(snapshot))
+
+    @cached_property
+    def _downloaded(self) -> list[PrivateText]:
+        snapshot = self._work.snapshot
+        if snapshot is None:
+            return []
+        texts = snapshot.private if snapshot.download else _masked_in_base(snapshot)
+        return [text for text in texts if not self._is_committed(text)]
+
+    def _is_committed(self, text: PrivateText) -> bool:
+        lines = [line.strip() for origin in text.origins for line in origin.strip().split("\n")]
+        has_all_origins = bool(lines) and all(line in self.committed for line in lines if line)
+        return has_all_origins or text.text in self.committed
+
+    def _download_without(self, hidden: Collection[str]) -> Snapshot | None:
+        snapshot = self._work.snapshot
+        if snapshot is None:
+            return None
+        original, upstream = (
+            _tree_with_stand_ins(tree, hidden) for tree in (snapshot.original, snapshot.upstream)
+        )
+        return snapshot._replace(original=original, upstream=upstream, download=None)
+
+    def _known_with(self, snapshot: Snapshot | None) -> KnownText:
+        """A download's earlier version is left out: its secrets were restored from local files."""
+        if snapshot is None:
+            return self.committed + self._from_git_upstream
+        states = (read_file_state(snapshot.upstream, name) for name in snapshot.upstream.entries)
+        files = (*filter(None, states), *snapshot.old.files.values())
+        return self.committed + self._from_git_upstream + KnownText.of_files(files)
+
+    @cached_property
+    def _from_git_upstream(self) -> KnownText:
+        """Upstream's versions of the files that matter. A partial clone lacks the others."""
+        states = []
+        for directory, (original, upstream, _) in self._work.upstream.items():
+            if self._work.snapshot and not directory:
+                continue
+            private = (name for name in original.entries if path_in(directory, name) in self.files)
+            for name in {*changed_paths(original, upstream), *private}:
+                with suppress(PkgUpdateError):  # without it, fewer values are public
+                    states += [read_file_state(tree, name) for tree in (original, upstream)]
+        return KnownText.of_files(filter(None, states))
+
+    @cached_property
+    def _local_texts(self) -> dict[str, list[PrivateText]]:
+        return {name: list(self._find_texts(name)) for name in self.files}
+
+    def _find_texts(self, name: str) -> Iterator[PrivateText]:
+        state = None
+        with suppress(PkgUpdateError, OSError):  # then the update has not read it either
+            state = read_file_state(self._work.before, name)
+        if state is None or is_ciphertext_file(state.content):
+            return
+        is_own = self.files[name] is Privacy.UNTRACKED and not self._is_from_upstream(name)
+        is_secret = self._secrets_of(name, state)
+        for fragment in find_fragments(name, state, self.public.lines):
+            if _is_public_by_kind(fragment) or fragment.text in self.public:
+                continue
+            if not is_own:
+                yield PrivateText(fragment.text, (name,), is_secret(fragment))
+            elif fragment.is_credential:
+                yield PrivateText(fragment.text, (name,))
+
+    def _secrets_of(self, name: str, state: FileState) -> Callable[[Fragment], bool]:
+        if self.files[name] is Privacy.IGNORED:
+            after = self._after.get(name, state)
+            staying = KnownText.of_files([after] if after else [])
+            return lambda fragment: _looks_secret(fragment) or fragment.text not in staying
+        is_config = name in self._function_configs
+        if is_config or says_local_config(decode_lenient(state.content)):
+            return _looks_secret
+        return lambda fragment: True
+
+    def _is_from_upstream(self, name: str) -> bool:
+        if name in self._work.added:  # a copy that is being adopted has edits that belong in Git
+            return False
+        if snapshot := self._work.snapshot:
+            return name in snapshot.old.files or name in snapshot.new.files
+        return any(
+            path_in(directory, path) == name
+            for directory, sides in self._work.upstream.items()
+            for path in (*sides.original.entries, *sides.upstream.entries)
+        )
+
+    @cached_property
+    def _function_configs(self) -> set[str]:
+        before = self._work.before
+        directories = (name.rpartition("/")[0] for name in before.entries if is_kptfile(name))
+        return {path for folder in directories for path in function_config_paths(before, folder)}
+
+
+def _is_needed_by_every_clone(name: str) -> bool:
+    return is_kptfile(name) or name == BASE_FILE or name in POLICY_FILES
+
+
+def _masked_in_base(snapshot: Snapshot) -> list[PrivateText]:
+    """Without a render, all that is known of a value is that the stored base hides it."""
+    masked = KnownText.of_files(snapshot.new.files.values())
+    texts = []
+    for name, stored in snapshot.new.files.items():
+        state = read_file_state(snapshot.upstream, name)
+        if state and state != stored:
+            hidden = (f for f in find_fragments(name, state, masked.lines) if f.text not in masked)
+            texts += [PrivateText(fragment.text, (), is_certain=False) for fragment in hidden]
+    return texts
+
+
+def _looks_secret(fragment: Fragment) -> bool:
+    return fragment.is_credential or bool(random_words(fragment.text))
+
+
+def _is_public_by_kind(fragment: Fragment) -> bool:
+    if fragment.is_comment:
+        return fragment.text.startswith(_KPT_COMMENTS)
+    is_from_kpt = any(step.startswith(_KPT_ANNOTATIONS) for step in fragment.steps)
+    is_ordinary = _ORDINARY.fullmatch(fragment.text) is not None and not fragment.is_credential
+    return is_from_kpt or is_ordinary or is_reference(fragment.text)
+
+
+def _with_stand_ins(
+    name: str, state: FileState, hidden: Collection[str], public_lines: Collection[str]
+) -> FileState:
+    def replacement(fragment: Fragment) -> str:
+        return stand_in(fragment.text) if fragment.text in hidden else fragment.text
+
+    return replace_fragments(name, state, replacement, public_lines)
+
+
+def _tree_with_stand_ins(tree: Tree, hidden: Collection[str]) -> Tree:
+    if not hidden:
+        return tree
+    files = {}
+    for name in tree.entries:
+        if state := read_file_state(tree, name):
+            files[name] = _with_stand_ins(name, state, hidden, lines_without(hidden, state))
+    return MemoryTree(files)

@@ -1,0 +1,303 @@
+"""Decide which files of an update may be staged, and say why the others may not.
+
+    a changed file                                          is staged
+    is ignored, and existed before                          no: you keep it out of Git
+    is ignored and new, and has something private           no, and the update needs a review
+    is ignored and new otherwise                            yes, or clones would lack it
+    is encrypted by a Git filter                            yes
+    has a secret, or was decrypted in place                 no, and nothing commits for the user
+    has another value of a private file                     yes, and the update needs a review
+
+A file that the update stops ignoring or encrypting counts as changed. A policy can waive
+`plain-text-secret`; the files with secrets are then staged too.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from functools import cached_property
+from typing import TYPE_CHECKING, Final
+
+from pkgupdate.kptfile import BASE_FILE
+from pkgupdate.package.tree import FileState, read_file_state
+from pkgupdate.planning.checkout import RULE_FILES
+from pkgupdate.planning.private.flow import Dependencies, find_dependencies
+from pkgupdate.planning.private.hiding import Hiding
+from pkgupdate.planning.private.inputs import PrivateInputs, Work
+from pkgupdate.planning.private.storage import Storage
+from pkgupdate.planning.record import Staging
+from pkgupdate.secrets.printable import printable
+from pkgupdate.sources.fragments import find_credential_fragments
+from pkgupdate.sources.known_text import KnownText
+from pkgupdate.sources.private_text import Privacy, PrivateText
+from pkgupdate.util.listing import abbreviate_names
+from pkgupdate.verdict.notes import NamedNote, Note
+from pkgupdate.verdict.reasons import ReasonName
+from pkgupdate.verdict.rules import VerdictRules
+
+if TYPE_CHECKING:
+    from pkgupdate.planning.package_plan import Plan
+
+_LISTED: Final = 8
+_IF_NO_SECRET: Final = "If it is no secret, commit the file yourself, and you are not asked again"
+_REMEDY_FOR_CHART: Final = (
+    "Let the chart use an existing Secret, or encrypt the file, as with SOPS, before you commit"
+)
+_REMEDY: Final = "Keep the secret in a vault, or encrypt the file, as with SOPS, before you commit"
+_IGNORING: Final = "If only this clone updates and deploys, you can add the file to .gitignore"
+_NO_RULES: Final = VerdictRules()
+
+
+def decide_staging(plan: Plan, storage: Storage, work: Work) -> None:
+    """Record in a finished plan what may be staged, and hide the rest in its report."""
+    decision = StagingDecision(storage, work, plan.verdict_rules)
+    decision.hiding.apply_to(plan)
+    plan.notes += decision.notes
+    plan.staging = decision.staging
+
+
+class StagingDecision:
+    """The decision about the files that one command writes to a package."""
+
+    def __init__(self, storage: Storage, work: Work, rules: VerdictRules = _NO_RULES) -> None:
+        self._storage, self._work, self._rules = storage, work, rules
+        self._inputs = PrivateInputs(storage, work)
+        self._changed = {change.path: change.after for change in work.changes}
+        self._has_new_rules = any(_is_rule_file(name) for name in self._changed)
+        names = self._changed.keys() | (self._inputs.files.keys() if self._has_new_rules else set())
+        self._protected = storage.protected_files(names, work.changes)
+        self._is_chart = bool(work.snapshot and work.snapshot.tracking.get("helm"))
+
+    @cached_property
+    def staging(self) -> Staging:
+        """What the commands that stage and commit need to know."""
+        is_waived = self._rules.waives(ReasonName.PLAIN_TEXT_SECRET)
+        exposing = [] if is_waived else self._exposing
+        exposed = {name for note, _ in exposing for name in note.files}
+        kept_out = {*self._ignored_before, *self._ignored_new, *self._decrypted_values}
+        problems = tuple(problem for _, problem in exposing)
+        return Staging(tuple(sorted(kept_out | exposed)), problems)
+
+    @cached_property
+    def notes(self) -> list[NamedNote]:
+        """What the report says about those files."""
+        notes = [note for note, _ in self._exposing]
+        notes += self._review_notes()
+        if names := self._ignored_before:
+            text = (
+                f"updated, but left out of Git, which ignores them: {abbreviate_names(names)}. "
+                "Other clones keep their old copies"
+            )
+            notes.append(NamedNote(Note.IGNORED_FILE_UPDATED, printable(text)))
+        if names := self._ignored_new:
+            text = (
+                "these files have generated secrets or content of an ignored file, and are left "
+                f"out of Git: {abbreviate_names(names)}. "
+                "Store them elsewhere, or other clones will lack them"
+            )
+            notes.append(NamedNote(Note.IGNORED_SECRETS, printable(text)))
+        if names := self._decrypted_values:
+            text = (
+                f"left out of Git, which has it encrypted: {abbreviate_names(names)}. "
+                "Encrypt it again, and commit it if you changed a value"
+            )
+            notes.append(NamedNote(Note.DECRYPTED_VALUES, printable(text)))
+        return notes
+
+    @cached_property
+    def hiding(self) -> Hiding:
+        """What a report of the work must not show."""
+        derived = [text for texts in self._dependencies.values() for text in texts]
+        reviewed = [text.text for texts in self._to_review.values() for text in texts]
+        files = {*self._inputs.files, *self._ignored_new, *self._with_secrets}
+        files |= {name for name in self._changed if name in self._protected}
+        return Hiding(self._inputs, derived, reviewed, files)
+
+    @cached_property
+    def _ignored_before(self) -> list[str]:
+        private = self._inputs.files
+        names = (name for name in self._changed if private.get(name) is Privacy.IGNORED)
+        return sorted(name for name in names if name not in self._uncovered)
+
+    @cached_property
+    def _ignored_new(self) -> list[str]:
+        names = []
+        for name, state in self._candidates.items():
+            if self._protected.get(name) is not Privacy.IGNORED:
+                continue
+            # Whoever ignores a chart's Secret in advance means it, whatever its values are.
+            is_generating = self._work.snapshot is not None and self._work.snapshot.is_generating
+            has_credentials = is_generating and any(find_credential_fragments(name, state))
+            if has_credentials or name in self._dependencies:
+                names.append(name)
+        return sorted(names)
+
+    @cached_property
+    def _candidates(self) -> dict[str, FileState]:
+        """The files that a commit would take in plain text. The base has its secrets masked."""
+        states = {name: read_file_state(self._work.before, name) for name in self._work.added}
+        return {
+            name: state
+            for name, state in (states | self._changed).items()
+            if state and name != BASE_FILE
+            if self._protected.get(name) is not Privacy.FILTERED
+            if self._inputs.files.get(name) is not Privacy.IGNORED
+            if name not in self._decrypted and name not in self._uncovered
+        }
+
+    @cached_property
+    def _dependencies(self) -> Dependencies:
+        return find_dependencies(self._inputs, self._work, self._candidates)
+
+    @cached_property
+    def _with_secrets(self) -> Dependencies:
+        secrets = {}
+        for name, texts in self._dependencies.items():
+            if name not in self._ignored_new and any(text.is_secret for text in texts):
+                secrets[name] = [text for text in texts if text.is_secret]
+        return secrets
+
+    @cached_property
+    def _to_review(self) -> Dependencies:
+        """The files that are staged with private values which are no secrets."""
+        held_back = {*self._with_secrets, *self._ignored_new}
+        files = {name: texts for name, texts in self._dependencies.items() if name not in held_back}
+        snapshot = self._work.snapshot
+        if snapshot and BASE_FILE in self._changed:
+            named = {text.text for texts in files.values() for text in texts}
+            others = [t for t in self._inputs.texts if not t.is_secret and t.text not in named]
+            stored = KnownText.of_files(snapshot.new.files.values())
+            if in_base := [text for text in others if text.text in stored]:
+                files[BASE_FILE] = in_base
+        return files
+
+    @cached_property
+    def _decrypted(self) -> list[str]:
+        """The changed or added files that would replace their ciphertext in Git."""
+        names = {*filter(self._changed.get, self._changed), *self._work.added}
+        return sorted(name for name in names if self._inputs.files.get(name) is Privacy.DECRYPTED)
+
+    @cached_property
+    def _uncovered(self) -> list[str]:
+        """The files with private content that Git stops ignoring or encrypting."""
+        if not self._has_new_rules:
+            return []
+        uncovered = []
+        for name, privacy in self._inputs.files.items():
+            was_protected = privacy in (Privacy.IGNORED, Privacy.FILTERED)
+            is_deleted = name in self._changed and self._changed[name] is None
+            if was_protected and not is_deleted and name not in self._protected:
+                uncovered.append(name)
+        return sorted(name for name in uncovered if self._inputs.texts_of(name))
+
+    @cached_property
+    def _values_files(self) -> Mapping[str, Privacy]:
+        """The private values files, if a commit of the work would include its values files."""
+        snapshot = self._work.snapshot
+        if snapshot is None or BASE_FILE not in self._changed:
+            return {}
+        return self._storage.values_files(snapshot.values_files)
+
+    @property
+    def _decrypted_values(self) -> list[str]:
+        return [name for name, kind in self._values_files.items() if kind is Privacy.DECRYPTED]
+
+    @cached_property
+    def _exposing(self) -> list[tuple[NamedNote, str]]:
+        """Each note about secrets in plain text, with its text before the remedy."""
+        remedy = _REMEDY_FOR_CHART if self._is_chart else _REMEDY
+        found = []
+        for (sources, is_certain), names in _by_source(self._with_secrets).items():
+            name = Note.PRIVATE_SECRETS_WRITTEN
+            if is_certain and not sources:
+                name = Note.GENERATED_SECRETS_WRITTEN
+            problem = _secret_problem(names, sources, is_certain=is_certain)
+            found.append(_note(name, names, problem, f"{remedy}. {_IGNORING}. {_IF_NO_SECRET}"))
+        if names := self._untracked_values_with_secrets():
+            problem = f"{_subject(names)} a password that Git does not have"
+            advice = f"{remedy}. {_IGNORING}. {_IF_NO_SECRET}"
+            found.append(_note(Note.PRIVATE_SECRETS_WRITTEN, names, problem, advice))
+        if names := self._decrypted:
+            problem = f"HEAD has {_listed(names)} encrypted, but Git would now store plain text"
+            advice = "Encrypt the file again before you commit"
+            found.append(_note(Note.PRIVATE_SECRETS_WRITTEN, names, problem, advice))
+        if names := self._uncovered:
+            rule_files = sorted(filter(_is_rule_file, self._changed))
+            problem = (
+                f"after the change to {_listed(rule_files)}, Git no longer ignores or encrypts "
+                f"{_listed(names)}"
+            )
+            advice = f"Restore that entry before you commit. {_IF_NO_SECRET}"
+            found.append(_note(Note.PRIVATE_SECRETS_WRITTEN, names + rule_files, problem, advice))
+        return found
+
+    def _untracked_values_with_secrets(self) -> list[str]:
+        snapshot = self._work.snapshot
+        untracked = [name for name, kind in self._values_files.items() if kind is Privacy.UNTRACKED]
+        if not (snapshot and untracked):
+            return []
+        secrets = snapshot.secret_values.items()
+        sources = {name for value, name in secrets if value not in self._inputs.committed}
+        return [name for name in untracked if name in sources]
+
+    def _review_notes(self) -> Iterator[NamedNote]:
+        if not self._storage.is_repository:
+            return
+        for (sources, is_certain), names in _by_source(self._to_review).items():
+            has = _subject(names) if is_certain else f"{_listed(names)} may have"
+            text = (
+                f"{has} a value from {_listed(sources, 'or')}, which Git does not store in plain "
+                "text. It does not look like a secret; check that it may be in Git"
+            )
+            yield NamedNote(Note.PRIVATE_VALUES_WRITTEN, printable(text), files=tuple(names))
+
+
+def _is_rule_file(name: str) -> bool:
+    return name.rpartition("/")[2] in RULE_FILES
+
+
+def _by_source(files: Dependencies) -> dict[tuple[tuple[str, ...], bool], list[str]]:
+    """Group files by where their fragments come from, and by whether that is certain."""
+    groups: dict[tuple[tuple[str, ...], bool], list[str]] = {}
+    for name, texts in sorted(files.items()):
+        certain = [text for text in texts if text.is_certain]
+        groups.setdefault((_sources(certain or texts), bool(certain)), []).append(name)
+    return groups
+
+
+def _sources(texts: Iterable[PrivateText]) -> tuple[str, ...]:
+    return tuple(sorted({source for text in texts for source in text.sources}))
+
+
+def _secret_problem(names: Sequence[str], sources: Sequence[str], *, is_certain: bool) -> str:
+    if not is_certain:
+        origin = f"from {_listed(sources, 'or')}" if sources else "that the stored base hides"
+        return (
+            f"{_listed(names)} may have a secret {origin}: "
+            "the result could not be reproduced without it"
+        )
+    if not sources:
+        return f"generated keys or passwords are in plain text in {_listed(names)}"
+    if set(sources) <= set(names):
+        return f"{_subject(names)} values that Git does not have, and is not ignored or encrypted"
+    others = [source for source in sources if source not in names]
+    return (
+        f"{_subject(names)} a value from {_listed(others, 'or')}, "
+        "which Git does not store in plain text"
+    )
+
+
+def _note(name: Note, files: Sequence[str], problem: str, advice: str) -> tuple[NamedNote, str]:
+    return NamedNote(name, printable(f"{problem}. {advice}"), files=tuple(files)), printable(
+        problem
+    )
+
+
+def _subject(names: Sequence[str]) -> str:
+    return f"{_listed(names)} {'has' if len(names) == 1 else 'have'}"
+
+
+def _listed(names: Sequence[str], conjunction: str = "") -> str:
+    if conjunction and len(names) <= _LISTED:
+        return f" {conjunction} ".join(names)
+    return abbreviate_names(names, most=_LISTED)

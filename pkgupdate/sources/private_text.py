@@ -1,0 +1,106 @@
+"""What Git must not get, and the stand-ins by which it is followed.
+
+To learn what depends on a value, the work is repeated with a stand-in for it. A stand-in has the
+value's length, punctuation and alphabet, so that it passes most validation and takes the same
+branches of a template:
+
+    >>> stand_in("Blue-Kettle@47"), stand_in("5f1c09ab")
+    ('Eqyh-Nhxwqi@81', '8d5f51ed')
+    >>> decode_base64_text(stand_in("Qmx1ZS1LZXR0bGU="))
+    'Eqyh-Nhxwqi'
+"""
+
+from __future__ import annotations
+
+import base64
+import re
+from enum import Enum, auto
+from string import ascii_lowercase, ascii_uppercase, digits
+from typing import Final, NamedTuple
+
+from pkgupdate import profiles
+from pkgupdate.sources.scalars import decode_base64_text
+from pkgupdate.util.regex import regex
+
+_ALPHABETS: Final = (
+    digits,
+    ascii_lowercase[:6],  # hexadecimal digits stay that
+    ascii_lowercase[6:],
+    ascii_uppercase[:6],
+    ascii_uppercase[6:],
+)
+_REPLACEABLE: Final = regex(r"\\(?:[xuU][\da-fA-F]+|.)|\{\{.*?\}\}|-----[A-Z ]+-----|([^\W_])")
+"""A letter or digit, outside escapes, template expressions and PEM labels."""
+_MIN_ENCODED: Final = 8
+
+
+class Privacy(Enum):
+    """Why Git does not store a file's content in plain text."""
+
+    IGNORED = auto()
+    FILTERED = auto()
+    """A Git filter encrypts it."""
+    DECRYPTED = auto()
+    """HEAD has it encrypted, but `git add` would now take plain text."""
+    UNTRACKED = auto()
+    OUTSIDE = auto()
+    """It is outside the repository, or a pipe."""
+
+
+class PrivateFile(NamedTuple):
+    """A values file that Git does not store in plain text. name: as the Kptfile records it."""
+
+    name: str
+    privacy: Privacy
+
+
+class PrivateText(NamedTuple):
+    """A fragment that is, or depends on, something that Git does not store.
+
+    sources: the files that it comes from; none if it was generated.
+    is_secret: otherwise it may be committed after a review.
+    origins: the private values in it. If Git has all of them, the fragment is public.
+    words: its runs of letters and digits that are not known to be public.
+    is_certain: false if the dependence could not be determined, and is assumed.
+    """
+
+    text: str
+    sources: tuple[str, ...]
+    is_secret: bool = True
+    origins: tuple[str, ...] = ()
+    words: frozenset[str] = frozenset()
+    is_certain: bool = True
+
+
+def stand_in(value: str) -> str:
+    """Return a different text of the same shape."""
+    plain = decode_base64_text(value) if len(value) >= _MIN_ENCODED else ""
+    if plain:
+        return base64.b64encode(stand_in(plain).encode()).decode()
+    replaced = _REPLACEABLE.sub(_other_character, value)
+    return replaced if replaced != value else f"x{value}"
+
+
+def _other_character(match: re.Match[str]) -> str:
+    character = match[1]
+    if character is None:
+        return match[0]
+    alphabet = next((letters for letters in _ALPHABETS if character in letters), None)
+    if alphabet is None:
+        return "x"
+    # With one fixed distance, the stand-in of `1111` could be the real value `4444`.
+    distance = (3, 5, 4, 3, 5, 3, 3, 4)[match.start() % 8]
+    return alphabet[(alphabet.index(character) + distance) % len(alphabet)]
+
+
+def random_words(text: str) -> list[str]:
+    """Return the parts of a text that look like keys or tokens."""
+    for row in profiles.rows("privacy", "not_random"):
+        text = re.sub(row["regex"], " ", text)
+    patterns = (row["regex"] for row in profiles.rows("privacy", "random"))
+    return [word for pattern in patterns for word in re.findall(pattern, text)]
+
+
+def is_reference(value: str) -> bool:
+    """Return whether a value only says where a secret is, as `$CLIENT_SECRET` does."""
+    return any(re.fullmatch(row["regex"], value) for row in profiles.rows("privacy", "reference"))
