@@ -50,12 +50,18 @@ def add_commands(
 
     known = from_start([*files, *values_files, *ignored, *old_spellings])
     own = {os.path.relpath(start / path, top) for path in known}
-    unstaged = _unstaged_paths(start, places)
+    unstaged = to_stage = _unstaged_paths(start, places)
     if old_spellings:
         own, unstaged = {*map(str.casefold, own)}, {*map(str.casefold, unstaged)}
     # An exclusion would not do: `git add` fails if it names a file that has since been ignored.
     are_places_safe = files and not has_secrets and unstaged <= own
-    covering = places if are_places_safe else from_start(files)
+    # `git add` fails for a deleted file that is not in the index, or no longer.
+    addable = (
+        path
+        for path in from_start(files)
+        if os.path.lexists(start / path) or os.path.relpath(start / path, top) in to_stage
+    )
+    covering = places if are_places_safe else list(addable)
     commands: dict[str, Sequence[Path | str]] = {
         "rm --cached --quiet": from_start(old_spellings),
         "add --force": from_start(ignored),

@@ -104,13 +104,15 @@ class Masker:
         return masked
 
     def _mask_derived_fragment(self, derived: Mapping[str, PrivateText], fragment: Fragment) -> str:
-        """Mask an entire fragment, unless its secret words already have placeholders."""
+        """Mask an entire fragment. Fixed text around a masked generated word stays mergeable."""
         original = self._with_known_values(fragment.text)
-        if original not in derived:
+        if original not in derived or PLACEHOLDER.fullmatch(fragment.text):
             return fragment.text
+        generated = derived[original].generated_words
         visible_words = WORD.findall(PLACEHOLDER.sub(" ", fragment.text))
-        is_masked = original != fragment.text and derived[original].words.isdisjoint(visible_words)
-        return fragment.text if is_masked else self._raw_text_placeholder(original)
+        if generated and generated.isdisjoint(visible_words):
+            return fragment.text
+        return self._raw_text_placeholder(original)
 
     def _with_known_values(self, text: str) -> str:
         return PLACEHOLDER.sub(lambda match: self._known.get(match[0], match[0]), text)

@@ -3,8 +3,8 @@
     the fragment                                              is
     differs between two runs                                  a generated secret
     differs if the secret values have stand-ins               a secret, in whatever encoding
-    differs if all private values have, and is in a Secret    a secret
-    differs if all private values have, elsewhere             private, but no secret
+    has a private value that fills an entry of a Secret       a secret
+    differs if all private values have stand-ins              private
 
 Checksums, restart annotations, generated names, times and certificates are public. With only one
 run of a generator, what was generated is unknown, so each credential that looks random counts.
@@ -13,20 +13,26 @@ run of a generator, what was generated is unknown, so each credential that looks
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Container, Iterable, Iterator, Mapping, Sequence
 from typing import Final
 
 from pkgupdate import profiles
 from pkgupdate.sources.fragments import Fragment, find_credential_fragments, find_fragments
 from pkgupdate.sources.known_text import WORD, KnownText
 from pkgupdate.sources.masking import PLACEHOLDER
-from pkgupdate.sources.private_text import PrivateText, random_words, stand_in
+from pkgupdate.sources.private_text import PrivateText, is_address, random_words, stand_in
 from pkgupdate.sources.scalars import PRIVATE_KEY, decode_base64_text
+from pkgupdate.sources.secret_copies import plain_and_base64_forms
 from pkgupdate.sources.source import Files, StandInRenders
+from pkgupdate.util.regex import regex
 
-_LABELS_OR_ANNOTATIONS: Final = ("labels", "annotations")
 _MIN_SHARED: Final = 6
 """Two texts may share a shorter word by chance."""
+_MIN_FIXED: Final = 4
+"""So may two renders of a random text, such as a key in base64."""
+_TIME_OR_NUMBER: Final = regex(r"\d+(?:T\d+)?Z?")
+"""A word of `1700000000` or `2026-01-31T08:00:59Z`."""
+_SINGLE_WORD: Final = regex(r"[\w-]+")
 
 
 def generated_secrets(files: Files, second: Files, replaced: Files) -> list[PrivateText]:
@@ -51,8 +57,9 @@ def generated_secrets(files: Files, second: Files, replaced: Files) -> list[Priv
 def _generated_by_file(files: Files, other_run: KnownText) -> dict[str, list[PrivateText]]:
     differing = {path: _differing(path, files, other_run) for path in files}
     fragments = [fragment for in_file in differing.values() for fragment in in_file]
-    names = KnownText(f.text for f in fragments if f.steps == ("metadata", "name"))
-    in_credentials = KnownText(f.text for f in fragments if f.is_credential)
+    names = KnownText(fragment.text for fragment in fragments if _is_name(fragment))
+    credentials = [_decoded(fragment.text) for fragment in fragments if fragment.is_credential]
+    passwords = [word for text in credentials for word in _unknown_words(text, other_run)]
 
     def is_secret(fragment: Fragment, words: Sequence[str]) -> bool:
         if names.words >= set(words):  # also if there are none, and only the order varies
@@ -61,10 +68,10 @@ def _generated_by_file(files: Files, other_run: KnownText) -> dict[str, list[Pri
             return True
         if _is_certificate(fragment):
             return False
-        if any(len(word) >= _MIN_SHARED and word in in_credentials.words for word in words):
+        if any(_repeats(word, passwords) for word in words):
             return True
-        is_time_or_number = all(word.isdigit() or _is_timestamp(word) for word in words)
-        return not (is_time_or_number or _is_label_or_annotation(fragment))
+        is_time_or_number = all(_TIME_OR_NUMBER.fullmatch(word) for word in words)
+        return not (is_time_or_number or _restarts_pods(fragment))
 
     by_file: dict[str, list[PrivateText]] = {path: [] for path in files}
     for path, in_file in differing.items():
@@ -74,9 +81,8 @@ def _generated_by_file(files: Files, other_run: KnownText) -> dict[str, list[Pri
             if is_secret(fragment, words):
                 start, end = plain.index(words[0]), plain.rindex(words[-1]) + len(words[-1])
                 spelled = frozenset(_unknown_words(fragment.text, other_run))
-                by_file[path].append(
-                    PrivateText(fragment.text, (), True, (plain[start:end],), spelled)
-                )
+                text = PrivateText(fragment.text, (), origins=(plain[start:end],))
+                by_file[path].append(text._replace(generated_words=spelled))
     return by_file
 
 
@@ -86,9 +92,10 @@ def likely_generated_secrets(files: Files) -> list[PrivateText]:
     for path, state in files.items():
         for fragment in find_credential_fragments(path, state):
             is_key = PRIVATE_KEY in _decoded(fragment.value)
-            if is_key or random_words(_decoded(fragment.text)):
-                words = frozenset(WORD.findall(fragment.text))
-                texts.append(PrivateText(fragment.text, (), words=words))
+            words = random_words(_decoded(fragment.text))
+            if is_key or words:
+                spelled = frozenset(random_words(fragment.text))
+                texts.append(PrivateText(fragment.text, (), generated_words=spelled))
     return texts
 
 
@@ -97,7 +104,6 @@ def rendered_from_private_values(
 ) -> list[PrivateText]:
     """Return the fragments that depend on private values. second: another ordinary render."""
     other_run = KnownText.of_files(second.values())
-    texts: dict[str, PrivateText] = {}
 
     def dependent(
         trial: Files | None, values: Mapping[str, str]
@@ -106,18 +112,24 @@ def rendered_from_private_values(
         for fragment, text in _dependent(files, other_run, public, values):
             yield fragment, text._replace(is_certain=bool(trial))
 
-    if trials.others:
-        private = {**trials.others, **trials.secrets}
-        for fragment, text in dependent(trials.without_any, private):
-            is_secret = fragment.is_credential or texts.get(text.text, text).is_secret
-            texts[text.text] = text._replace(is_secret=is_secret)
+    texts = []
     if trials.secrets:
-        for _, text in dependent(trials.without_secrets, trials.secrets):
-            # A Secret's entry is public only if its other private values are, too.
-            earlier = texts.get(text.text)
-            if not (earlier and earlier.is_secret and earlier.is_certain):
-                texts[text.text] = text._replace(is_secret=True)
-    return list(texts.values())
+        texts += [text for _, text in dependent(trials.without_secrets, trials.secrets)]
+    if trials.others:
+        of_any = list(dependent(trials.without_any, {**trials.others, **trials.secrets}))
+        entries = _secret_entries([fragment for fragment, _ in of_any], trials.others)
+        texts += [
+            text._replace(is_secret=not entries.isdisjoint(text.origins)) for _, text in of_any
+        ]
+    return texts
+
+
+def _secret_entries(fragments: Sequence[Fragment], values: Container[str]) -> set[str]:
+    """Return the values that fill an entry of a Secret, as a licence does, and are no address."""
+    names = "\n".join(fragment.text for fragment in fragments if _is_name(fragment))
+    entries = {_decoded(fragment.text) for fragment in fragments if fragment.is_credential}
+    distinctive = (entry for entry in entries if entry in values and plain_and_base64_forms(entry))
+    return {entry for entry in distinctive if entry not in names and not is_address(entry)}
 
 
 def _dependent(
@@ -127,18 +139,15 @@ def _dependent(
     for path in files:
         for fragment in _differing(path, files, public):
             plain = _decoded(fragment.text)
-            is_generated = fragment.text not in other_run
-            fixed_words = [
-                word for word in _unknown_words(plain, public) if word in other_run.words
-            ]
-            if is_generated and not any(len(word) >= _MIN_SHARED for word in fixed_words):
-                continue
-            if _is_checksum(fragment, values):
+            if fragment.text not in other_run:  # it has a generated part, which always differs
+                fixed = (word for word in _unknown_words(plain, public) if word in other_run.words)
+                if not any(len(word) >= _MIN_FIXED or word in values for word in fixed):
+                    continue
+            if _has_name_of("checksum", fragment) and not _repeats(fragment.text, values):
                 continue
             origins = _origins(plain, values, public)
             sources = tuple(dict.fromkeys(values[origin] for origin in origins))
-            words = frozenset(_unknown_words(fragment.text, public))
-            yield fragment, PrivateText(fragment.text, sources, False, origins, words)
+            yield fragment, PrivateText(fragment.text, sources, origins=origins)
 
 
 def _origins(text: str, values: Iterable[str], public: KnownText) -> tuple[str, ...]:
@@ -162,32 +171,34 @@ def _decoded(text: str) -> str:
     return decode_base64_text(text).strip() or text
 
 
-def _is_label_or_annotation(fragment: Fragment) -> bool:
-    return len(fragment.steps) > 1 and fragment.steps[-2] in _LABELS_OR_ANNOTATIONS
+def _is_name(fragment: Fragment) -> bool:
+    return fragment.steps == ("metadata", "name")
 
 
-def _is_checksum(fragment: Fragment, values: Iterable[str]) -> bool:
-    """A hexadecimal token in an annotation is no checksum of itself."""
-    if not _is_label_or_annotation(fragment):
-        return False
-    text = fragment.text.lower()
-    if any(
-        text in value.lower() or value.lower() in text
-        for value in values
-        if len(value) >= _MIN_SHARED
-    ):
+def _repeats(text: str, secrets: Iterable[str]) -> bool:
+    """A hexadecimal token in an annotation looks like a checksum, but is the secret itself."""
+    lower = text.lower()
+    long_secrets = (secret.lower() for secret in secrets if len(secret) >= _MIN_SHARED)
+    return len(text) >= _MIN_SHARED and any(lower in s or s in lower for s in long_secrets)
+
+
+def _has_name_of(table: str, fragment: Fragment) -> bool:
+    """Return whether a label or annotation matches a row of a table in `privacy.toml`."""
+    if fragment.steps[-2:-1] not in (("labels",), ("annotations",)):
         return False
     return any(
-        re.search(row["name"], fragment.steps[-1]) and re.fullmatch(row["value"], text)
-        for row in profiles.rows("privacy", "checksum")
+        re.search(row["name"], fragment.steps[-1]) and re.fullmatch(row["value"], fragment.text)
+        for row in profiles.rows("privacy", table)
     )
+
+
+def _restarts_pods(fragment: Fragment) -> bool:
+    is_of_pod = fragment.steps[-4:-2] == ("template", "metadata")
+    if is_of_pod and _SINGLE_WORD.fullmatch(fragment.text):
+        return True
+    return _has_name_of("checksum", fragment) or _has_name_of("restart", fragment)
 
 
 def _is_certificate(fragment: Fragment) -> bool:
     plain = _decoded(fragment.value)
     return plain.startswith("-----BEGIN CERTIFICATE") and PRIVATE_KEY not in plain
-
-
-def _is_timestamp(word: str) -> bool:
-    """Match the parts of `2026-01-31T08:00:59Z`."""
-    return re.fullmatch(r"\d+T\d+Z?|\d+Z", word) is not None

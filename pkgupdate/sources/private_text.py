@@ -60,7 +60,7 @@ class PrivateText(NamedTuple):
     sources: the files that it comes from; none if it was generated.
     is_secret: otherwise it may be committed after a review.
     origins: the private values in it. If Git has all of them, the fragment is public.
-    words: its runs of letters and digits that are not known to be public.
+    generated_words: its runs of letters and digits that differ between two renders.
     is_certain: false if the dependence could not be determined, and is assumed.
     """
 
@@ -68,7 +68,7 @@ class PrivateText(NamedTuple):
     sources: tuple[str, ...]
     is_secret: bool = True
     origins: tuple[str, ...] = ()
-    words: frozenset[str] = frozenset()
+    generated_words: frozenset[str] = frozenset()
     is_certain: bool = True
 
 
@@ -99,6 +99,11 @@ def random_words(text: str) -> list[str]:
         text = re.sub(row["regex"], " ", text)
     patterns = (row["regex"] for row in profiles.rows("privacy", "random"))
     return [word for pattern in patterns for word in re.findall(pattern, text)]
+
+
+def is_address(value: str) -> bool:
+    """Return whether a value is only a host name, an IP address or the start of a URL."""
+    return any(re.fullmatch(row["regex"], value) for row in profiles.rows("privacy", "address"))
 
 
 def is_reference(value: str) -> bool:

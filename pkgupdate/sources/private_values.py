@@ -3,7 +3,7 @@
     the values file                        its secrets
     is untracked, so a commit takes it     a value under a name such as `password`
     is ignored, encrypted, outside the     those, a value that looks random, and any value
-    repository, or a pipe                  in the places where it ends up in a Secret
+    repository, or a pipe                  that ends up in a Secret
 
 Of the second kind of file, all other strings are followed too. Keys, numbers, booleans and what the
 chart itself has are public. `private_output.py` compares the renders.

@@ -1,0 +1,3 @@
+from tests.support.command_fixtures import fork, isolated_home, run
+
+__all__ = ["fork", "isolated_home", "run"]
