@@ -40,6 +40,7 @@ nav:
       - Adopt a copy: adopt.md
       - Customise by rule: customize.md
       - Helm charts: helm.md
+      - Secrets: secrets.md
       - Update a package with a pipeline: rendering.md
       - Overlays, Flux and Argo CD: overlays.md
       - Git hooks and merge driver: git.md

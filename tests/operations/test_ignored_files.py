@@ -5,6 +5,7 @@ from pathlib import Path
 
 import pytest
 
+from pkgupdate.planning.planner import Planner
 from tests.support.example import git
 from tests.support.forks import config_map
 
@@ -103,3 +104,65 @@ def test_update_on_merge_does_not_stage_an_uncommitted_edit(team):
     git(team.local, "merge", "--no-ff", "--no-commit", "other")
     assert "uncommitted-work" in team.run("hook", "run", "pre-commit").err
     assert team.read("a.yaml") == config_map(k=1, draft=1)
+
+
+@pytest.mark.parametrize("rules", [".gitignore", ".gitattributes"])
+def test_an_update_that_uncovers_a_file_is_not_committed(fork, rules):
+    entry = "secret.yaml\n" if rules == ".gitignore" else "secret.yaml filter=git-crypt\n"
+    git(fork.local, "config", "filter.git-crypt.clean", "base64")
+    fork.release({rules: f"# ours\n{entry}", "secret.yaml": secret("one")}, "v1.0.0")
+    git(fork.upstream, "add", "--force", "p/secret.yaml")
+    fork.release({}, "v1.0.1")
+    fork.release({rules: "# ours\n", "new.yaml": config_map("new", k=1)}, "v1.0.2")
+    fork.get("v1.0.1", {"secret.yaml": secret("one", "hunter2")})
+    refused = " ".join(fork.run("update", "p@v1.0.2", "--commit").err.split())
+    assert "Git no longer ignores or encrypts secret.yaml" in refused
+    run_advised_add(fork.ok("update", "p@v1.0.2"))
+    assert git(fork.local, "diff", "--cached", "--name-only") == "p/Kptfile\np/new.yaml\n"
+
+
+def test_a_warning_does_not_quote_its_value(fork):
+    web = (
+        "apiVersion: v1\nkind: Pod\nmetadata:\n  name: web\nspec:\n  containers:\n"
+        "  - name: web\n    image: web:1\n    envFrom:\n    - configMapRef: {name: site}\n"
+    )
+    fork.release({"web.yaml": web, "site.yaml": config_map("site", URL="none")}, "v1.0.0")
+    fork.release({"web.yaml": web + "    env:\n    - {name: URL, value: none}\n"}, "v1.0.1")
+    Path(".gitignore").write_text("site.yaml\n")
+    url = "https://ping.example.com/blue-kettle-47/" + "long/" * 40
+    fork.get("v1.0.0", {"site.yaml": config_map("site", URL=url)})
+    fork.ok("update", "p@v1.0.1", "--commit")
+    message = " ".join(git(fork.local, "log", "-1").split())
+    assert "instead of your `URL=(hidden)" in message and "kettle" not in message
+
+
+def test_undo_does_not_stage_an_untracked_file_that_the_update_moved(team):
+    Path(".gitignore").write_text("")
+    git(team.local, "commit", "--all", "--message=Ignore nothing")
+    team.release({"secret.yaml": None, "db.yaml": secret("one")}, "v1.0.1")
+    team.ok("update", "p@v1.0.1", "--allow-dirty")
+    team.ok("undo", "p")
+    assert "hunter2" in team.read("secret.yaml")
+    assert not git(team.local, "diff", "--cached")
+
+
+def test_choose_after_a_commit_advises_no_file_with_a_secret(team):
+    team.edit({"a.yaml": config_map(k="ours")})
+    team.release(
+        {"secret.yaml": None, "db.yaml": secret("one"), "a.yaml": config_map(k=2)}, "v1.0.1"
+    )
+    run_advised_add(team.ok("update", "p@v1.0.1", "--on-conflict=local"))
+    git(team.local, "commit", "-qm", "Update")
+    run_advised_add(team.ok("choose", "p", "--on-conflict=upstream"))
+    assert git(team.local, "diff", "--cached", "--name-only") == "p/a.yaml\n"
+
+
+def test_an_update_that_writes_only_upstreams_text_to_git_is_planned_once(team, monkeypatch):
+    merges = []
+    merge = Planner.fetch_and_merge
+    monkeypatch.setattr(
+        Planner, "fetch_and_merge", lambda *a, **k: merges.append(a) or merge(*a, **k)
+    )
+    team.release({"a.yaml": config_map(k=2), "secret.yaml": secret("two")}, "v1.0.1")
+    team.ok("update", "p@v1.0.1", "--commit")
+    assert len(merges) == 1

@@ -1,6 +1,7 @@
 """A secret that Git does not have reaches no commit that pkgupdate makes or advises."""
 
 import base64
+import hashlib
 import json
 import subprocess
 from pathlib import Path
@@ -16,6 +17,7 @@ __all__ = ["programs"]
 pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("programs")]
 
 PASSWORD = "Tr0ub4dor-x"
+DIGEST = hashlib.sha1(PASSWORD.encode(), usedforsecurity=False).hexdigest()
 VALUES = f"""\
 password: {PASSWORD}
 licence: ABCD-1234
@@ -81,7 +83,8 @@ def test_a_commit_is_refused_and_the_advised_add_leaves_the_file_out(fork, chart
 def test_get_advises_a_commit_without_the_password(fork, charts):
     charts.publish("1.0.1", USES["plain"], name="new.yaml")
     shown = get(fork, charts, ignored="", version="1.0.1")
-    assert "in plain text in ../private.yaml, new.yaml" in " ".join(shown.split())
+    assert "new.yaml has a value from ../private.yaml" in " ".join(shown.split())
+    assert "../private.yaml has a password" in " ".join(shown.split())
     run_advised_add(shown)
     assert PASSWORD not in git(fork.local, "log", "--patch")
     assert "new.yaml has secrets: ignore or encrypt it" in fork.run("update", "p").err
@@ -104,15 +107,25 @@ def test_adopt_advises_no_commit_of_a_live_password(fork, charts, is_committed):
         fork.edit({})
     shown = fork.ok("adopt", "p", f"--chart={charts.url}/app", "--original=1.0.1")
     assert ("git add" in shown) is is_committed
-    assert ("in plain text in all.yaml" in " ".join(shown.split())) is not is_committed
+    assert (
+        "all.yaml has values that Git does not have" in " ".join(shown.split())
+    ) is not is_committed
 
 
-def test_a_random_value_under_an_ordinary_name_is_found_in_the_stored_base_too(fork, charts):
-    template = config_map("new", pepper="{{ (first .Values.env).value }}")
+def test_a_random_value_under_an_ordinary_name_is_masked_in_the_stored_base(fork, charts):
+    template = config_map(
+        "new", pepper="{{ (first .Values.env).value | lower }} !", a="{{ .Chart.Version }}"
+    )
     prepare_update(fork, charts, template, "private.yaml\nnew.yaml\n")
-    shown = " ".join(fork.run("update", "p@1.0.1", "--commit").err.split())
-    assert "in plain text in .pkgupdate-base" in shown
-    assert "do not ignore or encrypt that" in shown and ".gitignore" not in shown
+    fork.ok("update", "p@1.0.1", "--commit")
+    assert "zq81x77xk0lm4" in fork.read("new.yaml")
+    assert "zq81x77xk0lm4" not in git(fork.local, "log", "--patch")
+
+    # The next update finds the masked value in the local file, so a new one is no collision.
+    Path("private.yaml").write_text(VALUES.replace("Zq81x77", "Yp70w66"))
+    charts.publish("1.0.2", template, name="new.yaml")
+    fork.ok("update", "p@1.0.2", "--commit", "--on-conflict=fail")
+    assert "yp70w66xk0lm4" in fork.read("new.yaml")
 
 
 def test_a_stored_plan_is_not_committed(fork, charts, tmp_path):
@@ -236,3 +249,91 @@ def test_a_generated_host_name_in_a_config_text_is_no_secret(fork, charts):
     prepare_update(fork, charts, text)
     Path("private.yaml").write_text("config: proxy to lb-a1b2c3d4e5f6a7b8.elb.example.com now\n")
     assert "plain-text-secret" not in reasons(fork, "--commit")
+
+
+@pytest.mark.parametrize(
+    ("values", "template", "expected"),
+    [
+        pytest.param("replicas: 3\ndebug: true\n", "{{ .Values.replicas }}", [], id="number"),
+        pytest.param("host: shop.example.org\n", "fixed", [], id="unused-host"),
+        pytest.param(
+            "host: shop.example.org\n", "{{ .Values.host }}", ["private-value"], id="host"
+        ),
+        pytest.param("clientSecret: $VAR\n", "{{ .Values.clientSecret }}", [], id="reference"),
+        pytest.param(
+            "tag: 5f1c09ab77e3d2\n", "{{ .Values.tag }}", ["private-value"], id="image-tag"
+        ),
+    ],
+)
+def test_an_ignored_values_file_without_a_secret_stops_no_commit(
+    fork, charts, values, template, expected
+):
+    prepare_update(fork, charts, config_map("new", a=f"'{template}'"))
+    Path("private.yaml").write_text(values)
+    assert reasons(fork, "--commit") == expected
+    assert git(fork.local, "ls-files", "p/new.yaml")
+
+
+def test_a_host_name_is_reviewed_once_and_both_files_are_named(fork, charts):
+    template = config_map("new", url="https://{{ .Values.host }}/v{{ .Chart.Version }}")
+    prepare_update(fork, charts, template)
+    shown = " ".join(fork.ok("update", "p@1.0.1", "--commit").split())
+    assert "new.yaml has a value from ../private.yaml" in shown
+    charts.publish("1.0.2", template, name="new.yaml")
+    assert "Verdict: clean" in fork.ok("update", "p@1.0.2", "--commit")
+
+
+def test_a_reference_in_an_untracked_values_file_is_committed(fork, charts):
+    Path("values.yaml").write_text("clientSecret: $CLIENT_SECRET\n")
+    run_advised_add(fork.ok("get", f"--chart={charts.url}/app@1.0.0", "p", "--values=values.yaml"))
+    assert not git(fork.local, "status", "--porcelain")
+
+
+def test_the_value_of_a_secret_entry_is_a_secret_in_other_files_too(fork, charts):
+    charts.publish(
+        "1.0.1", config_map("copy", flag="--key={{ .Values.licence }}"), name="copy.yaml"
+    )
+    prepare_update(fork, charts, USES["other-name"], "private.yaml\nnew.yaml\n")
+    assert "copy.yaml has a value" in " ".join(
+        fork.run("update", "p@1.0.1", "--commit").err.split()
+    )
+
+
+def test_a_file_is_held_back_if_the_chart_accepts_no_stand_in(fork, charts):
+    differs = f'ne (.Values.password | toString | sha1sum) "{DIGEST}"'
+    check = "{{ if " + differs + ' }}{{ fail "no" }}{{ end }}'
+    prepare_update(
+        fork, charts, check + "\n" + config_map("new", a="{{ .Values.password | upper }}")
+    )
+    refused = " ".join(fork.run("update", "p@1.0.1", "--commit").err.split())
+    assert "new.yaml may have a secret from ../private.yaml" in refused
+    fork.ok("update", "p@1.0.1")
+    assert PASSWORD.upper() not in fork.read(".pkgupdate-base")
+
+
+@pytest.mark.parametrize("is_committed", [True, False], ids=["committed", "ignored"])
+def test_rotate_replaces_only_a_generated_value_that_git_has(fork, charts, is_committed):
+    shared = '{{ $_ := set .Values "k" (.Values.k | default (randAlphaNum 20)) }}\n'
+    template = shared + SECRET + "stringData:\n  key: k{{ .Values.k }}\n"
+    charts.publish("1.0.1", template, name="new.yaml")
+    get(fork, charts, "private.yaml\n" if is_committed else "private.yaml\nnew.yaml\n", "1.0.1")
+    fork.edit({})
+    charts.publish("1.0.2", shared + config_map("copy", a="k{{ .Values.k }}"), name="copy.yaml")
+    done = fork.run("update", "p@1.0.2", "--rotate", "--commit")
+    assert ("secret-in-commit" in done.err) is not is_committed
+
+
+def test_committing_a_values_file_changes_nothing_in_the_package(fork, charts):
+    charts.publish("1.0.1", config_map("new", a="{{ .Values.password | upper }}"), name="new.yaml")
+    get(fork, charts, ignored="", version="1.0.1")
+    fork.edit({})
+    fork.ok("update", "p")
+    assert not git(fork.local, "status", "--porcelain")
+
+
+def test_the_only_output_of_a_generator_is_judged_by_its_looks(fork):
+    for name, key in (("old.yaml", "change-me"), ("new.yaml", "Zq81x77Xk0Lm4")):
+        (fork.local.parent / name).write_text(SECRET + f"stringData:\n  key: {key}\n")
+    assert "plain text" not in fork.ok("get", "--from=../old.yaml", "p@1")
+    fork.edit({})
+    assert "secret-in-commit" in fork.run("update", "p@2", "--from=../new.yaml", "--commit").err

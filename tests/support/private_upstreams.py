@@ -19,7 +19,8 @@ ENCODINGS = {
     "digest": "{} | sha256sum | quote",
 }
 PLACES = {
-    "secret": "apiVersion: v1\nkind: Secret\nmetadata:\n  name: {name}\nstringData:\n  a: {value}\n",
+    "secret": "apiVersion: v1\nkind: Secret\nmetadata:\n  name: {name}\n"
+    "stringData:\n  a: {value}\n",
     "config-map": config_map("{name}", pepper="{value}"),
     "config-text": config_map("{name}") + "  app.conf: |\n    port 1\n    peer {value}\n",
     "comment": config_map("{name}", a="b # was {value}"),
@@ -119,6 +120,7 @@ def chart_releases(random, *, generates):
         files["_pw.tpl"] = GENERATED.replace("RANDOM", maker)
     annotations = (
         '        checksum/db: {{ include (print $.Template.BasePath "/db.yaml") . | sha256sum }}\n'
+        "        extra: {{ .Values.extra | quote }}\n"
         "        rollme: {{ randAlphaNum 5 | quote }}\n"
     )
     releases = []

@@ -8,8 +8,8 @@ import os
 import re
 import shutil
 import subprocess
-from difflib import unified_diff
 from contextlib import ExitStack, contextmanager
+from difflib import unified_diff
 from pathlib import Path
 from random import Random
 
