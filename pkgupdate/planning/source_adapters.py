@@ -193,7 +193,9 @@ def chart_source(
                 error.hint = f"name all files, since they replace the list: {recorded.options}"
             raise
     files = ValuesFiles(paths, encrypted_file_names(values), is_plain_update)
-    chart = HelmSource(address.source, repositories.charts, run.timeout, render, values, values_files=files)
+    chart = HelmSource(
+        address.source, repositories.charts, run.timeout, render, values, values_files=files
+    )
     if request.root and values:
         recorded_names = dict(zip(named or paths, map(str, render["valuesFiles"]), strict=True))
         chart.find_private = partial(_private_values_files, request.root, recorded_names)

@@ -14,6 +14,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Container, Iterable, Iterator, Mapping, Sequence
+from itertools import groupby
 from typing import Final
 
 from pkgupdate import profiles
@@ -79,11 +80,24 @@ def _generated_by_file(files: Files, other_run: KnownText) -> dict[str, list[Pri
             plain = _decoded(fragment.text)
             words = _unknown_words(plain, other_run)
             if is_secret(fragment, words):
-                start, end = plain.index(words[0]), plain.rindex(words[-1]) + len(words[-1])
                 spelled = frozenset(_unknown_words(fragment.text, other_run))
-                text = PrivateText(fragment.text, (), origins=(plain[start:end],))
+                text = PrivateText(fragment.text, (), origins=_generated_parts(plain, other_run))
                 by_file[path].append(text._replace(generated_words=spelled))
     return by_file
+
+
+def _generated_parts(text: str, other_run: KnownText) -> tuple[str, ...]:
+    """Return each generated word. Short ones stay together, as punctuation splits a password."""
+    parts = []
+    for is_fixed, group in groupby(WORD.finditer(text), lambda word: word[0] in other_run.words):
+        if is_fixed:
+            continue
+        words = list(group)
+        if all(len(word[0]) >= _MIN_SHARED for word in words):
+            parts += [word[0] for word in words]
+        else:
+            parts.append(text[words[0].start() : words[-1].end()])
+    return tuple(parts)
 
 
 def likely_generated_secrets(files: Files) -> list[PrivateText]:

@@ -5,9 +5,9 @@ value's length, punctuation and alphabet, so that it passes most validation and 
 branches of a template:
 
     >>> stand_in("Blue-Kettle@47"), stand_in("5f1c09ab")
-    ('Eqyh-Nhxwqi@81', '8d5f51ed')
+    ('Eqyb-Nbxwqc@90', '8e5f52df')
     >>> decode_base64_text(stand_in("Qmx1ZS1LZXR0bGU="))
-    'Eqyh-Nhxwqi'
+    'Eqyb-Nbxwqc'
 """
 
 from __future__ import annotations

@@ -2,6 +2,7 @@
 
 import json
 import os
+import re
 import shutil
 import subprocess
 import sys
@@ -58,7 +59,7 @@ def test_old_journal_can_be_recovered(top):
 @pytest.mark.parametrize(("format_", "error"), [(b"9", "format-too-new"), (b"?", "journal-broken")])
 def test_an_unreadable_record_is_named(top, format_, error):
     [record] = top.glob("updated/.git/pkgupdate/*/undo*")
-    record.write_bytes(record.read_bytes().replace(b'"format": 1', b'"format": ' + format_))
+    record.write_bytes(re.sub(rb'(?<="format": )\d', format_, record.read_bytes()))
     output = sh(top / "updated", "pkgupdate undo shop", 3)
     assert error in output
     assert str(record) in output

@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 
 from tests.support.example import git
-from tests.support.forks import POLICY, config_map
+from tests.support.forks import PLAIN_TEXT_WAIVER, POLICY, config_map
 from tests.support.helm_repository import helm_repository
 from tests.support.registry_fixtures import programs
 
@@ -168,8 +168,7 @@ def test_only_an_active_encrypting_filter_hides_a_secret(fork, charts, name, com
 
 
 def test_a_waiver_allows_the_commit(fork, charts):
-    waiver = "warnings:\n- check: plain-text-secret\n  then: ignore\n"
-    Path("pkgupdate.yaml").write_text(POLICY + waiver)
+    Path("pkgupdate.yaml").write_text(POLICY + PLAIN_TEXT_WAIVER)
     prepare_update(fork, charts, GENERATED)
     assert "plain-text-secret" not in reasons(fork, "--commit")
     assert git(fork.local, "ls-files", "p/new.yaml")

@@ -12,7 +12,7 @@ import bcrypt
 import pytest
 import yaml
 
-from tests.support.forks import config_map
+from tests.support.forks import PLAIN_TEXT_WAIVER, POLICY, config_map
 from tests.support.sources import change, documents
 
 
@@ -43,6 +43,9 @@ class Generator:
         self.fork.ok("get", *self.runs(text), "p@1")
         self.fork.edit({})
         return dict(self.words)
+
+    def allow_plain_text(self):
+        Path("pkgupdate.yaml").write_text(POLICY + PLAIN_TEXT_WAIVER)
 
     def update(self, text, *words):
         return self.fork.run("update", "p@2", *self.runs(text), "--commit", *words)
@@ -106,7 +109,11 @@ CHANGES = {
 def test_generated_parts_are_kept_and_the_rest_is_applied(generator, fork, case):
     old, new = CHANGES[case]
     kept = generator.get(old)
-    done = generator.update(new, "--fail-on-warning", "--on-conflict=fail")
+    options = ("--fail-on-warning", "--on-conflict=fail")
+    if "<n>" in new:  # Git has the kept passwords, but not this one
+        assert "secret-in-commit" in generator.update(new, *options).err
+        generator.allow_plain_text()
+    done = generator.update(new, *options)
     assert done.code == 0, done.out + done.err
     assert documents(fork) == [yaml.safe_load(generator.fill(new, generator.words | kept))]
     assert "Nothing to do" in generator.update(new).out
@@ -152,6 +159,8 @@ def test_salted_hash_follows_its_password(generator, fork, password):
 
     generator.get(login("<b>" if password == "<b>" else "First-Passw0rd"))
     before = documents(fork)[0]["stringData"]
+    if password == "Second-Passw0rd":  # its hash is newly generated
+        generator.allow_plain_text()
     assert generator.update(login(password), "--fail-on-warning").code == 0
     after = documents(fork)[0]["stringData"]
     assert bcrypt.checkpw(after["client"].encode(), after["server"].removeprefix("user:").encode())

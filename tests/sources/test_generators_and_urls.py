@@ -67,8 +67,8 @@ def test_stored_base_matches_the_recorded_format(generated):
     written, old = parse_base(generated.read(BASE)), parse_base((recorded / BASE).read_text())
     files = Masker(written.salt).restore_secrets(written.files, DiskTree(generated.local / "p"))
     with_old_salt = written._replace(salt=old.salt, files=Masker(old.salt).mask_secrets(files))
-    # Format 2 keeps the layout. Its number stops releases that cannot restore its digests.
-    expected = (recorded / BASE).read_bytes().replace(b"-base 1\n", b"-base 2\n", 1)
+    # Later formats keep the layout. The number stops releases that cannot restore their digests.
+    expected = (recorded / BASE).read_bytes().replace(b"-base 1\n", b"-base 3\n", 1)
     assert with_old_salt.dump() == expected
     assert written.dump().decode() == generated.read(BASE)
 

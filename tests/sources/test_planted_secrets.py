@@ -13,7 +13,7 @@ from pkgupdate.secrets.credentials import find_credentials
 from pkgupdate.secrets.documents import Mask
 from pkgupdate.sources.masking import Masker, find_placeholders
 from tests.support.example import git
-from tests.support.forks import config_map
+from tests.support.forks import PLAIN_TEXT_WAIVER, POLICY, config_map
 from tests.support.integration import staged_seeds
 from tests.support.upstream_repo import write_files
 
@@ -117,6 +117,9 @@ def test_no_output_or_committed_metadata_has_a_secret(fork, tmp_path, seed):
     shown += [fork.ok("diff", "p"), fork.ok("blame", "p"), fork.ok("status", "p", "-v")]
     for form in ("json", "markdown", "diff", "html", "mutations", "sarif"):
         shown.append(fork.ok(*update, "--dry-run", "--format", form))
+    shown.append(fork.run(*update, "--commit", "-v").err)
+    assert "secret-in-commit" in shown[-1]  # one run of a generator does not show what is random
+    (fork.local / "pkgupdate.yaml").write_text(POLICY + PLAIN_TEXT_WAIVER)
     shown.append(fork.ok(*update, "--commit", "-v"))
     shown += [git(fork.local, "log", "--format=%B"), fork.read(".pkgupdate-base")]
     assert not leaks("\n".join([*shown, fork.read("Kptfile")]), first + second + third)

@@ -5,6 +5,7 @@ from pathlib import Path
 from tests.support.example import git
 
 POLICY = "apiVersion: pkgupdate.dev/v1alpha1\nkind: UpdatePolicy\nmetadata:\n  name: p\n"
+PLAIN_TEXT_WAIVER = "warnings:\n- check: plain-text-secret\n  then: ignore\n"
 
 
 def config_map(name="cm", **data):

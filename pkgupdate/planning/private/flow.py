@@ -4,7 +4,7 @@ The work is repeated with stand-ins for the private fragments. That run never se
 whatever it writes is public. A fragment may be staged if Git, upstream or that run has it:
 
     the update writes                  with a stand-in for `Blue@47`     result
-    url: db://app:Blue%4047@db         url: db://app:Eqyh%4070@db        depends on the secret
+    url: db://app:Blue%4047@db         url: db://app:Eqyb%4070@db        depends on the secret
     image: mirror/web:2                the same                          public
     anything new                       the run fails                     assumed to depend on it
 
