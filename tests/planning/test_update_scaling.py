@@ -198,7 +198,7 @@ def test_an_update_loads_only_what_it_needs(up: Repo, use: Repo) -> None:
     assert modules("update", target) == {"yaml", *writing}  # the ref alone is new
     assert modules("update", target, "--allow-dirty") == {"yaml"}
     use.commit({})
-    assert modules("update", f"{package}@v2", own=332) == {
+    assert modules("update", f"{package}@v2", own=333) == {
         "yaml",
         *writing,
         "pkgupdate.package.package_merge",
