@@ -76,7 +76,7 @@ def commands_in_guide(text: str) -> Iterator[str]:
 
 def arguments_of(line: str) -> list[str]:
     """Return the words after `pkgupdate`, up to a comment, a pipe or a redirection."""
-    line = re.sub(r"\$\{\{.*?\}\}|\$\(.*?\)", "VALUE", line.replace(r"\|", "|"))
+    line = re.sub(r"\$\{\{.*?\}\}|[$<]\(.*?\)", "VALUE", line.replace(r"\|", "|"))
     line = re.sub(r"(?<= )\[([^]]*)\]", r"\1", line)  # optional in a synopsis
     line = re.sub(r"(?<=\w)(?:\|\w+)+", "", line)  # further choices in a synopsis
     line = re.sub(r'"}+$', "", line)  # the end of a script in package.json
