@@ -1,5 +1,6 @@
 """No command, and no advised command, stages an ignored file that existed, or unrelated work."""
 
+import json
 import subprocess
 from pathlib import Path
 
@@ -166,3 +167,19 @@ def test_an_update_that_writes_only_upstreams_text_to_git_is_planned_once(team, 
     team.release({"a.yaml": config_map(k=2), "secret.yaml": secret("two")}, "v1.0.1")
     team.ok("update", "p@v1.0.1", "--commit")
     assert len(merges) == 1
+
+
+@pytest.mark.parametrize("is_moved", [False, True], ids=["updated", "moved"])
+def test_a_plan_of_an_earlier_release_commits_no_secret(team, tmp_path, is_moved):
+    moved = {"secret.yaml": None, "db.yaml": secret("one")}
+    team.release(moved if is_moved else {"secret.yaml": secret("two")}, "v1.0.1")
+    file = tmp_path / "plan.json"
+    team.ok("plan", "p@v1.0.1", "--output", str(file))
+    plan = json.loads(file.read_text())
+    del plan["facts"]["staging"]
+    file.write_text(json.dumps(plan))
+    assert ("secret-in-commit" in team.run("apply", str(file), "--commit").err) is is_moved
+    if is_moved:
+        run_advised_add(team.ok("apply", str(file)))
+    assert "v1.0.1" in git(team.local, "show", ":p/Kptfile")
+    assert "hunter2" not in git(team.local, "diff", "--cached", "HEAD^")
