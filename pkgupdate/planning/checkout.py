@@ -519,6 +519,11 @@ class _GitOnlyTree:
         return entry if is_own else entry._replace(oid=blob_id(self.read(path)))
 
 
+def is_rule_file(name: str) -> bool:
+    """Return whether a file is one of `RULE_FILES`, in any folder."""
+    return name.rpartition("/")[2] in RULE_FILES
+
+
 def _is_at_least_as_similar(one: bytes, other: bytes, target: bytes) -> bool:
     """Return whether `one` is at least as similar to the target, by type and shared lines."""
     lines = set(target.split(b"\n"))

@@ -182,4 +182,4 @@ def test_a_plan_of_an_earlier_release_commits_no_secret(team, tmp_path, is_moved
     if is_moved:
         run_advised_add(team.ok("apply", str(file)))
     assert "v1.0.1" in git(team.local, "show", ":p/Kptfile")
-    assert "hunter2" not in git(team.local, "diff", "--cached", "HEAD^")
+    assert "hunter2" not in git(team.local, "diff", "--cached") + git(team.local, "log", "--patch")

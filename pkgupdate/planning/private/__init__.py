@@ -3,7 +3,8 @@
     storage.py    which files Git does not store in plain text, and what it has already
     inputs.py     the private fragments of those files and of a chart's output
     flow.py       which written files depend on them
-    staging.py    the decision, with its notes
+    staging.py    the decision
+    messages.py   its notes
     hiding.py     keeps the same fragments out of reports, which become commit messages
 
 Whatever stages, commits or advises `git add` only reads the resulting `Staging`.

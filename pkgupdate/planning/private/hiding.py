@@ -12,7 +12,7 @@ from __future__ import annotations
 import re
 from collections.abc import Collection, Iterable, Sequence, Set
 from dataclasses import replace
-from functools import cached_property
+from functools import cached_property, partial
 from typing import TYPE_CHECKING, Final
 
 from pkgupdate.field_paths import Keyed, Path
@@ -63,7 +63,7 @@ class Hiding:
 
     def text(self, message: str) -> str:
         """Return a message without private fragments, or parts of them."""
-        if not self._texts:
+        if not (message and self._texts):
             return message
         for text in self._texts:
             if text in message:
@@ -92,27 +92,27 @@ class Hiding:
         return HIDDEN + match[0][len(token) :] if is_part or has_private_word else match[0]
 
     def _decision(self, decision: Decision, directory: str) -> Decision:
-        files = {path_in(directory, name) for name in (decision.file, decision.new_path) if name}
-        parts = tuple(
-            self._decision(p._replace(file=decision.file), directory) for p in decision.parts
-        )
-        hidden = decision._replace(
+        names = filter(None, (decision.file, decision.new_path))
+        is_in_private_file = any(path_in(directory, name) in self._files for name in names)
+        if is_in_private_file and self._inputs.may_be_rendered:
+            decision = decision.as_secret
+        return self._with_hidden_values(decision, is_in_private_file=is_in_private_file)
+
+    def _with_hidden_values(self, decision: Decision, *, is_in_private_file: bool) -> Decision:
+        hide = partial(self._with_hidden_values, is_in_private_file=is_in_private_file)
+        path = decision.path
+        if decision.kind is Kind.KEPT:  # an answer needs the whole path of any other decision
+            path = self._public_part(path)
+        # Upstream's change to a value that you did not edit is public.
+        has_local_edit = decision.kind is not Kind.APPLIED or bool(decision.parts)
+        is_private = (is_in_private_file and has_local_edit) or path != decision.path
+        return decision._replace(
+            path=path,
             note=self.text(decision.note),
             names=tuple(map(self.text, decision.names)),
-            parts=tuple(
-                new._replace(file=old.file) for new, old in zip(parts, decision.parts, strict=True)
-            ),
+            parts=tuple(map(hide, decision.parts)),
+            is_secret=decision.is_secret or is_private or self._has_private_value(decision),
         )
-        if decision.kind is Kind.KEPT:  # an answer needs the whole path of any other decision
-            hidden = hidden._replace(path=self._public_part(decision.path))
-        if self._files.isdisjoint(files):
-            is_private = hidden.path != decision.path or self._has_private_value(decision)
-            return hidden.as_secret if is_private else hidden
-        # Upstream's change to a value without a local edit is public, unless a render wrote it.
-        is_plain_change = decision.kind is Kind.APPLIED and not decision.parts
-        if is_plain_change and not self._inputs.may_be_rendered:
-            return hidden
-        return hidden.as_secret if self._inputs.may_be_rendered else hidden._replace(is_secret=True)
 
     def _has_private_value(self, decision: Decision) -> bool:
         values = decision.original, decision.upstream, decision.local, decision.result

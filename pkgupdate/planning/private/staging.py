@@ -14,13 +14,14 @@ A file that the update stops ignoring or encrypting counts as changed. A policy 
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Mapping
 from functools import cached_property
 from typing import TYPE_CHECKING, Final
 
 from pkgupdate.kptfile import BASE_FILE
 from pkgupdate.package.tree import FileState, read_file_state
-from pkgupdate.planning.checkout import RULE_FILES
+from pkgupdate.planning.checkout import is_rule_file
+from pkgupdate.planning.private import messages
 from pkgupdate.planning.private.flow import Dependencies, find_dependencies
 from pkgupdate.planning.private.hiding import Hiding
 from pkgupdate.planning.private.inputs import PrivateInputs, Work
@@ -29,8 +30,7 @@ from pkgupdate.planning.record import Staging
 from pkgupdate.secrets.printable import printable
 from pkgupdate.sources.fragments import find_credential_fragments
 from pkgupdate.sources.known_text import KnownText
-from pkgupdate.sources.private_text import Privacy, PrivateText
-from pkgupdate.util.listing import abbreviate_names
+from pkgupdate.sources.private_text import Privacy
 from pkgupdate.verdict.notes import NamedNote, Note
 from pkgupdate.verdict.reasons import ReasonName
 from pkgupdate.verdict.rules import VerdictRules
@@ -38,13 +38,6 @@ from pkgupdate.verdict.rules import VerdictRules
 if TYPE_CHECKING:
     from pkgupdate.planning.package_plan import Plan
 
-_LISTED: Final = 8
-_IF_NO_SECRET: Final = "If it is no secret, commit the file yourself, and you are not asked again"
-_REMEDY_FOR_CHART: Final = (
-    "Let the chart use an existing Secret, or encrypt the file, as with SOPS, before you commit"
-)
-_REMEDY: Final = "Keep the secret in a vault, or encrypt the file, as with SOPS, before you commit"
-_IGNORING: Final = "If only this clone updates and deploys, you can add the file to .gitignore"
 _NO_RULES: Final = VerdictRules()
 
 
@@ -63,7 +56,7 @@ class StagingDecision:
         self._storage, self._work, self._rules = storage, work, rules
         self._inputs = PrivateInputs(storage, work)
         self._changed = {change.path: change.after for change in work.changes}
-        self._has_new_rules = any(_is_rule_file(name) for name in self._changed)
+        self._has_new_rules = any(is_rule_file(name) for name in self._changed)
         names = self._changed.keys() | (self._inputs.files.keys() if self._has_new_rules else set())
         self._protected = storage.protected_files(names, work.changes)
         self._is_chart = bool(work.snapshot and work.snapshot.tracking.get("helm"))
@@ -72,36 +65,21 @@ class StagingDecision:
     def staging(self) -> Staging:
         """What the commands that stage and commit need to know."""
         is_waived = self._rules.waives(ReasonName.PLAIN_TEXT_SECRET)
-        exposing = [] if is_waived else self._exposing
-        exposed = {name for note, _ in exposing for name in note.files}
+        exposures = [] if is_waived else self._exposures
+        exposed = {name for exposure in exposures for name in exposure.files}
         kept_out = {*self._ignored_before, *self._ignored_new, *self._decrypted_values}
-        problems = tuple(problem for _, problem in exposing)
+        problems = tuple(printable(exposure.problem) for exposure in exposures)
         return Staging(tuple(sorted(kept_out | exposed)), problems)
 
     @cached_property
     def notes(self) -> list[NamedNote]:
         """What the report says about those files."""
-        notes = [note for note, _ in self._exposing]
-        notes += self._review_notes()
-        if names := self._ignored_before:
-            text = (
-                f"updated, but left out of Git, which ignores them: {abbreviate_names(names)}. "
-                "Other clones keep their old copies"
-            )
-            notes.append(NamedNote(Note.IGNORED_FILE_UPDATED, printable(text)))
-        if names := self._ignored_new:
-            text = (
-                "these files have generated secrets or content of an ignored file, and are left "
-                f"out of Git: {abbreviate_names(names)}. "
-                "Store them elsewhere, or other clones will lack them"
-            )
-            notes.append(NamedNote(Note.IGNORED_SECRETS, printable(text)))
-        if names := self._decrypted_values:
-            text = (
-                f"left out of Git, which has it encrypted: {abbreviate_names(names)}. "
-                "Encrypt it again, and commit it if you changed a value"
-            )
-            notes.append(NamedNote(Note.DECRYPTED_VALUES, printable(text)))
+        notes = [exposure.note for exposure in self._exposures]
+        if self._storage.is_repository:
+            notes += messages.review_notes(self._to_review)
+        notes += messages.left_out_notes(Note.IGNORED_FILE_UPDATED, self._ignored_before)
+        notes += messages.left_out_notes(Note.IGNORED_SECRETS, self._ignored_new)
+        notes += messages.left_out_notes(Note.DECRYPTED_VALUES, self._decrypted_values)
         return notes
 
     @cached_property
@@ -203,33 +181,16 @@ class StagingDecision:
         return [name for name, kind in self._values_files.items() if kind is Privacy.DECRYPTED]
 
     @cached_property
-    def _exposing(self) -> list[tuple[NamedNote, str]]:
-        """Each note about secrets in plain text, with its text before the remedy."""
-        remedy = _REMEDY_FOR_CHART if self._is_chart else _REMEDY
-        found = []
-        for (sources, is_certain), names in _by_source(self._with_secrets).items():
-            name = Note.PRIVATE_SECRETS_WRITTEN
-            if is_certain and not sources:
-                name = Note.GENERATED_SECRETS_WRITTEN
-            problem = _secret_problem(names, sources, is_certain=is_certain)
-            found.append(_note(name, names, problem, f"{remedy}. {_IGNORING}. {_IF_NO_SECRET}"))
+    def _exposures(self) -> list[messages.Exposure]:
+        exposures = list(messages.secrets_in_files(self._with_secrets, is_chart=self._is_chart))
         if names := self._untracked_values_with_secrets():
-            problem = f"{_subject(names)} a password that Git does not have"
-            advice = f"{remedy}. {_IGNORING}. {_IF_NO_SECRET}"
-            found.append(_note(Note.PRIVATE_SECRETS_WRITTEN, names, problem, advice))
-        if names := self._decrypted:
-            problem = f"HEAD has {_listed(names)} encrypted, but Git would now store plain text"
-            advice = "Encrypt the file again before you commit"
-            found.append(_note(Note.PRIVATE_SECRETS_WRITTEN, names, problem, advice))
-        if names := self._uncovered:
-            rule_files = sorted(filter(_is_rule_file, self._changed))
-            problem = (
-                f"after the change to {_listed(rule_files)}, Git no longer ignores or encrypts "
-                f"{_listed(names)}"
-            )
-            advice = f"Restore that entry before you commit. {_IF_NO_SECRET}"
-            found.append(_note(Note.PRIVATE_SECRETS_WRITTEN, names + rule_files, problem, advice))
-        return found
+            exposures.append(messages.passwords_in_values(names))
+        if self._decrypted:
+            exposures.append(messages.decrypted_files(self._decrypted))
+        if self._uncovered:
+            rule_files = sorted(filter(is_rule_file, self._changed))
+            exposures.append(messages.uncovered_files(self._uncovered, rule_files))
+        return exposures
 
     def _untracked_values_with_secrets(self) -> list[str]:
         snapshot = self._work.snapshot
@@ -239,65 +200,3 @@ class StagingDecision:
         secrets = snapshot.secret_values.items()
         sources = {name for value, name in secrets if value not in self._inputs.committed}
         return [name for name in untracked if name in sources]
-
-    def _review_notes(self) -> Iterator[NamedNote]:
-        if not self._storage.is_repository:
-            return
-        for (sources, is_certain), names in _by_source(self._to_review).items():
-            has = _subject(names) if is_certain else f"{_listed(names)} may have"
-            text = (
-                f"{has} a value from {_listed(sources, 'or')}, which Git does not store in plain "
-                "text. It does not look like a secret; check that it may be in Git"
-            )
-            yield NamedNote(Note.PRIVATE_VALUES_WRITTEN, printable(text), files=tuple(names))
-
-
-def _is_rule_file(name: str) -> bool:
-    return name.rpartition("/")[2] in RULE_FILES
-
-
-def _by_source(files: Dependencies) -> dict[tuple[tuple[str, ...], bool], list[str]]:
-    """Group files by where their fragments come from, and by whether that is certain."""
-    groups: dict[tuple[tuple[str, ...], bool], list[str]] = {}
-    for name, texts in sorted(files.items()):
-        certain = [text for text in texts if text.is_certain]
-        groups.setdefault((_sources(certain or texts), bool(certain)), []).append(name)
-    return groups
-
-
-def _sources(texts: Iterable[PrivateText]) -> tuple[str, ...]:
-    return tuple(sorted({source for text in texts for source in text.sources}))
-
-
-def _secret_problem(names: Sequence[str], sources: Sequence[str], *, is_certain: bool) -> str:
-    if not is_certain:
-        origin = f"from {_listed(sources, 'or')}" if sources else "that the stored base hides"
-        return (
-            f"{_listed(names)} may have a secret {origin}: "
-            "the result could not be reproduced without it"
-        )
-    if not sources:
-        return f"generated keys or passwords are in plain text in {_listed(names)}"
-    if set(sources) <= set(names):
-        return f"{_subject(names)} values that Git does not have, and is not ignored or encrypted"
-    others = [source for source in sources if source not in names]
-    return (
-        f"{_subject(names)} a value from {_listed(others, 'or')}, "
-        "which Git does not store in plain text"
-    )
-
-
-def _note(name: Note, files: Sequence[str], problem: str, advice: str) -> tuple[NamedNote, str]:
-    return NamedNote(name, printable(f"{problem}. {advice}"), files=tuple(files)), printable(
-        problem
-    )
-
-
-def _subject(names: Sequence[str]) -> str:
-    return f"{_listed(names)} {'has' if len(names) == 1 else 'have'}"
-
-
-def _listed(names: Sequence[str], conjunction: str = "") -> str:
-    if conjunction and len(names) <= _LISTED:
-        return f" {conjunction} ".join(names)
-    return abbreviate_names(names, most=_LISTED)

@@ -13,7 +13,7 @@ from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.tree import FileState, Tree, read_file_state
-from pkgupdate.planning.checkout import IGNORED, RULE_FILES, UNTRACKED, Checkout
+from pkgupdate.planning.checkout import IGNORED, RULE_FILES, UNTRACKED, Checkout, is_rule_file
 from pkgupdate.secrets.encryption import is_encrypted
 from pkgupdate.sources.known_text import KnownText
 from pkgupdate.sources.private_text import Privacy
@@ -73,7 +73,7 @@ class WorkTree(Storage):
         # After an update that is revised or committed, files of `before` may be gone from the disk.
         gone = before.entries.keys() - checkout.files.entries.keys() - codes.keys()
         private |= dict.fromkeys(gone, Privacy.UNTRACKED)
-        old_rules = {change.path: change.before for change in changes if _is_rule_file(change)}
+        old_rules = {change.path: change.before for change in changes if is_rule_file(change.path)}
         if old_rules:  # they may be written already
             return private | self._protection(before.entries.keys(), old_rules)
         private |= {name: Privacy.IGNORED for name in codes if codes[name] == IGNORED}
@@ -85,7 +85,7 @@ class WorkTree(Storage):
         self, names: Collection[str], changes: Sequence[FileChange]
     ) -> dict[str, Privacy]:
         """Return those of the files that Git ignores or encrypts after the changes."""
-        return self._protection(names, {c.path: c.after for c in changes if _is_rule_file(c)})
+        return self._protection(names, {c.path: c.after for c in changes if is_rule_file(c.path)})
 
     def values_files(self, names: Iterable[str]) -> dict[str, Privacy]:
         """Return the private ones among a chart's values files, named from the package's folder."""
@@ -182,10 +182,6 @@ def is_ciphertext_file(content: bytes) -> bool:
 
 def _is_decrypted(committed: bytes | None, on_disk: bytes) -> bool:
     return is_ciphertext_file(committed or b"") and not is_ciphertext_file(on_disk)
-
-
-def _is_rule_file(change: FileChange) -> bool:
-    return change.path.rpartition("/")[2] in RULE_FILES
 
 
 def _states(tree: Tree, names: Iterable[str]) -> Iterator[FileState]:
