@@ -1,0 +1,136 @@
+"""What a report says about the files that have something private."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Sequence
+from typing import Final, NamedTuple
+
+from pkgupdate.planning.private.flow import Dependencies
+from pkgupdate.secrets.printable import printable
+from pkgupdate.sources.private_text import PrivateText
+from pkgupdate.util.listing import abbreviate_names
+from pkgupdate.verdict.notes import NamedNote, Note
+
+_LISTED: Final = 8
+_IF_NO_SECRET: Final = "If it is no secret, commit the file yourself, and you are not asked again"
+_IGNORING: Final = "If only this clone updates and deploys, you can add the file to .gitignore"
+_NOT_STORED: Final = "which Git does not store in plain text"
+_LEFT_OUT: Final = {
+    Note.IGNORED_FILE_UPDATED: "updated, but left out of Git, which ignores them: {}. "
+    "Other clones keep their old copies",
+    Note.IGNORED_SECRETS: "these files have generated secrets or content of an ignored file, "
+    "and are left out of Git: {}. Store them elsewhere, or other clones will lack them",
+    Note.DECRYPTED_VALUES: "left out of Git, which has it encrypted: {}. "
+    "Encrypt it again, and commit it if you changed a value",
+}
+
+
+class Exposure(NamedTuple):
+    """Files that would give Git a secret in plain text."""
+
+    files: Sequence[str]
+    problem: str
+    remedy: str
+    name: Note = Note.PRIVATE_SECRETS_WRITTEN
+
+    @property
+    def note(self) -> NamedNote:
+        """The problem and the remedy."""
+        text = printable(f"{self.problem}. {self.remedy}")
+        return NamedNote(self.name, text, files=tuple(self.files))
+
+
+class _Origin(NamedTuple):
+    sources: tuple[str, ...]
+    is_certain: bool
+
+
+def secrets_in_files(files: Dependencies, *, is_chart: bool) -> Iterator[Exposure]:
+    """Say where the secrets of each file come from."""
+    remedy = _remedy(is_chart=is_chart)
+    for (sources, is_certain), names in _by_origin(files).items():
+        others = [source for source in sources if source not in names]
+        if not is_certain:
+            origin = f"from {_either(sources)}" if sources else "that the stored base hides"
+            why = "the result could not be reproduced without it"
+            yield Exposure(names, f"{_listed(names)} may have a secret {origin}: {why}", remedy)
+        elif not sources:
+            problem = f"generated keys or passwords are in plain text in {_listed(names)}"
+            yield Exposure(names, problem, remedy, Note.GENERATED_SECRETS_WRITTEN)
+        elif others:
+            problem = f"{_has(names)} a value from {_either(others)}, {_NOT_STORED}"
+            yield Exposure(names, problem, remedy)
+        else:
+            problem = f"{_has(names)} values that Git does not have, and would get in plain text"
+            yield Exposure(names, problem, remedy)
+
+
+def passwords_in_values(names: Sequence[str]) -> Exposure:
+    """Describe untracked values files, which a commit would include."""
+    problem = f"{_has(names)} a password that Git does not have"
+    return Exposure(names, problem, _remedy(is_chart=True))
+
+
+def decrypted_files(names: Sequence[str]) -> Exposure:
+    """Describe files that were decrypted in place."""
+    problem = f"HEAD has {_listed(names)} encrypted, but Git would now store plain text"
+    return Exposure(names, problem, "Encrypt the file again before you commit")
+
+
+def uncovered_files(names: Sequence[str], rule_files: Sequence[str]) -> Exposure:
+    """Describe files that a changed `.gitignore` or `.gitattributes` no longer covers."""
+    problem = (
+        f"after the change to {_listed(rule_files)}, "
+        f"Git no longer ignores or encrypts {_listed(names)}"
+    )
+    remedy = f"Restore that entry before you commit. {_IF_NO_SECRET}"
+    return Exposure([*names, *rule_files], problem, remedy)
+
+
+def review_notes(files: Dependencies) -> Iterator[NamedNote]:
+    """Name the files that are staged with private values, and the files that those come from."""
+    for (sources, is_certain), names in _by_origin(files).items():
+        has = _has(names) if is_certain else f"{_listed(names)} may have"
+        text = (
+            f"{has} a value from {_either(sources)}, {_NOT_STORED}. "
+            "It does not look like a secret; check that it may be in Git"
+        )
+        yield NamedNote(Note.PRIVATE_VALUES_WRITTEN, printable(text), files=tuple(names))
+
+
+def left_out_notes(name: Note, files: Sequence[str]) -> Iterator[NamedNote]:
+    """Name files that stay out of Git without stopping a commit, if there are any."""
+    if files:
+        yield NamedNote(name, printable(_LEFT_OUT[name].format(abbreviate_names(files))))
+
+
+def _remedy(*, is_chart: bool) -> str:
+    first = "Let the chart use an existing Secret" if is_chart else "Keep the secret in a vault"
+    return (
+        f"{first}, or encrypt the file, as with SOPS, before you commit. "
+        f"{_IGNORING}. {_IF_NO_SECRET}"
+    )
+
+
+def _by_origin(files: Dependencies) -> dict[_Origin, list[str]]:
+    groups: dict[_Origin, list[str]] = {}
+    for name, texts in sorted(files.items()):
+        certain = [text for text in texts if text.is_certain]
+        groups.setdefault(_Origin(_sources(certain or texts), bool(certain)), []).append(name)
+    return groups
+
+
+def _sources(texts: Iterable[PrivateText]) -> tuple[str, ...]:
+    return tuple(sorted({source for text in texts for source in text.sources}))
+
+
+def _has(names: Sequence[str]) -> str:
+    return f"{_listed(names)} {'has' if len(names) == 1 else 'have'}"
+
+
+def _listed(names: Sequence[str]) -> str:
+    return abbreviate_names(names, most=_LISTED)
+
+
+def _either(names: Sequence[str]) -> str:
+    return " or ".join(names) if len(names) <= _LISTED else _listed(names)
