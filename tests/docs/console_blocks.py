@@ -32,6 +32,7 @@ ELLIPSIS = "…"
 _BLOCK = re.compile(r"^```console\n(.*?)^```$|^<!-- setup\n(.*?)^-->$", re.MULTILINE | re.DOTALL)
 _COMMAND = re.compile(r"^\$ (.*(?:\n> .*)*)\n", re.MULTILINE)
 _MARK = "=== end of command ==="
+_UNSET = "unset ${!GIT_*} ${!HELM_*} ${!KPT_*} ${!PKGUPDATE_*} ${!SOPS_*} ${!XDG_*}\n"
 _SHELL = """\
 PS1='\\w $ '
 prepared=0
@@ -100,9 +101,7 @@ def write_shell(home: Path, steps: list[Step]) -> None:
     for number, command in enumerate(hidden, 1):
         (home / f".hidden-{number}").write_text(command)
     exports = (f"export {k}={shlex.quote(v)}\n" for k, v in make_sandbox(home).items())
-    (home / ".bashrc").write_text(
-        "unset ${!GIT_*} ${!KPT_*} ${!PKGUPDATE_*} ${!XDG_*}\n" + "".join(exports) + _SHELL
-    )
+    (home / ".bashrc").write_text(_UNSET + "".join(exports) + _SHELL)
 
 
 def make_sandbox(home: Path) -> dict[str, str]:

@@ -9,6 +9,7 @@ from pathlib import Path
 import pytest
 
 from tests.docs.console_blocks import ROOT, main, output_matches, run, steps_of
+from tests.support.conda_programs import program
 
 PAGES = [
     page
@@ -19,10 +20,16 @@ PAGES = [
 
 @pytest.mark.parametrize("page", PAGES, ids=lambda page: page.stem)
 @pytest.mark.slow
-def test_commands_print_what_the_page_shows(page: Path, tmp_path: Path) -> None:
+def test_commands_print_what_the_page_shows(
+    page: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
     steps = steps_of(page.read_text())
-    if any("kpt" in step.command.split() for step in steps) and not shutil.which("kpt"):
-        pytest.skip("kpt is not installed")
+    words = {word for step in steps for word in step.command.split()}
+    for name in words & {"kpt", "git-crypt"}:
+        if not shutil.which(name):
+            pytest.skip(f"{name} is not installed")
+    for name in words & {"helm", "sops"}:
+        monkeypatch.setenv("PATH", str(Path(program(name)).parent), prepend=os.pathsep)
     if any(word in step.command for step in steps for word in ("--where", "when:")):
         pytest.importorskip("cel_expr_python")
     for step, output in zip(steps, run(steps, tmp_path.resolve()), strict=True):
