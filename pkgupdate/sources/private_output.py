@@ -132,9 +132,11 @@ def rendered_from_private_values(
     if trials.others:
         of_any = list(dependent(trials.without_any, {**trials.others, **trials.secrets}))
         entries = _secret_entries([fragment for fragment, _ in of_any], trials.others)
-        texts += [
-            text._replace(is_secret=not entries.isdisjoint(text.origins)) for _, text in of_any
-        ]
+        for fragment, text in of_any:
+            plain = _decoded(fragment.text)
+            # A fragment that spells out none of its values has one in another encoding.
+            spelled = [origin for origin in text.origins if origin in plain] or text.origins
+            texts.append(text._replace(is_secret=not entries.isdisjoint(spelled)))
     return texts
 
 

@@ -43,6 +43,8 @@ class Privacy(Enum):
     DECRYPTED = auto()
     """HEAD has it encrypted, but `git add` would now take plain text."""
     UNTRACKED = auto()
+    EDITED = auto()
+    """Git tracks it, but lacks its last changes. An update may have held those back."""
     OUTSIDE = auto()
     """It is outside the repository, or a pipe."""
 
@@ -62,6 +64,7 @@ class PrivateText(NamedTuple):
     origins: the private values in it. If Git has all of them, the fragment is public.
     generated_words: its runs of letters and digits that differ between two renders.
     is_certain: false if the dependence could not be determined, and is assumed.
+    field: the end of its path, if it is in a written file.
     """
 
     text: str
@@ -70,6 +73,7 @@ class PrivateText(NamedTuple):
     origins: tuple[str, ...] = ()
     generated_words: frozenset[str] = frozenset()
     is_certain: bool = True
+    field: str = ""
 
 
 def stand_in(value: str) -> str:
@@ -102,7 +106,7 @@ def random_words(text: str) -> list[str]:
 
 
 def is_address(value: str) -> bool:
-    """Return whether a value is only a host name, an IP address or the start of a URL."""
+    """Return whether a value is only a name in DNS, an IP address or the start of a URL."""
     return any(re.fullmatch(row["regex"], value) for row in profiles.rows("privacy", "address"))
 
 

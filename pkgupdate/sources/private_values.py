@@ -11,9 +11,11 @@ chart itself has are public. `private_output.py` compares the renders.
 
 from __future__ import annotations
 
-import json
-from collections.abc import Callable, Iterator, Mapping
+import re
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from typing import Any, Final
+
+import yaml
 
 from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.errors import UpstreamError
@@ -32,7 +34,7 @@ from pkgupdate.sources.source import Files, StandInRenders
 from pkgupdate.util.regex import regex
 
 _Render = Callable[[Mapping[str, bytes]], Files]
-_LEFT_OUT: Final = object()
+_MAX_HALVINGS: Final = 8
 _CONTENT: Final = regex(r"(?m)^[^#\n]*\w")
 _IMAGE_KEYS: Final = ("tag", "digest", "sha", "image")
 """A commit id in an image's tag looks random."""
@@ -57,19 +59,35 @@ def render_with_stand_ins(
     if not (secrets or others):
         return None
 
-    def render_without(hidden: Mapping[str, str]) -> Files | None:
-        # A chart may parse a value, such as a certificate. It may still work without it.
-        for replacement in (_with_stand_ins, _left_out):
-            replaced = {name: _replaced(values[name], hidden, replacement) for name in private}
-            try:
-                return render({**values, **replaced})
-            except UpstreamError:
-                continue
-        return None
+    def try_render(stand_ins: Collection[str], left_out: Collection[str] = ()) -> Files | None:
+        replaced = {path: _replaced(values[path], stand_ins, left_out) for path in private}
+        try:
+            return render({**values, **replaced})
+        except UpstreamError:
+            return None
+
+    def render_without(hidden: Collection[str]) -> Files | None:
+        if files := try_render(hidden):
+            return files
+        # A chart may validate or parse a value, such as a certificate, but work without it.
+        refused = _refused_values(sorted(hidden), try_render, _MAX_HALVINGS)
+        return try_render(set(hidden) - set(refused), refused)
 
     without_secrets = render_without(secrets) if secrets else None
     without_any = render_without(secrets | others) if others else without_secrets
     return StandInRenders(secrets, others, without_secrets, without_any, upstream.texts)
+
+
+def _refused_values(
+    values: list[str], try_render: Callable[[Collection[str]], Files | None], halvings: int
+) -> list[str]:
+    """Find the values whose stand-ins make a render fail, given that some of these do."""
+    if len(values) == 1 or not halvings:
+        return values
+    middle = len(values) // 2
+    failing = (half for half in (values[:middle], values[middle:]) if not try_render(half))
+    refused = [v for half in failing for v in _refused_values(half, try_render, halvings - 1)]
+    return refused or values  # they may fail only together
 
 
 def _strings_with_secrets(content: bytes, privacy: Privacy) -> Iterator[tuple[str, list[str]]]:
@@ -107,37 +125,40 @@ def _leaves(key: str, value: Any, shown: Any) -> Iterator[tuple[str, Any, Any]]:
         yield key, value, shown
 
 
-def _replaced(
-    content: bytes, hidden: Mapping[str, str], replacement: Callable[[Any, list[str]], Any]
-) -> bytes:
-    """Return a values file with a replacement for each scalar that has a hidden value."""
-    longest_first = sorted(hidden, key=len, reverse=True)
+def _replaced(content: bytes, stand_ins: Collection[str], left_out: Collection[str]) -> bytes:
+    """Return a values file without these values.
 
-    def replace_in(value: Any) -> Any:
-        if isinstance(value, dict):
-            entries = ((str(key), replace_in(inner)) for key, inner in value.items())
-            return {key: inner for key, inner in entries if inner is not _LEFT_OUT}
-        if isinstance(value, list):
-            return [item for item in map(replace_in, value) if item is not _LEFT_OUT]
-        if value is None or isinstance(value, bool):
-            return value
-        if str(value) in hidden:
-            return replacement(value, [str(value)])
-        if not isinstance(value, str):
-            return value
-        known = KnownText([value])
-        parts = [part for part in longest_first if part in value and part in known]
-        return replacement(value, parts) if parts else value
+    Its nodes are edited, not its data: Helm and PyYAML read `12:30` or `1e6` differently.
+    """
+    longest_first = sorted(stand_ins, key=len, reverse=True)
+    visited: set[int] = set()  # an alias leads to a node again
 
-    return json.dumps(replace_in(load_values(content)), default=str).encode()
+    def parts_of(node: yaml.Node, hidden: Iterable[str]) -> list[str]:
+        if not isinstance(node, yaml.ScalarNode):
+            return []
+        in_value = KnownText([node.value])
+        return [part for part in hidden if part in node.value and part in in_value]
 
+    def replace_in(node: yaml.Node) -> None:
+        if id(node) in visited:
+            return
+        visited.add(id(node))
+        if isinstance(node, yaml.MappingNode):
+            node.value = [entry for entry in node.value if not parts_of(entry[1], left_out)]
+            for _, value in node.value:
+                replace_in(value)
+        elif isinstance(node, yaml.SequenceNode):
+            node.value = [item for item in node.value if not parts_of(item, left_out)]
+            for item in node.value:
+                replace_in(item)
+        elif parts := parts_of(node, longest_first):
+            pattern = "|".join(map(re.escape, parts))
+            node.value = re.sub(pattern, lambda match: stand_in(match[0]), node.value)
 
-def _with_stand_ins(value: Any, parts: list[str]) -> Any:
-    text = str(value)
-    for part in parts:
-        text = text.replace(part, stand_in(part))
-    return int(text) if isinstance(value, int) else text
-
-
-def _left_out(value: Any, parts: list[str]) -> object:
-    return _LEFT_OUT
+    try:
+        documents = list(yaml.compose_all(content, getattr(yaml, "CSafeLoader", yaml.SafeLoader)))
+    except (yaml.YAMLError, RecursionError):
+        return b""
+    for document in documents:
+        replace_in(document)
+    return str(yaml.serialize_all(documents, allow_unicode=True)).encode()

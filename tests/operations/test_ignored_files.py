@@ -183,3 +183,14 @@ def test_a_plan_of_an_earlier_release_commits_no_secret(team, tmp_path, is_moved
         run_advised_add(team.ok("apply", str(file)))
     assert "v1.0.1" in git(team.local, "show", ":p/Kptfile")
     assert "hunter2" not in git(team.local, "diff", "--cached") + git(team.local, "log", "--patch")
+
+
+def test_a_password_that_moved_into_a_tracked_file_stays_out_of_the_next_commit(team):
+    team.release(
+        {"secret.yaml": None, "a.yaml": config_map(k=1) + "---\n" + secret("one")}, "v1.0.1"
+    )
+    team.release({"a.yaml": config_map(k=2) + "---\n" + secret("one")}, "v1.0.2")
+    team.ok("update", "p@v1.0.1")
+    git(team.local, "commit", "--message=Update", "p/Kptfile")
+    assert "a.yaml has secrets" in team.run("update", "p@v1.0.2").err
+    assert "secret-in-commit" in team.run("update", "p@v1.0.2", "--allow-dirty", "--commit").err

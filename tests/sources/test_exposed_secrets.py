@@ -108,7 +108,7 @@ def test_adopt_advises_no_commit_of_a_live_password(fork, charts, is_committed):
     shown = fork.ok("adopt", "p", f"--chart={charts.url}/app", "--original=1.0.1")
     assert ("git add" in shown) is is_committed
     assert (
-        "all.yaml has values that Git does not have" in " ".join(shown.split())
+        "in plain text in all.yaml" in " ".join(shown.split())
     ) is not is_committed
 
 
@@ -336,3 +336,44 @@ def test_the_only_output_of_a_generator_is_judged_by_its_looks(fork):
     assert "plain text" not in fork.ok("get", "--from=../old.yaml", "p@1")
     fork.edit({})
     assert "secret-in-commit" in fork.run("update", "p@2", "--from=../new.yaml", "--commit").err
+
+
+def hold_back_a_tracked_file(fork, charts):
+    """The chart starts to put the password into the ConfigMap, which Git tracks."""
+    get(fork, charts)
+    fork.edit({})
+    relay = '{{ with .Values.password }}{{ printf "mail/%s" . | upper }}{{ else }}none{{ end }}'
+    for version in ("1.0.1", "1.0.2"):
+        charts.publish(version, config_map(relay=relay, version="v{{ .Chart.Version }}"))
+    fork.ok("update", "p@1.0.1")
+    git(fork.local, "commit", "--message=Update", "p/Kptfile", "p/.pkgupdate-base")
+
+
+def test_a_file_that_was_held_back_stays_so_in_the_next_update(fork, charts):
+    hold_back_a_tracked_file(fork, charts)
+    Path("p/manifests.yaml").write_text(fork.read("manifests.yaml") + "  own: edit\n")
+    assert "manifests.yaml has secrets" in " ".join(fork.run("update", "p@1.0.2").err.split())
+    assert "secret-in-commit" in fork.run("update", "p@1.0.2", "--allow-dirty", "--commit").err
+
+
+def test_a_removed_password_is_not_in_the_commit_message(fork, charts):
+    hold_back_a_tracked_file(fork, charts)
+    Path("private.yaml").write_text("host: db.local\n")
+    fork.ok("update", "p@1.0.2", "--allow-dirty", "--commit")
+    assert "relay: none" in git(fork.local, "show", "HEAD:p/manifests.yaml")
+    assert PASSWORD.upper() not in git(fork.local, "log", "--patch")
+
+
+def test_a_value_that_the_chart_validates_makes_no_other_one_a_secret(fork, charts):
+    check = (
+        '{{ with .Values.host }}{{ if not (hasSuffix "cal" .) }}{{ fail "no" }}{{ end }}{{ end }}\n'
+    )
+    charts.publish(
+        "1.0.1",
+        check + config_map("copy", at="'{{ .Values.at }}'", zone="{{ .Values.zone }}"),
+        name="copy.yaml",
+    )
+    prepare_update(fork, charts, USES["other-name"], "private.yaml\nnew.yaml\n")
+    Path("private.yaml").write_text(VALUES + "at: 12:30\nzone: subnet-0a1b2c3d4e5f60718\n")
+    shown = " ".join(fork.ok("update", "p@1.0.1", "--commit").split())
+    assert "copy.yaml has a value from ../private.yaml" in shown and "See data.zone." in shown

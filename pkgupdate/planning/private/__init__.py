@@ -6,6 +6,7 @@
     staging.py    the decision
     messages.py   its notes
     hiding.py     keeps the same fragments out of reports, which become commit messages
+    uncommitted.py  asks the same about work that is in the way of an update
 
 Whatever stages, commits or advises `git add` only reads the resulting `Staging`.
 """

@@ -78,7 +78,7 @@ def _unexplained(
         return _Unexplained(new, is_certain=False)
     # The stored base is that of the real download.
     written = KnownText.of_files(c.after for c in changes if c.after and c.path != BASE_FILE)
-    # An uncommitted edit of a tracked file is no private input.
+    # A file that the repeated work leaves alone has stand-ins too.
     unwritten = (files.keys() & public.local.entries.keys()) - {change.path for change in changes}
     kept = KnownText(public.local.read(name).decode(errors="replace") for name in unwritten)
     return _Unexplained(_lacking(new, written + kept))
@@ -105,4 +105,5 @@ def _traced(fragment: Fragment, texts: Sequence[PrivateText], *, is_certain: boo
     sources = dict.fromkeys(source for text in spelled or texts for source in text.sources)
     if equal:
         is_certain = any(text.is_certain for text in equal)
-    return PrivateText(fragment.text, tuple(sources), is_certain=is_certain)
+    field = ".".join(fragment.steps[-2:])
+    return PrivateText(fragment.text, tuple(sources), is_certain=is_certain, field=field)

@@ -6,7 +6,8 @@ A fragment of a file is private if neither Git nor upstream has it. Whether it i
     is ignored                            what looks like one, and what the update moves out of it
     is encrypted, or was decrypted        all; in a function config, what looks like one
     is untracked, and upstream has it     all, since someone left it out of a commit
-    is untracked, and your own            its credentials; the rest is not private
+    is your own and untracked, or has     its credentials, and the copies of other secrets; the
+    uncommitted changes                   rest is not private
 
 `sources/private_output.py` finds those of a chart or a generator.
 """
@@ -96,7 +97,8 @@ class PrivateInputs:
     @cached_property
     def texts(self) -> list[PrivateText]:
         """The fragments that Git does not have."""
-        return [*self._downloaded, *(text for name in self.files for text in self.texts_of(name))]
+        local = (text for name in self.files for text in self.texts_of(name))
+        return [*self._downloaded, *self._replaced_by_download, *local]
 
     @cached_property
     def may_be_rendered(self) -> bool:
@@ -126,8 +128,9 @@ class PrivateInputs:
         """Return the inputs with a stand-in for each of these fragments."""
         local = {}
         for name in self.files:
-            state = read_file_state(self._work.before, name)
-            if state and (self.texts_of(name) or name in self._work.added):
+            if not any(text.text in hidden for text in self.texts_of(name)):
+                continue
+            if state := read_file_state(self._work.before, name):
                 local[name] = _with_stand_ins(name, state, hidden, self.public.lines)
         snapshot = self._download_without(hidden)
         tree = Overlay(self._work.before, MemoryTree(local))
@@ -138,8 +141,21 @@ class PrivateInputs:
         snapshot = self._work.snapshot
         if snapshot is None:
             return []
-        texts = snapshot.private if snapshot.download else _masked_in_base(snapshot)
+        texts = snapshot.private
+        if not snapshot.download:
+            texts = _masked_in_base(snapshot.upstream, snapshot.new.files)
         return [text for text in texts if not self._is_committed(text)]
+
+    @cached_property
+    def _replaced_by_download(self) -> list[PrivateText]:
+        """The last render's secrets, which a file that was held back still has."""
+        snapshot = self._work.snapshot
+        if not (snapshot and self.files):
+            return []
+        masked = _masked_in_base(snapshot.original, snapshot.old.files)
+        states = (read_file_state(snapshot.upstream, name) for name in snapshot.upstream.entries)
+        current = KnownText.of_files(filter(None, states))
+        return [t for t in masked if t.text not in current and t.text not in self.committed]
 
     def _is_committed(self, text: PrivateText) -> bool:
         lines = [line.strip() for origin in text.origins for line in origin.strip().split("\n")]
@@ -178,31 +194,56 @@ class PrivateInputs:
 
     @cached_property
     def _local_texts(self) -> dict[str, list[PrivateText]]:
-        return {name: list(self._find_texts(name)) for name in self.files}
+        texts = {}
+        for name in self.files:
+            if not self._is_own(name):
+                is_secret = self._secrets_of(name)
+                fragments = self._private_fragments(name)
+                texts[name] = [PrivateText(f.text, (name,), is_secret(f)) for f in fragments]
+        others = [*self._downloaded, *(text for in_file in texts.values() for text in in_file)]
+        secrets = [text for text in others if text.is_secret]
+        for name in filter(self._is_own, self.files):
+            texts[name] = list(self._secrets_in_own_file(name, secrets))
+        return texts
 
-    def _find_texts(self, name: str) -> Iterator[PrivateText]:
+    def _is_own(self, name: str) -> bool:
+        """Return whether a file is meant for Git, although that lacks some of it."""
+        if self.files[name] is Privacy.UNTRACKED:
+            return not self._is_from_upstream(name)
+        return self.files[name] is Privacy.EDITED
+
+    def _secrets_in_own_file(
+        self, name: str, secrets: Sequence[PrivateText]
+    ) -> Iterator[PrivateText]:
+        """An earlier update or render may have written a secret that nobody has dealt with."""
+        # As in a tracked values file, a password in a tracked function config is meant for Git.
+        is_tracked_config = self.files[name] is Privacy.EDITED and name in self._function_configs
+        for fragment in self._private_fragments(name):
+            in_fragment = KnownText([fragment.text])
+            copied = [t for t in secrets if t.text in fragment.text and t.text in in_fragment]
+            if copied:
+                yield copied[0]._replace(text=fragment.text)
+            elif fragment.is_credential and not is_tracked_config:
+                yield PrivateText(fragment.text, (name,))
+
+    def _private_fragments(self, name: str) -> Iterator[Fragment]:
         state = None
         with suppress(PkgUpdateError, OSError):  # then the update has not read it either
             state = read_file_state(self._work.before, name)
         if state is None or is_ciphertext_file(state.content):
             return
-        is_own = self.files[name] is Privacy.UNTRACKED and not self._is_from_upstream(name)
-        is_secret = self._secrets_of(name, state)
         for fragment in find_fragments(name, state, self.public.lines):
-            if _is_public_by_kind(fragment) or fragment.text in self.public:
-                continue
-            if not is_own:
-                yield PrivateText(fragment.text, (name,), is_secret(fragment))
-            elif fragment.is_credential:
-                yield PrivateText(fragment.text, (name,))
+            if not (_is_public_by_kind(fragment) or fragment.text in self.public):
+                yield fragment
 
-    def _secrets_of(self, name: str, state: FileState) -> Callable[[Fragment], bool]:
+    def _secrets_of(self, name: str) -> Callable[[Fragment], bool]:
         if self.files[name] is Privacy.IGNORED:
-            after = self._after.get(name, state)
-            staying = KnownText.of_files([after] if after else [])
+            if name not in self._after:
+                return _looks_secret
+            staying = KnownText.of_files(filter(None, [self._after[name]]))
             return lambda fragment: _looks_secret(fragment) or fragment.text not in staying
         is_config = name in self._function_configs
-        if is_config or says_local_config(decode_lenient(state.content)):
+        if is_config or says_local_config(decode_lenient(self._work.before.read(name))):
             return _looks_secret
         return lambda fragment: True
 
@@ -228,12 +269,12 @@ def _is_needed_by_every_clone(name: str) -> bool:
     return is_kptfile(name) or name == BASE_FILE or name in POLICY_FILES
 
 
-def _masked_in_base(snapshot: Snapshot) -> list[PrivateText]:
+def _masked_in_base(restored: Tree, base: Mapping[str, FileState]) -> list[PrivateText]:
     """Without a render, all that is known of a value is that the stored base hides it."""
-    masked = KnownText.of_files(snapshot.new.files.values())
+    masked = KnownText.of_files(base.values())
     texts = []
-    for name, stored in snapshot.new.files.items():
-        state = read_file_state(snapshot.upstream, name)
+    for name, stored in base.items():
+        state = read_file_state(restored, name)
         if state and state != stored:
             hidden = (f for f in find_fragments(name, state, masked.lines) if f.text not in masked)
             texts += [PrivateText(fragment.text, (), is_certain=False) for fragment in hidden]

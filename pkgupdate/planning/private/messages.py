@@ -47,8 +47,8 @@ class _Origin(NamedTuple):
 
 def secrets_in_files(files: Dependencies, *, is_chart: bool) -> Iterator[Exposure]:
     """Say where the secrets of each file come from."""
-    remedy = _remedy(is_chart=is_chart)
     for (sources, is_certain), names in _by_origin(files).items():
+        remedy = _fields(files, names) + _remedy(is_chart=is_chart)
         others = [source for source in sources if source not in names]
         if not is_certain:
             origin = f"from {_either(sources)}" if sources else "that the stored base hides"
@@ -93,7 +93,7 @@ def review_notes(files: Dependencies) -> Iterator[NamedNote]:
         has = _has(names) if is_certain else f"{_listed(names)} may have"
         text = (
             f"{has} a value from {_either(sources)}, {_NOT_STORED}. "
-            "It does not look like a secret; check that it may be in Git"
+            f"{_fields(files, names)}It does not look like a secret; check that it may be in Git"
         )
         yield NamedNote(Note.PRIVATE_VALUES_WRITTEN, printable(text), files=tuple(names))
 
@@ -104,10 +104,16 @@ def left_out_notes(name: Note, files: Sequence[str]) -> Iterator[NamedNote]:
         yield NamedNote(name, printable(_LEFT_OUT[name].format(abbreviate_names(files))))
 
 
+def _fields(files: Dependencies, names: Sequence[str]) -> str:
+    """Say where to look, since the report hides the values."""
+    fields = sorted({text.field for name in names for text in files[name] if text.field})
+    return f"See {abbreviate_names(fields)}. " if fields else ""
+
+
 def _remedy(*, is_chart: bool) -> str:
     first = "Let the chart use an existing Secret" if is_chart else "Keep the secret in a vault"
     return (
-        f"{first}, or encrypt the file, as with SOPS, before you commit. "
+        f"{first}, or encrypt the file, as with SOPS or a Git filter, before you commit. "
         f"{_IGNORING}. {_IF_NO_SECRET}"
     )
 

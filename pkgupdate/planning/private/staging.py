@@ -87,7 +87,13 @@ class StagingDecision:
         """What a report of the work must not show."""
         derived = [text for texts in self._dependencies.values() for text in texts]
         reviewed = [text.text for texts in self._to_review.values() for text in texts]
-        files = {*self._inputs.files, *self._ignored_new, *self._with_secrets}
+        meant_for_git = (Privacy.UNTRACKED, Privacy.EDITED)
+        files = {
+            name
+            for name, privacy in self._inputs.files.items()
+            if privacy not in meant_for_git or self._inputs.texts_of(name)
+        }
+        files |= {*self._ignored_new, *self._with_secrets}
         files |= {name for name in self._changed if name in self._protected}
         return Hiding(self._inputs, derived, reviewed, files)
 

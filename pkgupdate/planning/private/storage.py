@@ -17,6 +17,7 @@ from pkgupdate.planning.checkout import IGNORED, RULE_FILES, UNTRACKED, Checkout
 from pkgupdate.secrets.encryption import is_encrypted
 from pkgupdate.sources.known_text import KnownText
 from pkgupdate.sources.private_text import Privacy
+from pkgupdate.util.repository import find_repository
 
 _PUBLIC_COMMITS: Final = ("HEAD", "MERGE_HEAD", "CHERRY_PICK_HEAD", "REBASE_HEAD")
 
@@ -68,8 +69,8 @@ class WorkTree(Storage):
         for name in edited & before.entries.keys():
             if _is_decrypted(checkout.committed_content("HEAD", name), before.read(name)):
                 private[name] = Privacy.DECRYPTED
-            elif name not in codes:
-                private[name] = Privacy.IGNORED
+            else:
+                private[name] = Privacy.EDITED if name in codes else Privacy.IGNORED
         # After an update that is revised or committed, files of `before` may be gone from the disk.
         gone = before.entries.keys() - checkout.files.entries.keys() - codes.keys()
         private |= dict.fromkeys(gone, Privacy.UNTRACKED)
@@ -152,7 +153,12 @@ def privacy_of_files(checkout: Checkout, files: Iterable[Path]) -> dict[Path, Pr
     private: dict[Path, Privacy] = {}
     inside = []
     for file in files:
-        if checkout.repository and file.is_relative_to(checkout.top) and file.is_file():
+        # A submodule is a different repository.
+        if (
+            checkout.repository
+            and file.is_file()
+            and find_repository(file.parent) == checkout.repository
+        ):
             inside.append(file)
         else:
             private[file] = Privacy.OUTSIDE
