@@ -17,6 +17,7 @@ from __future__ import annotations
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from contextlib import suppress
 from functools import cached_property
+from itertools import chain
 from typing import TYPE_CHECKING, Final, NamedTuple
 
 from pkgupdate.document.encoding import decode_lenient
@@ -200,7 +201,7 @@ class PrivateInputs:
                 is_secret = self._secrets_of(name)
                 fragments = self._private_fragments(name)
                 texts[name] = [PrivateText(f.text, (name,), is_secret(f)) for f in fragments]
-        others = [*self._downloaded, *(text for in_file in texts.values() for text in in_file)]
+        others = chain(self._downloaded, self._replaced_by_download, *texts.values())
         secrets = [text for text in others if text.is_secret]
         for name in filter(self._is_own, self.files):
             texts[name] = list(self._secrets_in_own_file(name, secrets))
