@@ -23,7 +23,8 @@ _FLAGS = "pkgupdate.flags"
 
 
 def _store_on_context(context: typer.Context, param: typer.CallbackParam, value: Any) -> None:
-    if value is not None and value is not param.default:
+    is_given = value not in (None, ())  # a repeatable option that is absent has no items
+    if is_given and value is not param.default:
         context.meta.setdefault(_FLAGS, {})[param.name] = value
 
 
