@@ -107,9 +107,7 @@ def test_adopt_advises_no_commit_of_a_live_password(fork, charts, is_committed):
         fork.edit({})
     shown = fork.ok("adopt", "p", f"--chart={charts.url}/app", "--original=1.0.1")
     assert ("git add" in shown) is is_committed
-    assert (
-        "in plain text in all.yaml" in " ".join(shown.split())
-    ) is not is_committed
+    assert ("in plain text in all.yaml" in " ".join(shown.split())) is not is_committed
 
 
 def test_a_random_value_under_an_ordinary_name_is_masked_in_the_stored_base(fork, charts):
