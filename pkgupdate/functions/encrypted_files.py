@@ -164,8 +164,9 @@ def _require_no_added_resource(path: str, old: str, new: str) -> None:
 
 def _skipped_edit(path: str, fields: Sequence[KeyPath], edits: Sequence[StepEdit]) -> SkippedEdit:
     skipped = SkippedEdit(path, "", fields)
-    # A warning names only the steps that it is about.
-    return skipped._replace(steps=name_writers(_writers(edits, skipped.essential_fields)))
+    # A warning or a note names only the steps that it is about.
+    reported = skipped.essential_fields or fields
+    return skipped._replace(steps=name_writers(_writers(edits, reported)))
 
 
 def _writers(edits: Sequence[StepEdit], fields: Sequence[KeyPath]) -> Iterator[StepEdit]:

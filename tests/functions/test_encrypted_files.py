@@ -66,6 +66,13 @@ def test_skipped_labels_and_annotations_are_a_note():
     assert secret.document.text == SECRET
 
 
+def test_note_does_not_name_a_step_whose_change_was_reverted():
+    rendering = render(LABEL, namespace("test"), namespace("shop"))
+    assert rendering.notes[1:] == [
+        "db.yaml is encrypted, so set-labels did not set `metadata.labels.team`"
+    ]
+
+
 def test_skipped_namespace_is_a_warning_that_names_only_its_step():
     rendering = render(LABEL, namespace("prod"))
     assert "db.yaml" not in rendering.changed_paths
