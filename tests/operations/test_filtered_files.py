@@ -83,6 +83,13 @@ def test_untouched_file_is_a_question(fork, monkeypatch, set_up, answer, expecte
     assert git(fork.local, "cat-file", "--filters", f"HEAD:{FILE}").split() == expected.split()
 
 
+def test_without_a_terminal_no_marked_blocks_are_promised(fork):
+    start_merge(fork, use_git_crypt)
+    done = fork.run("resolve")
+    assert done.code == 2 and f"could not merge {FILE}" in done.err
+    assert "repeat the other side's change" in done.err and "marked blocks" not in done.err
+
+
 def test_other_line_endings_are_no_resolution(fork, monkeypatch):
     start_merge(fork, use_crlf)
     git(fork.local, *Follower(fork.run, monkeypatch).resolve())

@@ -10,8 +10,8 @@ import typer
 
 from pkgupdate.advice import command
 from pkgupdate.cli import console
-from pkgupdate.cli.ask import prompt_for_decisions, terminal_dialog
-from pkgupdate.errors import PkgUpdateError
+from pkgupdate.cli.ask import Dialog, prompt_for_decisions, terminal_dialog
+from pkgupdate.errors import PkgUpdateError, UsageError
 from pkgupdate.git.findings import Code, render_text
 from pkgupdate.git.git_state import index_stages
 from pkgupdate.git.hook_run import check_staged_merge, check_with_corrections
@@ -23,6 +23,7 @@ from pkgupdate.git.resolve import resolve_without_questions
 from pkgupdate.git.resolver import Resolution
 from pkgupdate.secrets.printable import printable
 from pkgupdate.settings.config import load_config
+from pkgupdate.util.listing import abbreviate_names
 
 _CORRECT = (
     f"no merge can repair that; correct the files and stage them, then run: {command('resolve')}"
@@ -87,6 +88,26 @@ def _merge_packages(
     return done
 
 
+def _dialog_about(files: list[OpenFile]) -> Dialog:
+    """Return the dialog. Raises UsageError `not-a-terminal`, with advice that suits the files."""
+    try:
+        return terminal_dialog()
+    except UsageError:
+        # The usual advice would drop a side of a filtered file, or break a SOPS file's checksum.
+        whole = [file.path for file in files if file.text is None and file.is_filtered]
+        whole += [file.path for file in files if file.is_encrypted]
+        if not whole:
+            raise
+        raise UsageError(
+            "not-a-terminal",
+            "cannot prompt without a terminal",
+            why=f"Git could not merge {abbreviate_names(whole)}: "
+            "an encrypted or filtered file cannot be resolved block by block",
+            hint="run this in a terminal, or take one side's whole file "
+            "and repeat the other side's change before you stage it",
+        ) from None
+
+
 def _ask(root: Path, files: list[OpenFile], commits: MergeCommits | None) -> bool:
     """Ask, write and stage. Return whether every question has an answer."""
     git, by_path = Git(root), {file.path: file for file in files}
@@ -96,7 +117,7 @@ def _ask(root: Path, files: list[OpenFile], commits: MergeCommits | None) -> boo
     try:
         answers = prompt_for_decisions(
             [decision for decisions in collisions.values() for decision in decisions],
-            terminal_dialog(),
+            _dialog_about(files),
             are_lines=True,
             side_names=branch_names(git, commits),
             versions=lambda decision: by_path[decision.file].attach_file_contents(decision, git),
