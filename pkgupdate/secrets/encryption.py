@@ -19,7 +19,8 @@ One checksum, the MAC, covers the values of all documents in the file, in their 
 the readable values, unless `mac_only_encrypted` is set. Each ciphertext is also bound to its keys.
 So almost any edit makes `sops --decrypt` fail.
 
-Git filters such as git-crypt leave plain text in the work tree; `planning/checkout.py` knows them.
+Git filters such as git-crypt leave plain text in the work tree; `planning/private/storage.py`
+knows which files have one.
 """
 
 from __future__ import annotations
@@ -30,6 +31,7 @@ from collections.abc import Iterator, Mapping
 from contextlib import suppress
 from typing import Any, Final, NamedTuple, TypeAlias
 
+from pkgupdate import profiles
 from pkgupdate.document.document import BOM, parse_value
 from pkgupdate.document.stream import Stream
 from pkgupdate.document.values import to_plain
@@ -158,6 +160,12 @@ def is_encrypted(text: str) -> bool:
     if sops_documents(text):
         return True
     return any(_YAML_OR_JSON_METADATA.search(part) for part in _unparsable_parts(text))
+
+
+def is_from_filter(content: bytes) -> bool:
+    """Return whether a file is what a Git filter stores, as it is in a locked clone."""
+    headers = profiles.names("privacy", "ciphertext")
+    return content.startswith(tuple(header.encode() for header in headers))
 
 
 def sops_documents(text: str) -> list[SopsDocument]:

@@ -34,9 +34,9 @@ from pkgupdate.secrets.encryption import (
 )
 from pkgupdate.sources.helm_chart import Chart, Keys
 from pkgupdate.sources.helm_effects import nest_values, values_with_source_file
+from pkgupdate.sources.private_text import is_checksum
 from pkgupdate.sources.scalars import walk_scalars
 from pkgupdate.sources.source import DerivedField, Files
-from pkgupdate.util.regex import regex
 
 ResourceName: TypeAlias = tuple[str, str]
 """Kind and name. A `customize` rule or a step may change the namespace."""
@@ -51,7 +51,6 @@ _STAND_INS: Final[Mapping[str, Sequence[Any]]] = {
     "int": (1, 1000),
     "float": (1.5, 1000.5),
 }
-_DIGEST: Final = regex(r"[0-9a-f]{40}|[0-9a-f]{64}")
 
 
 def encrypted_file_names(values: Mapping[str, bytes]) -> list[str]:
@@ -163,8 +162,8 @@ def _differences(rendered: Files, trial: Files) -> Iterator[DerivedField]:
 
 
 def _is_checksum(field: DerivedField) -> bool:
-    is_annotation = field.keys[-2:-1] == ("annotations",)
-    return is_annotation and all(map(_DIGEST.fullmatch, field.rendered | field.with_stand_ins))
+    values = field.rendered | field.with_stand_ins
+    return all(is_checksum(field.keys, value) for value in values)
 
 
 def _manifests(files: Files) -> Iterable[Manifest]:

@@ -12,16 +12,21 @@ run of a generator, what was generated is unknown, so each credential that looks
 
 from __future__ import annotations
 
-import re
 from collections.abc import Container, Iterable, Iterator, Mapping, Sequence
 from itertools import groupby
 from typing import Final
 
-from pkgupdate import profiles
 from pkgupdate.sources.fragments import Fragment, find_credential_fragments, find_fragments
 from pkgupdate.sources.known_text import WORD, KnownText
 from pkgupdate.sources.masking import PLACEHOLDER
-from pkgupdate.sources.private_text import PrivateText, is_address, random_words, stand_in
+from pkgupdate.sources.private_text import (
+    PrivateText,
+    is_address,
+    is_checksum,
+    is_restart_annotation,
+    random_words,
+    stand_in,
+)
 from pkgupdate.sources.scalars import PRIVATE_KEY, decode_base64_text
 from pkgupdate.sources.secret_copies import plain_and_base64_forms
 from pkgupdate.sources.source import Files, StandInRenders
@@ -33,7 +38,6 @@ _MIN_FIXED: Final = 4
 """So may two renders of a random text, such as a key in base64."""
 _TIME_OR_NUMBER: Final = regex(r"\d+(?:T\d+)?Z?")
 """A word of `1700000000` or `2026-01-31T08:00:59Z`."""
-_SINGLE_WORD: Final = regex(r"[\w-]+")
 
 
 def generated_secrets(files: Files, second: Files, replaced: Files) -> list[PrivateText]:
@@ -72,7 +76,7 @@ def _generated_by_file(files: Files, other_run: KnownText) -> dict[str, list[Pri
         if any(_repeats(word, passwords) for word in words):
             return True
         is_time_or_number = all(_TIME_OR_NUMBER.fullmatch(word) for word in words)
-        return not (is_time_or_number or _restarts_pods(fragment))
+        return not (is_time_or_number or is_restart_annotation(fragment.steps, fragment.text))
 
     by_file: dict[str, list[PrivateText]] = {path: [] for path in files}
     for path, in_file in differing.items():
@@ -159,7 +163,7 @@ def _dependent(
                 fixed = (word for word in _unknown_words(plain, public) if word in other_run.words)
                 if not any(len(word) >= _MIN_FIXED or word in values for word in fixed):
                     continue
-            if _has_name_of("checksum", fragment) and not _repeats(fragment.text, values):
+            if is_checksum(fragment.steps, fragment.text) and not _repeats(fragment.text, values):
                 continue
             origins = _origins(plain, values, public)
             sources = tuple(dict.fromkeys(values[origin] for origin in origins))
@@ -196,23 +200,6 @@ def _repeats(text: str, secrets: Iterable[str]) -> bool:
     lower = text.lower()
     long_secrets = (secret.lower() for secret in secrets if len(secret) >= _MIN_SHARED)
     return len(text) >= _MIN_SHARED and any(lower in s or s in lower for s in long_secrets)
-
-
-def _has_name_of(table: str, fragment: Fragment) -> bool:
-    """Return whether a label or annotation matches a row of a table in `privacy.toml`."""
-    if fragment.steps[-2:-1] not in (("labels",), ("annotations",)):
-        return False
-    return any(
-        re.search(row["name"], fragment.steps[-1]) and re.fullmatch(row["value"], fragment.text)
-        for row in profiles.rows("privacy", table)
-    )
-
-
-def _restarts_pods(fragment: Fragment) -> bool:
-    is_of_pod = fragment.steps[-4:-2] == ("template", "metadata")
-    if is_of_pod and _SINGLE_WORD.fullmatch(fragment.text):
-        return True
-    return _has_name_of("checksum", fragment) or _has_name_of("restart", fragment)
 
 
 def _is_certificate(fragment: Fragment) -> bool:

@@ -14,6 +14,7 @@ from __future__ import annotations
 
 import base64
 import re
+from collections.abc import Sequence
 from enum import Enum, auto
 from string import ascii_lowercase, ascii_uppercase, digits
 from typing import Final, NamedTuple
@@ -31,6 +32,7 @@ _ALPHABETS: Final = (
 )
 _REPLACEABLE: Final = regex(r"\\(?:[xuU][\da-fA-F]+|.)|\{\{.*?\}\}|-----[A-Z ]+-----|([^\W_])")
 """A letter or digit, outside escapes, template expressions and PEM labels."""
+_SINGLE_WORD: Final = regex(r"[\w-]+")
 _MIN_ENCODED: Final = 8
 
 
@@ -103,6 +105,28 @@ def random_words(text: str) -> list[str]:
         text = re.sub(row["regex"], " ", text)
     patterns = (row["regex"] for row in profiles.rows("privacy", "random"))
     return [word for pattern in patterns for word in re.findall(pattern, text)]
+
+
+def is_checksum(path: Sequence[str], value: str) -> bool:
+    """Return whether a field is a label or annotation that has a checksum of other data."""
+    return _is_metadata_in("checksum", path, value)
+
+
+def is_restart_annotation(path: Sequence[str], value: str) -> bool:
+    """Return whether a generated label or annotation only serves to restart pods."""
+    is_of_pod = tuple(path[-4:-2]) == ("template", "metadata")
+    if is_of_pod and _SINGLE_WORD.fullmatch(value):
+        return True
+    return is_checksum(path, value) or _is_metadata_in("restart", path, value)
+
+
+def _is_metadata_in(table: str, path: Sequence[str], value: str) -> bool:
+    if len(path) < 2 or path[-2] not in ("labels", "annotations"):
+        return False
+    return any(
+        re.search(row["name"], path[-1]) and re.fullmatch(row["value"], value)
+        for row in profiles.rows("privacy", table)
+    )
 
 
 def is_address(value: str) -> bool:

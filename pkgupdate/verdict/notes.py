@@ -125,6 +125,7 @@ class Note(Enum):
     IGNORED_SECRETS = "ignored-secrets", ReasonName.NOT_APPLIED
     PRIVATE_SECRETS_WRITTEN = "private-secrets-written", ReasonName.PLAIN_TEXT_SECRET
     PRIVATE_VALUES_WRITTEN = "private-values-written", ReasonName.PRIVATE_VALUE
+    FILE_IS_LOCKED = "file-is-locked", ReasonName.NOT_APPLIED
     DECRYPTED_VALUES = "decrypted-values", _INFORMATION
 
     # The command itself

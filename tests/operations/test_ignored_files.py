@@ -7,6 +7,7 @@ from pathlib import Path
 import pytest
 
 from pkgupdate.planning.planner import Planner
+from tests.support.encrypted_secrets import look_encrypted
 from tests.support.example import git
 from tests.support.forks import config_map
 
@@ -194,3 +195,28 @@ def test_a_password_that_moved_into_a_tracked_file_stays_out_of_the_next_commit(
     git(team.local, "commit", "--message=Update", "p/Kptfile")
     assert "a.yaml has secrets" in team.run("update", "p@v1.0.2").err
     assert "secret-in-commit" in team.run("update", "p@v1.0.2", "--allow-dirty", "--commit").err
+
+
+def test_a_locked_clone_is_told_to_unlock(fork):
+    fork.release({"secret.yaml": secret("one")}, "v1.0.0")
+    fork.release({"secret.yaml": secret("two")}, "v1.0.1")
+    fork.get("v1.0.0", {"secret.yaml": b"\0GITCRYPT\0\xf3\x9a"})
+    shown = " ".join(fork.ok("update", "p@v1.0.1").split())
+    assert "secret.yaml is still encrypted in this clone" in shown and "git-crypt unlock" in shown
+
+
+def test_a_file_that_a_step_decrypts_is_not_committed(fork):
+    script = (
+        "for r in ctx.resource_list['items']: "
+        "r.pop('sops', None) and r.update(stringData={'password': 'hunter' + str(1 + 1)})"
+    )
+    kptfile = (
+        "apiVersion: kpt.dev/v1\nkind: Kptfile\nmetadata:\n  name: p\npipeline:\n  mutators:\n"
+        "  - image: gcr.io/kpt-fn/starlark:v0.4.3\n"
+        f"    configMap:\n      source: {json.dumps(script)}\n"
+    )
+    fork.release({"a.yaml": config_map(k=1), "Kptfile": kptfile}, "v1.0.0")
+    fork.release({"a.yaml": config_map(k=2)}, "v1.0.1")
+    fork.get("v1.0.0", {"own.yaml": look_encrypted(secret("one"))})
+    refused = " ".join(fork.run("update", "p@v1.0.1", "--render", "--commit").err.split())
+    assert "HEAD has own.yaml encrypted" in refused

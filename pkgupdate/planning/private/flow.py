@@ -105,5 +105,6 @@ def _traced(fragment: Fragment, texts: Sequence[PrivateText], *, is_certain: boo
     sources = dict.fromkeys(source for text in spelled or texts for source in text.sources)
     if equal:
         is_certain = any(text.is_certain for text in equal)
-    field = ".".join(fragment.steps[-2:])
+    # A list item may be named by the value itself.
+    field = ".".join(step for step in fragment.steps[-2:] if fragment.text not in step)
     return PrivateText(fragment.text, tuple(sources), is_certain=is_certain, field=field)

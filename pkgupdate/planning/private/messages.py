@@ -5,11 +5,13 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Sequence
 from typing import Final, NamedTuple
 
+from pkgupdate.advice import shell_line
 from pkgupdate.planning.private.flow import Dependencies
 from pkgupdate.secrets.printable import printable
 from pkgupdate.sources.private_text import PrivateText
 from pkgupdate.util.listing import abbreviate_names
 from pkgupdate.verdict.notes import NamedNote, Note
+from pkgupdate.verdict.reasons import ReasonName
 
 _LISTED: Final = 8
 _IF_NO_SECRET: Final = "If it is no secret, commit the file yourself, and you are not asked again"
@@ -111,10 +113,11 @@ def _fields(files: Dependencies, names: Sequence[str]) -> str:
 
 
 def _remedy(*, is_chart: bool) -> str:
+    explain = shell_line("pkgupdate", "explain", ReasonName.PLAIN_TEXT_SECRET.value)
     first = "Let the chart use an existing Secret" if is_chart else "Keep the secret in a vault"
     return (
         f"{first}, or encrypt the file, as with SOPS or a Git filter, before you commit. "
-        f"{_IGNORING}. {_IF_NO_SECRET}"
+        f"{_IGNORING}. {_IF_NO_SECRET}. More: `{explain}`"
     )
 
 

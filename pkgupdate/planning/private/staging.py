@@ -5,7 +5,7 @@
     is ignored and new, and has something private           no, and the update needs a review
     is ignored and new otherwise                            yes, or clones would lack it
     is encrypted by a Git filter                            yes
-    has a secret, or was decrypted in place                 no, and nothing commits for the user
+    has a secret, or was decrypted                          no, and nothing commits for the user
     has another value of a private file                     yes, and the update needs a review
 
 A file that the update stops ignoring or encrypting counts as changed. A policy can waive
@@ -19,16 +19,17 @@ from functools import cached_property
 from typing import TYPE_CHECKING, Final
 
 from pkgupdate.kptfile import BASE_FILE
+from pkgupdate.package.changes import FileChange
 from pkgupdate.package.tree import FileState, read_file_state
 from pkgupdate.planning.checkout import is_rule_file
 from pkgupdate.planning.private import messages
 from pkgupdate.planning.private.flow import Dependencies, find_dependencies
 from pkgupdate.planning.private.hiding import Hiding
 from pkgupdate.planning.private.inputs import PrivateInputs, Work
-from pkgupdate.planning.private.storage import Storage
+from pkgupdate.planning.private.storage import Storage, is_ciphertext_file
 from pkgupdate.planning.record import Staging
 from pkgupdate.secrets.printable import printable
-from pkgupdate.sources.fragments import find_credential_fragments
+from pkgupdate.sources.fragments import find_credential_fragments, find_fragments
 from pkgupdate.sources.known_text import KnownText
 from pkgupdate.sources.private_text import Privacy
 from pkgupdate.verdict.notes import NamedNote, Note
@@ -159,7 +160,18 @@ class StagingDecision:
     def _decrypted(self) -> list[str]:
         """The changed or added files that would replace their ciphertext in Git."""
         names = {*filter(self._changed.get, self._changed), *self._work.added}
-        return sorted(name for name in names if self._inputs.files.get(name) is Privacy.DECRYPTED)
+        in_place = {name for name in names if self._inputs.files.get(name) is Privacy.DECRYPTED}
+        return sorted(in_place | {c.path for c in self._work.changes if self._decrypts(c)})
+
+    def _decrypts(self, change: FileChange) -> bool:
+        """A pipeline's step may decrypt a file. Upstream's plain version would be no secret."""
+        name, before, after = change
+        if not (before and after) or name in self._protected:
+            return False
+        if is_ciphertext_file(after.content) or not is_ciphertext_file(before.content):
+            return False
+        public = self._inputs.public
+        return any(f.text not in public for f in find_fragments(name, after, public.lines))
 
     @cached_property
     def _uncovered(self) -> list[str]:

@@ -14,7 +14,7 @@ from pkgupdate.kptfile import KPTFILE
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.tree import FileState, Tree, read_file_state
 from pkgupdate.planning.checkout import IGNORED, RULE_FILES, UNTRACKED, Checkout, is_rule_file
-from pkgupdate.secrets.encryption import is_encrypted
+from pkgupdate.secrets.encryption import is_encrypted, is_from_filter
 from pkgupdate.sources.known_text import KnownText
 from pkgupdate.sources.private_text import Privacy
 from pkgupdate.util.repository import find_repository
@@ -182,8 +182,7 @@ def privacy_of_files(checkout: Checkout, files: Iterable[Path]) -> dict[Path, Pr
 
 def is_ciphertext_file(content: bytes) -> bool:
     """Return whether SOPS or a Git filter's program wrote a file."""
-    headers = tuple(header.encode() for header in profiles.names("privacy", "ciphertext"))
-    return content.startswith(headers) or is_encrypted(decode_lenient(content))
+    return is_from_filter(content) or is_encrypted(decode_lenient(content))
 
 
 def _is_decrypted(committed: bytes | None, on_disk: bytes) -> bool:
