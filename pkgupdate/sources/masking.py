@@ -309,13 +309,6 @@ def _former_secret_pattern() -> re.Pattern[str]:
     return re.compile(rf"(?i)(?:\A|{password_name_pattern()}['\"]?\s*[=:]\s*['\"]?){BOOLEAN}")
 
 
-def find_secret_values(files: Files) -> set[str]:
-    """Return the values that masking hides, as the files spell them."""
-    masker = Masker("")
-    masker._mask_values(files)
-    return masker._found
-
-
 def find_placeholders(files: Files) -> set[str]:
     """Collect the placeholders in masked files."""
     return {

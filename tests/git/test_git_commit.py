@@ -13,6 +13,7 @@ import pytest
 from pkgupdate.git.commit import commit_updates, stepwise_commit_message
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.tree import FileKind, FileState
+from pkgupdate.planning.written import Written
 from pkgupdate.report.report import Report
 from pkgupdate.upstream.commits import parse_commit
 from tests.git.git_repository import Repository
@@ -334,6 +335,6 @@ def test_a_deletion_is_committed_although_the_disk_seems_to_have_the_file(consum
     consumer.git("add", *staged)
     state = FileState.whole(FileKind.FILE, CM.encode())
     rename = [FileChange("cm.yaml", state, None), FileChange("CM.yaml", None, state)]
-    commit_updates({consumer.path / "shop": rename}, "Rename\n")
+    commit_updates([Written.without_plan(consumer.path / "shop", rename)], "Rename\n")
     assert consumer.git("ls-tree", "--name-only", "HEAD:shop").split() == ["CM.yaml", "Kptfile"]
     assert consumer.git("diff", "--cached", "--name-only").split() == staged

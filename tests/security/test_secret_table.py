@@ -15,7 +15,7 @@ from pkgupdate.sources.masking import Masker
 from pkgupdate.sources.programs import run_program
 from tests.support.command_fixtures import fork
 from tests.support.example import git
-from tests.support.forks import config_map
+from tests.support.forks import PLAIN_TEXT_WAIVER, POLICY, config_map
 from tests.support.upstream_repo import write_files
 
 __all__ = ["fork"]
@@ -79,6 +79,8 @@ def test_no_output_shows_a_colliding_secret(fork, tmp_path, wrapper):
     write_files(tmp_path / "2", package(wrapper, "new"))
     outputs = {"get": fork.ok("get", "--from=../1", "p@1", "-v")}
     outputs["first base"] = fork.read(".pkgupdate-base")
+    # One of the new secrets looks generated, which would stop the commit.
+    (fork.local / "pkgupdate.yaml").write_text(POLICY + PLAIN_TEXT_WAIVER)
     fork.edit(package(wrapper, "ours"))
     outputs["local diff"] = fork.ok("diff", "p")
     outputs["blame"] = fork.ok("blame", "p")
@@ -90,7 +92,8 @@ def test_no_output_shows_a_colliding_secret(fork, tmp_path, wrapper):
     outputs["base"] = fork.read(".pkgupdate-base")
 
     assert {name: leaks(text) for name, text in outputs.items() if leaks(text)} == {}
-    for kind in KINDS.keys() - {"secret"}:  # a text with a Secret may be hidden entirely
+    # A text with a Secret may be hidden entirely, and so is a file with a generated secret.
+    for kind in KINDS.keys() - {"secret", "prefix"}:
         decisions = json.loads(outputs["json"])["decisions"]
         in_file = [d for d in decisions if d["file"] == f"{kind}/{wrapper}"]
         is_hidden_entirely = kind == "variable" and wrapper != "plain.yaml"
