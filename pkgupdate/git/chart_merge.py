@@ -37,7 +37,7 @@ from pkgupdate.package.model.subpackages import find_kptfile
 from pkgupdate.package.tree import FileState, MemoryTree, Overlay, Tree, read_file_state
 from pkgupdate.planning.ciphertext import refuse_derived_fields
 from pkgupdate.planning.repositories import Repositories
-from pkgupdate.planning.snapshots import Snapshot, fetch_non_git_versions, file_states
+from pkgupdate.planning.snapshots import fetch_non_git_versions, file_states
 from pkgupdate.planning.tracking.package import LocalPackage
 from pkgupdate.planning.tracking.views import customized_view
 from pkgupdate.planning.trees import changed_paths, changed_tree
@@ -56,6 +56,7 @@ from pkgupdate.sources.helm import (
     parse_options,
 )
 from pkgupdate.sources.masking import Masker, find_placeholders
+from pkgupdate.sources.snapshot import Snapshot
 from pkgupdate.sources.source import Files
 
 ReadValues = Callable[[str], bytes]

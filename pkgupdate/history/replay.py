@@ -33,8 +33,9 @@ from pkgupdate.package.model.subpackages import find_kptfile, kptfile_dirs
 from pkgupdate.package.package_merge import merge_trees
 from pkgupdate.package.tree import FileState, MemoryTree, Overlay, Tree
 from pkgupdate.planning.checkout import Checkout
+from pkgupdate.planning.clean_work_tree import require_clean_work_tree
 from pkgupdate.planning.packages import own_view
-from pkgupdate.planning.refusals import check_package, require_clean_work_tree
+from pkgupdate.planning.refusals import check_package
 from pkgupdate.planning.tracking.own_view import view_without_upstream
 from pkgupdate.planning.tracking.package import Package
 from pkgupdate.planning.tracking.team_repository import PastCommit

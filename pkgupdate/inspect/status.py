@@ -18,8 +18,8 @@ from pkgupdate.journal.stopped_walk import StoppedWalk, load_stopped_walk
 from pkgupdate.kptfile.kptfile import GIT_FILES, Kptfile, LockSection, UpstreamSection
 from pkgupdate.package.comparison import Difference, diff_trees
 from pkgupdate.package.tree import EMPTY_TREE
+from pkgupdate.planning.clean_work_tree import require_clean_work_tree
 from pkgupdate.planning.packages import convert_read_errors, fetched_files, open_package, own_files
-from pkgupdate.planning.refusals import require_clean_work_tree
 from pkgupdate.planning.repositories import Repositories, for_each_upstream
 from pkgupdate.planning.tracking.linked_files import with_linked_files
 from pkgupdate.planning.tracking.package import LocalPackage

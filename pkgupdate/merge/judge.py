@@ -242,6 +242,14 @@ def pick_config_key_winner(outcome: Outcome, policy: Policy, case: Case) -> Verd
     return pick_winner(outcome, policy, case)
 
 
+def withhold_from_encrypted(case: Case) -> Verdict:
+    """Keep an encrypted document in which upstream changes only version labels or layout.
+
+    No policy for collisions is meant to replace the team's secrets over a label.
+    """
+    return Verdict(case, Kind.WITHHELD, Rule.ENCRYPTED, "local")
+
+
 def newer_side(outcome: Outcome, policy: Policy, case: Case) -> Winner | None:
     """Return the side with the higher version, if `prefer_newer` settles this collision."""
     if not policy.prefer_newer or outcome.kind is not Kind.COLLISION:

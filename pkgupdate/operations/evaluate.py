@@ -15,8 +15,8 @@ from pkgupdate.operations.next_steps import next_steps
 from pkgupdate.package.model.sources import FilteredTree
 from pkgupdate.planning.checkout import Checkout
 from pkgupdate.planning.ciphertext import refuse_copied_ciphertext
+from pkgupdate.planning.clean_work_tree import require_clean_work_tree
 from pkgupdate.planning.packages import own_view
-from pkgupdate.planning.refusals import require_clean_work_tree
 from pkgupdate.planning.written import Written
 from pkgupdate.report.report import Report, make_report
 from pkgupdate.secrets.printable import printable, redact

@@ -9,11 +9,11 @@ from __future__ import annotations
 from pkgupdate.kptfile.kptfile import INPUTS, Kptfile
 from pkgupdate.package.tree import MemoryTree, Tree
 from pkgupdate.planning.repositories import Repositories
-from pkgupdate.planning.snapshots import Snapshot
 from pkgupdate.planning.source_adapters import chart_source
 from pkgupdate.planning.update_options import UpdateRequest
 from pkgupdate.sources.base_file import inputs_hash, read_base
 from pkgupdate.sources.masking import Masker
+from pkgupdate.sources.snapshot import Snapshot
 from pkgupdate.verdict.versions import is_exact_version
 
 

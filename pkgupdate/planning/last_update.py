@@ -39,7 +39,7 @@ from pkgupdate.package.tree import DiskTree, MemoryTree, Tree, read_file_state
 from pkgupdate.planning.checkout import Checkout
 from pkgupdate.planning.origins import attach_origin
 from pkgupdate.planning.package_plan import Plan
-from pkgupdate.planning.planned_tree import draft_plan, plan_tree
+from pkgupdate.planning.planned_tree import decide_staging_in_checkout, draft_plan, plan_tree
 from pkgupdate.planning.previous_files import UpdateRecord, find_last_update
 from pkgupdate.planning.rendering.unrendered import PENDING_CHECK, RENDER_ONCE
 from pkgupdate.planning.repositories import Repositories
@@ -337,8 +337,6 @@ class LastUpdate:
 
         Unless the update is committed, its own files are still to be staged, too.
         """
-        from pkgupdate.planning.plan import decide_staging_in_checkout
-
         policy = replace(self._settings.policy, choices={**self.current_answers, **answers})
         settings = self._settings._replace(policy=policy)
         plan.changes = list(changes)

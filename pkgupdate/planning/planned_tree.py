@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace
 from functools import partial
 from pathlib import Path
@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from pkgupdate.advice import PKG, command
 from pkgupdate.document.encoding import decode_lenient
+from pkgupdate.kptfile import BASE_FILE
 from pkgupdate.package.tree import Tree
 from pkgupdate.planning.package_plan import Plan
 from pkgupdate.planning.policy.policies import add_subpackage_protections
@@ -17,7 +18,7 @@ from pkgupdate.planning.policy.policy_changes import settle_policy_files
 from pkgupdate.planning.record import Staging
 from pkgupdate.planning.trees import Workspace
 from pkgupdate.planning.update_options import PackageSettings, UpdateRequest
-from pkgupdate.secrets.encryption import ciphertexts
+from pkgupdate.secrets.encryption import ciphertexts, mentions_ciphertext
 from pkgupdate.settings.config import ACCEPT_UPSTREAM, ORIGINAL, MergeOptions
 from pkgupdate.upstream.remote import is_non_git_source
 from pkgupdate.util.garbage import collect_after
@@ -25,12 +26,13 @@ from pkgupdate.util.garbage import collect_after
 if TYPE_CHECKING:
     from pkgupdate.merge.sides import Sides
     from pkgupdate.package.changes import FileChange
+    from pkgupdate.planning.checkout import Checkout
     from pkgupdate.planning.findings.deployment import CheckBuilds
     from pkgupdate.planning.merging import Narrow
     from pkgupdate.planning.planner import Planner
     from pkgupdate.planning.private.inputs import Repeat, Work
     from pkgupdate.planning.repositories import Repositories
-    from pkgupdate.planning.snapshots import Snapshot
+    from pkgupdate.sources.snapshot import Snapshot
 
 
 def plan_tree(
@@ -58,6 +60,27 @@ def plan_tree(
     else:
         draft.plan.staging = Staging()
     return draft.plan
+
+
+def decide_staging_in_checkout(plan: Plan, checkout: Checkout, work: Callable[[], Work]) -> None:
+    """Record what may be staged of a finished plan. See `planning/private/`."""
+    from pkgupdate.planning.checkout import is_rule_file
+
+    may_have_private_input = (
+        bool(checkout.git_status_codes or checkout.edited_unnoticed)
+        or any(change.path == BASE_FILE or is_rule_file(change.path) for change in plan.changes)
+        or checkout.may_have_filters
+        or any(
+            mentions_ciphertext(decode_lenient(c.before.content)) for c in plan.changes if c.before
+        )
+    )
+    if not may_have_private_input:  # this spares most updates several modules
+        plan.staging = Staging()
+        return
+    from pkgupdate.planning.private.staging import decide_staging
+    from pkgupdate.planning.private.storage import WorkTree
+
+    decide_staging(plan, WorkTree(checkout), work())
 
 
 class Draft(NamedTuple):

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from contextlib import suppress
 from functools import partial
 from typing import Final, NamedTuple
@@ -25,6 +25,7 @@ from pkgupdate.sources.addresses import VERSION, SourceAddress
 from pkgupdate.sources.base_file import Base, read_base
 from pkgupdate.sources.masking import Masker, find_placeholders
 from pkgupdate.sources.private_text import PrivateText
+from pkgupdate.sources.snapshot import Snapshot
 from pkgupdate.sources.source import Download, Files, bad_content_error
 from pkgupdate.upstream.address import check_ref
 from pkgupdate.upstream.repository import Upstream
@@ -35,43 +36,6 @@ from pkgupdate.verdict.versions import is_exact_version
 
 UNVERSIONED: Final = "unversioned"
 _LISTED: Final = 8
-
-
-class Snapshot(NamedTuple):
-    """The two upstream sides of a merge, and what to record afterwards.
-
-    private: the fragments of `upstream` that were generated, or come from private values.
-    """
-
-    original: Tree
-    upstream: Tree
-    old: Base
-    new: Base
-    tracking: dict[str, str]
-    notes: list[NamedNote]
-    warnings: Sequence[MergeWarning] = ()
-    download: Download | None = None
-    private: Sequence[PrivateText] = ()
-
-    @property
-    def is_generating(self) -> bool:
-        """Whether a chart or a generator wrote the files, for this team alone."""
-        return self.tracking.get("type") in ("helm", "generator")
-
-    @property
-    def values_files(self) -> list[str]:
-        """A chart's values files, from the package's folder."""
-        if not self.tracking.get("helm"):
-            return []
-        from pkgupdate.sources.helm import parse_options
-
-        return [*map(str, parse_options(self.tracking["helm"]).get("valuesFiles", ()))]
-
-    @property
-    def secret_values(self) -> Mapping[str, str]:
-        """The secrets in the private values files, each with its file."""
-        trials = self.download.trials if self.download else None
-        return trials.secrets if trials else {}
 
 
 def fetch_non_git_versions(

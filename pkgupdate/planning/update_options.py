@@ -17,12 +17,12 @@ if TYPE_CHECKING:
     from pkgupdate.merge.warnings import MergeWarning
     from pkgupdate.package.changes import FileChange, PackageMerge
     from pkgupdate.package.tree import Tree
-    from pkgupdate.planning.snapshots import Snapshot
     from pkgupdate.planning.tracking.package import Package
     from pkgupdate.planning.versions.answers import Arrival, VersionChoice
     from pkgupdate.schema.entries import SchemaEntry
     from pkgupdate.settings.customization import Customization
     from pkgupdate.settings.policy_file import SettingsFile
+    from pkgupdate.sources.snapshot import Snapshot
     from pkgupdate.sources.source import Download
     from pkgupdate.upstream.refs import ResolvedRef
 

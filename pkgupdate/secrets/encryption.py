@@ -36,6 +36,7 @@ from pkgupdate.document.document import BOM, parse_value
 from pkgupdate.document.stream import Stream
 from pkgupdate.document.values import to_plain
 from pkgupdate.errors import DocumentError
+from pkgupdate.util.lines import plain_lines
 from pkgupdate.util.regex import regex
 
 KeyPath: TypeAlias = tuple[str | int, ...]
@@ -230,7 +231,7 @@ def _read_env(text: str) -> dict[str, Any]:
     """Read an env file as SOPS does, for which quotes and `export` have no meaning."""
     variables: dict[str, Any] = {}
     metadata = {}
-    for line in text.splitlines():
+    for line in plain_lines(text):
         name, equals, value = line.partition("=")
         if not equals or line.startswith("#"):
             continue
@@ -245,7 +246,7 @@ def _read_ini(text: str) -> dict[str, Any]:
     """Read an INI file that SOPS wrote. Unlike `parse_config`, this accepts a repeated key."""
     sections: dict[str, dict[str, str]] = {}
     section = "DEFAULT"
-    for line in map(str.strip, text.splitlines()):
+    for line in map(str.strip, plain_lines(text)):
         name, equals, value = line.partition("=")
         if line.startswith("[") and line.endswith("]"):
             section = line[1:-1]

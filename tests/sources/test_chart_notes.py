@@ -133,7 +133,7 @@ def test_a_changed_checksum_is_no_generated_secret(fork, charts):
 
 
 def test_get_names_the_files_with_generated_secrets_before_the_commit(fork, charts):
-    charts.publish("0.1.0", config_map(id="i{{ randAlpha 9 }}"))
+    charts.publish("0.1.0", config_map(id="{{ randNumeric 9 | quote }}"))
     charts.publish("1.0.0", SECRET, name="secret.yaml")
     charts.publish("1.0.1", f"{SECRET}---\n{config_map('more', a='b')}", name="secret.yaml")
     shown = get(fork, charts)

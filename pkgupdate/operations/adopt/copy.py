@@ -39,7 +39,6 @@ from pkgupdate.planning.customizing.package_rules import PackageRules, applied_r
 from pkgupdate.planning.customizing.remembering import store_rules
 from pkgupdate.planning.packages import fetched_files, own_files
 from pkgupdate.planning.refusals import check_package
-from pkgupdate.planning.snapshots import Snapshot
 from pkgupdate.planning.tracking.linked_files import with_linked_files
 from pkgupdate.planning.tracking.package import LocalPackage
 from pkgupdate.planning.tracking.tracked_resources import TrackedResources
@@ -53,6 +52,7 @@ from pkgupdate.settings.policy_file import (
     read_policy_files,
 )
 from pkgupdate.sources.addresses import release_repository
+from pkgupdate.sources.snapshot import Snapshot
 from pkgupdate.upstream.address import Address
 from pkgupdate.upstream.versions import parse_version
 from pkgupdate.util.package_site import is_package, package_folder, package_path, site_on_disk

@@ -27,7 +27,7 @@ from pkgupdate.upstream.tag_families import image_versions
 from pkgupdate.upstream.versions import LATEST, parse_version, versions_with_tag_prefix
 
 if TYPE_CHECKING:
-    from pkgupdate.planning.snapshots import Snapshot
+    from pkgupdate.sources.snapshot import Snapshot
 
 _MAX_DOWNLOADS: Final = 5
 _MAX_CHART_VERSIONS: Final = 12

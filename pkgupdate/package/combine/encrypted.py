@@ -22,7 +22,7 @@ from pkgupdate.document.values import to_plain
 from pkgupdate.errors import DocumentError
 from pkgupdate.field_paths import format_path
 from pkgupdate.merge.decisions import Kind, Rule
-from pkgupdate.merge.judge import Verdict
+from pkgupdate.merge.judge import Verdict, withhold_from_encrypted
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.model.file_types import Route, file_type
@@ -90,8 +90,7 @@ def explain_encrypted(
     # Without a changed value, an encrypted version may still have new recipients.
     is_upstream_encrypted = is_encrypted(texts.upstream)
     if changes is not None and not has_changed_keys and not is_upstream_encrypted:
-        # No policy for collisions is meant to replace the team's secrets over a label.
-        return Verdict(verdict.case, Kind.WITHHELD, Rule.ENCRYPTED, "local"), _ONLY_LABELS
+        return withhold_from_encrypted(verdict.case), _ONLY_LABELS
     note = ""
     if changes and has_changed_keys:
         note = changes.describe(is_ciphertext=is_upstream_encrypted)

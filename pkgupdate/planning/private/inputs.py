@@ -44,7 +44,7 @@ from pkgupdate.sources.private_text import (
 from pkgupdate.util.regex import regex
 
 if TYPE_CHECKING:
-    from pkgupdate.planning.snapshots import Snapshot
+    from pkgupdate.sources.snapshot import Snapshot
 
 Repeat = Callable[[Tree, "Snapshot | None"], Sequence[FileChange]]
 """Does the same work with other local files and another download. Raises PkgUpdateError."""

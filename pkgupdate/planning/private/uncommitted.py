@@ -16,7 +16,7 @@ from pkgupdate.planning.private.staging import StagingDecision
 from pkgupdate.planning.private.storage import WorkTree
 
 if TYPE_CHECKING:
-    from pkgupdate.planning.snapshots import Snapshot
+    from pkgupdate.sources.snapshot import Snapshot
 
 
 def files_with_secrets(checkout: Checkout, uncommitted: Collection[str]) -> list[str]:
@@ -31,8 +31,8 @@ def _stored_base(files: Tree) -> Snapshot | None:
     kptfile = find_kptfile(files)
     if kptfile is None or BASE_FILE not in files.entries:
         return None
-    from pkgupdate.planning.snapshots import Snapshot
     from pkgupdate.sources.base_file import read_base, read_base_tree
+    from pkgupdate.sources.snapshot import Snapshot
 
     with suppress(PkgUpdateError):  # the update reports a damaged base
         base, restored = read_base(files, kptfile), read_base_tree(files, kptfile)

@@ -9,8 +9,9 @@ from pkgupdate.functions.kpt_render import RenderSettings, run_pipelines
 from pkgupdate.functions.rendering import Rendering
 from pkgupdate.planning.checkout import Checkout
 from pkgupdate.planning.ciphertext import refuse_copied_ciphertext
+from pkgupdate.planning.package_plan import Plan
 from pkgupdate.planning.packages import own_view
-from pkgupdate.planning.plan import Plan, decide_staging_in_checkout
+from pkgupdate.planning.planned_tree import decide_staging_in_checkout
 from pkgupdate.planning.tracking.own_view import OwnView
 
 if TYPE_CHECKING:

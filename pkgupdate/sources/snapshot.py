@@ -1,0 +1,50 @@
+"""The versions of a source other than Git that an update merges."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from typing import NamedTuple
+
+from pkgupdate.merge.warnings import MergeWarning
+from pkgupdate.package.tree import Tree
+from pkgupdate.sources.base_file import Base
+from pkgupdate.sources.private_text import PrivateText
+from pkgupdate.sources.source import Download
+from pkgupdate.verdict.notes import NamedNote
+
+
+class Snapshot(NamedTuple):
+    """The two upstream sides of a merge, and what to record afterwards.
+
+    private: the fragments of `upstream` that were generated, or come from private values.
+    """
+
+    original: Tree
+    upstream: Tree
+    old: Base
+    new: Base
+    tracking: dict[str, str]
+    notes: list[NamedNote]
+    warnings: Sequence[MergeWarning] = ()
+    download: Download | None = None
+    private: Sequence[PrivateText] = ()
+
+    @property
+    def is_generating(self) -> bool:
+        """Whether a chart or a generator wrote the files, for this team alone."""
+        return self.tracking.get("type") in ("helm", "generator")
+
+    @property
+    def values_files(self) -> list[str]:
+        """A chart's values files, from the package's folder."""
+        if not self.tracking.get("helm"):
+            return []
+        from pkgupdate.sources.helm import parse_options
+
+        return [*map(str, parse_options(self.tracking["helm"]).get("valuesFiles", ()))]
+
+    @property
+    def secret_values(self) -> Mapping[str, str]:
+        """The secrets in the private values files, each with its file."""
+        trials = self.download.trials if self.download else None
+        return trials.secrets if trials else {}
