@@ -1,4 +1,4 @@
-"""Compare two versions of a SOPS file, to tell whether an edit would break its checksum."""
+"""Compare two versions of a SOPS file, to determine whether an edit would break its checksum."""
 
 from __future__ import annotations
 
