@@ -232,7 +232,7 @@ TABLE: dict[tuple[str, str], tuple[tuple[str, str], ...]] = {
     ("patch/strategic_merge.py", "tests/patch/test_strategic.py"): (
         ("if field.merge or deletions", "if field.merge"),
     ),
-    ("git/line_merge.py", "tests/git/test_driver_line_merge.py"): (
+    ("git/driver/line_merge.py", "tests/git/test_driver_line_merge.py"): (
         ("<= ours | theirs", "<= ours + theirs"),
         ("count_duplicates(result) <= ours | theirs", "not count_duplicates(result)"),
     ),

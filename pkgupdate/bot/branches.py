@@ -17,7 +17,7 @@ from pkgupdate.bot.configured_ci import has_checks
 from pkgupdate.bot.hosts.commands import last_lines, run_command
 from pkgupdate.bot.runner import branch_of_job
 from pkgupdate.errors import PkgUpdateError
-from pkgupdate.git.process import Git
+from pkgupdate.git.repository.process import Git
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.kptfile import read_kptfile
 from pkgupdate.planning.tracking.team_repository import FETCH_FLAGS, history_lock

@@ -7,7 +7,7 @@ from collections.abc import Callable, Sequence
 from typing import Final
 
 from pkgupdate.bot.hosts.host import PullRequest
-from pkgupdate.git.commit import known_titles
+from pkgupdate.git.repository.commit import known_titles
 from pkgupdate.report.markdown import escape_prose, render_markdown, render_verdict
 from pkgupdate.report.release import render_release
 from pkgupdate.report.report import Report

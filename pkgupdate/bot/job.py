@@ -22,8 +22,8 @@ from pkgupdate.bot.states import UpdateState
 from pkgupdate.bot.summary import Outcome
 from pkgupdate.bot.updating import JobUpdates
 from pkgupdate.errors import PkgUpdateError
-from pkgupdate.git.commit import commit_title
-from pkgupdate.git.host_markup import neutralize_prose
+from pkgupdate.git.repository.commit import commit_title
+from pkgupdate.git.repository.host_markup import neutralize_prose
 from pkgupdate.operations.adopt.scan import scan_for_copies
 from pkgupdate.planning.repositories import Repositories
 from pkgupdate.planning.update_options import RunOptions

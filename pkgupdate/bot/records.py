@@ -19,7 +19,7 @@ from posixpath import join, normpath
 from typing import Final, NamedTuple
 
 from pkgupdate.bot.hosts.host import LABELS, PullRequest
-from pkgupdate.git.commit import known_titles
+from pkgupdate.git.repository.commit import known_titles
 from pkgupdate.planning.record import PackageRecord
 from pkgupdate.planning.versions.answers import Arrival
 from pkgupdate.report.report import Report, with_reason

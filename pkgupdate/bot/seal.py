@@ -20,7 +20,7 @@ from contextlib import suppress
 from typing import Final, NamedTuple, Protocol
 
 from pkgupdate.errors import PkgUpdateError
-from pkgupdate.git.host_markup import acts_on_host
+from pkgupdate.git.repository.host_markup import acts_on_host
 from pkgupdate.upstream.gateway import GitFailure
 from pkgupdate.util.regex import regex
 

@@ -9,7 +9,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from pkgupdate.bot.grouping import group_updates
-from pkgupdate.git.commit import read_changelog
+from pkgupdate.git.repository.commit import read_changelog
 from pkgupdate.operations.batch import PlanInputs, plan_in_parallel, shares_a_build
 from pkgupdate.operations.keyword_frontend import KeywordFrontend
 from pkgupdate.operations.target import PackageTarget, Targets

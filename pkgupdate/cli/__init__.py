@@ -35,7 +35,7 @@ def main(arguments: Sequence[str] | None = None) -> int:
 def _run_command_line(words: list[str]) -> int:
     # Git starts the driver once per file and passes no options, so skip loading Typer.
     if words[:1] == ["merge-driver"] and len(words) > 2:
-        from pkgupdate.git.driver import main as merge_driver
+        from pkgupdate.git.driver.run import main as merge_driver
 
         return merge_driver(words[1:])
     if words[:2] == ["hook", "run"] and len(words) == 3 and _is_idle_hook(words[2]):
@@ -48,8 +48,8 @@ def _run_command_line(words: list[str]) -> int:
 def _is_idle_hook(hook: str) -> bool:
     """Most merges touch no package, and Git can say so faster than the command line loads."""
     from pkgupdate.errors import PkgUpdateError
-    from pkgupdate.git.merge_commits import HOOKS, merge_for_hook
-    from pkgupdate.git.process import Git
+    from pkgupdate.git.repository.merge_commits import HOOKS, merge_for_hook
+    from pkgupdate.git.repository.process import Git
 
     with suppress(PkgUpdateError, OSError):  # the command reports them
         git = Git()

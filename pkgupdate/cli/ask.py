@@ -22,7 +22,7 @@ from pkgupdate.advice import command
 from pkgupdate.cli import console
 from pkgupdate.document.values import MaybeValue, Missing
 from pkgupdate.errors import PkgUpdateError, UsageError
-from pkgupdate.git.markers import UNKNOWN_ORIGINAL
+from pkgupdate.git.repository.markers import UNKNOWN_ORIGINAL
 from pkgupdate.merge.decisions import (
     Choice,
     Decision,

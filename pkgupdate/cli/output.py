@@ -87,7 +87,7 @@ def _how_to_share(report: Report) -> str:
 
 
 def _render_sarif(reports: Iterable[Report]) -> str:
-    from pkgupdate.git.findings import render_sarif
+    from pkgupdate.git.hooks.findings import render_sarif
 
     return render_sarif([], [w.at(report.site) for report in reports for w in report.warnings])
 
@@ -119,7 +119,7 @@ def fetch_changelog(
     """Fetch upstream's commits if the format is Markdown, which lists them."""
     if form != "markdown":
         return {}
-    from pkgupdate.git.commit import read_changelog
+    from pkgupdate.git.repository.commit import read_changelog
 
     return read_changelog(packages, run)
 

@@ -10,7 +10,7 @@ from typing import Final
 from pkgupdate.advice import readdress, shell_line
 from pkgupdate.cli import console
 from pkgupdate.cli.adopt_scan import without_upstream_lines
-from pkgupdate.git.findings import render_text
+from pkgupdate.git.hooks.findings import render_text
 from pkgupdate.onboarding.packages import TrackedPackage
 from pkgupdate.onboarding.run import SetupResult
 from pkgupdate.report.display import align_columns, count

@@ -27,7 +27,7 @@ from pkgupdate.fleet.inventory import HandIn
 from pkgupdate.fleet.orders import Batch, Prepared
 from pkgupdate.fleet.outcome import PackageOutcome
 from pkgupdate.fleet.requests import BRANCHES, Request
-from pkgupdate.git.commit import commit_title
+from pkgupdate.git.repository.commit import commit_title
 from pkgupdate.report.markdown import render_markdown
 from pkgupdate.report.report import Report
 from pkgupdate.report.verdict import decide_verdict

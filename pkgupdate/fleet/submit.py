@@ -17,7 +17,7 @@ from pkgupdate.fleet.orders import Batch, Order, Prepared
 from pkgupdate.fleet.outcome import PackageOutcome
 from pkgupdate.fleet.request_command import RequestCommand, fill_placeholders, request_failed_error
 from pkgupdate.fleet.requests import BRANCHES, PENDING, read_requests
-from pkgupdate.git.commit import commit_title
+from pkgupdate.git.repository.commit import commit_title
 from pkgupdate.report.verdict import decide_verdict
 from pkgupdate.upstream.downstream import (
     IN_THE_WAY,

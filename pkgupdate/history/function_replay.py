@@ -26,7 +26,7 @@ from pkgupdate.functions.invocation import (
     Invocation,
     recorded_invocations,
 )
-from pkgupdate.git.host_markup import has_skip_marker, neutralize_prose
+from pkgupdate.git.repository.host_markup import has_skip_marker, neutralize_prose
 from pkgupdate.kptfile import is_kptfile
 from pkgupdate.merge.decisions import Choices, Kind
 from pkgupdate.merge.policy import OnConflict

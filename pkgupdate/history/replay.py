@@ -14,8 +14,8 @@ from typing import TYPE_CHECKING, NamedTuple
 from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.document.stream import Stream
 from pkgupdate.errors import PackageError
-from pkgupdate.git.process import Git, work_tree_root
-from pkgupdate.git.trees import GitTree, tree_of_commit
+from pkgupdate.git.repository.process import Git, work_tree_root
+from pkgupdate.git.repository.trees import GitTree, tree_of_commit
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.kptfile import (
     Kptfile,

@@ -17,15 +17,15 @@ from typing import TYPE_CHECKING, Final, NamedTuple
 from pkgupdate.advice import command
 from pkgupdate.errors import ApplyError, PkgUpdateError
 from pkgupdate.functions.kpt_render import FAILURES
-from pkgupdate.git.commit import (
+from pkgupdate.git.repository.commit import (
     check_index,
     commit_updates,
     is_stepwise_commit_message,
     stepwise_commit_message,
     undo_update,
 )
-from pkgupdate.git.process import PATHS_FROM_STDIN, Git, work_tree_root
-from pkgupdate.git.trees import tree_of_commit
+from pkgupdate.git.repository.process import PATHS_FROM_STDIN, Git, work_tree_root
+from pkgupdate.git.repository.trees import tree_of_commit
 from pkgupdate.history.function_replay import StepReplay, prepare_replay
 from pkgupdate.history.upstream_steps import UpstreamRoute, UpstreamStep
 from pkgupdate.journal.journal import begin_walk, undo, undo_changes

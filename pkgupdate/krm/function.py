@@ -285,8 +285,8 @@ class _FunctionRun:
 
     def _check_results(self) -> Iterator[Result]:
         """Yield the errors that `check` finds in each package."""
-        from pkgupdate.git.checks import check_package, prefix_paths
-        from pkgupdate.git.findings import Code
+        from pkgupdate.git.hooks.checks import check_package, prefix_paths
+        from pkgupdate.git.hooks.findings import Code
         from pkgupdate.package.model.subpackages import package_dirs, without_directories
         from pkgupdate.planning.trees import Workspace
 

@@ -11,7 +11,7 @@ from typing import Final
 
 from pkgupdate.advice import PKG, command
 from pkgupdate.errors import Location, PkgUpdateError, PolicyError
-from pkgupdate.git.process import Git
+from pkgupdate.git.repository.process import Git
 from pkgupdate.kptfile import KPTFILE, is_kptfile
 from pkgupdate.kptfile.kptfile import Kptfile, read_kptfile
 from pkgupdate.krm.item_package import ItemPackage

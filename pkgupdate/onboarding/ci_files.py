@@ -5,7 +5,7 @@ from __future__ import annotations
 from functools import cached_property
 from pathlib import Path
 
-from pkgupdate.git.process import Git
+from pkgupdate.git.repository.process import Git
 
 
 class CiFiles:

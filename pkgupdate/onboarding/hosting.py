@@ -12,7 +12,7 @@ from typing import Final, NamedTuple
 from pkgupdate.bot.hosts.connect import CONNECTORS, Repository
 from pkgupdate.bot.hosts.rate_limit import RateLimit
 from pkgupdate.errors import PkgUpdateError, UpstreamError, UsageError
-from pkgupdate.git.process import Git
+from pkgupdate.git.repository.process import Git
 from pkgupdate.onboarding.jobs import CheckName
 from pkgupdate.upstream.hosts import ASSUMED_MET, HOSTS, Prerequisite, host_named
 from pkgupdate.upstream.remote import parse_remote

@@ -15,7 +15,7 @@ from urllib.parse import urlsplit
 from urllib.request import url2pathname
 
 from pkgupdate.errors import PkgUpdateError, UsageError
-from pkgupdate.git.process import Git
+from pkgupdate.git.repository.process import Git
 from pkgupdate.upstream.refs import is_commit_id, is_short_id
 from pkgupdate.upstream.remote import parse_remote
 from pkgupdate.util.regex import regex

@@ -10,11 +10,11 @@ from shlex import quote
 from typing import Final, NamedTuple
 
 from pkgupdate.errors import ApplyError, PackageError, UsageError
-from pkgupdate.git.checks import check_packages
-from pkgupdate.git.commit import check_commit, commit_updates
-from pkgupdate.git.findings import PackageProblem
-from pkgupdate.git.host_markup import neutralize_prose
-from pkgupdate.git.process import Git, work_tree_root
+from pkgupdate.git.hooks.checks import check_packages
+from pkgupdate.git.hooks.findings import PackageProblem
+from pkgupdate.git.repository.commit import check_commit, commit_updates
+from pkgupdate.git.repository.host_markup import neutralize_prose
+from pkgupdate.git.repository.process import Git, work_tree_root
 from pkgupdate.journal.journal import apply_changes, forget_last_change, undo
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.onboarding.hosting import (

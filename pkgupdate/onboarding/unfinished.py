@@ -9,7 +9,7 @@ from hashlib import sha256
 from pathlib import Path
 from typing import Final
 
-from pkgupdate.git.process import Git
+from pkgupdate.git.repository.process import Git
 from pkgupdate.journal.journal import apply_changes, forget_last_change
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.tree import FileKind, FileState

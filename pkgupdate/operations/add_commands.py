@@ -7,8 +7,8 @@ from collections.abc import Iterable, Sequence
 from pathlib import Path
 
 from pkgupdate.advice import shell_line
-from pkgupdate.git.commit import uncommitted_values_files
-from pkgupdate.git.process import Git
+from pkgupdate.git.repository.commit import uncommitted_values_files
+from pkgupdate.git.repository.process import Git
 from pkgupdate.planning.checkout import Checkout
 from pkgupdate.planning.written import Written
 from pkgupdate.util.package_site import package_path

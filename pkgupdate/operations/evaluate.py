@@ -7,8 +7,12 @@ from pathlib import Path
 from pkgupdate.errors import UsageError
 from pkgupdate.functions.invocation import EVAL_TRAILER, Invocation, parse_invocation
 from pkgupdate.functions.kpt_render import RenderSettings
-from pkgupdate.git.commit import check_commit, commit_updates
-from pkgupdate.git.host_markup import break_up_references, has_skip_marker, neutralize_prose
+from pkgupdate.git.repository.commit import check_commit, commit_updates
+from pkgupdate.git.repository.host_markup import (
+    break_up_references,
+    has_skip_marker,
+    neutralize_prose,
+)
 from pkgupdate.journal.journal import apply_changes
 from pkgupdate.journal.state import lock_package, require_no_unfinished_change
 from pkgupdate.operations.next_steps import next_steps

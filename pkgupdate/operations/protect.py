@@ -10,7 +10,7 @@ from pathlib import Path
 from pkgupdate.advice import command, shell_line
 from pkgupdate.document.encoding import decode_lenient, encode_for_file, encode_like_previous
 from pkgupdate.errors import Location, PackageError, PkgUpdateError, PolicyError, UsageError
-from pkgupdate.git.process import Git
+from pkgupdate.git.repository.process import Git
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.kptfile import read_kptfile
 from pkgupdate.kptfile.rewrite import set_tracking

@@ -10,9 +10,9 @@ from pathlib import Path
 from pkgupdate.advice import command
 from pkgupdate.document.encoding import decode
 from pkgupdate.errors import PackageError, PkgUpdateError, UsageError
-from pkgupdate.git.merge_state import branch_names, describe_sides
-from pkgupdate.git.open_files import OpenFile, resolve_files
-from pkgupdate.git.process import Git
+from pkgupdate.git.repository.merge_state import branch_names, describe_sides
+from pkgupdate.git.repository.process import Git
+from pkgupdate.git.resolve.open_files import OpenFile, resolve_files
 from pkgupdate.merge.decisions import Choice, Choices, DecisionKey, FreeValue, Rule
 from pkgupdate.merge.policy import Target
 from pkgupdate.merge.protection_targets import protection_target

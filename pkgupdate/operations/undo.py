@@ -8,8 +8,8 @@ from typing import Final
 
 from pkgupdate.advice import command, shell_line
 from pkgupdate.errors import ApplyError
-from pkgupdate.git.commit import undo_update
-from pkgupdate.git.process import Git
+from pkgupdate.git.repository.commit import undo_update
+from pkgupdate.git.repository.process import Git
 from pkgupdate.journal.journal import protections_from_last_update, undo_changes
 from pkgupdate.journal.stopped_walk import load_stopped_walk, save_walk_progress
 from pkgupdate.kptfile import KPTFILE

@@ -169,7 +169,7 @@ class PackageUpdates:
 
 def _check_commit(root: Path, settings: PackageSettings) -> None:
     """Fail before writing if the result could not be committed safely."""
-    from pkgupdate.git.commit import check_commit
+    from pkgupdate.git.repository.commit import check_commit
 
     check_package(root)
     check_commit(root)
@@ -185,7 +185,7 @@ def _commit_written_updates(
     plans: Sequence[Plan], reports: Sequence[Report], run: RunOptions
 ) -> str:
     """Commit the updates together and return the short commit id."""
-    from pkgupdate.git.commit import commit_message, commit_updates, read_changelog
+    from pkgupdate.git.repository.commit import commit_message, commit_updates, read_changelog
     from pkgupdate.planning.written import Written
 
     changelogs = [read_changelog(plan.packages, run) for plan in plans]

@@ -10,7 +10,7 @@ from typing import NamedTuple
 
 from pkgupdate.advice import command, shell_line
 from pkgupdate.errors import ApplyError, PkgUpdateError, UsageError
-from pkgupdate.git.commit import check_commit
+from pkgupdate.git.repository.commit import check_commit
 from pkgupdate.history.function_replay import ReplayOutcome
 from pkgupdate.history.stepwise import (
     AbortResult,

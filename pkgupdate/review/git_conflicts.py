@@ -6,8 +6,8 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import NamedTuple
 
 from pkgupdate.document.stream import Stream
-from pkgupdate.git.markers import lines_of_side
-from pkgupdate.git.open_files import OpenFile
+from pkgupdate.git.repository.markers import lines_of_side
+from pkgupdate.git.resolve.open_files import OpenFile
 from pkgupdate.merge.decisions import Choice, Choices, Decision, DecisionKey, FreeValue, Subject
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.warnings import MergeWarning

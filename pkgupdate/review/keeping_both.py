@@ -16,8 +16,8 @@ from pkgupdate.document.document import Document
 from pkgupdate.document.values import MaybeValue, Missing, Value
 from pkgupdate.document.write.render import reads_as_json
 from pkgupdate.errors import DocumentError
-from pkgupdate.git.line_merge import count_duplicates, duplicates_in_value, parse_documents
-from pkgupdate.git.markers import differing_blocks
+from pkgupdate.git.driver.line_merge import count_duplicates, duplicates_in_value, parse_documents
+from pkgupdate.git.repository.markers import differing_blocks
 from pkgupdate.merge.decisions import Decision, EnclosingText, Subject
 from pkgupdate.merge.match import cli_flags
 from pkgupdate.merge.match.item_names import matches_profile_pattern

@@ -14,7 +14,7 @@ from operator import ne
 from typing import Final, Literal, NamedTuple
 
 from pkgupdate.document.values import MISSING, MaybeValue, Missing
-from pkgupdate.git.markers import UNKNOWN_ORIGINAL
+from pkgupdate.git.repository.markers import UNKNOWN_ORIGINAL
 from pkgupdate.merge.decisions import Choice, Decision, FreeValue, Kind
 from pkgupdate.merge.resource_id import parse_resource_id
 from pkgupdate.merge.sides import Sides

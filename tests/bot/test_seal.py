@@ -3,7 +3,7 @@
 import pytest
 
 from pkgupdate.bot.seal import RequestPurpose, read_seal, with_seal, with_trailers
-from pkgupdate.git.host_markup import acts_on_host
+from pkgupdate.git.repository.host_markup import acts_on_host
 
 NAMES = [
     "apps/shop",

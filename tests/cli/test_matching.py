@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from pkgupdate.git.driver import main
+from pkgupdate.git.driver.run import main
 
 BACKUP = "- database: scratch\n  schedule: 0 3 * * *\n  bucket: s3://backups\n"
 TEXTS = {

@@ -11,8 +11,8 @@ import pkgupdate
 from pkgupdate.document.stream import Stream
 from pkgupdate.document.write.splices import Splices
 from pkgupdate.errors import WriteCheckError
-from pkgupdate.git import driver
-from pkgupdate.git.open_files import OpenFile, resolve_files, unresolved_files
+from pkgupdate.git.driver import run as driver
+from pkgupdate.git.resolve.open_files import OpenFile, resolve_files, unresolved_files
 from pkgupdate.krm.function import run_function
 from pkgupdate.merge.decisions import Choice, DecisionKey
 from pkgupdate.package.changes import FileChange
@@ -207,13 +207,13 @@ WRITERS = {
     "journal/stopped_walk.py": "where a walk stopped",
     "upstream/downstream.py": "for `fleet/updating.py`, which asks check_write",
     "inspect/create.py": "a new Kptfile, from no merge",
-    "git/open_files.py": "calls check_joined_segments",
-    "git/driver.py": "what a merge of a package gives, which asks check_write",
-    "git/commit.py": "Git's index, put back",
-    "git/file_replay.py": "input for `git merge-file`, in a temporary folder",
-    "git/rebase_steps.py": "the commits that a rebase left out",
-    "git/hooks.py": "hooks",
-    "git/enable.py": "attributes and ignored files of Git",
+    "git/resolve/open_files.py": "calls check_joined_segments",
+    "git/driver/run.py": "what a merge of a package gives, which asks check_write",
+    "git/repository/commit.py": "Git's index, put back",
+    "git/resolve/file_replay.py": "input for `git merge-file`, in a temporary folder",
+    "git/repository/rebase_steps.py": "the commits that a rebase left out",
+    "git/hooks/hook_files.py": "hooks",
+    "git/hooks/enable.py": "attributes and ignored files of Git",
     "planning/checkout.py": "where Git looks for objects, in a temporary folder",
     "planning/private/storage.py": "rules for `git check-ignore`, in a temporary folder",
     "package/tree.py": "copies in a temporary folder, for other programs to look at",

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from pkgupdate.git.branch_merge import merge_file
+from pkgupdate.git.driver.branch_merge import merge_file
 from pkgupdate.merge.sides import Sides
 
 HEAD = "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: a\ndata:\n"

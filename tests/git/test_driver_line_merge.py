@@ -4,9 +4,9 @@ from pathlib import Path
 
 import pytest
 
-from pkgupdate.git.driver import main
-from pkgupdate.git.hook_run import run_hook
-from pkgupdate.git.markers import resolve_conflicts_with_side
+from pkgupdate.git.driver.run import main
+from pkgupdate.git.hooks.run import run_hook
+from pkgupdate.git.repository.markers import resolve_conflicts_with_side
 from tests.git.git_repository import Repository, use_driver
 
 pytestmark = pytest.mark.usefixtures("processes")

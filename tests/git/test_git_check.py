@@ -9,7 +9,7 @@ import pytest
 import yaml
 
 from pkgupdate.errors import PackageError
-from pkgupdate.git.checks import check_packages, find_packages
+from pkgupdate.git.hooks.checks import check_packages, find_packages
 from tests.git.git_repository import Repository
 
 ROOT = Path(__file__).parents[2]

@@ -10,7 +10,7 @@ from pathlib import Path
 
 import pytest
 
-from pkgupdate.git.commit import commit_updates, stepwise_commit_message
+from pkgupdate.git.repository.commit import commit_updates, stepwise_commit_message
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.tree import FileKind, FileState
 from pkgupdate.planning.written import Written

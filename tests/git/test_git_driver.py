@@ -11,8 +11,8 @@ from pathlib import Path
 
 import pytest
 
-from pkgupdate.git.driver import Arguments, main, parse_arguments
-from pkgupdate.git.enable import merge_driver_command
+from pkgupdate.git.driver.run import Arguments, main, parse_arguments
+from pkgupdate.git.hooks.enable import merge_driver_command
 from pkgupdate.merge.sides import Sides
 from tests.git.git_repository import Repository, use_driver
 
@@ -221,7 +221,7 @@ def test_driver_crash_falls_back_to_a_line_merge(
         raise RuntimeError("a secret")
 
     monkeypatch.chdir(repository.path)
-    monkeypatch.setattr("pkgupdate.git.branch_merge.merge_file", fail)
+    monkeypatch.setattr("pkgupdate.git.driver.branch_merge.merge_file", fail)
     words = files(repository.path, BASE, OURS, THEIRS)
     assert main([*words, "x.yaml"]) == 1
     assert "=======" in Path(words[1]).read_text()
@@ -275,7 +275,7 @@ def killed_driver(branches: Repository) -> Path:
     script.write_text(
         "#!/bin/sh\n"
         f"{sys.executable} -c 'import os, signal, sys\n"
-        "from pkgupdate.git import driver\n"
+        "from pkgupdate.git.driver import run as driver\n"
         "driver._merge_structurally = lambda *a: os.kill(os.getpid(), signal.SIGKILL)\n"
         'driver.main(sys.argv[2:])\' "$@"\n'
     )

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import pytest
 
-from pkgupdate.git.checks import check_merge, check_package
-from pkgupdate.git.findings import Code
+from pkgupdate.git.hooks.checks import check_merge, check_package
+from pkgupdate.git.hooks.findings import Code
 from pkgupdate.merge.warnings import HINTS
 from pkgupdate.package.tree import DiskTree, MemoryTree
 from pkgupdate.settings.check_settings import FINDINGS

@@ -11,8 +11,12 @@ from pathlib import Path
 import pytest
 
 from pkgupdate.errors import ApplyError, PackageError
-from pkgupdate.git import enable
-from pkgupdate.git.enable import add_attributes_block, has_attributes_block, remove_attributes_block
+from pkgupdate.git.hooks import enable
+from pkgupdate.git.hooks.enable import (
+    add_attributes_block,
+    has_attributes_block,
+    remove_attributes_block,
+)
 from tests.git.git_repository import Repository
 
 TEXTS = {

@@ -7,8 +7,8 @@ from pathlib import Path
 import pytest
 
 from pkgupdate.errors import PkgUpdateError
-from pkgupdate.git import enable
-from pkgupdate.git.hook_run import run_hook
+from pkgupdate.git.hooks import enable
+from pkgupdate.git.hooks.run import run_hook
 from tests.git.git_repository import Repository, use_driver
 
 HEAD = "apiVersion: kpt.dev/v1\nkind: Kptfile\nmetadata:\n  name: shop\n"

@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 
-from pkgupdate.git import enable
+from pkgupdate.git.hooks import enable
 from tests.git.git_repository import Repository
 from tests.git.hook_managers import Unavailable, programs_of
 

@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from pkgupdate.git.branch_merge import is_cached_ancestor, merge_file
+from pkgupdate.git.driver.branch_merge import is_cached_ancestor, merge_file
 from pkgupdate.merge.sides import Sides
 from tests.git.git_repository import Repository
 from tests.support.locked_kptfiles import HEAD, OLD, TAIL, THEIRS, kptfile

@@ -7,8 +7,8 @@ import yaml
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from pkgupdate.git.driver import merge_contents
-from pkgupdate.git.markers import (
+from pkgupdate.git.driver.run import merge_contents
+from pkgupdate.git.repository.markers import (
     MarkerForm,
     has_conflict_markers,
     read_conflicts,

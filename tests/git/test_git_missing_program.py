@@ -8,7 +8,7 @@ from pathlib import Path
 
 import pytest
 
-from pkgupdate.git import enable
+from pkgupdate.git.hooks import enable
 from tests.git.git_repository import Repository
 from tests.support import conda_programs
 

@@ -7,10 +7,10 @@ import pytest
 from pkgupdate.cli.ask import Dialog, prompt_for_decisions
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.field_paths import format_path
-from pkgupdate.git.merge_commits import merge_in_progress
-from pkgupdate.git.merge_state import continue_command
-from pkgupdate.git.open_files import resolve_files, unresolved_files
-from pkgupdate.git.process import Git
+from pkgupdate.git.repository.merge_commits import merge_in_progress
+from pkgupdate.git.repository.merge_state import continue_command
+from pkgupdate.git.repository.process import Git
+from pkgupdate.git.resolve.open_files import resolve_files, unresolved_files
 from pkgupdate.review.git_conflicts import GitConflicts
 from tests.git.git_repository import Repository, use_driver
 from tests.support.terminal import at_a_terminal

@@ -11,7 +11,7 @@ from pathlib import Path
 import pytest
 import yaml
 
-from pkgupdate.git.markers import resolve_conflicts_with_side
+from pkgupdate.git.repository.markers import resolve_conflicts_with_side
 from pkgupdate.package.tree import blob_id
 from tests.git.git_repository import Repository, use_driver
 

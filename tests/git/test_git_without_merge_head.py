@@ -5,8 +5,8 @@ from __future__ import annotations
 import pytest
 
 from pkgupdate.errors import PkgUpdateError
-from pkgupdate.git import enable
-from pkgupdate.git.hook_run import run_hook
+from pkgupdate.git.hooks import enable
+from pkgupdate.git.hooks.run import run_hook
 from tests.git.git_repository import Repository
 
 KPTFILE = "apiVersion: kpt.dev/v1\nkind: Kptfile\nmetadata:\n  name: shop\n"

@@ -2,7 +2,7 @@
 
 import pytest
 
-from pkgupdate.git.host_markup import neutralize_prose, neutralize_subject
+from pkgupdate.git.repository.host_markup import neutralize_prose, neutralize_subject
 
 
 @pytest.mark.parametrize("neutralize", [neutralize_prose, neutralize_subject])

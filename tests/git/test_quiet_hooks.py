@@ -6,7 +6,7 @@ import sys
 
 import pytest
 
-from pkgupdate.git.hook_run import run_hook
+from pkgupdate.git.hooks.run import run_hook
 from tests.git.git_repository import Repository
 from tests.support.forks import POLICY, config_map
 

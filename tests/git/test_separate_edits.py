@@ -6,8 +6,8 @@ from pathlib import Path
 
 import pytest
 
-from pkgupdate.git import driver
-from pkgupdate.git.separate_edits import merge_separate_edits
+from pkgupdate.git.driver import run as driver
+from pkgupdate.git.driver.separate_edits import merge_separate_edits
 from pkgupdate.merge.sides import Sides
 from tests.support.seeds import rounds
 

@@ -1,6 +1,6 @@
 """`git status` shows `pkgupdate.updateOnMerge`, and what keeps it from working."""
 
-from pkgupdate.git import enable
+from pkgupdate.git.hooks import enable
 from tests.support.upstream_repo import kptfile
 
 HEAD = "apiVersion: pkgupdate.dev/v1alpha1\nkind: UpdatePolicy\nmetadata: {name: policy}\n"

@@ -8,7 +8,7 @@ import yaml
 
 from pkgupdate.errors import UsageError
 from pkgupdate.functions.invocation import Invocation, parse_invocation, recorded_invocations
-from pkgupdate.git.host_markup import acts_on_host
+from pkgupdate.git.repository.host_markup import acts_on_host
 from tests.support.example import git
 from tests.support.forks import POLICY, config_map
 

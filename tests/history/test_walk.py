@@ -12,7 +12,7 @@ from typing import Any
 
 import pytest
 
-from pkgupdate.git.process import Git
+from pkgupdate.git.repository.process import Git
 from pkgupdate.journal import system_calls
 from tests.support.example import git
 from tests.support.program import Outcome, Run

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import pytest
 
-from pkgupdate.git.branch_merge import merge_file
-from pkgupdate.git.checks import check_package
+from pkgupdate.git.driver.branch_merge import merge_file
+from pkgupdate.git.hooks.checks import check_package
 from pkgupdate.inspect.text_trees import trees_for_text_diff
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.comparison import diff_trees

@@ -8,7 +8,7 @@ import yaml
 
 from pkgupdate import Policy, merge_package
 from pkgupdate.document.values import from_plain
-from pkgupdate.git.checks import check_package
+from pkgupdate.git.hooks.checks import check_package
 from pkgupdate.kptfile.validation import kptfile_problems
 from pkgupdate.merge.policy import OnConflict
 from pkgupdate.package.tree import MemoryTree

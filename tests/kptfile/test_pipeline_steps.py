@@ -6,7 +6,7 @@ import pytest
 import yaml
 
 from pkgupdate import Policy, merge_package
-from pkgupdate.git.checks import check_package
+from pkgupdate.git.hooks.checks import check_package
 from pkgupdate.merge.decisions import Kind, Rule
 from pkgupdate.package.tree import MemoryTree
 from tests.merge.helpers import merge_kptfile

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from pkgupdate import Policy, merge_package
-from pkgupdate.git.branch_merge import merge_file
+from pkgupdate.git.driver.branch_merge import merge_file
 from pkgupdate.merge.decisions import Kind
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.comparison import diff_trees

@@ -12,7 +12,7 @@ import pytest
 import yaml
 
 from pkgupdate import Policy, merge_package, merge_yaml
-from pkgupdate.git import driver
+from pkgupdate.git.driver import run as driver
 
 CASES = sorted((Path(__file__).parents[2] / "testdata/cases/additions").iterdir())
 SIDES = ("original", "upstream", "local")

@@ -4,8 +4,8 @@ import pytest
 import yaml
 
 import pkgupdate
-from pkgupdate.git.driver import merge_contents
-from pkgupdate.git.markers import MarkerForm
+from pkgupdate.git.driver.run import merge_contents
+from pkgupdate.git.repository.markers import MarkerForm
 from pkgupdate.merge.sides import Sides
 
 

@@ -200,7 +200,7 @@ def test_check_says_when_it_cannot_search_the_history(fork, monkeypatch):
     try_git("merge", "other")
     keep_lock(fork, "main")
     fork.edit({})
-    monkeypatch.setattr("pkgupdate.git.merge_search.MAX_MERGES", 0)
+    monkeypatch.setattr("pkgupdate.git.resolve.merge_search.MAX_MERGES", 0)
     assert "warning: unchecked-merge" in fork.run("check").out
     switch_to_clone(fork, monkeypatch, "--depth=1")
     assert "this clone is shallow" in fork.run("check").err

@@ -8,7 +8,7 @@ import pytest
 from pkgupdate.bot.description import describe, is_titled_like
 from pkgupdate.bot.hosts.host import PullRequest
 from pkgupdate.bot.records import declining_request, with_revert_noted
-from pkgupdate.git.commit import commit_title
+from pkgupdate.git.repository.commit import commit_title
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.warnings import HINTS, MergeWarning
 from pkgupdate.releases.project import BreakingItem, ProjectStep, ReleaseNote, UnreadNotes

@@ -6,8 +6,8 @@ import yaml
 from pkgupdate import merge_yaml
 from pkgupdate.cli.ask import Dialog, prompt_for_decisions
 from pkgupdate.document.values import to_plain
-from pkgupdate.git.branch_merge import merge_file
-from pkgupdate.git.open_files import OpenFile
+from pkgupdate.git.driver.branch_merge import merge_file
+from pkgupdate.git.resolve.open_files import OpenFile
 from pkgupdate.merge.decisions import Kind
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides

@@ -17,7 +17,7 @@ from pkgupdate.cli.revise import revise_decisions
 from pkgupdate.document.stream import Stream
 from pkgupdate.document.values import to_plain
 from pkgupdate.errors import DocumentError
-from pkgupdate.git.open_files import OpenFile
+from pkgupdate.git.resolve.open_files import OpenFile
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.package_merge import merge_trees

@@ -47,14 +47,14 @@ def check(
 
     Exits 1 if any are found.
     """
-    from pkgupdate.git import findings
-    from pkgupdate.git.checks import (
+    from pkgupdate.git.hooks import findings
+    from pkgupdate.git.hooks.checks import (
         check_packages,
         find_packages,
         new_field_notes,
         package_warnings,
     )
-    from pkgupdate.git.process import Git
+    from pkgupdate.git.repository.process import Git
     from pkgupdate.merge.warnings import MergeWarning, fatal_warning_error
     from pkgupdate.report.display import count
     from pkgupdate.settings.config import load_config
@@ -83,7 +83,7 @@ def check(
         for note in new_field_notes(root, start):
             console.print_note(f"note: {note}")
     if build and roots:
-        from pkgupdate.git.branch_builds import broken_builds
+        from pkgupdate.git.hooks.branch_builds import broken_builds
 
         failures, notes = broken_builds(roots, start)
         found += failures
@@ -111,7 +111,7 @@ def check(
 
 
 def _repair(roots: list[Path]) -> None:
-    from pkgupdate.git.resolve import repair_packages
+    from pkgupdate.git.resolve.run import repair_packages
     from pkgupdate.secrets.printable import printable
 
     done = repair_packages(roots)

@@ -34,7 +34,7 @@ from pkgupdate.fleet.rollout import Deletion, Rollout, delete_branches
 from pkgupdate.fleet.status import fleet_status, render_fleet_status, status_json, status_summary
 from pkgupdate.fleet.survey import Survey, survey_member
 from pkgupdate.fleet.targets import Package, find_fleet_packages, unmatched_selector_notes
-from pkgupdate.git.commit import author_and_committer
+from pkgupdate.git.repository.commit import author_and_committer
 from pkgupdate.package.tree import FileKind, FileState
 from pkgupdate.planning.repositories import Repositories
 from pkgupdate.planning.write_file import write_file

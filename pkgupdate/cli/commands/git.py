@@ -11,7 +11,7 @@ import typer
 from pkgupdate.cli import console
 
 if TYPE_CHECKING:
-    from pkgupdate.git.enable import Scope, Status
+    from pkgupdate.git.hooks.enable import Scope, Status
 
 _Local = Annotated[bool, typer.Option("--local", help="For this repository (the default).")]
 _Global = Annotated[bool, typer.Option("--global", help="For all repositories of this user.")]
@@ -32,14 +32,14 @@ def enable(
     ] = True,
 ) -> None:
     """Register the merge driver, write the attributes and install the hooks."""
-    from pkgupdate.git.enable import enable as enable_in_git
+    from pkgupdate.git.hooks.enable import enable as enable_in_git
 
     _print_status(enable_in_git(_config_scope(local, globally), with_hooks=hooks), SetupFormat.TEXT)
 
 
 def disable(local: _Local = False, globally: _Global = False) -> None:
     """Remove the merge driver, its attributes and the hooks."""
-    from pkgupdate.git.enable import disable as disable_in_git
+    from pkgupdate.git.hooks.enable import disable as disable_in_git
 
     _print_status(disable_in_git(_config_scope(local, globally)), SetupFormat.TEXT)
 
@@ -52,7 +52,7 @@ def status(
     ] = SetupFormat.TEXT,
 ) -> None:
     """Show whether the driver and hooks are active."""
-    from pkgupdate.git.enable import status as read_status
+    from pkgupdate.git.hooks.enable import status as read_status
 
     _print_status(read_status(_config_scope(local, globally)), form)
 
@@ -61,7 +61,7 @@ def merge_driver(
     words: Annotated[list[str], typer.Argument(metavar="%O %A %B [%L] %P", show_default=False)],
 ) -> int:
     """Merge one file for Git, which calls this with the names of three temporary files."""
-    from pkgupdate.git.driver import main
+    from pkgupdate.git.driver.run import main
 
     return main(words)
 
@@ -76,7 +76,7 @@ def _print_status(status: Status, form: SetupFormat) -> None:
     if form is SetupFormat.JSON:
         console.print_result(json.dumps(_status_json(status), indent=2) + "\n")
         return
-    from pkgupdate.git.enable import program_in_driver_command
+    from pkgupdate.git.hooks.enable import program_in_driver_command
 
     driver = "not registered"
     if status.driver:

@@ -12,7 +12,7 @@ from pkgupdate.cli import console
 from pkgupdate.merge.warnings import fatal_warning_error
 
 if TYPE_CHECKING:
-    from pkgupdate.git.hook_run import HookOutcome
+    from pkgupdate.git.hooks.run import HookOutcome
 
 
 class Hook(StrEnum):
@@ -32,10 +32,10 @@ def run(
     ] = False,
 ) -> None:
     """Check the packages that the merge touches; exit 1 stops the commit."""
-    from pkgupdate.git.hook_run import check_staged_merge, run_hook
-    from pkgupdate.git.merge_commits import is_clean_cherry_pick, merge_for_hook
-    from pkgupdate.git.process import Git, work_tree_root
-    from pkgupdate.git.rebase_steps import store_dropped_commits
+    from pkgupdate.git.hooks.run import check_staged_merge, run_hook
+    from pkgupdate.git.repository.merge_commits import is_clean_cherry_pick, merge_for_hook
+    from pkgupdate.git.repository.process import Git, work_tree_root
+    from pkgupdate.git.repository.rebase_steps import store_dropped_commits
 
     root = work_tree_root()
     git = Git(root)
@@ -62,7 +62,7 @@ def run(
 
 
 def _print_outcome(outcome: HookOutcome, summary: str) -> None:
-    from pkgupdate.git.findings import render_text
+    from pkgupdate.git.hooks.findings import render_text
 
     for package in outcome.fixed:
         console.print_note(f"merged again: {package or '.'}")

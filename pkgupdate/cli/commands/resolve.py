@@ -12,15 +12,15 @@ from pkgupdate.advice import command
 from pkgupdate.cli import console
 from pkgupdate.cli.ask import Dialog, prompt_for_decisions, terminal_dialog
 from pkgupdate.errors import PkgUpdateError, UsageError
-from pkgupdate.git.findings import Code, render_text
-from pkgupdate.git.git_state import index_stages
-from pkgupdate.git.hook_run import check_staged_merge, check_with_corrections
-from pkgupdate.git.merge_commits import MergeCommits, Operation, merge_to_resolve
-from pkgupdate.git.merge_state import branch_names, continue_command, git_side_names
-from pkgupdate.git.open_files import OpenFile, resolve_files, unresolved_files
-from pkgupdate.git.process import Git, work_tree_root
-from pkgupdate.git.resolve import resolve_without_questions
-from pkgupdate.git.resolver import Resolution
+from pkgupdate.git.hooks.findings import Code, render_text
+from pkgupdate.git.hooks.run import check_staged_merge, check_with_corrections
+from pkgupdate.git.repository.git_state import index_stages
+from pkgupdate.git.repository.merge_commits import MergeCommits, Operation, merge_to_resolve
+from pkgupdate.git.repository.merge_state import branch_names, continue_command, git_side_names
+from pkgupdate.git.repository.process import Git, work_tree_root
+from pkgupdate.git.resolve.open_files import OpenFile, resolve_files, unresolved_files
+from pkgupdate.git.resolve.resolver import Resolution
+from pkgupdate.git.resolve.run import resolve_without_questions
 from pkgupdate.secrets.printable import printable
 from pkgupdate.settings.config import load_config
 from pkgupdate.util.listing import abbreviate_names

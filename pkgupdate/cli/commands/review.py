@@ -90,8 +90,8 @@ def mergetool(
     `git mergetool --tool pkgupdate` calls this, too, after `pkgupdate git enable`.
     """
     require_review_extra(serves=True)
-    from pkgupdate.git.open_files import unresolved_files
-    from pkgupdate.git.process import work_tree_root
+    from pkgupdate.git.repository.process import work_tree_root
+    from pkgupdate.git.resolve.open_files import unresolved_files
     from pkgupdate.operations.review import review_conflicts
 
     top = work_tree_root(None)

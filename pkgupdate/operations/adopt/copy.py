@@ -25,7 +25,7 @@ from pkgupdate.advice import command
 from pkgupdate.customize.inference import infer_rules
 from pkgupdate.customize.trees import customized_tree
 from pkgupdate.errors import PackageError, UsageError
-from pkgupdate.git.process import Git
+from pkgupdate.git.repository.process import Git
 from pkgupdate.kptfile import BASE_FILE, KPTFILE
 from pkgupdate.kptfile.kptfile import CUSTOMIZED, NEW_KPTFILE, Kptfile, read_kptfile
 from pkgupdate.kptfile.rewrite import set_name, set_tracking

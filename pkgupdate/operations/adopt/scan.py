@@ -17,7 +17,7 @@ from pkgupdate.adoption.proposals import Evidence, Proposal
 from pkgupdate.adoption.scan import Scan
 from pkgupdate.document.encoding import decode, decoding_problem
 from pkgupdate.errors import PackageError, PkgUpdateError
-from pkgupdate.git.process import Git, work_tree_root
+from pkgupdate.git.repository.process import Git, work_tree_root
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.kptfile import read_kptfile
 from pkgupdate.operations.adopt.owner import Sharing

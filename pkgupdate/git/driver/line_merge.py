@@ -1,0 +1,195 @@
+"""Decide whether Git's clean line merge of a YAML file can be used as it is.
+
+It keeps both branches' formatting and follows renames by position, so it is preferred. The
+structural merge takes over if the lines hide a real collision or produce a duplicate.
+"""
+
+from __future__ import annotations
+
+import posixpath
+from collections import Counter
+from collections.abc import Hashable, Iterator
+
+from pkgupdate import profiles
+from pkgupdate.document.document import Document
+from pkgupdate.document.stream import Stream
+from pkgupdate.document.values import MISSING, MaybeValue, Value, key_text
+from pkgupdate.errors import DocumentError
+from pkgupdate.git.driver.branch_merge import TwoWays
+from pkgupdate.merge.decisions import Decision, Kind, Rule, Subject
+from pkgupdate.merge.match import cli_flags
+from pkgupdate.merge.match.guesses import lists_subjects_or_tenants, principal_fields
+from pkgupdate.merge.match.item_names import profile
+from pkgupdate.merge.match.lists import item_key_from_profile
+from pkgupdate.merge.rules.unions import exclusive_field_groups
+from pkgupdate.merge.sides import Sides
+from pkgupdate.merge.slots import to_hashable
+from pkgupdate.package.model.identity import parse_identity
+from pkgupdate.schema import Schema, SchemaSet
+from pkgupdate.util.package_site import site_of_kptfile
+
+_EMBEDDED = (Rule.JSON, Rule.YAML, Rule.KEYS)
+
+
+def is_safe_line_merge(text: str, texts: Sides[str], merged: TwoWays, path: str) -> bool:
+    """Return whether `text`, Git's merge of `texts`, may replace the structural merge."""
+    if merged.protected_changes:
+        return False
+    try:
+        result, *structural = map(parse_documents, (text, merged.local, merged.upstream))
+        data = [document.data for document in result]
+        is_same = all([document.data for document in side] == data for side in structural)
+        if is_same and not any(document.duplicate_keys for document in result):
+            return True
+        if site_of_kptfile(path) or any(_contradicts_line_merge(d, data) for d in merged.decisions):
+            return False
+        renamed = {d.resource for d in edits_placed_only_by_git(merged.decisions) if d.is_whole}
+        if renamed and renamed & _subject_or_tenant_resources(parse_documents(texts.original)):
+            return False
+        ours, theirs = (count_duplicates(parse_documents(side)) for side in texts[1:])
+        return count_duplicates(result) <= ours | theirs
+    except DocumentError:  # acceptable only if it was invalid before, and just whitespace differs
+        is_same = text.split() == merged.local.split() == merged.upstream.split()
+        return is_same and not _is_valid_yaml(merged.local)
+
+
+def edits_placed_only_by_git(decisions: list[Decision]) -> list[Decision]:
+    """Return the edits whose target the structural merge lost, so that only Git placed them."""
+    return [d for d in decisions if _is_deleted_and_edited(d) or _is_list_map_conversion(d)]
+
+
+def _is_deleted_and_edited(decision: Decision) -> bool:
+    return decision.rule in (Rule.DELETE_EDIT, Rule.EDIT_DELETE) and decision.kind is not Kind.KEPT
+
+
+def _is_list_map_conversion(decision: Decision) -> bool:
+    """Return whether one side converted between a list and a map that the other side edited."""
+    types = {*map(type, (decision.original, decision.upstream, decision.local))}
+    return decision.kind is Kind.COLLISION and types == {list, dict}
+
+
+def _is_valid_yaml(text: str) -> bool:
+    try:
+        parse_documents(text)
+    except DocumentError:
+        return False
+    return True
+
+
+def parse_documents(text: str) -> list[Document]:
+    """Return the documents of a text that are not empty. Raises DocumentError."""
+    return [part.document for part in Stream(text).parts if not part.is_empty]
+
+
+def has_same_documents(one: str, other: str) -> bool:
+    """Return whether two texts are equal, except for formatting and the order of documents."""
+    if one == other:
+        return True
+    try:
+        versions = [parse_documents(text) for text in (one, other)]
+    except DocumentError:
+        return False
+    if any(document.duplicate_keys for documents in versions for document in documents):
+        return False
+    first, second = (Counter(to_hashable(d.data) for d in documents) for documents in versions)
+    return first == second
+
+
+def _contradicts_line_merge(decision: Decision, data: list[Value]) -> bool:
+    """Return whether a decision shows something that the line merge missed.
+
+    A deletion against an edit usually means an undetected rename, which Git merged correctly.
+    It is real if Git dropped the deletion, if the deleted value is unedited but still in use, or
+    if the edit reached a different principal or tenant.
+    """
+    if _is_deleted_and_edited(decision):
+        if decision.is_whole:
+            return decision.resource in {str(parse_identity(value)) for value in data}
+        edited = decision.local if decision.upstream is MISSING else decision.upstream
+        is_real = edited == decision.original or edited in _nested_values(data)
+        return is_real or _changes_rbac_subject(decision, data)
+    if _is_list_map_conversion(decision):
+        return False
+    if decision.kind is Kind.COLLISION:
+        return decision.subject is Subject.VALUE and decision.rule is not Rule.LIST_REPLACED
+    return decision.rule in _EMBEDDED and decision.result not in _nested_values(data)
+
+
+def _changes_rbac_subject(decision: Decision, data: list[Value]) -> bool:
+    """Return whether the edited item's principal or tenant is missing from Git's result."""
+    parent = decision.path[:-1]
+    if decision.path and isinstance(decision.path[-1], str):
+        return lists_subjects_or_tenants(parent)
+    old = principal_fields(decision.original, parent)
+    return bool(old) and all(
+        principal_fields(value, parent) != old for value in _nested_values(data)
+    )
+
+
+def _subject_or_tenant_resources(documents: list[Document]) -> set[str]:
+    """Return the resources that are principals, or that exist once per tenant namespace."""
+    found = {identity for document in documents if (identity := parse_identity(document.data))}
+    tenants = Counter(
+        (i.kind, i.name) for i in found if i.namespace not in profile("system_namespace")
+    )
+    return {
+        str(i) for i in found if i.kind in profile("principal_kind") or tenants[i.kind, i.name] > 1
+    }
+
+
+def _nested_values(value: Value) -> Iterator[MaybeValue]:
+    yield value
+    if isinstance(value, dict | list):
+        for part in value.values() if isinstance(value, dict) else value:
+            yield from _nested_values(part)
+
+
+def count_duplicates(documents: list[Document]) -> Counter[Hashable]:
+    """Count repeated resources, map keys, list keys and alternatives of a union."""
+    found = Counter(_repeated_keys([parse_identity(document.data) for document in documents]))
+    schemas = SchemaSet()
+    for document in documents:
+        found.update(key for key, _ in document.duplicate_keys)
+        found.update(
+            _duplicate_keys(document.data, Schema(is_known=False, is_resource=True), schemas)
+        )
+    return found
+
+
+def duplicates_in_value(value: Value) -> Counter[Hashable]:
+    """Count the repeated list keys in a value whose schema is unknown."""
+    return Counter(_duplicate_keys(value, Schema(is_known=False), SchemaSet()))
+
+
+def _duplicate_keys(value: Value, schema: Schema, schemas: SchemaSet) -> Iterator[Hashable]:
+    if isinstance(value, list):
+        flags = cli_flags.flags_with_values(Sides(value, [], []))
+        items = cli_flags.join_flags_with_values(flags, value).values()
+        yield from _repeated_keys([_list_item_key(item, schema) for item in items])
+        for row in profiles.rows("matching", "key"):
+            yield from _repeated_keys([item_key_from_profile(row, item) for item in value])
+        for item in value:
+            yield from _duplicate_keys(item, schema.items(), schemas)
+    elif isinstance(value, dict):
+        if schema.is_resource:
+            api_version, kind = (key_text(value.get(key, "")) for key in ("apiVersion", "kind"))
+            schema = schemas.resolve(schema, api_version, kind)
+        for group in exclusive_field_groups(schema.type_name):
+            present = frozenset(key for key in value if group.has_field(key) and key != "type")
+            if len(present) > 1 and not group.together:
+                yield present
+        for key, part in value.items():
+            yield from _duplicate_keys(part, schema.field(key_text(key)), schemas)
+
+
+def _list_item_key(item: Value, schema: Schema) -> Hashable:
+    """Identify an item by its merge keys, its name or its entire value."""
+    if isinstance(item, dict):
+        if (rule := schema.list_rule) and rule.keys:
+            return tuple(key_text(item.get(key, rule.defaults.get(key, ""))) for key in rule.keys)
+        return to_hashable(item.get("name", item))
+    return posixpath.normpath(item) if isinstance(item, str) else to_hashable(item)
+
+
+def _repeated_keys(keys: list[Hashable]) -> Iterator[Hashable]:
+    return (Counter(filter(None, keys)) - Counter(set(keys))).elements()

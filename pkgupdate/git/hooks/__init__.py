@@ -1,0 +1,1 @@
+"""Install the hooks, and run their checks, which `check` shares. A hook starts in `run.py`."""

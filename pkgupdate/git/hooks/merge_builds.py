@@ -1,0 +1,113 @@
+"""Build the kustomizations that a Git merge affects, before and after it."""
+
+from __future__ import annotations
+
+from collections.abc import Set
+from functools import cache
+from pathlib import Path
+from typing import TYPE_CHECKING
+
+from pkgupdate.builds.gitops_search import Users, may_have_gitops_resources, with_gitops_users
+from pkgupdate.builds.usage import (
+    Reader,
+    RepositoryFile,
+    disk_reader,
+    kustomizations_using_package,
+    reader_with_tree,
+)
+from pkgupdate.document.encoding import decode_lenient
+from pkgupdate.git.repository.merge_state import MergeState
+from pkgupdate.git.repository.process import Git
+from pkgupdate.git.repository.trees import GitTree
+from pkgupdate.merge.warnings import MergeWarning
+from pkgupdate.package.model.file_types import is_kustomization
+from pkgupdate.package.model.kustomization import kustomization_paths
+from pkgupdate.package.model.ownership import Ownership
+from pkgupdate.package.model.subpackages import find_kptfile
+from pkgupdate.package.tree import FileKind, blob_id
+from pkgupdate.references.files import referenced_files
+from pkgupdate.settings.config import Config
+from pkgupdate.util.file_names import YAML_SUFFIXES
+from pkgupdate.util.package_site import site_among
+
+if TYPE_CHECKING:
+    from pkgupdate.builds.check import BuildReport
+
+
+def has_changed_overlay(root: Path, state: MergeState, package: str, paths: Set[str]) -> bool:
+    """Return whether one of these files belongs to a kustomization that uses the package."""
+    users, _ = _find_users(root, state, package)
+    inputs: set[str] = set()
+    pending = list(users.folders)
+    while pending:
+        if (path := pending.pop()) in inputs:
+            continue
+        inputs.add(path)
+        for name in kustomization_paths(path):
+            if file := users.after(name):
+                pending += (name, *referenced_files(name, decode_lenient(file.content)))
+    # Flux and Argo CD can patch the package too.
+    changed = (users.after(path) for path in paths if path.endswith(YAML_SUFFIXES))
+    has_deployer = any(file and may_have_gitops_resources(file.content) for file in changed)
+    return not inputs.isdisjoint(paths) or (bool(users.folders) and has_deployer)
+
+
+def _find_users(root: Path, state: MergeState, package: str) -> tuple[Users, Ownership]:
+    disk = disk_reader(root)
+    entries = {**state.ours.entries, **state.index.entries}
+    site = site_among(package, entries)
+    owner = Ownership.of(find_kptfile(state.index.subtree(package)), site)
+    package = site.folder
+
+    def make_reader(tree: GitTree) -> Reader:
+        """Prefer the work tree, since every blob costs a process. Only it has ignored files."""
+
+        @cache
+        def read_merged_file(path: str) -> RepositoryFile | None:
+            entry, file = tree.entries.get(path), disk(path)
+            if entry is None or entry.kind is FileKind.SUBMODULE:
+                return None if path in entries else file
+            if file and blob_id(file.content, len(entry.oid)) == entry.oid:
+                return file
+            content = Git(root).read_blobs([entry.oid])[entry.oid]
+            return RepositoryFile(content, entry.kind is FileKind.LINK)
+
+        return read_merged_file
+
+    before, after = make_reader(state.ours), make_reader(state.index)
+    paths = (
+        p for p, entry in entries.items() if is_kustomization(p) or entry.kind is FileKind.LINK
+    )
+    users = Users(kustomizations_using_package(package, paths, (before, after)), before, after)
+    users = with_gitops_users(
+        users, owner, entries, lambda *arguments: Git(root).run(*arguments).stdout
+    )
+    return users, owner
+
+
+def check_merged_builds(
+    root: Path, state: MergeState, package: str, config: Config, known: list[MergeWarning]
+) -> BuildReport | None:
+    """Compare the builds of ours and of the index. Return None if nothing uses the package."""
+    users, owner = _find_users(root, state, package)
+    site = owner.site
+    package = site.folder
+    files = state.ours.subtree(package)
+    merged = state.index.subtree(package).entries
+    changed = [path for path, entry in merged.items() if files.entries.get(path) != entry]
+    if not users.need_checking(package, changed, known):
+        return None
+    from pkgupdate.builds.check import RepositoryUpdate, check_builds
+
+    original = reader_with_tree(users.before, package, state.base.subtree(package))
+    # The merge may also have changed the files beside an adopted one, and so their builds.
+    owner = owner.including(map(site.stored_name, changed))
+    update = RepositoryUpdate(owner, original, users.before, users.after, files, changed)
+    return check_builds(
+        update,
+        users,
+        config.policy(),
+        known,
+        is_enabled=config["build"],
+        builds_all=config["build_all"],
+    )

@@ -1,0 +1,323 @@
+"""Run the hooks: check every package that a merge touches before it is committed."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass, field
+from fnmatch import fnmatchcase
+from pathlib import Path
+
+from pkgupdate.advice import about, command, readdress
+from pkgupdate.errors import Location, PkgUpdateError
+from pkgupdate.git.driver.locked_versions import locked_commit
+from pkgupdate.git.hooks.checks import (
+    apply_finding_rules,
+    check_leftovers,
+    config_after_merge,
+    located_warnings,
+    merge_warnings,
+    path_for_user,
+    unchecked_merge,
+)
+from pkgupdate.git.hooks.findings import Code, PackageProblem
+from pkgupdate.git.hooks.hook_files import updates_on_merge
+from pkgupdate.git.hooks.merge_builds import check_merged_builds, has_changed_overlay
+from pkgupdate.git.repository.git_state import index_stages
+from pkgupdate.git.repository.merge_commits import MergeCommits, merge_in_progress
+from pkgupdate.git.repository.merge_state import MergeState, containing_package
+from pkgupdate.git.repository.own_work import require_no_own_work, unstaged_among, unstaged_paths
+from pkgupdate.git.repository.process import Git, work_tree_root
+from pkgupdate.git.repository.trees import differing_paths, index_tree
+from pkgupdate.git.resolve.merge_findings import (
+    blocking_findings,
+    outdated_resources,
+    package_warning,
+    same_update_warnings,
+    undone_deletions,
+    wrongly_merged_files,
+)
+from pkgupdate.git.resolve.run import resolve_without_questions
+from pkgupdate.merge.decisions import Decision
+from pkgupdate.merge.sides import Sides
+from pkgupdate.merge.warnings import MergeWarning, apply_warning_rules, fatal_warning_error
+from pkgupdate.package.model.sources import is_below, path_in
+from pkgupdate.package.model.subpackages import find_kptfile
+from pkgupdate.package.tree import Tree
+from pkgupdate.planning.trees import may_have_mutators
+from pkgupdate.settings.config import Config, load_config
+from pkgupdate.settings.policy_file import POLICY_FILES
+from pkgupdate.util.package_site import site_among, site_of_kptfile, split_own_file
+from pkgupdate.util.repository import site_in_repository
+
+
+@dataclass(slots=True)
+class HookOutcome:
+    """A hook's result. fixed: packages merged again; updated: packages updated from upstream."""
+
+    findings: list[PackageProblem] = field(default_factory=list)
+    fixed: list[str] = field(default_factory=list)
+    updated: list[str] = field(default_factory=list)
+    warnings: list[MergeWarning] = field(default_factory=list)
+    notes: list[str] = field(default_factory=list)
+
+
+def run_hook(*, fix: bool = False, directory: Path | None = None) -> HookOutcome:
+    """Check the packages of the merge in progress, and update those that ask for it.
+
+    fix: first resolve what needs no answer, and stage it.
+    Raises PkgUpdateError `several-branches` or `side-unknown` if a fix is impossible, and the
+    errors of an update.
+    """
+    root = work_tree_root(directory)
+    git = Git(root)
+    if not (commits := merge_in_progress(git)):
+        return HookOutcome()
+    outcome = _fix_and_check(root, commits) if fix else check_staged_merge(root, commits)
+    is_sound = not outcome.findings and not fatal_warning_error(outcome.warnings)
+    if (
+        is_sound
+        and commits.theirs
+        and commits.is_confirmed
+        and not commits.may_include_staged_changes
+    ):
+        _update_on_merge(git, root, MergeState.read(git, commits), outcome)
+    return outcome
+
+
+def check_staged_merge(root: Path, commits: MergeCommits) -> HookOutcome:
+    """Return the findings and warnings about the packages in the index that a merge touches."""
+    git, outcome = Git(root), HookOutcome()
+    if unmerged := index_stages(git, "--unmerged"):
+        outcome.findings += (PackageProblem(Code.MARKERS, p, 0, "not merged yet") for p in unmerged)
+        return outcome
+    state = MergeState.read(git, commits)
+    for package, inner in state.touched_packages().items():
+        findings, warnings = _check_package(root, state, package, inner, outcome.notes)
+        if not findings and state.sides_of(package) and not commits.may_include_staged_changes:
+            warnings += _merge_warnings(root, state, package, inner, outcome.notes)
+        outcome.findings += [finding for finding in findings if finding not in outcome.findings]
+        outcome.warnings += [warning for warning in warnings if warning not in outcome.warnings]
+    outcome.notes += _rebased_update_warnings(root, commits)
+    return outcome
+
+
+def _rebased_update_warnings(root: Path, commits: MergeCommits) -> Iterator[str]:
+    """Compare a finished rebase with a merge, unless the user left a commit out on purpose."""
+    replay = commits.replay
+    if not (replay and commits.is_committed) or replay.dropped:
+        return
+    whole = commits._replace(base=replay.base, theirs=(replay.theirs,), ours=replay.ours)
+    state = MergeState.read(Git(root), whole)
+    for package, inner in state.touched_packages().items():
+        yield from same_update_warnings(root, state, package, inner)
+
+
+def check_with_corrections(root: Path, commits: MergeCommits) -> HookOutcome:
+    """Like `check_staged_merge`, but stage what the user has corrected in the work tree.
+
+    Raises PackageError `uncommitted-work`.
+    """
+    git, outcome = Git(root), check_staged_merge(root, commits)
+    if not outcome.findings or index_stages(git, "--unmerged"):
+        return outcome
+    entries = index_tree(git).entries
+    folders = {site.folder for site in map(site_of_kptfile, entries) if site}
+    named = {finding.file for finding in outcome.findings}
+    named |= {
+        path_in(containing_package(finding.file, folders) or "", finding.other_file)
+        for finding in outcome.findings
+    }
+    if not (corrected := named & unstaged_paths(git)):
+        return outcome
+    require_no_own_work(git, commits, corrected)
+    git.stage(corrected)
+    return check_staged_merge(root, commits)
+
+
+def _fix_and_check(root: Path, commits: MergeCommits) -> HookOutcome:
+    resolution = resolve_without_questions(root, commits, renders=False)
+    outcome = check_with_corrections(root, commits)
+    outcome.fixed = resolution.packages
+    outcome.notes += resolution.notes
+    if len(commits.theirs) == 1 or all(f.code is Code.MARKERS for f in outcome.findings):
+        return outcome
+    what = f"{outcome.findings[0].file} cannot be merged again"
+    if commits.theirs:
+        hint = "merge the branches one after the other"
+        raise PkgUpdateError("several-branches", f"{what} from several branches at once", hint=hint)
+    raise PkgUpdateError(
+        "side-unknown",
+        what,
+        why="Git keeps no record of what was merged",
+        hint="correct the files, or redo the merge or cherry-pick without --no-commit",
+    )
+
+
+def _check_package(
+    root: Path, state: MergeState, package: str, inner: set[str], notes: list[str]
+) -> tuple[list[PackageProblem], list[MergeWarning]]:
+    """Return the findings that block the commit, and those that the policy reduces to warnings."""
+    folder = root / package
+    problems = blocking_findings(state, state.index, package, inner)
+    problems += undone_deletions(root, state, package, inner)
+    findings, warnings = apply_finding_rules(problems, folder, package)
+    if findings or not state.is_changed_on_both_sides(package):
+        return findings, warnings
+    if not state.sides_of(package):
+        return findings, warnings + _unchecked_updates(folder, state, package)
+    findings, others = check_leftovers(folder, package, state.commits, state.index.subtree(package))
+    if findings or others:
+        return findings, warnings + others
+    text = "Git merged this file alone, and so undid an edit of one branch"
+    names = wrongly_merged_files(root, state, package, inner)
+    problems = [PackageProblem(Code.LEFTOVER, name, 0, text) for name in names]
+    problems += outdated_resources(root, state, package, notes)
+    if not (problems or state.commits.is_committed):
+        notes += _discarded_update_warnings(root, state, package)
+    findings, others = apply_finding_rules(problems, folder, package)
+    return findings, warnings + others
+
+
+def _discarded_update_warnings(root: Path, state: MergeState, package: str) -> list[str]:
+    sides, site = state.sides_of(package), site_among(package, state.index.entries)
+    had_conflicts = index_stages(Git(root), "--resolve-undo")
+    result = state.index.subtree(package)
+    resolved = {name for name in result.entries if site.path(name) in had_conflicts}
+    if not (sides and resolved):
+        return []
+    from pkgupdate.git.hooks.discarded_updates import discarded_update_warning
+
+    packages: Sides[Tree] = sides.map(lambda tree: tree.subtree(package))
+    text = discarded_update_warning(path_for_user(root / package), packages, result, resolved)
+    return [package_warning(package, text)] if text else []
+
+
+def _unchecked_updates(folder: Path, state: MergeState, package: str) -> list[MergeWarning]:
+    """Warn if two versions may have been mixed, and only the unknown base could show that."""
+    trees = (state.ours, *state.theirs)
+    locks = {locked_commit(find_kptfile(tree.subtree(package))) for tree in trees} - {None}
+    is_ours = state.index.subtree(package).entries == state.ours.subtree(package).entries
+    if len(locks) < 2 or is_ours:
+        return []
+    text = "the branches lock different versions, and what Git used as their merge base is unknown"
+    return unchecked_merge(folder, package, text)
+
+
+def _merge_warnings(
+    root: Path, state: MergeState, package: str, inner: set[str], notes: list[str]
+) -> list[MergeWarning]:
+    """If only one branch changed the package, its warnings were for that branch to read."""
+    config = config_after_merge(root / package)
+    policy = config.policy()
+    is_new = state.is_changed_on_both_sides(package) or _is_affected_by_ours(root, state, package)
+    can_block = policy.fail_on_warning or any(rule.then == "fail" for rule in policy.warning_rules)
+    if not (is_new or can_block):
+        return []
+    trees = (state.index, state.base, state.theirs[0], state.ours)
+    merged, *sides = (tree.own_files(package, inner) for tree in trees)
+    warnings = merge_warnings(root / package, Sides(*sides), merged)
+    if any(may_have_mutators(tree.entries, tree.read) for tree in sides):
+        warnings += _pipeline_warnings(Sides(*sides), merged, config, warnings)
+    if built := check_merged_builds(root, state, package, config, warnings):
+        warnings = built.warnings
+        notes += built.notes if is_new else ()
+    shown = (warning for warning in warnings if is_new or warning.is_fatal)
+    return located_warnings(shown, root / package, package)
+
+
+def _pipeline_warnings(
+    sides: Sides[Tree], merged: Tree, config: Config, known: Sequence[MergeWarning]
+) -> list[MergeWarning]:
+    from pkgupdate.git.hooks.merged_pipelines import pending_render_warnings
+    from pkgupdate.planning.update_options import PackageSettings
+
+    settings = PackageSettings.from_config(config)
+    reported = {(warning.check, warning.file) for warning in known}
+    warnings = pending_render_warnings(sides, merged, settings.function_mirrors)
+    new = (warning for warning in warnings if (warning.check, warning.file) not in reported)
+    return apply_warning_rules(dict.fromkeys(new), settings.policy)
+
+
+def _is_affected_by_ours(root: Path, state: MergeState, package: str) -> bool:
+    """Return whether the result is new to their branch: by our policy or overlay, or by hand."""
+    if state.index.subtree(package).entries != state.theirs[0].subtree(package).entries:
+        return True
+    changed = differing_paths(state.base, state.ours) & differing_paths(state.theirs[0], state.ours)
+    site = site_among(package, state.index.entries)
+    for owner, name in filter(None, map(split_own_file, changed)):
+        if name in POLICY_FILES and not owner.file and is_below(f"{site.folder}/", owner.folder):
+            return True
+    return bool(changed) and has_changed_overlay(root, state, package, changed)
+
+
+def _update_on_merge(git: Git, root: Path, state: MergeState, outcome: HookOutcome) -> None:
+    """Update and stage the packages that are configured to update on this branch.
+
+    They are selected by the globs in `branch.NAME.pkgupdate` and, if `pkgupdate.updateOnMerge` is
+    set, by `branches` in their policies.
+    """
+    branch = git.run("symbolic-ref", "-q", "--short", "HEAD").text
+    globs = git.run("config", "-z", "--get-all", f"branch.{branch}.pkgupdate").output_names
+    opted_in = updates_on_merge(git)
+    for package in state.touched_packages():
+        named_here = any(fnmatchcase(package or ".", glob) for glob in globs)
+        if not (named_here or opted_in):
+            continue
+        config = load_config(root / package)
+        asks = opted_in and any(fnmatchcase(branch, glob) for glob in config.branches)
+        if named_here or asks:
+            _update_and_stage_package(git, root, package, config, outcome)
+
+
+def _update_and_stage_package(
+    git: Git, root: Path, package: str, config: Config, outcome: HookOutcome
+) -> None:
+    """Update and stage a package. Undecided collisions raise."""
+    from pkgupdate.merge.policy import OnConflict
+    from pkgupdate.planning.plan import Plan, plan_update
+    from pkgupdate.planning.repositories import Repositories
+    from pkgupdate.planning.update import run_update
+    from pkgupdate.planning.update_options import PackageSettings, RunOptions, UpdateRequest
+    from pkgupdate.planning.written import Written
+
+    folder = root / package
+    shown = path_for_user(folder)
+
+    def collisions_error(collisions: list[Decision]) -> PkgUpdateError | None:
+        if config.on_collision(can_prompt=False).winner is not OnConflict.RULES:
+            return None
+        return PkgUpdateError(
+            "collisions",
+            f"updating {package or 'the package'} during the merge collides with local changes",
+            where=Location(collisions[0].file),
+            hint=f"commit the merge with --no-verify, then run `{command('update', shown)}`",
+        )
+
+    def plan(repositories: Repositories) -> Plan:
+        planned = plan_update(folder, settings, UpdateRequest(), repositories)
+        written = (site.path(change.path) for change in Written.by(planned).staged)
+        if edited := sorted(unstaged_among(git, written)):
+            raise PkgUpdateError(
+                "uncommitted-work",
+                f"updating {package or 'the package'} during the merge would stage your changes",
+                where=Location(edited[0]),
+                hint=f"commit the merge with --no-verify, then run `{command('update', shown)}`",
+            )
+        return planned
+
+    site = site_in_repository(folder)
+    settings = PackageSettings.from_config(config)._replace(allow_dirty=True)
+    with about(shown), Repositories(RunOptions.load()) as repositories:
+        done = run_update(
+            folder,
+            config,
+            lambda _: plan(repositories),
+            on_collisions=collisions_error,
+            is_staged=True,
+        )
+        if done.error:
+            raise done.error
+    git.stage(site.path(change.path) for change in Written.by(done.plan).staged)
+    outcome.updated += [package] if done.plan.changes else []
+    outcome.warnings += located_warnings(done.plan.warnings, folder, package)
+    outcome.notes += (readdress(note, shown) for note in done.plan.notes)

@@ -1,0 +1,78 @@
+"""Merge files again as Git would, to find out what Git did where it keeps no record."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from contextlib import suppress
+from pathlib import Path
+from tempfile import TemporaryDirectory
+
+from pkgupdate.git.driver.branch_merge import NotStructural, merge_file
+from pkgupdate.git.driver.line_merge import has_same_documents
+from pkgupdate.git.repository.file_texts import read_text
+from pkgupdate.git.repository.process import Git
+from pkgupdate.git.repository.trees import GitTree, differing_paths, tree_of_commit
+from pkgupdate.merge.sides import Sides
+
+
+def unexplained_paths(
+    git: Git, sides: Sides[GitTree], theirs: GitTree, ours: GitTree
+) -> Iterator[str]:
+    """Yield the files of a result that no merge of the sides gives, so that a person wrote them.
+
+    theirs, ours: the result with that side of each conflict.
+    """
+    trees = (*sides[1:], theirs, ours)
+    for path in set().union(*(differing_paths(sides.original, tree) for tree in trees)):
+        base, *branches = (tree.entries.get(path) for tree in sides)
+        readings = [tree.entries.get(path) for tree in (theirs, ours)]
+        changed = {entry for entry in branches if entry != base} or {base}
+        if len(changed) == 1:
+            is_explained = {*readings} == changed
+        else:
+            texts = tuple(_text(tree, path) for tree in (theirs, ours))
+            is_explained = readings == branches or texts in _merges(git, sides, path)
+        if not is_explained:
+            yield path
+
+
+def is_contained_in_head(git: Git, commit: str) -> bool:
+    """Return whether picking a commit would change nothing and have no conflict.
+
+    That distinguishes a commit that a rebase found empty, or squashed, from one that was skipped.
+    """
+    parent = f"{commit}^"
+    sides = Sides(*(tree_of_commit(git, name) for name in (parent, commit, "HEAD")))
+    changed = differing_paths(sides.original, sides.upstream)
+    renames = ("diff-tree", "-r", "-z", "-M", "--diff-filter=R", "--name-status", parent, "HEAD")
+    renamed = git.run(*renames).output_names[1::3]
+    if (changed - sides.upstream.entries.keys()).intersection(renamed):
+        return False  # Git stops if a deleted file was renamed
+    return all(
+        any(
+            all(has_same_documents(text, _text(sides.local, path)) for text in readings)
+            for readings in _merges(git, sides, path)
+        )
+        for path in changed & differing_paths(sides.upstream, sides.local)
+    )
+
+
+def _merges(git: Git, sides: Sides[GitTree], path: str) -> Iterator[tuple[str, ...]]:
+    """Yield both readings of a file, as Git merges it by line, and as the driver does."""
+    texts = sides.map(lambda tree: _text(tree, path))
+    if not all(texts[1:]):  # a deleted or binary file is chosen as a whole
+        return
+    with TemporaryDirectory(prefix="pkgupdate-") as folder:
+        base, theirs, ours = files = [Path(folder, name) for name in Sides._fields]
+        for file, text in zip(files, texts, strict=True):
+            file.write_bytes(text.encode())
+        names = [*map(str, (ours, base, theirs))]
+        merges = [git.run("merge-file", "-p", side, *names) for side in ("--theirs", "--ours")]
+    yield tuple(merge.stdout.decode() for merge in merges)
+    with suppress(NotStructural):
+        merged = merge_file(texts, path)
+        yield merged.upstream, merged.local
+
+
+def _text(tree: GitTree, path: str) -> str:
+    return read_text(tree.only([path]), path)

@@ -1,0 +1,85 @@
+"""Finish a stopped merge as far as that needs no answers. `resolve` and both `--fix` run this.
+
+Afterwards every open question is a conflict in the work tree, which `open_files.py` asks.
+"""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Callable, Sequence
+from pathlib import Path
+
+from pkgupdate.git.driver.run import read_settings
+from pkgupdate.git.repository.markers import MarkerForm
+from pkgupdate.git.repository.merge_commits import MergeCommits, merge_to_resolve
+from pkgupdate.git.repository.merge_state import MergeState
+from pkgupdate.git.repository.own_work import require_no_own_work, unstaged_among
+from pkgupdate.git.repository.process import Git
+from pkgupdate.git.resolve.leftovers import remove_leftovers
+from pkgupdate.git.resolve.merge_findings import package_warning
+from pkgupdate.git.resolve.readings import (
+    are_written,
+    file_versions,
+    resolved_without_staging,
+    write_readings,
+)
+from pkgupdate.git.resolve.resolver import Resolution, Resolver
+from pkgupdate.util.package_site import package_path
+from pkgupdate.util.repository import find_repository
+
+
+def resolve_without_questions(
+    root: Path,
+    commits: MergeCommits,
+    *,
+    is_wanted: Callable[[Path], bool] = lambda path: True,
+    stages: bool = True,
+    renders: bool = True,
+) -> Resolution:
+    """Merge the packages again where Git's result is wrong or incomplete, and write the files.
+
+    is_wanted: selects packages and files. stages: also update the index. renders: may run helm.
+    Raises PackageError `uncommitted-work` before anything is written.
+    """
+    git = Git(root)
+    state, form = MergeState.read(git, commits), MarkerForm(read_settings(git).style)
+    corrections: set[str] = set()
+    while True:
+        resolver = Resolver(root, state, corrections, renders=renders)
+        for package, inner in state.touched_packages().items():
+            if is_wanted(root / package):
+                resolver.resolve_package(package, inner)
+        require_no_own_work(git, commits, resolver.untracked - resolver.done.files)
+        done = resolver.done
+        versions = file_versions(resolver.base, resolver.readings, done.files)
+        edited = unstaged_among(git, done.files - resolver.open_at_start) - corrections
+        if not edited or are_written(git, versions, form):
+            break
+        require_no_own_work(git, commits, edited)
+        corrections |= edited
+    if done.files:
+        write_readings(git, versions, form, stages=stages, unstaged=resolver.kept_out_of_git)
+    if stages:
+        paths = resolved_without_staging(git, resolver.readings) | corrections
+        done.staged = {path for path in paths - done.files if is_wanted(root / path)}
+        git.stage(done.staged)
+    return done
+
+
+def repair_packages(roots: Sequence[Path]) -> Resolution:
+    """Resolve these packages without staging, also after the commit. Paths are from the user."""
+    done = Resolution()
+    tops = {repository[0] for root in roots if (repository := find_repository(root))}
+    for top in sorted(tops):
+        if commits := merge_to_resolve(Git(top)):
+            part = resolve_without_questions(
+                top, commits, is_wanted=roots.__contains__, stages=False
+            )
+            done.files |= {os.path.relpath(top / path) for path in part.files}
+            done.notes += part.notes
+    for root in roots:
+        warnings: list[str] = []
+        names = remove_leftovers(root, warnings)
+        done.files |= {os.path.relpath(package_path(root, name)) for name in names}
+        done.notes += (package_warning(os.path.relpath(root), text) for text in warnings)
+    return done

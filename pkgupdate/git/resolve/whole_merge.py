@@ -1,0 +1,285 @@
+"""Merge a package as a whole, where Git's merge of single files is not enough.
+
+That is so if a resource moved to a different file, and if both branches updated the package. The
+new result replaces only files that the user has not resolved.
+"""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Iterable, Mapping, Set
+from functools import cached_property
+from pathlib import Path
+from typing import TypeAlias
+
+from pkgupdate.document.encoding import decode_lenient
+from pkgupdate.git.driver.branch_merge import NotStructural, merge_file, merge_with_each_winner
+from pkgupdate.git.driver.line_merge import has_same_documents
+from pkgupdate.git.repository.file_texts import is_yaml, text_of, with_text
+from pkgupdate.git.repository.trees import GitTree, differing_paths
+from pkgupdate.git.resolve.readings import Readings
+from pkgupdate.git.resolve.two_updates import TwoUpdates, find_two_updates
+from pkgupdate.kptfile import BASE_FILE, KPTFILE
+from pkgupdate.merge.decisions import Decision
+from pkgupdate.merge.policy import Policy
+from pkgupdate.merge.sides import Sides
+from pkgupdate.package.model.file_types import is_kustomization
+from pkgupdate.package.model.identity import Identity
+from pkgupdate.package.model.sources import FilteredTree, path_in
+from pkgupdate.package.model.subpackages import package_dirs
+from pkgupdate.package.package_merge import merge_trees
+from pkgupdate.package.tree import FileKind, FileState, Tree, read_file_state
+from pkgupdate.package.write_check import check_write
+from pkgupdate.planning.tracking.definitions import definitions_in_tree, may_define_resources
+from pkgupdate.util.package_site import site_among
+
+Files: TypeAlias = Mapping[str, FileState | None]
+
+
+class WholeMerge:
+    """The merge of one package. All trees and paths are those of the repository.
+
+    current: the result so far. inner: the folders of its subpackages.
+    winner: `ours` or `theirs`, if that side wins collisions.
+    former_folder: the folder from which one branch moved it.
+    is_rendered_next: a render follows, which needs the changes of both branches' renders.
+    """
+
+    def __init__(
+        self,
+        root: Path,
+        package: str,
+        inner: Set[str],
+        sides: Sides[GitTree],
+        current: Readings,
+        policy: Policy,
+        winner: str = "",
+        *,
+        former_folder: str = "",
+        is_rendered_next: bool = False,
+    ) -> None:
+        self._former_folder, self._is_rendered_next = former_folder, is_rendered_next
+        self._root, self._package, self._inner = root, package, inner
+        self._sides, self._current, self._policy, self._winner = sides, current, policy, winner
+        self._site = site_among(package, sides.local.entries)
+
+    @cached_property
+    def updates(self) -> TwoUpdates | None:
+        """Raises UncheckedMerge and UnsettledLock."""
+        if self._is_rendered_next:
+            return None
+        packages: Sides[Tree] = self._sides.map(lambda tree: tree.subtree(self._package))
+        current: list[Tree] = [tree.subtree(self._package) for tree in self._current]
+        # Git did not follow the Kptfile's move, so nobody has chosen the lock at its new place.
+        if (
+            self._former_folder
+            and self._former_path(self._site.path(KPTFILE)) in self._current.open_paths
+        ):
+            current = [*packages[1:]]
+        return find_two_updates(self._root / self._package, packages, current)
+
+    @cached_property
+    def separate_subpackages(self) -> Set[str]:
+        """An update also changes the subpackages that have no upstream of their own."""
+        if not self.updates:
+            return self._inner
+        trees = (tree.subtree(self._package) for tree in self._sides)
+        folders = (
+            folder for tree in trees for folder, is_own in package_dirs(tree).items() if is_own
+        )
+        return {path_in(self._site.folder, folder) for folder in folders}
+
+    @cached_property
+    def base(self) -> GitTree:
+        """The merge base, as if the update whose lock lost had come before the branches."""
+        changes = self.updates.changes_to_base() if self.updates else {}
+        return self._with_files(self._sides.original, changes)
+
+    def result(self, resolved: Set[str], broken: Set[str] = frozenset()) -> Readings:
+        """Return the new readings. Raises as `updates`.
+
+        resolved: see `resolved_paths`. broken: the files that have findings.
+        """
+        sides = self._sides._replace(original=self.base)
+        needs_all = self.updates or self._former_folder or self._is_rendered_next
+        wanted = self._changed_paths if needs_all else self._paths_in_doubt(broken)
+        paths = self._with_linked_files(wanted) - self._with_linked_files(resolved)
+        if paths & self._paths_of_moved_resources:
+            paths |= set(filter(is_kustomization, self._changed_paths)) - resolved
+        readings = self._merge_files(sides, paths, self._current)
+        if self._former_folder:  # Git leaves a file there if it does not recognize its move
+            moved = dict.fromkeys({*map(self._former_path, paths)} - resolved)
+            readings = Readings(*(tree.with_files(moved) for tree in readings))
+        if not self.updates:
+            return readings
+        readings = self._with_lock(readings, self.updates)
+        # The new base also decides the open blocks of a file in which the user resolved others.
+        for path in readings.open_paths & self._changed_paths - paths:
+            partly_resolved = Sides(*(tree.only([path]) for tree in (self.base, *readings)))
+            if all(path in tree.entries for tree in partly_resolved):
+                readings = self._merge_files(partly_resolved, {path}, readings)
+        return Readings(*(self._without_leftovers(tree, self.updates) for tree in readings))
+
+    def _former_path(self, path: str) -> str:
+        return self._former_folder + path.removeprefix(self._site.folder)
+
+    def _with_lock(self, readings: Readings, updates: TwoUpdates) -> Readings:
+        changes = (updates.changes_to_lock(tree.subtree(self._package)) for tree in readings)
+        return Readings(*map(self._with_files, readings, changes))
+
+    def _without_leftovers(self, tree: GitTree, updates: TwoUpdates) -> GitTree:
+        changes = updates.leftover_changes(tree.subtree(self._package))
+        return self._with_files(tree, {change.path: change.after for change in changes})
+
+    def _paths_in_doubt(self, broken: Set[str]) -> set[str]:
+        """Return the files that a merge of the entire package may merge better than Git did."""
+        paths = (self._current.open_paths | broken) & self._changed_paths
+        # A path that the base lacks may be a rename, which Git follows even without resources.
+        in_place = paths & self._sides.original.entries.keys()
+        with_resources = {
+            path for path in in_place if path in broken or self._resources_by_file[path]
+        }
+        deleted_and_moved = {
+            path
+            for base, theirs, ours in self._moved_resources
+            if not (theirs and ours)
+            for path in base | theirs | ours
+        }
+        return with_resources | (paths & self._paths_of_moved_resources) | deleted_and_moved
+
+    @cached_property
+    def _changed_paths(self) -> set[str]:
+        """The package's files that are not the same in all versions."""
+        trees = (self._sides.original, self.base, *self._sides[1:], *self._current)
+        own = {self._site.path(name) for tree in trees for name in self._own_files(tree).entries}
+        return {path for tree in trees[1:] for path in differing_paths(trees[0], tree)} & own
+
+    @cached_property
+    def _places(self) -> Mapping[Identity, list[set[str]]]:
+        """The changed files that have a resource: in the base, theirs, ours and each reading."""
+        trees = (self.base, *self._sides[1:], *self._current)
+        manifests = [path for path in self._changed_paths if may_define_resources(path)]
+        places: dict[Identity, list[set[str]]] = defaultdict(lambda: [set() for _ in trees])
+        for number, tree in enumerate(trees):
+            for resource in definitions_in_tree(tree.only(manifests), manifests):
+                places[resource.identity][number].add(resource.file)
+        return places
+
+    @cached_property
+    def _resources_by_file(self) -> Mapping[str, set[Identity]]:
+        resources: dict[str, set[Identity]] = defaultdict(set)
+        for identity, places in self._places.items():
+            for path in set().union(*places):
+                resources[path].add(identity)
+        return resources
+
+    @cached_property
+    def _moved_resources(self) -> list[Sides[set[str]]]:
+        """The files of each resource that a branch moved."""
+        versions = (Sides(*places[:3]) for places in self._places.values())
+        return [
+            files
+            for files in versions
+            if any(files.original - side and side - files.original for side in files[1:])
+        ]
+
+    @cached_property
+    def _paths_of_moved_resources(self) -> set[str]:
+        return {path for files in self._moved_resources for side in files for path in side}
+
+    def _with_linked_files(self, paths: Set[str]) -> set[str]:
+        """Add the files that exchanged a resource with these. Replacing only some could lose it."""
+        links = [
+            set().union(*places)
+            for places in self._places.values()
+            if len({frozenset(files) for files in places if files}) > 1
+        ]
+        # The merge may match a resource that a branch removed with one that it added.
+        versions = [Sides(*places[:3]) for places in self._places.values()]
+        for side in ("upstream", "local"):
+            removed = [v.original for v in versions if v.original and not getattr(v, side)]
+            added = [getattr(v, side) for v in versions if getattr(v, side) and not v.original]
+            if removed and added:
+                links.append(set().union(*removed, *added))
+        linked = set(paths)
+        while more := {path for link in links if link & linked for path in link} - linked:
+            linked |= more
+        return linked
+
+    def _merge_files(self, sides: Sides[GitTree], paths: Set[str], current: Readings) -> Readings:
+        """Merge the package, and take these files from the result."""
+        if not paths:
+            return current
+        theirs, ours = _merge_both_ways(sides.map(self._own_files), self._policy)
+        if self._winner and not (self._policy.protected or self._policy.rules):
+            theirs = ours = theirs if self._winner == "theirs" else ours
+        before = [tree.only(paths) for tree in current]
+        names = [
+            name
+            for name in {*theirs, *ours}
+            if (path := self._site.path(name)) in paths
+            # Git's lines keep the formatting of both branches.
+            if not _is_same_clean_result(
+                path, [read_file_state(tree, path) for tree in before], [theirs[name], ours[name]]
+            )
+        ]
+        changes = ({name: files[name] for name in names} for files in (theirs, ours))
+        return Readings(*map(self._with_files, current, changes))
+
+    def _own_files(self, tree: GitTree) -> Tree:
+        return tree.own_files(self._package, self.separate_subpackages)
+
+    def _with_files(self, tree: GitTree, files: Files) -> GitTree:
+        for name, state in files.items():
+            check_write(name, state)
+        return tree.with_files({self._site.path(name): state for name, state in files.items()})
+
+
+def _is_same_clean_result(
+    path: str, before: list[FileState | None], after: list[FileState | None]
+) -> bool:
+    old, new = before[0], after[0]
+    if not (old and new and before[1] == old and after[1] == new and old.kind is new.kind):
+        return False
+    return is_yaml(path) and has_same_documents(*(decode_lenient(s.content) for s in (old, new)))
+
+
+def _merge_both_ways(sides: Sides[Tree], policy: Policy) -> tuple[Files, Files]:
+    """Return every file of any side, with their side winning collisions, and with ours."""
+    locks = (KPTFILE, BASE_FILE)
+    rest: Sides[Tree] = sides.map(lambda tree: FilteredTree(tree, lambda path: path not in locks))
+
+    def merge_rest(policy: Policy) -> tuple[Files, list[Decision]]:
+        merged = merge_trees(rest, policy=policy, is_root=False)
+        return {change.path: change.after for change in merged.changes}, merged.decisions
+
+    their_changes, our_changes, _ = merge_with_each_winner(merge_rest, policy)
+    names = {*their_changes, *our_changes, *_file_names(rest)}
+    unchanged = {name: read_file_state(rest.local, name) for name in names}
+    theirs, ours = {**unchanged, **their_changes}, {**unchanged, **our_changes}
+    for name in locks:
+        states = Sides(*(read_file_state(tree, name) for tree in sides))
+        theirs[name], ours[name] = _merge_lock_file(name, states, policy)
+    return theirs, ours
+
+
+def _file_names(trees: Iterable[Tree]) -> set[str]:
+    entries = (item for tree in trees for item in tree.entries.items())
+    return {name for name, entry in entries if entry.kind is not FileKind.SUBMODULE}
+
+
+def _merge_lock_file(
+    name: str, states: Sides[FileState | None], policy: Policy
+) -> tuple[FileState | None, FileState | None]:
+    original, theirs, ours = states
+    if theirs in (original, ours):
+        return ours, ours
+    if ours == original:
+        return theirs, theirs
+    if theirs is None or ours is None:
+        return theirs, ours
+    try:
+        merged = merge_file(states.map(text_of), name, policy=policy)
+    except NotStructural:
+        return theirs, ours
+    return with_text(ours, merged.upstream), with_text(ours, merged.local)
