@@ -42,10 +42,11 @@ def snapshot_of_current_source(
     return Snapshot(same, same, base, base, dict(kptfile.tracking), [])
 
 
-def with_recorded_inputs(snapshot: Snapshot, before: Kptfile) -> Snapshot:
-    """Record a chart's inputs, unless that would be the only change of the update."""
+def with_recorded_inputs(snapshot: Snapshot, before: Kptfile | None = None) -> Snapshot:
+    """Record a chart's inputs, unless that would be the only change to the Kptfile `before`."""
     download = snapshot.download
-    if not (download and download.helm) or snapshot.tracking == before.tracking:
+    is_unchanged = before is not None and snapshot.tracking == before.tracking
+    if is_unchanged or not (download and download.helm):
         return snapshot
     values = (content for _, content in download.values)
     inputs = inputs_hash(snapshot.new, snapshot.tracking, values)

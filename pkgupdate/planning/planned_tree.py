@@ -164,7 +164,8 @@ def _plan_with(
     settle_policy_files(plan, tree, planner.package(""), has_policy=bool(settings.policy_files))
 
     # The merge substitutes setters too, so this is needed even without a render.
-    _refuse_copied_ciphertext(plan.changes, workspace, request.root)
+    if not request.is_intermediate:
+        _refuse_copied_ciphertext(plan.changes, workspace, request.root)
 
     # The files are final now. Where more than a merge changed them, compare them with the disk.
     if rewritten := log.prepared | _paths_that_differ(merged, plan.changes):

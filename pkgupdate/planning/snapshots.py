@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from functools import partial
 from typing import Final, NamedTuple
@@ -14,11 +14,12 @@ from pkgupdate.kptfile import ATTRIBUTES_FILE, BASE_FILE, GENERATED_BASE, KPTFIL
 from pkgupdate.kptfile.kptfile import Kptfile, read_kptfile
 from pkgupdate.kptfile.rewrite import set_tracking
 from pkgupdate.merge.warnings import MergeWarning, apply_warning_rules
+from pkgupdate.package.changes import FileChange
 from pkgupdate.package.tree import FileKind, FileState, MemoryTree, Tree, blob_id, read_file_state
 from pkgupdate.planning.repositories import Repositories
 from pkgupdate.planning.source_adapters import fetch_source, has_other_versions
 from pkgupdate.planning.tracking.views import upstream_view
-from pkgupdate.planning.trees import Workspace
+from pkgupdate.planning.trees import Workspace, changed_tree
 from pkgupdate.planning.update_options import PackageSettings, SourceInput, UpdateRequest
 from pkgupdate.secrets.printable import printable
 from pkgupdate.sources.addresses import VERSION, SourceAddress
@@ -299,12 +300,17 @@ def _check_unused_helm_values(
     return [dropped_value_warning(value, download.version) for value in dropped]
 
 
-def store_new_merge_base(workspace: Workspace, snapshot: Snapshot) -> None:
-    """Plan the new base file and annotations, once the merge is in the workspace."""
-    for path, before, after in workspace.changes():
-        if after and find_placeholders({path: after}) - find_placeholders(
-            {path: before} if before else {}
-        ):
+def refuse_unusable_values(snapshot: Snapshot, before: Tree, changes: Sequence[FileChange]) -> None:
+    """Refuse changes that write something in place of a secret: its ciphertext, or its digest."""
+    if derived := snapshot.download and snapshot.download.from_ciphertext:
+        from pkgupdate.planning.ciphertext import refuse_derived_fields
+
+        refuse_derived_fields(derived, before, changed_tree(before, changes))
+    for path, old, new in changes:
+        if new is None or path == BASE_FILE:
+            continue
+        known = find_placeholders({path: old}) if old else set()
+        if find_placeholders({path: new}) - known:
             raise PackageError(
                 "secret-unavailable",
                 "the result needs a secret value that was changed or removed locally",
@@ -313,6 +319,10 @@ def store_new_merge_base(workspace: Workspace, snapshot: Snapshot) -> None:
                 hint=f"`{command('update', PKG, '--rotate', ref=REF)}` replaces all generated "
                 "values; to revise a finished update, undo it and run it again",
             )
+
+
+def store_new_merge_base(workspace: Workspace, snapshot: Snapshot) -> None:
+    """Plan the new base file and annotations, once the merge is in the workspace."""
     kptfile = read_kptfile(workspace.read(KPTFILE))
     if BASE_FILE not in workspace and ATTRIBUTES_FILE not in workspace:
         attributes = FileState.whole(FileKind.FILE, f"{GENERATED_BASE}\n".encode())

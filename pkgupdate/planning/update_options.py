@@ -202,6 +202,7 @@ class UpdateRequest(NamedTuple):
     trace_all: attribute every decision. trace_sources: also identify values from upstream.
     deferred: is applied first, if the package stays at its version.
     snapshot: replaces the download and the stored base, to repeat an update without its secrets.
+    is_intermediate: the caller merges the result further, and refuses unusable values only then.
     """
 
     ref: str | None = None
@@ -226,6 +227,7 @@ class UpdateRequest(NamedTuple):
     pending: Sequence[Path] = ()
     deferred: DeferredRender | None = None
     snapshot: Snapshot | None = None
+    is_intermediate: bool = False
 
 
 def _render_settings(config: Config) -> RenderSettings | None:
