@@ -164,8 +164,7 @@ def _plan_with(
     settle_policy_files(plan, tree, planner.package(""), has_policy=bool(settings.policy_files))
 
     # The merge substitutes setters too, so this is needed even without a render.
-    if not request.is_intermediate:
-        _refuse_copied_ciphertext(plan.changes, workspace, request.root)
+    _refuse_copied_ciphertext(plan.changes, workspace, request)
 
     # The files are final now. Where more than a merge changed them, compare them with the disk.
     if rewritten := log.prepared | _paths_that_differ(merged, plan.changes):
@@ -198,13 +197,15 @@ def _plan_with(
 
 
 def _refuse_copied_ciphertext(
-    changes: list[FileChange], workspace: Workspace, root: Path | None
+    changes: list[FileChange], workspace: Workspace, request: UpdateRequest
 ) -> None:
     """Load the check only for an update that writes any ciphertext."""
+    if request.is_intermediate:
+        return
     if any(ciphertexts(decode_lenient(change.after.content)) for change in changes if change.after):
         from pkgupdate.planning.ciphertext import refuse_copied_ciphertext
 
-        refuse_copied_ciphertext(changes, workspace.tree(""), root)
+        refuse_copied_ciphertext(changes, workspace.tree(""), request.root)
 
 
 def _name_version_in_render_hints(plan: Plan) -> None:
