@@ -57,11 +57,15 @@ class Candidate(NamedTuple):
 
 
 class FileBase(NamedTuple):
-    """A copied file of a folder. local: the files with its content, the main one first."""
+    """A copied file of a folder. local: the files with its content, the main one first.
+
+    resembles: a version that is closer than the base, although an edit may explain that.
+    """
 
     local: Sequence[str]
     path: str
     base: Candidate
+    resembles: FileBase | None = None
 
 
 class Coverage(Enum):
@@ -199,16 +203,24 @@ class BaseFinder:
     def _find_base_for_file(
         self, copied: CopiedFile, revisions: Sequence[Revision], folder: Revision, base: Candidate
     ) -> FileBase:
-        """Give a file its own base if it was copied at a different time than the others."""
+        """Give a file its own base if it was clearly copied at a different time than the rest."""
+
+        def based_on(version: Candidate) -> FileBase:
+            return FileBase(copied.local, f"{version.path.rstrip('/')}/{copied.name}", version)
+
         own_revisions = distinct_revisions_of_files(revisions, [copied.name])
-        distance: tuple[float, ...] = (inf,)  # the common base lacks a file that was copied later
-        for common in distinct_revisions_of_files([folder], [copied.name]):
-            distance = self._search.distance_to_revision(common, copied.local)
-        if own_revisions and any(distance):
-            own_base, ranking = self._rank_candidates(own_revisions, copied.local)
-            if self._search.distance_to_revision(ranking.best[0].revision, copied.local) < distance:
-                base = own_base.candidates[0]
-        return FileBase(copied.local, f"{base.path.rstrip('/')}/{copied.name}", base)
+        # The common base lacks a file that was copied later.
+        common = next(iter(distinct_revisions_of_files([folder], [copied.name])), None)
+        distance = self._search.distance_to_revision(common, copied.local) if common else (inf,)
+        if not (own_revisions and any(distance)):
+            return based_on(base)
+        own_base, ranking = self._rank_candidates(own_revisions, copied.local)
+        closest = ranking.best[0].revision
+        if self._search.distance_to_revision(closest, copied.local) >= distance:
+            return based_on(base)
+        if common and not self._search.is_clearly_from(closest, copied.local, rather_than=common):
+            return based_on(base)._replace(resembles=based_on(own_base.candidates[0]))
+        return based_on(own_base.candidates[0])
 
     def _describe_revision(self, ranked: Ranked, releases: Releases | None) -> Candidate:
         """Name a revision by a release that has its content, if there is one."""

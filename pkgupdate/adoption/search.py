@@ -160,6 +160,22 @@ class BaseSearch:
         *lines, _comments = scorer.distance_to_version(version, by_name=True)
         return tuple(lines)
 
+    def is_clearly_from(
+        self, revision: Revision, paths: Collection[str], *, rather_than: Revision
+    ) -> bool:
+        """Return whether local files equal a revision, or have more lines that only it has.
+
+        A missing line is no evidence: a Deployment from which the team removed a feature is close
+        to the release before that feature. Its image tag then speaks for the other revision.
+        """
+        if not any(self.distance_to_revision(revision, paths)):
+            return True
+        versions = self._read_revision_documents([revision, rather_than])
+        scorer = Scorer(self._local_documents(paths))
+        lines_for = scorer.compare_with_base(versions[rather_than], versions[revision]).stale
+        lines_against = scorer.compare_with_base(versions[revision], versions[rather_than]).stale
+        return lines_for > lines_against
+
     def _local_documents(self, paths: Iterable[str], *, parses: bool = False) -> Documents:
         return {path: self._readers[parses].read_features(self._local[path]) for path in paths}
 

@@ -93,6 +93,11 @@ class Checks(NamedTuple):
         """The required ones that have not started."""
         return [g for g in self.required if not any(_matches(n, g) for n in self.started)]
 
+    @property
+    def need_person(self) -> bool:
+        """Whether a check that the merge waits for has failed, or must be started by hand."""
+        return bool(self.blocking([*self.failed, *self.manual]))
+
     def blocking(self, names: Sequence[str]) -> list[str]:
         """Return those that a merge waits for: the required ones, or all if none is required."""
         return [name for name in names if any(_matches(name, g) for g in self.required or ("*",))]

@@ -142,8 +142,7 @@ class Dashboard(NamedTuple):
             for request in open_requests():
                 if request.url == url:
                     checks = self.host.read_checks(request)
-                    is_blocked = bool(checks.blocking([*checks.failed, *checks.manual]))
-                    return _Unmerged(entry_for_stuck_merge(checks), is_blocked)
+                    return _Unmerged(entry_for_stuck_merge(checks), checks.need_person)
         except PkgUpdateError as error:  # the hint names the permission that the token lacks
             cause, step = f"{cause}; {error.what}", error.hint or step
         return _Unmerged(Entry(Need.MERGE, cause, step))

@@ -24,6 +24,7 @@ from pkgupdate.planning.repositories import Repositories, for_each_upstream
 from pkgupdate.planning.versions.addons import addon_of
 from pkgupdate.planning.versions.answers import VersionChoice
 from pkgupdate.planning.versions.choice import VersionRequest, choose_version, has_edited_ref
+from pkgupdate.planning.versions.commit_pins import newer_commits_note
 from pkgupdate.planning.versions.locks import abandoned_family_note
 from pkgupdate.planning.versions.routes import route_of
 from pkgupdate.planning.versions.stages import copied_source, stages_of
@@ -218,6 +219,8 @@ class Selection:
 def _why_newer_may_exist(upstream: Upstream, status: PackageStatus, choice: VersionChoice) -> str:
     """The package is at its target, but there may be releases that the bot cannot see."""
     target, directory = choice.target, status.followed.directory
+    if target.kind == "commit" and status.package:
+        return newer_commits_note(upstream, status.package.kptfile, target, status.root)
     if target.kind != "tag" or not upstream.is_pinned_ref(target.ref, directory):
         return ""
     if is_unversioned_tag(target.ref):

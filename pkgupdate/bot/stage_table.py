@@ -6,7 +6,7 @@ from collections import defaultdict
 from collections.abc import Container, Iterable, Iterator, Sequence
 
 from pkgupdate.bot.states import UpdateState
-from pkgupdate.bot.summary import Outcome
+from pkgupdate.bot.summary import BLOCKED, Outcome
 from pkgupdate.report.markup import escape, escape_prose, inline_code, table_lines
 from pkgupdate.report.report import short_ref
 from pkgupdate.secrets.printable import printable
@@ -55,7 +55,7 @@ def _state(outcome: Outcome, *, is_stuck: bool) -> Iterator[str]:
         yield "its update failed"
     elif outcome.report:
         version = escape(short_ref(outcome.on_branch or outcome.report.packages[0].to_ref))
-        word = "blocked" if is_stuck else outcome.state
+        word = BLOCKED if is_stuck else outcome.result
         state = f"[{word}](<{outcome.url}>)" if outcome.url else word
         yield f"{version} is {state}"
     elif outcome.held_back:

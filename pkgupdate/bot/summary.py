@@ -20,8 +20,10 @@ from pkgupdate.report.report import Report, short_ref
 from pkgupdate.report.verdict import decide_verdict
 from pkgupdate.secrets.printable import sanitize_lines
 
+BLOCKED: Final = "blocked"
 _MOST_URGENT_FIRST: Final = (
     UpdateState.FAILED,
+    BLOCKED,
     UpdateState.IN_REVIEW,
     UpdateState.HELD_BACK,
     UpdateState.DECLINED,
@@ -46,6 +48,7 @@ class Outcome:
     is_moving: the choice is another version than the locked one.
     on_branch: the version on its branch, if that is left to a person and so was not replaced.
     is_with_reviewer: it stays out of its group, because a person has added to its pull request.
+    is_blocked: its state is `merging`, but a check has failed or waits for a person.
     stage: the name of its stage, if it follows or leads. depth: the number of stages before that.
     former: the addresses from which it was moved. Known only if it has an update.
     source: equal for the copies of one part of an add-on. route: known only for a dashboard.
@@ -74,6 +77,12 @@ class Outcome:
     former: Sequence[str] = ()
     source: Hashable = None
     route: Route | None = None
+    is_blocked: bool = False
+
+    @property
+    def result(self) -> str:
+        """Its state in words for people."""
+        return BLOCKED if self.is_blocked else self.state.value
 
     @property
     def is_proposed(self) -> bool:
@@ -123,7 +132,7 @@ def _render_table(outcomes: Sequence[Outcome]) -> str:
 
 
 def _tally(outcomes: Sequence[Outcome], noun: str) -> str:
-    numbers = Counter(outcome.state for outcome in outcomes)
+    numbers = Counter(outcome.result for outcome in outcomes)
     states = (f"{numbers[state]} {state}" for state in _MOST_URGENT_FIRST if numbers[state])
     return f"{count(len(outcomes), noun)}: {', '.join(states)}."
 
@@ -144,6 +153,6 @@ def _cells(outcome: Outcome) -> tuple[str, ...]:
     version = version_text(outcome)
     verdict = f"verdict: {decide_verdict(outcome.report).text}" if outcome.report else ""
     verdict = "" if outcome.on_branch else verdict  # it is not about that branch
-    result = f"[{outcome.state}](<{outcome.url}>)" if outcome.url else outcome.state.value
+    result = f"[{outcome.result}](<{outcome.url}>)" if outcome.url else outcome.result
     reasons = "; ".join(filter(None, (outcome.reason, verdict, outcome.held_back)))
     return inline_code(outcome.folder), escape(version), result, escape_prose(reasons)

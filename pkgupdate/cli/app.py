@@ -14,6 +14,7 @@ from typer.core import TyperCommand, TyperGroup
 
 from pkgupdate import __version__
 from pkgupdate.cli import console
+from pkgupdate.cli.bash_script import replace_bash_script
 from pkgupdate.cli.exit_codes import Interrupted
 from pkgupdate.cli.registry import COMMANDS, CORE_COMMANDS, GROUPS, SECTIONS
 from pkgupdate.cli.typer_shortcut import skip_validation
@@ -200,6 +201,7 @@ def _build_group(prefix: str, help_text: str) -> Any:
         add_completion=not prefix,
         context_settings=_CONTEXT,
     )
+    replace_bash_script()
     app.callback()(_root_callback if not prefix else _require_command)
     return typer.main.get_command(app)
 

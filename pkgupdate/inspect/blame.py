@@ -34,6 +34,7 @@ from pkgupdate.report.message import VALUE_WIDTH, join_location, path_text, sour
 from pkgupdate.secrets.documents import hide_secrets, secret_locations_of_kind
 from pkgupdate.secrets.printable import printable
 from pkgupdate.settings.table import did_you_mean
+from pkgupdate.util.listing import limit_length
 
 KIND: Final = "PackageBlame"
 
@@ -232,5 +233,5 @@ def _format_value(value: BlamedValue) -> str:
 
 
 def _format_path_and_value(value: BlamedValue) -> str:
-    path = path_text(value.line.path)
+    path = limit_length(path_text(value.line.path))
     return f"{printable(path)}: {_format_value(value)}" if path else _format_value(value)

@@ -38,6 +38,7 @@ from pkgupdate.planning.versions.choice import (
     choose_version,
     has_edited_ref,
 )
+from pkgupdate.planning.versions.commit_pins import newer_commits_note
 from pkgupdate.planning.versions.copy_notes import Mismatch, describe_copy
 from pkgupdate.planning.versions.copy_state import examine_copy
 from pkgupdate.planning.versions.locks import abandoned_family_note, is_target_already_locked
@@ -81,6 +82,7 @@ class PackageStatus:
     pending_files: the files that the KRM function skipped when it advanced the lock.
     locked_commit: the commit that the lock means; kpt may lock a tag object or a branch name.
     family_note: says that upstream's releases went on under another tag prefix.
+    pin_note: says that an upstream without releases has commits after the pinned one.
     copy: how the files differ from the lock, other than by edits.
     next_minor: the last patch of the next minor version, if `newest` is beyond that.
     """
@@ -101,6 +103,7 @@ class PackageStatus:
     family_note: str = ""
     copy: CopyState = AS_LOCKED
     next_minor: str = ""
+    pin_note: str = ""
 
     @property
     def upstream_section(self) -> UpstreamSection | None:
@@ -158,7 +161,9 @@ class PackageStatus:
     @property
     def held_back(self) -> str:
         """Why a package that is not behind does not get a newer version; else empty."""
-        return self.choice.held_back if self.choice and not (self.is_behind or self.error) else ""
+        if not self.choice or self.is_behind or self.error:
+            return ""
+        return self.choice.held_back or self.pin_note
 
     @property
     def has_local_changes(self) -> bool:
@@ -380,6 +385,7 @@ class _StatusCollector:
             elif status.is_fixed and not status.commits_behind:
                 directory = normalize_directory(follows.directory)
                 status.family_note = abandoned_family_note(upstream, directory, status.newest)
+                status.pin_note = newer_commits_note(upstream, kptfile, status.newest, status.root)
             if self._local:
                 locked.cache_commits([lock.commit], normalize_directory(lock.directory))
         except PkgUpdateError as e:

@@ -57,6 +57,7 @@ def status_line(statuses: Sequence[PackageStatus]) -> str:
     """Summarize the statuses in one line: ``3 packages: 1 behind.``"""
     found = {
         "behind": sum(status.is_behind for status in statuses),
+        "pinned to a commit": sum(bool(status.pin_note) for status in statuses),
         "changed locally": sum(status.has_local_changes for status in statuses),
         "unknown": sum(status.error is not None for status in statuses),
         "without an upstream": sum(
@@ -161,6 +162,8 @@ def _detail_lines(status: PackageStatus, style: Style, verbose: bool) -> Iterato
         yield style(str(mismatch), "warning")
     if status.family_note:
         yield style(status.family_note, "warning")
+    if status.pin_note:
+        yield style(status.pin_note, "warning")
     if status.error:
         yield style(error_line(status), "error")
     if verbose:

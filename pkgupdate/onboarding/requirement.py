@@ -31,6 +31,7 @@ _VERSION: Final = regex(r"(?:@v?|/pkgupdate-)(\d+)\.(\d+)\.\d+[^/]*$")
 _SCP_STYLE: Final = regex(r"([\w.-]+@[\w.-]+):(?!//)(.+)")
 _ARCHIVES: Final = (".whl", ".tar.gz", ".tgz", ".tar.bz2", ".tar.xz", ".zip")
 _EXAMPLE: Final = "git+https://git.example.com/tools/pkgupdate.git@TAG"
+EXAMPLE_REQUIREMENT: Final = f"{_NAME} @ {_EXAMPLE}"
 
 
 def choose_requirement(given: str | None, jobs: str) -> str:

@@ -34,7 +34,12 @@ from pkgupdate.onboarding.packages import (
     tracked_packages,
 )
 from pkgupdate.onboarding.renovate import RenovateAdvice, renovate_advice
-from pkgupdate.onboarding.requirement import choose_requirement, requirement_notes, waits_for_checks
+from pkgupdate.onboarding.requirement import (
+    EXAMPLE_REQUIREMENT,
+    choose_requirement,
+    requirement_notes,
+    waits_for_checks,
+)
 from pkgupdate.onboarding.stages import plan_stages, unstaged_notes
 from pkgupdate.onboarding.unfinished import UnfinishedSetup
 from pkgupdate.operations.adopt.all_copies import PlanAdoption, adopt_sure_copies
@@ -44,6 +49,7 @@ from pkgupdate.package.changes import FileChange
 from pkgupdate.package.model.file_types import KUSTOMIZATIONS
 from pkgupdate.package.model.sources import is_below
 from pkgupdate.package.tree import FileKind, FileState
+from pkgupdate.planning.checkout import IGNORED, read_status_entry
 from pkgupdate.planning.update_options import RunOptions
 from pkgupdate.planning.written import Written
 from pkgupdate.secrets.printable import escape_ci_commands, printable
@@ -131,7 +137,7 @@ def set_up(options: SetupOptions) -> SetupResult:
     unfinished = UnfinishedSetup(_TOP)
     left_over = [] if options.is_dry_run else unfinished.revert(_uncommitted_files())
     jobs_text = "".join(existing_jobs(_TOP, host).values())
-    requirement = choose_requirement(options.install_from, jobs_text)
+    requirement, install_notes = _requirement_and_notes(options, jobs_text)
     has_policy = read_policy_file(_TOP) is not None
     uncommitted = _uncommitted_files()
     prefix = _subject_prefix()
@@ -168,7 +174,8 @@ def set_up(options: SetupOptions) -> SetupResult:
     notes += _policy_notes(prefix) if has_policy else ()
     to_commit = sorted({*left_over, *(kptfiles & uncommitted)})
     notes += (f"commit {path}, so that the jobs see it" for path in to_commit)
-    if jobs.texts or jobs.printed:
+    notes += install_notes
+    if (jobs.texts or jobs.printed) and requirement != EXAMPLE_REQUIREMENT:
         notes += requirement_notes(requirement)
     notes += rendering_notes(packages, jobs_text)
     if jobs.texts and host != GITHUB.name:
@@ -189,6 +196,16 @@ def set_up(options: SetupOptions) -> SetupResult:
     )
 
 
+def _requirement_and_notes(options: SetupOptions, jobs_text: str) -> tuple[str, list[str]]:
+    """A dry run writes no job, so it can go on without an address to install from."""
+    try:
+        return choose_requirement(options.install_from, jobs_text), []
+    except UsageError as error:
+        if not options.is_dry_run or options.install_from is not None:
+            raise
+        return EXAMPLE_REQUIREMENT, [f"{error.what}; for the real run: {error.hint}"]
+
+
 def _require_root() -> None:
     top = work_tree_root()
     if not top.samefile(_TOP):
@@ -201,7 +218,8 @@ def _require_root() -> None:
 
 def _uncommitted_files() -> set[str]:
     status = ("status", "--porcelain", "-z", "--no-renames", "--untracked-files=all")
-    return {entry[len("XY ") :] for entry in Git().run_checked(*status).output_names}
+    entries = map(read_status_entry, Git().run_checked(*status).output_names)
+    return {path for path, code in entries if code != IGNORED}
 
 
 def _require_committed(paths: Set[str]) -> None:

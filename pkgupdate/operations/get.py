@@ -13,6 +13,7 @@ from pkgupdate.planning.get import SettingsAt, get_package, get_snapshot
 from pkgupdate.planning.plan import Plan
 from pkgupdate.planning.update_options import PackageSettings, RunOptions, SourceInput
 from pkgupdate.upstream.address import parse_address
+from pkgupdate.util.letter_case import spelled_as_on_disk
 
 
 class GetRequest(NamedTuple):
@@ -32,6 +33,7 @@ def fetch_new_package(
 ) -> Plan:
     """Create the package, and return the applied plan. Raises what `get_package` raises."""
     address, dest, given, chart, where, strategy, for_deployment = request
+    dest = dest and spelled_as_on_disk(dest)
 
     def with_strategy(root: Path) -> PackageSettings:
         settings = settings_at(root)

@@ -18,6 +18,7 @@ from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.three_way import decide_three_way
 from pkgupdate.merge.warnings import rules_enabling_only
 from pkgupdate.package.changes import FileChange
+from pkgupdate.package.load.kpt_comments import is_where_kpt_annotates
 from pkgupdate.package.load.links import without_uncreated_links
 from pkgupdate.package.load.normalize import (
     IDENTIFIER,
@@ -139,10 +140,7 @@ class _AsFetched:
 
 def _is_comment_lost_by_fetch(difference: Difference) -> bool:
     """Return whether a comment vanished from where kpt writes its annotations."""
-    place = difference.place
-    at_end = (("metadata",), Subject.COMMENT_FOOT)
-    beside = (("metadata", "annotations"), Subject.COMMENT_LINE)
-    return difference.after is MISSING and (place.path, place.subject) in (at_end, beside)
+    return difference.after is MISSING and is_where_kpt_annotates(difference.place)
 
 
 def _is_dropped_null(difference: Difference) -> bool:

@@ -18,6 +18,7 @@ from pkgupdate.package.checks.context import CheckContext
 from pkgupdate.package.checks.deployers import DeployersOf, unknown_deployers
 from pkgupdate.package.checks.stage import run_checks
 from pkgupdate.package.combine.stage import Draft, merge_files_and_resources
+from pkgupdate.package.load.kpt_comments import without_comments_lost_by_kpt
 from pkgupdate.package.load.stage import Loaded, MergeOptions, load_package
 from pkgupdate.package.match.directories import Successors
 from pkgupdate.package.match.stage import (
@@ -74,7 +75,8 @@ def merge_trees(
     result = _run_stages(aligned, policy, options._replace(guesses=guesses))
     if renamed.local:
         result = add_subpackage_moves(result, trees.local, renamed.local)
-    return replace(result, decisions=[*decisions, *result.decisions])
+    of_stages = without_comments_lost_by_kpt(result.decisions, aligned)
+    return replace(result, decisions=[*decisions, *of_stages])
 
 
 def _changed_package_contexts(trees: Sides[Tree]) -> list[str]:

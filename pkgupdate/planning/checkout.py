@@ -11,10 +11,12 @@ import os
 from collections.abc import Callable, Iterable, Iterator, Mapping, Set
 from contextlib import contextmanager, suppress
 from dataclasses import replace
+from fnmatch import fnmatchcase
 from functools import cached_property
 from pathlib import Path
 from typing import TYPE_CHECKING, Final
 
+from pkgupdate import profiles
 from pkgupdate.advice import shell_line
 from pkgupdate.errors import Location, PackageError, PkgUpdateError
 from pkgupdate.kptfile import KPTFILE
@@ -36,6 +38,7 @@ from pkgupdate.package.tree import (
     read_file_state,
 )
 from pkgupdate.package.write_check import check_write
+from pkgupdate.util.letter_case import spelled_as_on_disk
 from pkgupdate.util.package_site import site_on_disk
 from pkgupdate.util.regex import regex
 from pkgupdate.util.repository import find_repository
@@ -66,7 +69,7 @@ class Checkout:
     def __init__(self, root: Path, *, lists_all: bool = False) -> None:
         self._lists_all = lists_all
         site = site_on_disk(root)
-        self._root = Path(site.folder).resolve()
+        self._root = spelled_as_on_disk(Path(site.folder).resolve())
         self._address, self._stored_name = self._root / site.file, site.stored_name
         self.repository = find_repository(self._root)
         self.top = self.repository[0] if self.repository else self._root
@@ -97,11 +100,8 @@ class Checkout:
         others = ("--untracked-files=all", "--ignored")
         _, place = self._prefix_and_pathspec()
         records = self._run_git("status", *options, *others, "--", place).split(b"\0")
-        return {
-            self._name_in_package(os.fsdecode(record[3:])): record[:2].decode()
-            for record in records
-            if record
-        }
+        entries = (read_status_entry(os.fsdecode(record)) for record in records if record)
+        return {self._name_in_package(path): code for path, code in entries}
 
     @cached_property
     def uncommitted_files(self) -> Mapping[str, bytes | None]:
@@ -517,6 +517,18 @@ class _GitOnlyTree:
         entry = self._blobs[path]
         is_own = len(entry.oid) == BLOB_ID_LENGTH
         return entry if is_own else entry._replace(oid=blob_id(self.read(path)))
+
+
+def read_status_entry(entry: str) -> tuple[str, str]:
+    """Return the path and code of a `git status` entry. An untracked `.DS_Store` is ignored."""
+    code, path = entry[:2], entry[len("XY ") :]
+    return path, IGNORED if code == UNTRACKED and is_desktop_file(path) else code
+
+
+def is_desktop_file(path: str) -> bool:
+    """Return whether a desktop or an editor makes files of this name."""
+    name = path.rpartition("/")[2]
+    return any(fnmatchcase(name, pattern) for pattern in profiles.names("desktop", "desktop_file"))
 
 
 def is_rule_file(name: str) -> bool:

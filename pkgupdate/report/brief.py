@@ -40,6 +40,7 @@ from pkgupdate.report.report import Item, Report
 from pkgupdate.secrets.documents import HIDDEN
 from pkgupdate.secrets.printable import REDACTED, printable, redact
 from pkgupdate.util.lines import plain_lines, without_comment_lines
+from pkgupdate.util.listing import limit_length
 from pkgupdate.util.regex import regex
 
 ADDED: Final = "+"
@@ -173,7 +174,7 @@ def short_field_name(decision: Decision, *, is_security_implied: bool = False) -
     is_security_implied: leave out `securityContext` before one of its fields.
     """
     if decision.function:
-        return printable(redact(pipeline_location(decision, is_short=True)))
+        return _shown_name(pipeline_location(decision, is_short=True))
     if decision.is_about_lines:
         whole = decision._replace(subject=Subject.VALUE, path=decision.path[:-1])
         return f"{short_field_name(whole) if whole.path else ''} line {decision.path[-1]}".strip()
@@ -181,7 +182,7 @@ def short_field_name(decision: Decision, *, is_security_implied: bool = False) -
         text = short_field_name(decision._replace(path=decision.text, text=None))
         names = decision.names[len(positional_segments(decision.text)) :]
         inner = _path_words(decision.path[len(decision.text) :], "", names)
-        return f"{text} {printable(redact(' '.join(inner)))}".rstrip()
+        return f"{text} {_shown_name(' '.join(inner))}".rstrip()
     _, resource, path = resource_location(decision)
     if _SCHEMA in path:
         version = next((key.pairs[0][1] for key in path if isinstance(key, Keyed)), "")
@@ -194,7 +195,12 @@ def short_field_name(decision: Decision, *, is_security_implied: bool = False) -
     if path[:1] + path[2:3] == _ALERTS:
         names, path = names[len(positional_segments(path[:2])) :], path[2:]
     words = _path_words(path, kind_and_name(resource)[2], names)
-    return printable(redact(" ".join(words)))
+    return _shown_name(" ".join(words))
+
+
+def _shown_name(name: str) -> str:
+    """Any value can identify a list item, even an embedded archive."""
+    return limit_length(printable(redact(name)))
 
 
 def value_list_name(decision: Decision) -> str:
@@ -212,8 +218,8 @@ def variable_name(decision: Decision) -> str:
     if decision.subject is not Subject.VALUE or path[-2:-1] != ("env",):
         return ""
     if isinstance(path[-1], Keyed):
-        return printable(redact(path[-1].pairs[0][1]))
-    return printable(redact(decision.names[-1])) if decision.names else ""
+        return _shown_name(path[-1].pairs[0][1])
+    return _shown_name(decision.names[-1]) if decision.names else ""
 
 
 def embedded_key(decision: Decision) -> str:
@@ -222,7 +228,7 @@ def embedded_key(decision: Decision) -> str:
         return ""
     key = decision.path[-1]
     is_inside = len(decision.path) > len(decision.text) and decision.subject is Subject.VALUE
-    return printable(redact(key)) if is_inside and isinstance(key, str) else ""
+    return _shown_name(key) if is_inside and isinstance(key, str) else ""
 
 
 def _split_schema_path(path: Path) -> tuple[str, str]:
@@ -239,7 +245,7 @@ def _split_schema_path(path: Path) -> tuple[str, str]:
     if fields[1:] and fields[0] == "spec":
         del fields[0]
     field = f"field {'.'.join(fields)}" if fields else ""
-    return printable(redact(field)), printable(redact(format_path(tuple(rest))))
+    return _shown_name(field), _shown_name(format_path(tuple(rest)))
 
 
 def _path_words(path: Path, name: str, item_names: Sequence[str]) -> list[str]:
@@ -301,7 +307,7 @@ def field_name(path: Path) -> str:
             return field
         if isinstance(segment, str) and not (segment == "value" and field == "env"):
             field = segment
-    return printable(redact(field))
+    return _shown_name(field)
 
 
 def summarize_change(item: Item, *, is_security_implied: bool = False) -> Change:

@@ -21,6 +21,7 @@ from pkgupdate.report.display import (
     shorten_middle,
 )
 from pkgupdate.secrets.printable import printable, redact
+from pkgupdate.util.listing import limit_length
 
 _SUBJECTS = {
     Subject.ORDER: "order",
@@ -60,7 +61,7 @@ def format_location(decision: Decision) -> str:
 
 def join_location(file: str, resource: str, path: Path) -> str:
     """Format a file, resource and path; a Kptfile needs no resource name."""
-    return _join_words(file, "" if is_kptfile(file) else resource, path_text(path))
+    return _join_words(file, "" if is_kptfile(file) else resource, limit_length(path_text(path)))
 
 
 def decision_message(decision: Decision, winner: str) -> str:

@@ -8,6 +8,7 @@ from typing import Any
 from pkgupdate.field_paths import Wildcard, parse_pattern
 from pkgupdate.merge.warnings import HINTS, MergeWarning
 from pkgupdate.report.message import path_text
+from pkgupdate.util.listing import limit_words
 
 
 def group_warnings(
@@ -25,7 +26,7 @@ def files_by_text(warnings: Iterable[MergeWarning]) -> dict[str, list[str]]:
     """Return each distinct warning with its files, since variant files repeat a resource."""
     files: dict[str, list[str]] = {}
     for warning in warnings:
-        files.setdefault(warning.text, []).append(warning.file)
+        files.setdefault(limit_words(warning.text), []).append(warning.file)
     return files
 
 

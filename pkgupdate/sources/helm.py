@@ -3,9 +3,10 @@
 from __future__ import annotations
 
 import json
+import posixpath
 import re
 import time
-from collections import defaultdict
+from collections import Counter, defaultdict
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
@@ -77,6 +78,7 @@ _OPTIONS: Final = {
     "kubeVersion": str,
     HELM_VERSION: str,
     "output": str,
+    "chartFolder": str,
     "valuesFiles": list,
     "apiVersions": list,
 }
@@ -238,7 +240,9 @@ class HelmSource:
                 # A timestamp is recognised as generated only if the two renders differ in it.
                 time.sleep(1 - time.time() % 1)
             outputs = first_output, render({}, ())
-            split = partial(split_render, is_one_file="output" in options)
+            split = partial(
+                split_render, is_one_file="output" in options, folder=options.get("chartFolder")
+            )
             (first, omitted), (second, _) = map(split, outputs)
             if not first:
                 raise bad_content_error(self.source, "renders no resources")
@@ -300,7 +304,7 @@ class HelmSource:
 
         def render(values: Mapping[str, bytes]) -> Files:
             output = replace(self, values=values)._render(archive, options, {}, ())
-            return split_render(output)[0]
+            return split_render(output, folder=options.get("chartFolder"))[0]
 
         return render_with_stand_ins(self.values, private, chart, render)
 
@@ -426,11 +430,14 @@ def walk_values(keys: Keys, value: Any) -> Iterator[tuple[Keys, Any]]:
     yield keys, value
 
 
-def split_render(output: bytes, *, is_one_file: bool = False) -> tuple[Files, list[str]]:
+def split_render(
+    output: bytes, *, is_one_file: bool = False, folder: str | None = None
+) -> tuple[Files, list[str]]:
     """Write each template's documents to one file: `charts/db/templates/a.yaml` to `db/a.yaml`.
 
     Also return the names of the omitted hooks. `kubectl apply` would start an uninstall Job.
     is_one_file: keep the documents together and in their order, also the one-time hooks.
+    folder: keep the chart's own paths below it, as `helm template --output-dir` does.
     """
     documents: dict[str, list[str]] = defaultdict(list)
     omitted = []
@@ -438,10 +445,7 @@ def split_render(output: bytes, *, is_one_file: bool = False) -> tuple[Files, li
     for part in Stream(output.decode(errors="surrogateescape")).parts:
         text = strip_start_marker(part.text)
         if not is_one_file and (source := _SOURCE.match(text)):
-            path = "/".join(
-                p for p in source[1].strip().split("/") if p not in ("charts", "templates")
-            )
-            path += "" if path.endswith(YAML_SUFFIXES) else ".yaml"
+            path = _output_path(source[1].strip(), folder)
         if is_teardown_hook(text):
             omitted.append(str(document_identity(Part(text, path, 1))))
         elif is_one_time_hook(text) and not is_one_file:
@@ -454,3 +458,26 @@ def split_render(output: bytes, *, is_one_file: bool = False) -> tuple[Files, li
         for path, texts in documents.items()
     }
     return files, omitted
+
+
+def _output_path(template: str, folder: str | None) -> str:
+    if folder is None:
+        path = "/".join(part for part in template.split("/") if part not in ("charts", "templates"))
+    else:
+        path = posixpath.join(folder, template).removeprefix("./")
+    return path if path.endswith(YAML_SUFFIXES) else f"{path}.yaml"
+
+
+def chart_folder_of(contents: Mapping[str, bytes]) -> str | None:
+    """Return the folder with `templates/`, if most rendered files are where Helm wrote them."""
+    folders: Counter[str | None] = Counter()
+    for path, content in contents.items():
+        parts = Stream(content.decode(errors="surrogateescape")).parts
+        sources = (_SOURCE.match(strip_start_marker(part.text)) for part in parts)
+        template = next((source[1].strip() for source in sources if source), "")
+        if "templates" not in template.split("/"):  # `crds/` is the same in both layouts
+            continue
+        is_in_place = f"/{path}".endswith(f"/{template}")
+        folder = posixpath.normpath(path.removesuffix(template))
+        folders[folder if is_in_place else None] += 1
+    return max(folders, key=folders.__getitem__, default=None)

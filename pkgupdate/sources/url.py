@@ -8,6 +8,7 @@ import os
 import re
 import ssl
 import string
+import sys
 import time
 from base64 import b64encode
 from collections.abc import Callable, Iterable, Mapping
@@ -208,7 +209,10 @@ def _download_hint(url: str, status: int, cause: object) -> str:
             pass
         return "put the login in ~/.netrc"
     if isinstance(cause, ssl.SSLCertVerificationError):
-        return "check the host name; for a private CA, set SSL_CERT_FILE"
+        hint = "check the host name; for a private CA, set SSL_CERT_FILE"
+        if sys.platform == "darwin":
+            hint += "\nPython from python.org trusts no CA until you run its Install Certificates"
+        return hint
     return "check the address, the version and the connection"
 
 

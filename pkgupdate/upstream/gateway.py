@@ -359,7 +359,8 @@ class Gateway:
         for ending in (signal.SIGTERM, signal.SIGKILL):
             if child.poll() is not None:
                 break
-            with contextlib.suppress(ProcessLookupError):
+            # macOS raises PermissionError for a group that has exited, but is not yet reaped.
+            with contextlib.suppress(ProcessLookupError, PermissionError):
                 if self._interactive:
                     child.send_signal(ending)
                 else:

@@ -15,3 +15,22 @@ def abbreviate_names(names: Sequence[str], *, everybody: bool = False, most: int
     if everybody or more <= 1:
         return ", ".join(names)
     return f"{', '.join(names[:most])} and {more} more"
+
+
+def limit_length(name: str, longest: int = 320) -> str:
+    """Keep only the ends of an overlong name. Redact first, since a cut secret is not recognized.
+
+    The default is above the longest name that Kubernetes allows, a label key of 317 characters.
+
+    >>> limit_length("charts[chart=" + "A" * 1000 + "].size", longest=80)
+    'charts[chart=AAAAAAA…AAAAAAAAAAAAAA].size'
+    """
+    if len(name) <= longest:
+        return name
+    end = longest // 4
+    return f"{name[:end]}…{name[-end:]}"
+
+
+def limit_words(sentence: str) -> str:
+    """Limit the length of each name and value that a redacted sentence quotes."""
+    return " ".join(map(limit_length, sentence.split(" ")))

@@ -10,6 +10,7 @@ from typing import Any, Final, NamedTuple
 
 from pkgupdate.planning.record import UpdateRecord
 from pkgupdate.secrets.printable import printable
+from pkgupdate.util.listing import limit_words
 from pkgupdate.verdict.notes import BUILD_CAUSE, UNREAD_NOTES_CAUSE
 from pkgupdate.verdict.reasons import ReasonName
 from pkgupdate.verdict.rules import VerdictRules
@@ -73,7 +74,7 @@ class Reason(NamedTuple):
     def text(self) -> str:
         """The location and the message on one line."""
         where = self.resource or self.file
-        return printable(": ".join(filter(None, (self.package, where, self.message))))
+        return printable(": ".join(filter(None, (self.package, where, limit_words(self.message)))))
 
 
 class UpdateVerdict(NamedTuple):

@@ -51,6 +51,7 @@ class Note(Enum):
     MOVE_GIVEN = "move-given", _INFORMATION
     RELEASE_PATH_FOLLOWED = "release-path-followed", _INFORMATION
     RELEASE_PATH_MISSING = "release-path-missing", ReasonName.NOT_APPLIED
+    FILE_CATCHES_UP = "file-catches-up", ReasonName.GUESSED
     FILE_IS_AHEAD = "file-is-ahead", _INFORMATION
     UNSELECTED_NEW_FILES = "unselected-new-files", _INFORMATION
     UNTRACKED_COPY_STAYS_BEHIND = "untracked-copy-stays-behind", _INFORMATION

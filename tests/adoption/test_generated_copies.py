@@ -306,3 +306,15 @@ def test_the_scans_command_tracks_helms_output_in_one_file(
     fork.ok("update", "web@1.1.0", "--on-conflict", "fail")
     assert documents(Path("web/all.yaml").read_text()) == documents(expected)
     assert sorted(path.name for path in Path("web").glob("*.yaml")) == ["all.yaml", "own.yaml"]
+
+
+@pytest.mark.parametrize("package", ["out", "out/app", "out/app/templates"])
+def test_a_new_template_joins_the_others_in_helms_output_folder(fork, charts, package):
+    charts.publish("1.0.0", resource("a"), "", name="a.yaml")
+    render = ["helm", "template", "app", "app", "--repo", charts.url, "--output-dir", "out"]
+    subprocess.run(render, check=True, capture_output=True)
+    assert "Local changes: none" in fork.ok("adopt", package, "--chart", f"{charts.url}/app@1.0.0")
+    fork.edit({})
+    charts.publish("1.0.1", resource("b"), "", name="b.yaml")
+    fork.ok("update", f"{package}@1.0.1")
+    assert Path("out/app/templates/b.yaml").is_file()

@@ -275,3 +275,33 @@ def test_an_untracked_copy_is_named_beside_a_joined_file_or_a_selection(fork, tr
     fork.ok("adopt", tracked, fork.address)
     fork.edit({"more.yaml": resource("z", step="one")})
     assert "also changes `./more.yaml`" in fork.ok("update", "p@v2")
+
+
+@pytest.fixture
+def new_feature(fork):
+    """In v1.0.1, `c.yaml` gains four lines."""
+    fork.release(examples("one") | {"c.yaml": resource("c")}, "v1.0.0")
+    for step, tag in (("two", "v1.0.1"), ("three", "v1.0.2")):
+        fork.release(examples(step) | {"c.yaml": resource("c", step=step, x=1, y=2, z=3)}, tag)
+    return fork
+
+
+def test_a_removed_feature_is_no_sign_of_an_older_version(new_feature):
+    new_feature.edit(examples("two", "ab") | {"c.yaml": resource("c", step="two")})
+    assert "c.yaml also resembles v1.0.0" in new_feature.ok("adopt", "p", new_feature.address)
+    assert "Verdict: clean" in new_feature.ok("update", "p@v1.0.2", "--allow-dirty")
+    assert new_feature.read("c.yaml") == resource("c", step="three")
+
+
+def test_changes_from_before_the_lock_need_one_review(new_feature):
+    new_feature.edit(examples("two", "ab") | {"c.yaml": resource("c")})
+    new_feature.ok("adopt", "p", new_feature.address)
+    report = new_feature.ok("update", "p@v1.0.1", "--allow-dirty")
+    assert "review (guessed)" in report
+    assert "earlier changes to data.step, data.x" in " ".join(report.split())
+    assert "Verdict: clean" in new_feature.ok("update", "p@v1.0.2", "--allow-dirty")
+
+
+def test_an_edited_file_with_an_old_value_gets_its_own_base(catalog):
+    catalog.edit(examples("two", "ab") | {"c.yaml": resource("c", step="one", own="edit")})
+    assert "c.yaml has its own base" in catalog.ok("adopt", "p", catalog.address)

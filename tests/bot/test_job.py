@@ -2,6 +2,7 @@
 
 import pytest
 
+from pkgupdate.bot.checks import Checks
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.upstream.repository import Upstream
 from tests.support.example import git
@@ -211,3 +212,11 @@ def test_bad_inputs_are_refused(runner, words, capsys):
 def test_a_bare_kptfile_is_fetched(runner):
     runner.push({"a.yaml": None, "Kptfile": runner.read("Kptfile").partition("upstreamLock:")[0]})
     assert "1 available" in runner.job("--branch=")
+
+
+def test_a_failed_check_is_not_called_merging(runner, host):
+    runner.publish("v1.1.0")
+    runner.job(AUTO)
+    host.checks = Checks(failed=["unit"])
+    summary = runner.job(AUTO)
+    assert "1 blocked" in summary and "`unit` failed" in summary and "merging" not in summary

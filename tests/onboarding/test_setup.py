@@ -247,3 +247,8 @@ def test_the_subject_follows_the_history(cluster, subject, expected):
     cluster.ok("update", "shop@v1.1.0", "--commit", "--minimum-release-age", "0")
     update = git(cluster.local, "log", "-1", "--format=%s")
     assert update.startswith("chore(deps): update shop" if ":" in expected else "Update shop")
+
+
+def test_only_a_real_run_needs_an_address_to_install_from(cluster):
+    assert "--install-from" in cluster.ok("setup", "--host=github", "--dry-run")
+    assert "install-source" in cluster.run("setup", "--host=github").err

@@ -5,13 +5,16 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from http import HTTPStatus
 from typing import Any, Final
+from urllib.error import HTTPError
 
 from pkgupdate.bot.checks import Result
 from pkgupdate.bot.hosts.host import PullRequest
 from pkgupdate.bot.hosts.rest import REFUSED, Api
+from pkgupdate.errors import PkgUpdateError
 
 ACTION: Final = "read the pipelines"
 _PAGE: Final = 100
+_REMOVED: Final = (HTTPStatus.NOT_FOUND, HTTPStatus.GONE)
 
 
 class CommitPipelines:
@@ -50,7 +53,7 @@ class CommitPipelines:
     def _with_jobs(self, pipeline: Mapping[str, Any], summary: Result) -> Iterator[Result]:
         yield summary
         path = f"/pipelines/{pipeline['id']}"
-        for job in (*self._list(f"{path}/jobs"), *self._list(f"{path}/bridges")):
+        for job in (*self._list(f"{path}/jobs"), *self._trigger_jobs(path)):
             self._job_ids.add(job["id"])
             if job.get("allow_failure"):
                 continue
@@ -63,6 +66,16 @@ class CommitPipelines:
                 )
                 is_in_this_project = downstream.get("project_id") == pipeline.get("project_id")
                 yield from self._with_jobs(downstream, child) if is_in_this_project else [child]
+
+    def _trigger_jobs(self, pipeline_path: str) -> list[Any]:
+        """GitLab 19.2 deprecates `/bridges` for `/trigger_jobs`, which older servers lack."""
+        try:
+            return list(self._list(f"{pipeline_path}/bridges"))
+        except PkgUpdateError as error:
+            cause = error.__cause__
+            if not (isinstance(cause, HTTPError) and cause.code in _REMOVED):
+                raise
+        return list(self._list(f"{pipeline_path}/trigger_jobs"))
 
     def _outside_statuses(self) -> Iterator[Result]:
         """The listing also has the jobs, but does not say which entries those are."""

@@ -31,6 +31,7 @@ from pkgupdate.operations.source_input import source_address
 from pkgupdate.planning.update_options import UpdateRequest
 from pkgupdate.report.as_json import API_VERSION
 from pkgupdate.secrets.printable import printable, redact
+from pkgupdate.util.letter_case import spelled_as_on_disk
 from pkgupdate.util.package_site import package_folder, site_on_disk
 
 _MAX_LINES = 30
@@ -91,6 +92,7 @@ def adopt(
     Your manifests are not changed. Upstream needs no Kptfile.
     """
     given = source_input(context)
+    path = path and spelled_as_on_disk(path)
     if scan:
         if address or chart or original or whole_folder:
             raise UsageError(
@@ -197,11 +199,24 @@ def _report_lines(found: Adoption, dry_run: bool, remember: bool) -> Iterator[st
     folder, site = package_folder(found.root), site_on_disk(found.root)
     git, places = git_prefix_and_paths([folder])
     if git and not found.exposed:
-        paths = [*(change.path for change in found.changes), *found.files] if found.files else [""]
+        paths = _paths_to_add(found)
         names = shell_line(*dict.fromkeys(Path(places[folder], site.stored_name(p)) for p in paths))
         yield f"next: {git} add -- {names} && {git} commit --message 'Track upstream'"
     option = " --remember" if found.rules and not remember else ""
     yield f"next: {found.update_command}{option}"
+
+
+def _paths_to_add(adoption: Adoption) -> list[str]:
+    """Name the whole folder only if `git add` would take nothing else along."""
+    from pkgupdate.planning.checkout import Checkout, is_desktop_file
+
+    if adoption.files:
+        return [*(change.path for change in adoption.changes), *adoption.files]
+    checkout = Checkout(adoption.root)
+    desktop_files = set(filter(is_desktop_file, checkout.ignored_files))
+    if desktop_files - checkout.ignored_among(desktop_files):
+        return sorted(checkout.git_status_codes.keys() - checkout.ignored_files)
+    return [""]
 
 
 def _report_json(found: Adoption, dry_run: bool, remember: bool) -> dict[str, Any]:

@@ -34,7 +34,7 @@ from pkgupdate.merge.sides import Sides
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.comparison import Difference, diff_trees
 from pkgupdate.package.model.ownership import files_of_neighbours
-from pkgupdate.package.tree import EMPTY_TREE, FileKind, FileState, MemoryTree, Tree
+from pkgupdate.package.tree import EMPTY_TREE, FileKind, FileState, FilteredTree, MemoryTree, Tree
 from pkgupdate.planning.customizing.package_rules import PackageRules, applied_rules, record_rules
 from pkgupdate.planning.customizing.remembering import store_rules
 from pkgupdate.planning.packages import fetched_files, own_files
@@ -163,7 +163,9 @@ class LocalCopy:
 
     def planned_files(self, base: Tree) -> Tree:
         """Return the files that the package will own, once the workspace has its Kptfile."""
-        return TrackedResources(self._package.with_files(self.workspace.tree("")), base).local
+        files = TrackedResources(self._package.with_files(self.workspace.tree("")), base).local
+        ignored = self.checkout.ignored_files - {*self.contents, *base.entries}
+        return FilteredTree(files, lambda name: name not in ignored) if ignored else files
 
     def continue_with_planned_package(self) -> None:
         """Let the next search add files to the package that the last one planned."""

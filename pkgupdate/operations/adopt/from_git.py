@@ -571,11 +571,7 @@ def _write_upstream_and_lock(
             f"the copy has {len(selected)} of the folder's {len(selected) + found.omitted} files, "
             "and only those are tracked; --whole-folder would also add upstream's new files"
         )
-        notes += (
-            f"{part.local[0]} has its own base: {part.base}"
-            for part in found.parts
-            if part.base.commit != base.commit
-        )
+        notes += _notes_on_file_bases(found)
     elif joining:
         files = joining
         tracking = copy.tracking_annotations(files) | {"type": GIT_JOINED}
@@ -592,6 +588,18 @@ def _write_upstream_and_lock(
     lock = LockSection(address.public_repo, base.path, address.ref, base.commit)
     copy.workspace.rewrite_file(KPTFILE, record_git_upstream(copy.kptfile, follows, lock, tracking))
     return files
+
+
+def _notes_on_file_bases(found: FoundBase) -> Iterator[str]:
+    for part in found.parts:
+        if part.base.commit != found.candidates[0].commit:
+            yield f"{part.local[0]} has its own base: {part.base}"
+        elif other := part.resembles:
+            yield (
+                f"{part.local[0]} also resembles {other.base.tag or 'an untagged version'}, but "
+                "its differences count as your edits. If you copied that version, set its source "
+                f"in the Kptfile's pkgupdate.dev/paths to: {other.path} {other.base.commit}"
+            )
 
 
 def _add_files(
@@ -620,6 +628,7 @@ def _add_files(
     if copy.kptfile.source_type == GIT_FILE:
         changed["path"] = lock.directory.rpartition("/")[0] or "/"
     copy.workspace.rewrite_file(KPTFILE, set_tracking(copy.kptfile, tracking | changed))
+    notes += _notes_on_file_bases(found)
     notes.append(f"the package now tracks {listed.replace(chr(10), ', ')}; they update together")
     return files
 

@@ -76,9 +76,8 @@ def adopt_snapshot(
             f"{copy.root} follows a Git folder",
             hint="remove `upstream` and `upstreamLock` from its Kptfile first",
         )
-    if address.type == "helm" and copy.is_file and "helm" not in layout:
-        (content,) = copy.contents.values()
-        layout["helm"] = json.dumps({"output": output_of_file(decode_lenient(content))})
+    if address.type == "helm" and "helm" not in layout and (options := _layout_options(copy)):
+        layout["helm"] = json.dumps(options)
     ref = start_tracking(copy.workspace, address, layout)
     searches_chart = address.type == "helm" and not address.version
     if ref and not searches_chart and not address.version:
@@ -111,6 +110,17 @@ def adopt_snapshot(
     adoption.notes, adoption.doubts = notes, doubts
     adoption.snapshot = snapshot._replace(new=new, tracking=tracking)
     return adoption
+
+
+def _layout_options(copy: LocalCopy) -> dict[str, str]:
+    """Return the render options that give a chart's output the copy's file names."""
+    from pkgupdate.sources.helm import chart_folder_of
+
+    if copy.is_file:
+        (content,) = copy.contents.values()
+        return {"output": output_of_file(decode_lenient(content))}
+    folder = chart_folder_of(copy.contents)
+    return {} if folder is None else {"chartFolder": folder}
 
 
 def _earliest_fitting_release(

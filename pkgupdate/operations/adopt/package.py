@@ -36,6 +36,7 @@ from pkgupdate.report.brief import kind_and_name
 from pkgupdate.secrets.printable import printable
 from pkgupdate.sources.addresses import SourceAddress, parse_source
 from pkgupdate.upstream.remote import same_repo
+from pkgupdate.util.letter_case import spelled_as_on_disk
 from pkgupdate.verdict.rules import VerdictRules
 
 
@@ -58,6 +59,7 @@ def adopt_package(
     siblings: see `LocalCopy`. The address is then that of their upstream folder.
     Raises PackageError `base-not-found` or `already-tracked`, and UpstreamError.
     """
+    path = spelled_as_on_disk(path)
     if isinstance(address, str):
         address = parse_source(address) or address
     plan = partial(_plan_adoption, address=address, run=run, settings=settings, request=request)

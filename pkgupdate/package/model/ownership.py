@@ -12,6 +12,7 @@ from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.kptfile import Kptfile, read_kptfile, read_package_kptfile
 from pkgupdate.package.model.sources import FilteredTree, is_below, path_in
 from pkgupdate.package.tree import EMPTY_TREE, Tree
+from pkgupdate.util.letter_case import spelled_as_on_disk
 from pkgupdate.util.package_site import (
     OWN_FILES,
     PackageSite,
@@ -133,7 +134,8 @@ def sharing_package_of(file: Path) -> Path | None:
 
 
 def package_address(path: Path) -> Path:
-    """Resolve a tracked file to the address of its package. Any other path stays."""
+    """Resolve a tracked file to the address of its package. Correct the case of any path."""
+    path = spelled_as_on_disk(path)
     if path.is_dir():
         return path
     if package := sharing_package_of(path):

@@ -21,6 +21,7 @@ from pkgupdate.planning.tracking.selected_files import (
     SelectedFile,
     files_for_next_version,
     format_paths,
+    has_per_file_merge_bases,
     selected_files,
     selected_tree,
 )
@@ -219,6 +220,11 @@ def _next_selected_files(
         folder = files[0].path.rpartition("/")[0] or "/"
     found = NextVersion(selected_tree(upstream, files), folder)
     found.notes = list(_selection_notes(upstream, before, files, target, chosen))
+    if merging and has_per_file_merge_bases(kptfile):
+        from pkgupdate.planning.versions.older_files import catch_up_notes
+
+        updated = [file for file in before if file not in files]
+        found.notes += catch_up_notes(upstream, updated, lock.commit, merging[1].folder)
     if merging:
         from pkgupdate.planning.tracking.split_files import split_file_warnings
 

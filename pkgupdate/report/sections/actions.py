@@ -35,7 +35,7 @@ from pkgupdate.report.sections.deletions import deletion_actions
 from pkgupdate.report.sections.upstream_notes import breaking_items, guide_items, notable_items
 from pkgupdate.report.verdict import decide_verdict, shows_verdict
 from pkgupdate.report.warnings import group_warnings
-from pkgupdate.util.listing import abbreviate_names
+from pkgupdate.util.listing import abbreviate_names, limit_length, limit_words
 from pkgupdate.verdict.decide import Reason
 from pkgupdate.verdict.notes import Note
 from pkgupdate.verdict.reasons import ReasonName
@@ -146,7 +146,7 @@ def reason_actions(reasons: Iterable[Reason], findings: Iterable[MergeWarning] =
             where = ": ".join(filter(None, (escape(reason.package), place)))
             hint = hints.get((reason.resource, reason.message), "")
             groups[reason.name, hint, reason.subject].append(
-                (where, reason.brief or reason.message)
+                (where, limit_words(reason.brief or reason.message))
             )
     return [
         f"- {_with_hint(found, hint)}" if hint else f"- {_request(name)} {_join_findings(found)}"
@@ -262,8 +262,8 @@ def _network_policy_kinds() -> list[str]:
 
 
 def _with_path(warning: MergeWarning) -> str:
-    message = warning.brief or warning.message
-    return f"`{path_text(warning.path)}`: {message}" if warning.path else message
+    message = limit_words(warning.brief or warning.message)
+    return f"`{limit_length(path_text(warning.path))}`: {message}" if warning.path else message
 
 
 def _place(resource: str, file: str) -> str:

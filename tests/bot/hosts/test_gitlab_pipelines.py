@@ -1,5 +1,8 @@
 """Which of GitLab's pipelines count for a merge request's head."""
 
+from io import BytesIO
+from urllib.error import HTTPError
+
 import pytest
 
 from pkgupdate.bot.hosts.gitlab import GitLab
@@ -52,4 +55,16 @@ def test_a_pipeline_in_another_project_counts_by_its_status():
         "/pipelines/1/bridges": [job("e2e", "success", downstream_pipeline=downstream)],
         "/pipelines/2/jobs": [job("unreadable", "failed")],
     }
+    assert checks(answers).failed == ["e2e"]
+
+
+def test_trigger_jobs_are_read_from_a_server_without_bridges():
+    class Answers(dict):
+        def get(self, path, default):
+            if path.endswith("/bridges"):
+                raise HTTPError(path, 404, "Not Found", {}, BytesIO())
+            return super().get(path, default)
+
+    answers = Answers({"/pipelines": [pipeline(1, "success")]})
+    answers["/pipelines/1/trigger_jobs"] = [job("e2e", "failed")]
     assert checks(answers).failed == ["e2e"]
