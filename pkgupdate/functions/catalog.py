@@ -6,8 +6,9 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping, Sequence
+from dataclasses import replace
 from functools import cache
-from typing import Final
+from typing import Final, NamedTuple
 
 from pkgupdate import profiles
 from pkgupdate.document.document import Document
@@ -25,6 +26,7 @@ from pkgupdate.merge.rules.setter_patterns import MARK, setter_pattern, substitu
 from pkgupdate.patch.json_values import Map
 from pkgupdate.references.image_ref import parse_image
 from pkgupdate.upstream.versions import parse_constraint, parse_version
+from pkgupdate.util.text_cache import TextCache
 
 _FROZEN_REGISTRY: Final = "gcr.io/kpt-fn"
 _ON_DATA: Final[Mapping[str, Callable[[Sequence[Map], Map], None]]] = {
@@ -40,6 +42,8 @@ _ON_DATA: Final[Mapping[str, Callable[[Sequence[Map], Map], None]]] = {
 _REPLACEMENTS: Final = ("replace-first", "replace-all")
 _LATEST: Final = "latest"
 _MAX_PATCH: Final = 100
+_RESULTS: Final[TextCache[list[Document]]] = TextCache(capacity=4_000_000)
+"""The functions are pure, so none runs twice on the same input."""
 
 
 def supported_version(entry: Map, mirrors: Sequence[str]) -> profiles.Row:
@@ -104,30 +108,69 @@ def require_known_config(version: profiles.Row, config: Map) -> None:
         require_known_fields(config, fields, "its config")
 
 
-def run_built_in(
-    version: profiles.Row,
-    items: Sequence[FileResource],
-    config: Map,
-    read_sources: Callable[[], Sequence[Map]] | None = None,
-) -> None:
-    """Run a function. Raises InvalidConfig, or Unsupported before it changes any item.
+class BuiltInCall(NamedTuple):
+    """A built-in function with all of its input.
 
-    read_sources: returns the resources that replacements copy from, instead of `items`.
+    sources: the resources that replacements copy from, instead of `items`.
     """
-    if version["runs"] == "setters":
-        for item in items:
+
+    implementation: str
+    items: Sequence[FileResource]
+    config: Map
+    sources: Sequence[FileResource] = ()
+
+    @property
+    def setters(self) -> Mapping[str, str] | None:
+        """The values to substitute; None for a function that works on data, not on comments."""
+        return map_at_path(self.config, "data") if self.implementation == "setters" else None
+
+    def edit_data(self, resources: Sequence[Map]) -> None:
+        """Run a function other than `apply-setters` on the data of the items."""
+        if self.implementation in _REPLACEMENTS:
+            sources = [item.read() for item in self.sources]
+            match_all = self.implementation == "replace-all"
+            apply_replacements(resources, self.config, match_all=match_all, sources=sources)
+        else:
+            _ON_DATA[self.implementation](resources, self.config)
+
+
+def run_built_in(call: BuiltInCall) -> None:
+    """Edit the items. Raises InvalidConfig, or Unsupported before it changes any of them."""
+    if (setters := call.setters) is not None:
+        for item in call.items:
             if MARK in item.document.text:
-                item.set_text(_apply_setters(item.document, map_at_path(config, "data")))
+                item.set_document(_with_setters(item, setters))
         return
+    sources = call.sources if call.implementation in _REPLACEMENTS else ()
+    texts = tuple((item.path, item.document.text) for item in (*call.items, *sources))
+    key = call.implementation, repr(call.config), len(call.items), texts
+    size = sum(len(text) for _, text in texts)
+    documents = _RESULTS.get(key, size, lambda: _edited_documents(call))
+    for item, document in zip(call.items, documents, strict=True):
+        item.set_document(document)
+
+
+def _edited_documents(call: BuiltInCall) -> list[Document]:
+    items = [replace(item) for item in call.items]
     resources = [item.read() for item in items]
-    if version["runs"] in _REPLACEMENTS:
-        sources = read_sources() if read_sources else ()
-        match_all = version["runs"] == "replace-all"
-        apply_replacements(resources, config, match_all=match_all, sources=sources)
-    else:
-        _ON_DATA[version["runs"]](resources, config)
+    call.edit_data(resources)
     for item, resource in zip(items, resources, strict=True):
         item.write(resource)
+    return [item.document for item in items]
+
+
+def _with_setters(item: FileResource, values: Mapping[str, str]) -> Document:
+    """The input is only the setters that a resource uses, which many versions and forks share."""
+    text = item.document.text
+    used = {name: value for name, value in values.items() if f"${{{name}}}" in text}
+
+    def substitute() -> list[Document]:
+        result = replace(item)
+        result.set_text(_apply_setters(item.document, used))
+        return [result.document]
+
+    (document,) = _RESULTS.get((item.path, text, frozenset(used.items())), len(text), substitute)
+    return document
 
 
 def _apply_setters(document: Document, values: Mapping[str, str]) -> str:

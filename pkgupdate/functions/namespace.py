@@ -85,7 +85,10 @@ def set_namespace_v043(resources: Sequence[Map], config: Map) -> None:
             if keeps_subjects and parent is not resource["metadata"]:
                 continue
             old = parent.get(key) or "default"
-            parent[key] = old if only and old != only else new
+            if not only or old == only:
+                parent[key] = new
+            elif not parent.get(key):
+                parent[key] = old
     _update_depends_on_namespaces(deployable, targets, new)
 
 

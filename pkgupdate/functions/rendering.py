@@ -6,13 +6,14 @@ field and the config. Otherwise kpt runs the function, or rendering fails.
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from typing import Final
 
 from pkgupdate.errors import Location, PackageError
 from pkgupdate.functions.catalog import (
+    BuiltInCall,
     requested_version,
     require_known_config,
     run_built_in,
@@ -204,6 +205,20 @@ def render(
     return result
 
 
+def inspect_step(
+    step: PipelineStep,
+    resources: Resources,
+    configs: Resources,
+    mirrors: Sequence[str],
+    inspect: Callable[[BuiltInCall], None],
+) -> None:
+    """Pass a step's input to `inspect` instead of running it. Raises the errors of `render`."""
+    runner = _StepRunner(
+        configs, None, mirrors, substitutes_versions=True, runs_scripts=False, built_in=inspect
+    )
+    runner.run(step, resources)
+
+
 def _take_back_encrypted_edits(result: Rendering, tree: Tree, rendered: Tree) -> Tree:
     """Return the files to write, and make the result's resources and edits agree with them."""
     kept, result.skipped_edits = keep_encrypted_files(tree, rendered, result.edits)
@@ -225,6 +240,7 @@ class _StepRunner:
     mirrors: Sequence[str]
     substitutes_versions: bool
     runs_scripts: bool
+    built_in: Callable[[BuiltInCall], None] = run_built_in
     substituted: dict[str, str] = field(default_factory=dict)
     unread_configs: list[MergeWarning] = field(default_factory=list)
 
@@ -306,11 +322,8 @@ class _StepRunner:
             self._check_config_is_readable(step, resources)
             return after
         _reject_runtime_annotations(config | {"metadata": None})
-
-        def read_sources() -> list[Map]:
-            return [item.read() for item in _selected_items(step, configs)]
-
-        run_built_in(version, items, config, read_sources if self.configs else None)
+        sources = _selected_items(step, configs) if self.configs else ()
+        self.built_in(BuiltInCall(version["runs"], items, config, sources))
         return resources
 
     def _run_script(

@@ -74,8 +74,12 @@ class FileResource:
     def set_text(self, text: str) -> None:
         """Replace the document's text."""
         if text != self.document.text:
-            self.document = Document(text, name=self.path)
-            self.is_changed = True
+            self.set_document(Document(text, name=self.path))
+
+    def set_document(self, document: Document) -> None:
+        """Like `set_text`, for a text that is parsed already."""
+        if document.text != self.document.text:
+            self.document, self.is_changed = document, True
 
 
 class Resources:
@@ -92,7 +96,7 @@ class Resources:
                 continue
             text = decode(tree.read(path))
             if text is not None and (route is not Route.JSON or '"apiVersion"' in text):
-                stream = self._streams[path] = _read_stream(text, path)
+                stream = self._streams[path] = shared_stream(text, path)
                 self.items += (item for item in file_resources(stream, path) if item.identity)
         for item in self.items:
             item.origin = item.position
@@ -102,11 +106,11 @@ class Resources:
         prefix = f"{directory}/" if directory else ""
         return [item for item in self.items if item.path.startswith(prefix)]
 
-    def edited_tree(self) -> Tree:
-        """Return the files with all edits so far."""
+    def edited_tree(self, *, only: str | None = None) -> Tree:
+        """Return the files with all edits so far, or only with those of one file."""
         texts: dict[str, dict[int, str]] = {}
         for item in self.items:
-            if item.is_changed:
+            if item.is_changed and only in (None, item.path):
                 texts.setdefault(item.path, {})[item.index] = item.document.text
         files = {path: replace_documents(self._streams[path], new) for path, new in texts.items()}
         return replace_files(self._tree, files)
@@ -142,7 +146,7 @@ class Resources:
         for item in self.items:
             item.origin = None
         unmatched = list(self.items), list(earlier)
-        for key in (_file_and_identity, _file_and_kind):
+        for key in (_file_and_identity, file_and_kind):
             new, old = (_grouped(items, key) for items in unmatched)
             for shared in new.keys() & old.keys():
                 if len(new[shared]) == len(old[shared]):
@@ -159,7 +163,8 @@ class Resources:
         return file_type(path) is Route.RESOURCES and (is_free or path in self._streams)
 
 
-def _read_stream(text: str, path: str) -> Stream:
+def shared_stream(text: str, path: str) -> Stream:
+    """Return a file's documents, which are parsed once for all renders."""
     return _STREAMS.get((path, text), len(text), lambda: Stream(text, name=path))
 
 
@@ -167,7 +172,8 @@ def _file_and_identity(item: FileResource) -> Hashable:
     return item.path, item.identity
 
 
-def _file_and_kind(item: FileResource) -> Hashable:
+def file_and_kind(item: FileResource) -> Hashable:
+    """Return what a resource keeps when a step renames it."""
     return item.path, item.identity and item.identity.kind
 
 

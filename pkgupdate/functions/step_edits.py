@@ -25,7 +25,9 @@ class StepEdit(NamedTuple):
         if self.before is None:
             return True
         changed = changed_fields(self.before.read(), self.after.read())
-        return any(_overlap(field, other) for other in changed)
+        return any(
+            is_same_or_nested(without_items(field), without_items(other)) for other in changed
+        )
 
 
 def edits_of_step(
@@ -64,7 +66,11 @@ def changed_fields(before: Data, after: Data, path: Path = ()) -> Iterator[Path]
         yield path
 
 
-def _overlap(one: Path, other: Path) -> bool:
-    keys, other_keys = ([key for key in path if isinstance(key, str)] for path in (one, other))
-    shared = min(len(keys), len(other_keys))
-    return keys[:shared] == other_keys[:shared]
+def is_same_or_nested(one: Path, other: Path) -> bool:
+    """Return whether one field is the other, or a part of it."""
+    return one[: len(other)] == other[: len(one)]
+
+
+def without_items(field: Path) -> Path:
+    """Return the map keys of a field, which are the same in every item of a list."""
+    return tuple(key for key in field if isinstance(key, str))

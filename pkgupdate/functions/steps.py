@@ -8,12 +8,11 @@ from typing import Final, NamedTuple
 
 from pkgupdate.advice import PKG, command
 from pkgupdate.document.encoding import decode_lenient
-from pkgupdate.document.stream import Stream
 from pkgupdate.document.values import to_plain
 from pkgupdate.errors import Location, PackageError
 from pkgupdate.functions.failures import InvalidConfig, Unsupported
-from pkgupdate.functions.resources import FileResource, Resources, file_resources
-from pkgupdate.functions.selection import map_at_path, scalar_text
+from pkgupdate.functions.resources import FileResource, Resources, file_resources, shared_stream
+from pkgupdate.functions.selection import is_selected, map_at_path, scalar_text
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.function_identity import function_short_name
 from pkgupdate.kptfile.functions import (
@@ -24,7 +23,7 @@ from pkgupdate.kptfile.functions import (
 )
 from pkgupdate.kptfile.validation import kptfile_problems
 from pkgupdate.package.load.setters import config_strings
-from pkgupdate.package.model.sources import path_in
+from pkgupdate.package.model.sources import is_below, path_in
 from pkgupdate.package.model.subpackages import kptfile_dirs
 from pkgupdate.package.tree import Tree
 from pkgupdate.patch.json_values import Map
@@ -65,6 +64,10 @@ class PipelineStep(NamedTuple):
         path = self.entry.get("configPath")
         return normpath(path_in(self.directory, str(path))) if path else ""
 
+    def selects(self, item: FileResource) -> bool:
+        """Return whether it gets a resource as input."""
+        return is_below(item.path, self.directory) and is_selected(item.read(), self.entry)
+
     def function_config(self, resources: Resources) -> Map:
         """Return its function config, as earlier functions left it. Raises InvalidConfig."""
         item = self.find_config_resource(resources)
@@ -92,7 +95,7 @@ class PipelineStep(NamedTuple):
         reference, path = self.entry.get("configRef"), self.entry.get("configPath")
         if not reference and not path:
             return None
-        tree = resources.edited_tree()
+        tree = resources.edited_tree(only=self.config_file)
         if reference:
             found = [i for i in resources.items if matches_config_ref(i.document.data, reference)]
         else:
@@ -111,7 +114,7 @@ class PipelineStep(NamedTuple):
 def read_items(tree: Tree, path: str) -> list[FileResource]:
     """Return the documents of a file; none if it is missing."""
     text = decode_lenient(tree.read(path)) if path in tree.entries else ""
-    return file_resources(Stream(text, name=path), path)
+    return file_resources(shared_stream(text, path), path)
 
 
 def steps_in_order(tree: Tree, *, with_validators: bool = False) -> list[PipelineStep]:

@@ -28,6 +28,7 @@ from enum import StrEnum
 from itertools import permutations
 from typing import Final
 
+from pkgupdate.document.document import Document
 from pkgupdate.document.values import Value
 from pkgupdate.field_paths import Path
 from pkgupdate.kptfile.additions import (
@@ -41,6 +42,7 @@ from pkgupdate.kptfile.alignment import (
     programs_identified_by_config,
 )
 from pkgupdate.kptfile.function_identity import (
+    choose_function_merge_key,
     differs_only_in_version,
     function_short_name,
     function_similarity,
@@ -66,7 +68,7 @@ from pkgupdate.merge.match.rows import LOCAL, UPSTREAM, Items, ListMatching, Row
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.rules.unions import FUNCTION
 from pkgupdate.merge.sides import Sides
-from pkgupdate.merge.slots import SlotSides
+from pkgupdate.merge.slots import SlotSides, slot_at_keys
 from pkgupdate.merge.walk import DocumentMerge
 from pkgupdate.schema import ListRule, Schema
 from pkgupdate.schema.schema import Children
@@ -250,6 +252,16 @@ def match_functions(strategy: PipelineStrategy, sides: SlotSides, policy: Policy
         shared = _without_local_variant_functions(items)
         return align_functions(items, programs_identified_by_config(shared))
     return align_functions(items, set())
+
+
+def match_mutators(before: Document, after: Document) -> dict[int, int]:
+    """Return the new position of each mutator that a later version of a Kptfile still has."""
+    kptfiles, policy = Sides(before, after, before), Policy()
+    sides = kptfiles.map(lambda kptfile: slot_at_keys(kptfile, "pipeline", "mutators"))
+    key_of = choose_function_merge_key(kptfiles.map(lambda kptfile: kptfile.data))
+    strategy = choose_strategy(key_of, sides.map(list_items), policy, must_align=True)
+    rows = match_functions(strategy, sides, policy).rows
+    return {old: new for old, new, _ in rows if old is not None and new is not None}
 
 
 def _match_by_position(items: Items) -> ListMatching:

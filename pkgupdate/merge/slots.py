@@ -85,6 +85,17 @@ def child_slot(slot: Slot, index: int) -> Slot:
     return Slot(slot.document, collection, index, collection.entries[index].value)
 
 
+def slot_at_keys(document: Document, *keys: str) -> Slot | Missing:
+    """Return the value in a document's nested maps, if it has one."""
+    slot = root_slot(document)
+    for key in keys:
+        if isinstance(slot, Missing) or not isinstance(slot.node, Mapping):
+            return MISSING
+        index = slot.node.index(key)
+        slot = child_slot(slot, index) if index >= 0 else MISSING
+    return slot
+
+
 def slot_value(slot: Slot | Missing) -> MaybeValue:
     """Return the canonical value, or `MISSING`."""
     return MISSING if isinstance(slot, Missing) else slot.node.data

@@ -2,9 +2,7 @@
 
 import pytest
 
-from pkgupdate.functions import trial
-from pkgupdate.package.changes import FileChange
-from pkgupdate.package.tree import read_file_state
+from pkgupdate.functions import output, trial
 from tests.support.function_runs import kptfile_with, krm_resource, tree_of
 
 STEP = {"image": "set-namespace:v0.4.1", "configMap": {"namespace": "shop"}}
@@ -18,10 +16,8 @@ PORCH_RECORD = krm_resource("kptfile.kpt.dev", metadata=LOCAL, data={"package-pa
 def leftovers(original, local, added=RAW):
     """Return the files to render and the untried functions, after upstream adds `new.yaml`."""
     before, after = tree_of(original | local), tree_of(original | local | {"new.yaml": added})
-    change = FileChange("new.yaml", None, read_file_state(after, "new.yaml"))
-    return trial.Trial({"": tree_of(original)}, before, after, [change], ()).leftovers(
-        is_strict=False
-    )
+    written = output.PipelineOutput({"": tree_of(original)}, before, ())
+    return trial.Trial(written, after, ["new.yaml"]).leftovers(is_strict=False)
 
 
 @pytest.mark.parametrize(
@@ -55,6 +51,7 @@ def test_the_old_files_are_not_rendered_if_the_update_leaves_nothing_to_do(monke
         rendered_trees.append(tree)
         return render(tree, *arguments, **options)
 
+    monkeypatch.setattr(output, "render", record)
     monkeypatch.setattr(trial, "render", record)
     assert leftovers({"Kptfile": kptfile_with(STEP)}, {}, added=RENDERED) == ([], [])
     assert len(rendered_trees) == 1

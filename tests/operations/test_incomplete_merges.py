@@ -86,7 +86,7 @@ def test_a_removed_steps_output_remains_in_the_other_branchs_resource(team):
     start_merge(team)
     shown = hook_output(team)
     assert "team: blue" in team.read("b.yaml")
-    assert "b.yaml" in shown and "removed the step set-labels" in shown
+    assert "b.yaml" in shown and "labels.team: the step set-labels no longer" in shown
 
 
 def rebase_onto_the_same_update(fork, edit):

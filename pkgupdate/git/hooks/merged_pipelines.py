@@ -14,15 +14,16 @@ from contextlib import suppress
 
 from pkgupdate.advice import PKG, command
 from pkgupdate.errors import PkgUpdateError
-from pkgupdate.functions.resources import Resources
-from pkgupdate.functions.steps import PipelineStep, steps_in_order
-from pkgupdate.functions.trial import Trial, selects
+from pkgupdate.functions.output import PipelineOutput
+from pkgupdate.functions.pipeline_change import PipelineChange
+from pkgupdate.functions.stale_output import StaleFields, added_resources
+from pkgupdate.functions.trial import Trial
 from pkgupdate.kptfile import KPTFILE, is_kptfile
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.warnings import MergeWarning
 from pkgupdate.package.tree import Tree
 from pkgupdate.planning.rendering.unrendered import PENDING_CHECK
-from pkgupdate.planning.trees import changed_paths, changes_between
+from pkgupdate.planning.trees import changed_paths
 
 
 def pending_render_warnings(
@@ -32,29 +33,22 @@ def pending_render_warnings(
     warnings: list[MergeWarning] = []
     for branch in (sides.upstream, sides.local):
         with suppress(PkgUpdateError):  # an invalid pipeline has a finding of its own
-            if has_other_pipeline(sides.original, branch):
+            if PipelineChange(sides.original, branch):
                 warnings += _missing_output(sides.original, branch, merged, mirrors)
-                warnings += _leftover_output(sides.original, branch, merged)
+                warnings += _leftover_output(sides.original, branch, merged, mirrors)
     return warnings
-
-
-def has_other_pipeline(base: Tree, branch: Tree) -> bool:
-    """Return whether a branch changed the mutators, or one of their config files."""
-    old_steps, steps = steps_in_order(base), steps_in_order(branch)
-    if [step.entry for step in old_steps] != [step.entry for step in steps]:
-        return True
-    return not {step.config_file for step in steps}.isdisjoint(changed_paths(base, branch))
 
 
 def _missing_output(
     base: Tree, branch: Tree, merged: Tree, mirrors: Sequence[str]
 ) -> Iterator[MergeWarning]:
-    trial = Trial({"": base}, branch, merged, changes_between(branch, merged), mirrors)
+    output = PipelineOutput({"": base}, branch, mirrors)
+    trial = Trial(output, merged, changed_paths(branch, merged))
     paths, untried = trial.leftovers(is_strict=False)
     if not (paths or untried):
         return
     hint = f"Commit the merge, and run `{command('render', PKG)}`."
-    if trial.may_repeat_steps:
+    if output.may_repeat_steps:
         hint = f"{hint} Check its changes, since a step may act on its own output again."
     for path in paths:
         message = "one branch changed the pipeline, which has not run on the other's changes"
@@ -64,18 +58,14 @@ def _missing_output(
         yield MergeWarning(PENDING_CHECK, KPTFILE, "", (), message, hint)
 
 
-def _leftover_output(base: Tree, branch: Tree, merged: Tree) -> Iterator[MergeWarning]:
-    old_steps = steps_in_order(base)
-    remaining = {step.name for step in steps_in_order(branch)}
-    removed: list[PipelineStep] = [step for step in old_steps if step.name not in remaining]
-    configs = {step.config_file for step in old_steps}
+def _leftover_output(
+    base: Tree, branch: Tree, merged: Tree, mirrors: Sequence[str]
+) -> list[MergeWarning]:
+    change = PipelineChange(base, merged)
+    configs = {step.config_file for step in change.old_steps}
     edited = [p for p in changed_paths(base, branch) if not (is_kptfile(p) or p in configs)]
-    if not (removed and edited):  # the branch removed no output either
-        return
-    known = {item.identity for tree in (base, branch) for item in Resources(tree).items}
-    added = [item for item in Resources(merged).items if item.identity not in known]
-    for step in removed:
-        for path in dict.fromkeys(item.path for item in added if selects(step, item)):
-            message = f"one branch removed the step {step.label}, whose output may remain here"
-            hint = "Remove it from the new resources by hand; a render does not."
-            yield MergeWarning(PENDING_CHECK, path, "", (), message, hint)
+    if not edited:  # the branch removed no output either
+        return []
+    by_branch = PipelineChange(base, branch).outdated
+    stale = StaleFields(change, mirrors).find(added_resources(merged, [branch, base]))
+    return [field.warning(PENDING_CHECK) for field in stale if field.step in by_branch]

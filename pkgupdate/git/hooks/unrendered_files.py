@@ -18,14 +18,13 @@ from pathlib import Path
 from typing import Final
 
 from pkgupdate.errors import PkgUpdateError
-from pkgupdate.functions.rendering import render
+from pkgupdate.functions.output import PipelineOutput
+from pkgupdate.functions.pipeline_change import PipelineChange
 from pkgupdate.functions.steps import steps_in_order
-from pkgupdate.functions.trial import Trial
 from pkgupdate.git.driver.locked_versions import locked_commit
-from pkgupdate.git.hooks.merged_pipelines import has_other_pipeline
 from pkgupdate.git.repository.process import Git
 from pkgupdate.git.repository.trees import tree_of_commit
-from pkgupdate.kptfile import KPTFILE, is_kptfile
+from pkgupdate.kptfile import KPTFILE
 from pkgupdate.merge.warnings import MergeWarning
 from pkgupdate.package.model.subpackages import find_kptfile
 from pkgupdate.package.tree import Tree
@@ -45,22 +44,18 @@ def unrendered_file_warnings(root: Path, tree: Tree, mirrors: Sequence[str]) -> 
     with suppress(PkgUpdateError):  # an invalid pipeline has a finding of its own
         warnings = _missing_output(tree, mirrors)
         changes = _pipeline_changes(checkout, tree) if warnings else ()
-        if any(Trial({"": old}, new, new, (), mirrors).has_output for old, new in changes):
+        if any(PipelineOutput({"": old}, new, mirrors).has_output for old, new in changes):
             return warnings
     return []
 
 
 def _missing_output(tree: Tree, mirrors: Sequence[str]) -> list[MergeWarning]:
-    first = render(tree, best_effort=True, mirrors=mirrors)
-    if first.skipped:  # a skipped step may have the last word
+    output = PipelineOutput({}, tree, mirrors)
+    if output.run_on_files.skipped:  # a skipped step may have the last word
         return []
-    if not first.changed_paths:
-        return first.encryption_warnings
-    # A step that acts on its own output changes a rendered file too.
-    second = render(first.applied_to(tree), best_effort=True, mirrors=mirrors)
-    paths = sorted(p for p in first.changed_paths - second.changed_paths if not is_kptfile(p))
+    paths = output.files_without_output()
     pending = [MergeWarning(PENDING_CHECK, path, "", (), _MESSAGE) for path in paths]
-    return pending + first.encryption_warnings
+    return pending + output.run_on_files.encryption_warnings
 
 
 def _pipeline_changes(checkout: Checkout, tree: Tree) -> Iterator[tuple[Tree, Tree]]:
@@ -81,5 +76,5 @@ def _pipeline_changes(checkout: Checkout, tree: Tree) -> Iterator[tuple[Tree, Tr
         old, new = package_at(f"{commit}^"), package_at(last)
         last = f"{commit}^"
         is_update = locked_commit(find_kptfile(old)) != locked_commit(find_kptfile(new))
-        if not is_update and has_other_pipeline(old, new):
+        if not is_update and PipelineChange(old, new):
             yield old, new

@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
-from typing import TYPE_CHECKING, Final
+from functools import reduce
+from typing import TYPE_CHECKING, Final, NamedTuple, TypeAlias
 
 from pkgupdate import profiles
 from pkgupdate.document import nodes
@@ -18,8 +19,18 @@ from pkgupdate.document.values import (
     parse_plain_scalar,
 )
 from pkgupdate.errors import DocumentError
-from pkgupdate.merge.slots import Slot, child_slot, is_list, is_map, root_slot, slot_collection
+from pkgupdate.field_paths import Path
+from pkgupdate.merge.slots import (
+    Slot,
+    child_slot,
+    is_list,
+    is_map,
+    root_slot,
+    slot_at_keys,
+    slot_collection,
+)
 from pkgupdate.util.regex import regex
+from pkgupdate.util.text_cache import TextCache
 
 if TYPE_CHECKING:
     from pkgupdate.document.document import Document
@@ -27,6 +38,10 @@ if TYPE_CHECKING:
 MARK: Final = "# kpt-set: "
 
 _NAME: Final = regex(r"\$\{([^}]*)\}")
+
+_CommentedField: TypeAlias = "tuple[str, Path, tuple[int, ...]]"
+"""A pattern, its field, and the position of each entry that leads there."""
+_COMMENTED: Final[TextCache[list[_CommentedField]]] = TextCache()
 
 
 def setter_names(pattern: str) -> list[str]:
@@ -44,13 +59,7 @@ def setter_pattern(slot: Slot | Missing) -> str:
 
 def setter_pattern_at_path(document: Document, *path: str) -> str:
     """Return the pattern of the value at a key path; empty if there is none."""
-    slot = root_slot(document)
-    for key in path:
-        if isinstance(slot, Missing) or not isinstance(slot.node, nodes.Mapping):
-            return ""
-        index = slot.node.index(key)
-        slot = child_slot(slot, index) if index >= 0 else MISSING
-    return setter_pattern(slot)
+    return setter_pattern(slot_at_keys(document, *path))
 
 
 def extract_setter_values(pattern: str, value: MaybeValue) -> dict[str, str]:
@@ -107,26 +116,54 @@ def substitutable_slots(
     document: Document, values: Mapping[str, str]
 ) -> Iterator[tuple[Slot, MaybeValue, list[str]]]:
     """Yield each slot that uses these setters, its substituted value and its undefined setters."""
-    root = root_slot(document)
-    pending = [(root, ("", ""))] if isinstance(root, Slot) else []
-    while pending:
-        slot, keys = pending.pop()
-        pattern = setter_pattern(slot)
-        names = setter_names(pattern)
-        if not values.keys().isdisjoint(names) and not is_map(slot):
-            old = slot.node.data
-            parts = extract_setter_values(pattern, old)
-            undefined = [name for name in names if name not in values and name not in parts]
-            is_current = parts and fits_setter_pattern(pattern, values, old)
-            value = old if is_current else substitute_setters(pattern, values, old, parts)
-            yield slot, _infer_placeholder_type(value, slot, *keys), undefined
-        elif isinstance(slot.node, nodes.Mapping):
-            for index, entry in reversed(list(enumerate(slot.node.entries))):
-                key = key_text(entry.key.data) if entry.key else ""
-                pending.append((child_slot(slot, index), (keys[1], key)))
-        elif is_list(slot):
-            count = len(slot_collection(slot).entries)
-            pending += ((child_slot(slot, index), keys) for index in reversed(range(count)))
+    for slot, pattern, path in substitutable_fields(document, values):
+        old = slot.node.data
+        parts = extract_setter_values(pattern, old)
+        undefined = [n for n in setter_names(pattern) if n not in values and n not in parts]
+        is_current = parts and fits_setter_pattern(pattern, values, old)
+        value = old if is_current else substitute_setters(pattern, values, old, parts)
+        keys = ["", "", *(key for key in path if isinstance(key, str))]
+        yield slot, _infer_placeholder_type(value, slot, *keys[-2:]), undefined
+
+
+class SetterField(NamedTuple):
+    """A value with a `# kpt-set:` comment."""
+
+    slot: Slot
+    pattern: str
+    path: Path
+
+
+def substitutable_fields(document: Document, values: Mapping[str, str]) -> Iterator[SetterField]:
+    """Yield the fields that use one of these setters."""
+    last: Path | None = None
+    for pattern, path, positions in _commented_fields(document):
+        is_in_replaced_list = last is not None and path[: len(last)] == last and path != last
+        if is_in_replaced_list or values.keys().isdisjoint(setter_names(pattern)):
+            continue
+        last, root = path, root_slot(document)
+        assert isinstance(root, Slot)
+        yield SetterField(reduce(child_slot, positions, root), pattern, path)
+
+
+def _commented_fields(document: Document) -> list[_CommentedField]:
+    """The merge, the checks and each render ask for these, each with its own syntax tree."""
+    root, text = root_slot(document), document.text
+    if isinstance(root, Missing) or MARK not in text:
+        return []
+    return _COMMENTED.get(text, len(text), lambda: list(_find_commented_fields(root, (), ())))
+
+
+def _find_commented_fields(
+    slot: Slot, path: Path, positions: tuple[int, ...]
+) -> Iterator[_CommentedField]:
+    if not is_map(slot) and (pattern := setter_pattern(slot)):
+        yield pattern, path, positions
+    if isinstance(slot.node, nodes.Mapping) or is_list(slot):
+        for index, entry in enumerate(slot_collection(slot).entries):
+            key = key_text(entry.key.data) if entry.key else index
+            child = child_slot(slot, index)
+            yield from _find_commented_fields(child, (*path, key), (*positions, index))
 
 
 def _infer_placeholder_type(value: MaybeValue, slot: Slot, parent: str, key: str) -> MaybeValue:

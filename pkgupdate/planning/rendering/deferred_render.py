@@ -21,7 +21,9 @@ from itertools import chain, takewhile
 from typing import Final
 
 from pkgupdate.errors import ApplyError, PackageError, UpstreamError
+from pkgupdate.functions.pipeline_change import PipelineChange
 from pkgupdate.functions.resources import Resources
+from pkgupdate.functions.stale_output import REMOVE_BY_HAND
 from pkgupdate.functions.steps import steps_in_order
 from pkgupdate.kptfile import KPTFILE, PACKAGE_CONTEXT, is_kptfile
 from pkgupdate.kptfile.kptfile import LockSection, read_kptfile
@@ -32,6 +34,7 @@ from pkgupdate.merge.warnings import MergeWarning, apply_warning_rules, rules_en
 from pkgupdate.package.comparison import Difference, diff_changes, diff_trees
 from pkgupdate.package.package_merge import merge_trees
 from pkgupdate.package.tree import Tree
+from pkgupdate.patch.json_values import Map
 from pkgupdate.patch.kubernetes_data import is_local_config
 from pkgupdate.planning.checkout import Checkout
 from pkgupdate.planning.last_update import LastUpdate
@@ -40,7 +43,13 @@ from pkgupdate.planning.previous_files import UpdateRecord, find_last_update, pa
 from pkgupdate.planning.rendering.rendered_merge import CHECK
 from pkgupdate.planning.rendering.rendered_version import RenderedVersion
 from pkgupdate.planning.repositories import Repositories
-from pkgupdate.planning.trees import CommitTree, changed_tree, changes_between, may_have_mutators
+from pkgupdate.planning.trees import (
+    CommitTree,
+    changed_paths,
+    changed_tree,
+    changes_between,
+    may_have_mutators,
+)
 from pkgupdate.planning.update_options import DeferredRender, PackageSettings, UpdateRequest
 from pkgupdate.secrets.printable import printable
 from pkgupdate.settings.merge_options import is_rendered, load_with_options
@@ -148,9 +157,17 @@ def _deferred_render(
     collisions = [d for d in in_files if any(q.key not in reported for q in d.questions)]
     warned = {warning._replace(hint="") for warning in plain_plan.warnings}
     new_warnings = (w for w in rendered_plan.warnings if w._replace(hint="") not in warned)
-    relevant = (w for w in new_warnings if w.file in files or _is_about_unrecognized_output(w))
+    edited_since = set(changed_paths(merged, now))
+
+    def is_relevant(warning: MergeWarning) -> bool:
+        if warning.file in files or _is_about_unrecognized_output(warning):
+            return True
+        # Once the render is done, what stays in the team's own resources has been reported.
+        return bool(changes) and warning.hint == REMOVE_BY_HAND and warning.file not in edited_since
+
+    relevant = filter(is_relevant, new_warnings)
     warnings = apply_warning_rules(relevant, policy)
-    has_other_settings = bool(changes) and _settings(rendered) != _settings(result)
+    has_other_settings = bool(changes) and _have_other_settings(rendered, result)
     return DeferredRender(changes, collisions, warnings, rendered if has_other_settings else None)
 
 
@@ -192,13 +209,14 @@ def _later_versions(checkout: Checkout) -> Iterator[Tree]:
         yield changed_tree(checkout.files, checkout.changes_to_restore(commit))
 
 
-def _settings(files: Tree) -> list[object]:
-    """Return the steps, and all that they may read as their config."""
-    steps = steps_in_order(files)
-    config_files = {step.config_file for step in steps}
-    resources = (item for item in Resources(files).items if not is_kptfile(item.path))
-    configs = (r.read() for r in resources if r.path in config_files or is_local_config(r.read()))
-    return [*((step.kptfile, step.entry) for step in steps), *configs]
+def _have_other_settings(one: Tree, other: Tree) -> bool:
+    """A step may read any local-config resource, besides its own config."""
+    return bool(PipelineChange(one, other)) or _local_configs(one) != _local_configs(other)
+
+
+def _local_configs(files: Tree) -> list[Map]:
+    resources = (item.read() for item in Resources(files).items if not is_kptfile(item.path))
+    return list(filter(is_local_config, resources))
 
 
 def _lock(files: Tree) -> LockSection | None:

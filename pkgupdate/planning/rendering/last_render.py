@@ -116,6 +116,9 @@ class LastRender:
         elif self._plan.is_rendered:
             for package in self._plan.packages:
                 package.warnings = [w for w in package.warnings if w.check != PENDING_CHECK]
+        if self._log.sides:
+            stale = self._merge.stale_fields(result, self._render.mirrors)
+            self._warn([field.warning(CHECK) for field in stale])
         if self._plan.changes_content:  # Kptfiles have no output to lose
             merged, decisions = self._log.merged, self._plan.decisions
             history = partial(_history, folder)

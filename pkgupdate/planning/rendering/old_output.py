@@ -21,8 +21,7 @@ from pathlib import Path
 from typing import Final, NamedTuple
 
 from pkgupdate.errors import PackageError, UpstreamError
-from pkgupdate.functions.steps import steps_in_order
-from pkgupdate.functions.trial import outdated_steps
+from pkgupdate.functions.pipeline_change import PipelineChange
 from pkgupdate.kptfile import KPTFILE, is_kptfile
 from pkgupdate.merge.warnings import MergeWarning, apply_warning_rules
 from pkgupdate.package.comparison import Difference, diff_trees
@@ -35,7 +34,7 @@ from pkgupdate.planning.previous_files import UpdateRecord, parse_lock
 from pkgupdate.planning.rendering.deferred_render import apparent_edits, rebase_render
 from pkgupdate.planning.rendering.rendered_merge import CHECK
 from pkgupdate.planning.repositories import Repositories
-from pkgupdate.planning.trees import changed_paths, changed_tree, changes_between, may_have_mutators
+from pkgupdate.planning.trees import changed_tree, changes_between, may_have_mutators
 from pkgupdate.planning.update_options import PackageSettings
 
 MAX_COMMITS: Final = 10
@@ -126,9 +125,7 @@ class OldOutput:
 
 
 def _outdates_a_step(update: _Update) -> bool:
-    changed_files = set(changed_paths(update.before, update.after))
-    old_steps, steps = steps_in_order(update.before), steps_in_order(update.after)
-    return bool(outdated_steps(old_steps, steps, changed_files))
+    return bool(PipelineChange(update.before, update.after).outdated)
 
 
 def _warning(update: _Update, change: Difference) -> MergeWarning:

@@ -39,14 +39,17 @@ from pkgupdate.merge.decisions import Decision, Kind, Place, collect_edits
 from pkgupdate.merge.policy import OnConflict, Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.walk import merge_documents
+from pkgupdate.merge.warnings import rules_enabling_only
 from pkgupdate.package.load.document_text import normalize_document_text
+from pkgupdate.package.model.sources import FilteredTree
+from pkgupdate.package.package_merge import merge_trees
 from pkgupdate.package.tree import Tree
 from pkgupdate.patch.json_values import json_equal
 from pkgupdate.planning.rendering.rendered_version import Output, RenderedVersion
-from pkgupdate.planning.trees import changed_paths
+from pkgupdate.planning.trees import changed_paths, changed_tree
 from pkgupdate.schema import SchemaSet
 
-_EDITS_STAY: Final = Policy(on_conflict=OnConflict.LOCAL)
+_EDITS_STAY: Final = Policy(on_conflict=OnConflict.LOCAL, warning_rules=rules_enabling_only())
 
 
 class Repetition(NamedTuple):
@@ -118,6 +121,21 @@ def without_output(files: Tree, version: RenderedVersion) -> Tree:
     if not version.outputs:
         return files
     return _Unrendered(files, version.outputs).resources.edited_tree()
+
+
+def with_edits_unrendered(files: Tree, rendered: Tree, version: RenderedVersion) -> Tree:
+    """Return the rendered files without what that render wrote to the local edits.
+
+    A merge removes only the output that the version has too. The rest would outlive its step.
+    """
+    edits, rendered_edits = without_output(files, version), without_output(rendered, version)
+    paths = {path for path in changed_paths(edits, rendered_edits) if not is_kptfile(path)}
+    if not paths:
+        return rendered
+    # Reverting is a merge in which "upstream" goes from the rendered edits to the edits.
+    trees = (FilteredTree(tree, paths.__contains__) for tree in (rendered_edits, edits, rendered))
+    sides: Sides[Tree] = Sides(*trees)
+    return changed_tree(rendered, merge_trees(sides, policy=_EDITS_STAY).changes)
 
 
 @dataclass(slots=True)

@@ -9,7 +9,8 @@ For the trees O (original), U (upstream) and L (local):
     result = merge(O', U', L')
 
 Settings are the pipeline, its function configs and the sources of its replacements. The result has
-the right value wherever the pipeline wrote one. `last_render.py` renders the local edits.
+the right value wherever the pipeline wrote one. `last_render.py` renders the local edits. If the
+pipeline changes, L' leaves them as they are, so that only the new steps reach them.
 
 For example, a step sets the namespace, and the local setting is `prod`. Upstream ships `example`,
 and adds the ConfigMap `dns` in `kube-system`, which it excludes from the step:
@@ -21,7 +22,8 @@ and adds the ConfigMap `dns` in `kube-system`, which it excludes from the step:
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Sequence
+from contextlib import suppress
 from dataclasses import dataclass, replace
 from functools import cached_property
 from typing import Final, NamedTuple
@@ -30,6 +32,8 @@ from pkgupdate.document.encoding import decode, decode_lenient, encode_like_prev
 from pkgupdate.document.merge_comment import MERGE_MARK, strip_merge_comment
 from pkgupdate.errors import PackageError
 from pkgupdate.functions.kpt_render import RenderSettings
+from pkgupdate.functions.pipeline_change import PipelineChange
+from pkgupdate.functions.stale_output import StaleField, StaleFields, added_resources
 from pkgupdate.functions.steps import steps_in_order
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.warnings import rules_enabling_only
@@ -39,7 +43,12 @@ from pkgupdate.package.model.sources import PackageVersion
 from pkgupdate.package.tree import FileState, Tree, read_file_state
 from pkgupdate.package.write_check import check_write
 from pkgupdate.planning.rendering.copy_history import CopyHistory
-from pkgupdate.planning.rendering.render_once import render_once, without_output
+from pkgupdate.planning.rendering.renamed_setters import without_renamed_setters
+from pkgupdate.planning.rendering.render_once import (
+    render_once,
+    with_edits_unrendered,
+    without_output,
+)
 from pkgupdate.planning.rendering.rendered_version import RenderedVersion, with_merge_comments
 from pkgupdate.planning.resource_merge import MergeSettings
 from pkgupdate.planning.strategies import Strategy
@@ -61,6 +70,7 @@ class LocalRender(NamedTuple):
     files: Tree
     may_repeat: bool
     fails: bool = False
+    was_never_rendered: bool = False
 
 
 @dataclass
@@ -86,7 +96,8 @@ class RenderedMerge:
         no_longer_renamed = {fetched: fetched for fetched in original.renames.values()}
         names = {**no_longer_renamed, **self.upstream.renames}
         upstream = with_merge_comments(self.upstream.tree, names)
-        return Sides(original.named_tree, upstream, self.local.files)
+        base = without_renamed_setters(original.named_tree, self.fetched)
+        return Sides(base, upstream, self.local.files)
 
     def without_added_comments(self, change: FileChange) -> FileChange:
         """Take the merge comments of `sides` out again, for a user who has turned them off."""
@@ -126,14 +137,20 @@ class RenderedMerge:
         A new step has no output yet, and an unchanged one has shown what it does to the local
         files. That leaves the steps that upstream changed or removed.
         """
-        if self.local.may_repeat:
-            return True
-        old_steps = steps_in_order(self.local.files)
-        merged_entries = [(step.kptfile, step.entry) for step in steps_in_order(result)]
-        changed_files = set(changed_paths(self.local.files, result))
-        changes_entry = any((step.kptfile, step.entry) not in merged_entries for step in old_steps)
-        changes_config = any(step.config_file in changed_files for step in old_steps)
-        return changes_entry or changes_config
+        return self.local.may_repeat or bool(PipelineChange(self.local.files, result).outdated)
+
+    def stale_fields(self, result: Tree, mirrors: Sequence[str]) -> list[StaleField]:
+        """Return the old output in the team's own resources, which no merge removes."""
+        original, upstream = self.local.original, self.upstream
+        if self.local.was_never_rendered:
+            return []
+        with suppress(PackageError):  # `unrecognized_output` reports an invalid local pipeline
+            change = PipelineChange(self.fetched.local, result)
+            if change.outdated:
+                own = added_resources(result, [upstream.tree, original.tree])
+                old, new = original.run.edits, upstream.run.edits
+                return list(StaleFields(change, mirrors, old_edits=old, new_edits=new).find(own))
+        return []
 
 
 def render_sides(
@@ -146,6 +163,12 @@ def render_sides(
     """Render the three trees. Raises what `run_pipelines` and the strategy raise."""
     local = render_local(sides.original, sides.local, render, history)
     unrendered = _merge_without_output(sides, local, merge, settings)
+    lacked_output = local.files is not sides.local
+    if lacked_output and PipelineChange(sides.local, unrendered):
+        files = with_edits_unrendered(sides.local, local.files, local.original)
+        if files is not local.files:
+            local = local._replace(files=files)
+            unrendered = _merge_without_output(sides, local, merge, settings)
     try:
         fresh = RenderedVersion.render(unrendered, render)
     except PackageError as error:
@@ -188,7 +211,9 @@ def render_local(
     lacked_output = once.tree is not files
     if lacked_output:  # a step may have written to the config of a later one
         original = RenderedVersion.render_if_possible(fetched, render, once.tree)
-    return LocalRender(original, once.tree, may_repeat=bool(once.unsafe))
+    return LocalRender(
+        original, once.tree, may_repeat=bool(once.unsafe), was_never_rendered=not may_have_output
+    )
 
 
 def _may_read_lock(files: Tree) -> bool:

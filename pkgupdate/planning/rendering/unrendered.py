@@ -6,6 +6,7 @@
     a resource that set-annotations changes     the warning `render-pending` for its file
     a resource that a script selects            a note that the script did not run
     a pipeline without a step that wrote here   the warning `render-pending` for the Kptfile
+    the same, in a resource of the team         the warning `render-differs` for the field
     an encrypted file that a step would change  what `functions/encrypted_files.py` reports
 
 The hint of each `render-pending` warning, including those from the merge, depends on the pipeline:
@@ -24,6 +25,7 @@ from typing import Final
 
 from pkgupdate.advice import PKG, command
 from pkgupdate.errors import PackageError
+from pkgupdate.functions.output import PipelineOutput
 from pkgupdate.functions.requirements import requirements_sentence
 from pkgupdate.functions.steps import PipelineStep, steps_in_order
 from pkgupdate.functions.trial import Trial
@@ -59,16 +61,14 @@ def report_pending_render(
     """Add the warnings and the note to the plan."""
     local, result = workspace.on_disk, workspace.tree("")
     mirrors = settings.function_mirrors
-    trial = Trial(
-        log.originals,
-        local,
-        result,
-        workspace.changes(),
-        mirrors,
-        first_files=lambda: log.history.first_files,
+    output = PipelineOutput(
+        log.originals, local, mirrors, first_files=lambda: log.history.first_files
     )
+    trial = Trial(output, result, (change.path for change in workspace.changes()))
     upstreams = {directory: sides.upstream for directory, sides in log.sides.items()}
-    outdated = trial.steps_with_old_output(upstreams, is_strict=settings.is_strict)
+    outdated, stale_fields = trial.old_output(upstreams, is_strict=settings.is_strict)
+    by_hand = [field.warning("render-differs") for field in stale_fields]
+    plan.packages[0].warnings += apply_warning_rules(by_hand, settings.policy)
     paths, untried = trial.leftovers(is_strict=settings.is_strict)
     for edit in trial.skipped_edits(is_strict=settings.is_strict):
         if edit.needs_review:
@@ -93,7 +93,7 @@ def report_pending_render(
         plan.notes.append(NamedNote(Note.FUNCTION_SKIPPED, printable(text)))
 
     if any(warning.check == PENDING_CHECK for warning in plan.warnings):
-        needs_update = bool(outdated) or trial.may_repeat_steps
+        needs_update = bool(outdated) or output.may_repeat_steps
         _correct_hints(plan, local, needs, needs_update=needs_update)
 
 

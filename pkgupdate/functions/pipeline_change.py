@@ -1,0 +1,114 @@
+"""Decide whether a pipeline changed, and which steps. Every command asks this module.
+
+Steps correspond as they do in the pipeline merge, so two steps of one function stay apart:
+
+    before                      after                       outdated    added
+    labels(a), labels(b)        labels(a)                   labels(b)   -
+    labels(a)                   labels(a, c), namespace     labels(a)   namespace
+    labels(a), namespace        namespace, labels(a)        both        -
+    setters(file)               a new comment in the file   -           -
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from functools import cached_property
+from typing import NamedTuple
+
+from pkgupdate.functions.resources import Resources
+from pkgupdate.functions.steps import PipelineStep, read_items, steps_in_order
+from pkgupdate.kptfile.functions import matches_config_ref
+from pkgupdate.package.tree import Tree
+from pkgupdate.patch.json_values import Map
+
+
+class _Match(NamedTuple):
+    """One step in both versions."""
+
+    old: PipelineStep
+    new: PipelineStep
+
+
+class PipelineChange:
+    """The mutators of two versions of a package; true if they differ.
+
+    Raises PackageError for a pipeline that kpt rejects.
+    """
+
+    def __init__(self, before: Tree, after: Tree) -> None:
+        self.before, self.after = before, after
+        self.old_steps, self.steps = steps_in_order(before), steps_in_order(after)
+
+    def __bool__(self) -> bool:
+        return bool(self.outdated or self.added_or_changed)
+
+    def successor(self, step: PipelineStep) -> PipelineStep | None:
+        """Return the new version of an old step; None if it was removed."""
+        return next((match.new for match in self._matches if match.old == step), None)
+
+    @cached_property
+    def added(self) -> list[PipelineStep]:
+        """The steps that have no earlier version."""
+        successors = [match.new for match in self._matches]
+        return [step for step in self.steps if step not in successors]
+
+    @cached_property
+    def added_or_changed(self) -> list[PipelineStep]:
+        """The new steps that cannot have run yet."""
+        unchanged = [match.new for match in self._unchanged]
+        return [step for step in self.steps if step not in unchanged]
+
+    @cached_property
+    def outdated(self) -> list[PipelineStep]:
+        """The old steps whose output a fresh render may lack."""
+        order = [self.steps.index(match.new) for match in self._matches]
+        if order != sorted(order):  # a different step may now have the last word
+            return self.old_steps
+        unchanged = [match.old for match in self._unchanged]
+        return [step for step in self.old_steps if step not in unchanged]
+
+    @cached_property
+    def _unchanged(self) -> list[_Match]:
+        return [match for match in self._matches if self._is_unchanged(match)]
+
+    def _is_unchanged(self, match: _Match) -> bool:
+        old, new = match
+        if old.entry != new.entry:
+            return False
+        return config_resources(old, self.before) == config_resources(new, self.after)
+
+    @cached_property
+    def _matches(self) -> list[_Match]:
+        matches = []
+        for kptfile in dict.fromkeys(step.kptfile for step in self.old_steps):
+            old = [step for step in self.old_steps if step.kptfile == kptfile]
+            new = [step for step in self.steps if step.kptfile == kptfile]
+            if new:
+                matches += self._match_steps(kptfile, old, new)
+        return matches
+
+    def _match_steps(
+        self, kptfile: str, old: Sequence[PipelineStep], new: Sequence[PipelineStep]
+    ) -> list[_Match]:
+        if [step.entry for step in old] == [step.entry for step in new]:
+            return list(map(_Match, old, new))
+        from pkgupdate.kptfile.pipeline import match_mutators
+
+        before, after = (read_items(tree, kptfile)[0] for tree in (self.before, self.after))
+        positions = match_mutators(before.document, after.document)
+        matches: list[_Match] = []
+        for step in old:
+            position = positions.get(step.position)
+            # A name may pass to a different function, which does not take over the output.
+            matches += (
+                _Match(step, s) for s in new if (s.position, s.name) == (position, step.name)
+            )
+        return matches
+
+
+def config_resources(step: PipelineStep, tree: Tree) -> list[Map]:
+    """Return the data that a step's `configPath` or `configRef` references."""
+    if reference := step.entry.get("configRef"):
+        items = Resources(tree).in_directory(step.directory)
+        return [item.read() for item in items if matches_config_ref(item.document.data, reference)]
+    return [item.read() for item in read_items(tree, step.config_file)]

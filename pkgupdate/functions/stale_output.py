@@ -1,0 +1,211 @@
+"""Find the output that a changed pipeline no longer writes, and that no render takes out.
+
+A step set `stage: preview`, and is removed:
+
+    the label is in                   it is recognised by             `update --render`
+    a resource from upstream          rendering both versions         removes it
+    a resource that the team added    the fields that the step sets   warns
+
+Nothing shows what the team's resource had before the step ran. It may have had this very value, as
+in a namespace or a selector, so a person decides.
+"""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Iterable, Iterator, Sequence
+from functools import cached_property
+from typing import Final, NamedTuple
+
+from pkgupdate.field_paths import Path
+from pkgupdate.functions.assignments import Assignment, assignments_of
+from pkgupdate.functions.output import PipelineOutput
+from pkgupdate.functions.pipeline_change import PipelineChange
+from pkgupdate.functions.rendering import Rendering, render
+from pkgupdate.functions.resources import FileResource, Resources, file_and_kind
+from pkgupdate.functions.step_edits import (
+    StepEdit,
+    changed_fields,
+    is_same_or_nested,
+    without_items,
+)
+from pkgupdate.functions.steps import PipelineStep
+from pkgupdate.kptfile import is_kptfile
+from pkgupdate.merge.warnings import MergeWarning
+from pkgupdate.package.model.sources import FilteredTree
+from pkgupdate.package.tree import Tree
+from pkgupdate.patch.kubernetes_data import is_local_config
+from pkgupdate.secrets.encryption import leaves
+
+REMOVE_BY_HAND: Final = "Remove or correct it by hand, unless you want it; no render does that."
+_IDENTIFYING: Final = (("kind",), ("metadata", "name"))
+
+
+# Resources from upstream
+
+
+def steps_with_stale_output(
+    output: PipelineOutput, change: PipelineChange, upstream: Tree
+) -> list[PipelineStep]:
+    """Return the steps that wrote a value which no render replaces, and a fresh one lacks."""
+    old_run, after = output.run_on_original, change.after
+    edits = [edit for edit in old_run.edits if edit.step in change.outdated]
+    paths = {edit.after.path for edit in edits if not is_kptfile(edit.after.path)}
+    if not paths:
+        return []
+    fresh_run = render(upstream, after, best_effort=True, mirrors=output.mirrors)
+    paths &= _files_with_other_output(old_run, fresh_run)
+    if not paths:  # the usual case, which spares a render and three merges
+        return []
+    from pkgupdate.package.comparison import diff_trees
+    from pkgupdate.package.difference_index import DifferenceIndex, location_of
+
+    next_run = render(after, after, best_effort=True, mirrors=output.mirrors)
+    old_output = FilteredTree(old_run.applied_to(output.original), paths.__contains__)
+    written, different, replaced = (
+        DifferenceIndex(diff_trees(old_output, FilteredTree(tree, paths.__contains__)))
+        for tree in (output.original, fresh_run.applied_to(upstream), next_run.applied_to(after))
+    )
+    steps: list[PipelineStep] = []
+    for difference in different:
+        place, location = difference.place, location_of(difference)
+        is_field = difference.changes_data and not place.is_whole
+        if is_field and written.around(location) and not replaced.touches(location):
+            steps += (e.step for e in edits if e.after.path == place.file and e.writes(place.path))
+    return steps
+
+
+def _files_with_other_output(old: Rendering, new: Rendering) -> set[str]:
+    """Return the files in which the new render may lack a value that the old one wrote."""
+    inputs = {item.position: item for item in old.inputs}
+    successors = {item.position: item for item in new.outputs}
+
+    def is_written_again(output: FileResource) -> bool:
+        successor = successors.get(output.position)
+        if not (output.origin and successor):
+            return False
+        data = output.read()
+        differing = list(changed_fields(data, successor.read()))
+        if any(field in _IDENTIFYING for field in differing):
+            return False  # it may be a different resource
+        written = changed_fields(inputs[output.origin].read(), data)
+        return not any(is_same_or_nested(one, other) for one in written for other in differing)
+
+    edited = {edit.after.path for edit in old.edits}
+    return {o.path for o in old.outputs if o.path in edited and not is_written_again(o)}
+
+
+# Resources without an unrendered version
+
+
+def added_resources(files: Tree, versions: Iterable[Tree]) -> list[FileResource]:
+    """Return the deployed resources that none of the versions has, under any name."""
+    added = [item for item in Resources(files).items if not is_kptfile(item.path)]
+    counts = Counter(map(file_and_kind, added))
+    for version in versions:
+        known = Resources(version).items
+        identities = {item.identity for item in known}
+        # A step may rename a resource, but its file then has no more of that kind than before.
+        grown = counts - Counter(map(file_and_kind, known))
+        added = [i for i in added if file_and_kind(i) in grown and i.identity not in identities]
+    return [item for item in added if not is_local_config(item.read())]
+
+
+class StaleField(NamedTuple):
+    """A value of an outdated step. field: empty if it is unknown what the step wrote."""
+
+    step: PipelineStep
+    resource: FileResource
+    field: Path
+
+    def warning(self, check: str) -> MergeWarning:
+        """Return the warning, which has the same words in every command."""
+        what = "sets this field" if self.field else "runs on this resource"
+        message = f"the step {self.step.label} no longer {what}, but its output may remain"
+        place = self.resource.path, str(self.resource.identity), self.field
+        return MergeWarning(check, *place, message, REMOVE_BY_HAND)
+
+
+class StaleFields:
+    """Searches resources of `change.after` for the output of the outdated steps.
+
+    old_edits, new_edits: what both pipelines did to upstream's resources, if their scripts and
+        programs have run. That is all that is known of the fields which those write.
+    """
+
+    def __init__(
+        self,
+        change: PipelineChange,
+        mirrors: Sequence[str],
+        *,
+        old_edits: Sequence[StepEdit] = (),
+        new_edits: Sequence[StepEdit] = (),
+    ) -> None:
+        self._change, self._mirrors = change, mirrors
+        self._old_edits, self._new_edits = old_edits, new_edits
+
+    def find(self, resources: Sequence[FileResource]) -> Iterator[StaleField]:
+        """Yield each field that an old step set, and no new one does."""
+        for step in self._change.outdated:
+            selected = list(filter(step.selects, resources))
+            if not selected:
+                continue
+            assignments = self._assignments(step, Resources(self._change.before))
+            for resource in selected:
+                if assignments is None:
+                    fields = self._fields_of_script(step, resource)
+                else:
+                    fields = self._fields_of_built_in(step, resource, assignments)
+                yield from (StaleField(step, resource, field) for field in fields)
+
+    def _fields_of_built_in(
+        self, step: PipelineStep, resource: FileResource, assignments: Sequence[Assignment]
+    ) -> list[Path]:
+        successor = self._successor_for(step, resource)
+        if successor and self._new_assignments[self._change.steps.index(successor)] is None:
+            return self._fields_of_script(step, resource)  # its new version is not built in
+        fields = [a.field for a in assignments if a.resource == resource.position and a.is_applied]
+        return self._no_longer_set(fields, resource)
+
+    def _fields_of_script(self, step: PipelineStep, resource: FileResource) -> list[Path]:
+        written = _written_keys(edit for edit in self._old_edits if edit.step == step)
+        if not written:
+            return [] if self._successor_for(step, resource) else [()]
+        fields = [field for field, _ in leaves(resource.read()) if without_items(field) in written]
+        return self._no_longer_set(fields, resource)
+
+    def _no_longer_set(self, fields: Sequence[Path], resource: FileResource) -> list[Path]:
+        assigned: list[Path] = []
+        by_scripts: set[Path] = set()
+        for step, assignments in zip(self._change.steps, self._new_assignments, strict=True):
+            if assignments is not None:
+                assigned += (a.field for a in assignments if a.resource == resource.position)
+            elif step.selects(resource):
+                by_scripts |= _written_keys(edit for edit in self._new_edits if edit.step == step)
+        remaining = (field for field in fields if without_items(field) not in by_scripts)
+        return [f for f in remaining if not any(is_same_or_nested(f, other) for other in assigned)]
+
+    def _successor_for(self, step: PipelineStep, resource: FileResource) -> PipelineStep | None:
+        successor = self._change.successor(step)
+        return successor if successor and successor.selects(resource) else None
+
+    @cached_property
+    def _new_assignments(self) -> list[list[Assignment] | None]:
+        return [self._assignments(step, self._resources) for step in self._change.steps]
+
+    @cached_property
+    def _resources(self) -> Resources:
+        return Resources(self._change.after)
+
+    def _assignments(self, step: PipelineStep, configs: Resources) -> list[Assignment] | None:
+        return assignments_of(step, self._resources, configs, self._mirrors)
+
+
+def _written_keys(edits: Iterable[StepEdit]) -> set[Path]:
+    """Return the fields that got a new value in any resource, in whichever item of a list."""
+    keys = set()
+    for edit in edits:
+        if edit.before:
+            before, after = dict(leaves(edit.before.read())), dict(leaves(edit.after.read()))
+            keys |= {without_items(field) for field in after if after[field] != before.get(field)}
+    return keys
