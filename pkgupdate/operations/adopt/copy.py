@@ -34,7 +34,8 @@ from pkgupdate.merge.sides import Sides
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.comparison import Difference, diff_trees
 from pkgupdate.package.model.ownership import files_of_neighbours
-from pkgupdate.package.tree import EMPTY_TREE, FileKind, FileState, FilteredTree, MemoryTree, Tree
+from pkgupdate.package.model.sources import FilteredTree
+from pkgupdate.package.tree import EMPTY_TREE, FileKind, FileState, MemoryTree, Tree
 from pkgupdate.planning.customizing.package_rules import PackageRules, applied_rules, record_rules
 from pkgupdate.planning.customizing.remembering import store_rules
 from pkgupdate.planning.packages import fetched_files, own_files
