@@ -49,9 +49,11 @@ from pkgupdate.settings.policy_file import (
     parse_policy,
 )
 from pkgupdate.settings.table import did_you_mean
+from pkgupdate.verdict.notes import NamedNote, Note
 from pkgupdate.verdict.reasons import ReasonName, review_finding
 
 if TYPE_CHECKING:
+    from pkgupdate.planning.repositories import Repositories
     from pkgupdate.settings.config import Config
 
 _PARENT_POLICY: Final = (
@@ -224,6 +226,13 @@ class _FunctionRun:
         request = UpdateRequest(self._config.ref)
         with Repositories(RunOptions.load(self._config.settings)) as repositories:
             plan = plan_tree(self._local, own, request, repositories, self._item_trees)
+            if plan.packages[0].record.version_step:
+                plan.notes += self._hand_upgrade_notes(repositories)
+        if plan.changes and not self._local.is_flat:  # kustomize passes a build's output
+            from pkgupdate.krm.unbuilt import unbuilt_notes
+
+            originals, steps = self._item_trees.originals, [*plan.record.version_steps()]
+            plan.notes += unbuilt_notes(self._local, plan.changes, originals, steps)
         plan.changes = self._record_skipped_files(plan.changes)
         stale = (
             review_finding(ReasonName.NOT_APPLIED, "a function cannot update this file", path)
@@ -232,6 +241,21 @@ class _FunctionRun:
         plan.found = replace(plan.found, review_reasons=(*plan.review_reasons, *stale))
         report = report_plan("fn", plan, dry_run=dry_run).readdressed(PKG)  # items have no folder
         return _Merged(report, plan.changes, self._item_trees.left_out)
+
+    def _hand_upgrade_notes(self, repositories: Repositories) -> Iterator[NamedNote]:
+        """`update` records or refuses such a copy. A pipeline has to go on, so this only warns."""
+        from pkgupdate.planning.tracking.package import Package
+        from pkgupdate.planning.update_options import UpdateRequest
+        from pkgupdate.planning.versions.copy_notes import describe_copy
+        from pkgupdate.planning.versions.copy_state import examine_copy
+
+        package = Package.in_memory(self._local)
+        if not (lock := package.kptfile.lock):
+            return
+        state = examine_copy(package, lock, repositories, UpdateRequest())
+        if state.overwritten and (mismatch := describe_copy(state, lock, PKG)):
+            text = f"before this update, {mismatch.problem}; check that no edit was lost then"
+            yield NamedNote(Note.HAND_UPGRADE_RECORDED, text)
 
     def _record_skipped_files(self, changes: list[FileChange]) -> list[FileChange]:
         """Record the skipped files in each Kptfile, so that `pkgupdate update` merges them."""

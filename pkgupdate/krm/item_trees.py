@@ -42,6 +42,7 @@ class ItemTrees:
     left_out: files that upstream changed but that cannot be items.
     deployed: those of them that may reach a cluster, unlike a README.
     skipped: the same files by package directory, if the result is written back to files.
+    originals: upstream's previous version of each package, with all files, by directory.
     restored: the formatting restored to each item, by index.
     """
 
@@ -50,6 +51,7 @@ class ItemTrees:
         self.left_out: list[str] = []
         self.deployed: list[str] = []
         self.skipped: dict[str, set[str]] = {}
+        self.originals: dict[str, Tree] = {}
         self.restored: dict[int, RestoredItem] = {}
 
     def __call__(self, directory: str, sides: Sides[Tree]) -> Sides[Tree]:
@@ -67,6 +69,7 @@ class ItemTrees:
             return Sides(
                 one_resource_per_file(original, old), one_resource_per_file(upstream, new), local
             )
+        self.originals[directory] = original
         ignore = Ignore(upstream)
         hidden = {
             path
@@ -180,6 +183,11 @@ def _build_inputs(tree: Tree) -> list[str]:
         if entry.kind.is_file and is_build_input(path) and not ignore.is_ignored(path)
         if _kpt_can_pass_file(tree, path)
     ]
+
+
+def can_be_items(tree: Tree, path: str) -> bool:
+    """Return whether kpt would pass a file to a function, if the package had it."""
+    return _kpt_can_pass_file(tree, path) and not Ignore(tree).is_ignored(path)
 
 
 def _kpt_can_pass_file(tree: Tree, path: str) -> bool:

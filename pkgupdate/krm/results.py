@@ -26,6 +26,7 @@ from pkgupdate.report.report import Item, Report, package_line
 from pkgupdate.report.verdict import summary_line
 from pkgupdate.secrets.documents import HIDDEN
 from pkgupdate.secrets.printable import redact
+from pkgupdate.verdict.reasons import ReasonName
 
 Result: TypeAlias = "dict[str, Any]"
 Locate: TypeAlias = Callable[[str, str], "tuple[dict[str, str], int] | None"]
@@ -85,6 +86,10 @@ def report_results(report: Report, locate: Locate, *, collisions_fail: bool) -> 
         if place := locate(warning.file, warning.resource):
             found["resourceRef"], found["file"]["index"] = place
         yield found | ({"field": {"path": path_text(warning.path)}} if warning.path else {})
+    for reason in report.review_reasons:
+        if reason.check != ReasonName.NOT_APPLIED:  # each skipped file has a result of its own
+            text, tags = f"{reason.check}: {reason.text}", {"check": str(reason.check)}
+            yield make_result(text, WARNING, file=reason.file, tags=tags)
     yield from decision_results(Kind.WITHHELD)
     for note in report.notes:
         yield make_result(note, WARNING)
