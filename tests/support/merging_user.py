@@ -19,11 +19,15 @@ def try_git(*words: str) -> tuple[int, str]:
 
 
 class Follower:
-    """Works in the current directory. questions: all that was shown for each one, with `d`."""
+    """Works in the current directory.
+
+    questions: all that was shown for each one, with `d`. output: that of Git and `resolve`.
+    """
 
     def __init__(self, run, monkeypatch, answer: str = "l") -> None:
         self.run, self.answer = run, answer
         self.questions: list[str] = []
+        self.output = ""
         self._shown: list[str] = []
         self._has_seen_diff = False
         dialog = Dialog(self._read, self._shown.append, lambda _: None, height=200)
@@ -40,6 +44,7 @@ class Follower:
     def resolve(self) -> list[str]:
         """Run `resolve`, and return the Git command that it advises, if any."""
         done = self.run("resolve")
+        self.output += done.out + done.err
         assert done.code == 0, done.out + done.err
         assert not try_git("ls-files", "--unmerged")[1], done.out + done.err
         lines = [line for line in done.err.splitlines() if line.startswith("next: ")]
@@ -49,6 +54,7 @@ class Follower:
         """Run a Git command, and follow the advice until it is finished."""
         status, output = try_git(*words)
         for _ in range(_MAX_STOPS):
+            self.output += output
             has_stopped = status or try_git("ls-files", "--unmerged")[1]
             # If every commit of a rebase is dropped, Git may run no hook; see docs/git.md.
             is_advised = "pkgupdate resolve" in output or "contents already upstream" in output

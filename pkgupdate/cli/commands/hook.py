@@ -49,7 +49,7 @@ def run(
             _print_outcome(check_staged_merge(root, commits), "the result is half merged")
         return
     outcome = run_hook(fix=fix)
-    _print_outcome(outcome, f"{hook.value}: not everything is merged yet")
+    _print_outcome(outcome, _refusal(hook, outcome))
     if outcome.findings:
         raise typer.Exit(1)
     if error := fatal_warning_error(outcome.warnings):
@@ -59,6 +59,16 @@ def run(
         # Git has already written the tree, so its commit would omit the newly staged files.
         console.print_note("the result is staged: `git commit` completes the merge with it")
         raise typer.Exit(1)
+
+
+def _refusal(hook: Hook, outcome: HookOutcome) -> str:
+    from pkgupdate.git.hooks.findings import SKIP_HOOKS, Code
+
+    text = f"{hook.value}: not everything is merged yet"
+    # `resolve` asks about every conflict, and a pending render has its own hint.
+    if {finding.code for finding in outcome.findings} <= {Code.MARKERS, Code.PENDING_RENDER}:
+        return text
+    return f"{text}\nif a finding remains that you accept, commit with {SKIP_HOOKS}"
 
 
 def _print_outcome(outcome: HookOutcome, summary: str) -> None:

@@ -12,7 +12,7 @@ from pkgupdate.advice import command
 from pkgupdate.cli import console
 from pkgupdate.cli.ask import Dialog, prompt_for_decisions, terminal_dialog
 from pkgupdate.errors import PkgUpdateError, UsageError
-from pkgupdate.git.hooks.findings import Code, render_text
+from pkgupdate.git.hooks.findings import SKIP_HOOKS, Code, render_text
 from pkgupdate.git.hooks.run import check_staged_merge, check_with_corrections
 from pkgupdate.git.repository.git_state import index_stages
 from pkgupdate.git.repository.merge_commits import MergeCommits, Operation, merge_to_resolve
@@ -155,6 +155,8 @@ def _print_next_step(root: Path, commits: MergeCommits | None, *, has_worked: bo
         console.print_result(render_text(findings))
         if any(finding.code is not Code.PENDING_RENDER for finding in findings):
             console.print_note(_CORRECT)
+            if not commits.is_committed:
+                console.print_note(f"if the files are as you want them, commit with {SKIP_HOOKS}")
         raise typer.Exit(1)
     if not has_worked:
         console.print_note("nothing to resolve")

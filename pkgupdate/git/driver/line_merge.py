@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import posixpath
 from collections import Counter
-from collections.abc import Hashable, Iterator
+from collections.abc import Callable, Hashable, Iterator
 
 from pkgupdate import profiles
 from pkgupdate.document.document import Document
@@ -81,8 +81,15 @@ def parse_documents(text: str) -> list[Document]:
     return [part.document for part in Stream(text).parts if not part.is_empty]
 
 
-def has_same_documents(one: str, other: str) -> bool:
-    """Return whether two texts are equal, except for formatting and the order of documents."""
+def has_same_documents(one: str, other: str, *, parses_strings: bool = False) -> bool:
+    """Return whether two texts are equal, except for formatting and the order of documents.
+
+    parses_strings: also ignore the formatting of JSON and YAML inside strings.
+
+    >>> one, other = "rules: '{a: 1, b: 2}'", "rules: '{b: 2, a: 1}'"
+    >>> has_same_documents(one, other), has_same_documents(one, other, parses_strings=True)
+    (False, True)
+    """
     if one == other:
         return True
     try:
@@ -91,8 +98,38 @@ def has_same_documents(one: str, other: str) -> bool:
         return False
     if any(document.duplicate_keys for documents in versions for document in documents):
         return False
-    first, second = (Counter(to_hashable(d.data) for d in documents) for documents in versions)
-    return first == second
+
+    def are_equal_by(key: Callable[[Value], Hashable]) -> bool:
+        first, second = (Counter(key(d.data) for d in documents) for documents in versions)
+        return first == second
+
+    return are_equal_by(to_hashable) or (parses_strings and are_equal_by(_with_parsed_strings))
+
+
+def _with_parsed_strings(value: MaybeValue) -> Hashable:
+    """Like `to_hashable`, but a string that holds JSON or YAML counts as its data."""
+    if isinstance(value, dict):
+        return frozenset((key, _with_parsed_strings(part)) for key, part in value.items())
+    if isinstance(value, list):
+        return tuple(map(_with_parsed_strings, value))
+    if isinstance(value, str) and (data := _data_in_string(value)):
+        return str, _with_parsed_strings(data)
+    return value
+
+
+def _data_in_string(text: str) -> list[Value]:
+    """Return the documents of a string, if all are maps or lists without a repeated key."""
+    if "\n" not in text and not text.startswith(("{", "[")):
+        return []
+    try:
+        documents = parse_documents(text)
+        data = [document.data for document in documents]
+    except DocumentError:
+        return []
+    has_repeated_key = any(document.duplicate_keys for document in documents)
+    if has_repeated_key or not all(isinstance(value, dict | list) for value in data):
+        return []
+    return data
 
 
 def _contradicts_line_merge(decision: Decision, data: list[Value]) -> bool:
@@ -112,7 +149,17 @@ def _contradicts_line_merge(decision: Decision, data: list[Value]) -> bool:
         return False
     if decision.kind is Kind.COLLISION:
         return decision.subject is Subject.VALUE and decision.rule is not Rule.LIST_REPLACED
-    return decision.rule in _EMBEDDED and decision.result not in _nested_values(data)
+    return decision.rule in _EMBEDDED and not _has_merged_string(data, decision)
+
+
+def _has_merged_string(data: list[Value], decision: Decision) -> bool:
+    """Only Git keeps the order and indentation that the other branch gave to JSON or YAML."""
+    if decision.result in _nested_values(data):
+        return True
+    if decision.rule is Rule.KEYS:
+        return False
+    strings = (value for value in _nested_values(data) if isinstance(value, str))
+    return _with_parsed_strings(decision.result) in map(_with_parsed_strings, strings)
 
 
 def _changes_rbac_subject(decision: Decision, data: list[Value]) -> bool:

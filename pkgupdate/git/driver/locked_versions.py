@@ -24,7 +24,7 @@ from pkgupdate.planning.repositories import Repositories
 from pkgupdate.planning.tracking.package import Package
 from pkgupdate.planning.tracking.tracked_resources import TrackedResources
 from pkgupdate.planning.tracking.views import customized_view, upstream_view
-from pkgupdate.planning.trees import changed_tree, fetched_trees
+from pkgupdate.planning.trees import changed_paths, changed_tree, fetched_trees
 from pkgupdate.planning.update_options import RunOptions
 
 
@@ -107,6 +107,17 @@ def merge_versions(sides: Sides[Tree], policy: Policy, on_conflict: OnConflict) 
 def merged_tree(sides: Sides[Tree], on_conflict: OnConflict) -> Tree:
     """Return the local side with the changes of upstream's side."""
     return changed_tree(sides.local, merge_versions(sides, Policy(), on_conflict).changes)
+
+
+def decided_as(model: Tree, default: Tree, other: Tree) -> Tree:
+    """Return `default`, with those values of `other` that the model has.
+
+    The two are results of one merge with different winners, and the model shows what was chosen.
+    """
+    if not changed_paths(default, other):
+        return default
+    model_with_defaults = merged_tree(Sides(other, default, model), OnConflict.LOCAL)
+    return merged_tree(Sides(model_with_defaults, model, default), OnConflict.UPSTREAM)
 
 
 def changes_between_versions(

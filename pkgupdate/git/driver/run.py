@@ -372,6 +372,8 @@ def _merge_structurally(
         _print_message(f"{arguments.path}: both branches changed the locked version")
     elif not winner and _combines_updates_unchecked(arguments.path, contents):
         _print_message(f"{arguments.path}: both branches updated the package")
+        if result == contents.local:
+            _mark_line_conflicts(arguments)
         return CONFLICT
     if merged.is_clean or winner:
         return CLEAN
@@ -379,6 +381,13 @@ def _merge_structurally(
         guard = f"guarded by {decision.ruling.name}" if decision.ruling else "protected"
         _print_decision(arguments.path, decision, f"{guard}, but the other branch changed it")
     return CONFLICT
+
+
+def _mark_line_conflicts(arguments: Arguments) -> None:
+    """The configured command would take a conflict in an unchanged file for a failure to start."""
+    marked, _ = _merge_as_git(Git(), arguments)
+    if marked is not None:
+        _write_atomically(arguments.files.local, marked)
 
 
 def _combines_updates_unchecked(path: str, contents: Sides[bytes]) -> bool:

@@ -20,7 +20,7 @@ from pkgupdate.document.stream import Part, Stream
 from pkgupdate.document.values import Value
 from pkgupdate.errors import DocumentError, PackageError, PkgUpdateError, PolicyError, UpstreamError
 from pkgupdate.git.hooks.duplicates import identity_problems, users_on_disk
-from pkgupdate.git.hooks.findings import Code, PackageProblem
+from pkgupdate.git.hooks.findings import SKIP_HOOKS, Code, PackageProblem
 from pkgupdate.git.hooks.raised_version import unmerged_version
 from pkgupdate.git.repository.markers import MARK, read_conflicts
 from pkgupdate.git.repository.merge_commits import MergeCommits, merge_in_progress
@@ -392,8 +392,7 @@ def _pending_render(obstacle: str, *, is_staged: bool) -> PackageProblem:
     needs = "needs helm, the chart's repository and the values files"
     hint = f"run `{_FIX}`, which {needs}"
     if is_staged:
-        skip = "--no-verify, or in a rebase `git -c core.hooksPath=/dev/null rebase --continue`"
-        hint = f"`{command('resolve')}` {needs}; to render later, commit with {skip}"
+        hint = f"`{command('resolve')}` {needs}; to render later, commit with {SKIP_HOOKS}"
     return PackageProblem(Code.PENDING_RENDER, KPTFILE, 0, text, hint)
 
 

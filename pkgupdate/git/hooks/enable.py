@@ -43,7 +43,8 @@ _TOOL = ' git mergetool -- "$MERGED"'
 _LINE = (
     "exec 3<%A; {program} merge-driver %O %A %B %L %P %S %X %Y 3<&- && exit;"
     ' test "$(git hash-object --no-filters %A)" = "$(git hash-object --stdin <&3)" || exit 1;'
-    " echo 'pkgupdate did not merge this file: git merges its lines' >&2;"
+    " echo 'pkgupdate cannot run on this file, so git merges its lines."
+    " If that leaves a conflict, edit the file, then run: git add FILE' >&2;"
     ' set -- %X %S %Y; test "$1" != %%X || set -- ours base theirs;'
     ' git merge-file -q --marker-size=%L -L "$1" -L "$2" -L "$3" %A %O %B || exit 1'
 )

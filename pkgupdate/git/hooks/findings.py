@@ -14,6 +14,10 @@ from pkgupdate import __version__
 from pkgupdate.merge.warnings import HINTS, MergeWarning
 from pkgupdate.secrets.printable import printable
 
+SKIP_HOOKS: Final = (
+    "--no-verify, or in a rebase `git -c core.hooksPath=/dev/null rebase --continue`"
+)
+
 
 class Code(StrEnum):
     """The kinds of findings; docs/warnings.md describes each."""

@@ -22,6 +22,7 @@ from pkgupdate.git.hooks.checks import (
 from pkgupdate.git.hooks.findings import Code, PackageProblem
 from pkgupdate.git.hooks.hook_files import updates_on_merge
 from pkgupdate.git.hooks.merge_builds import check_merged_builds, has_changed_overlay
+from pkgupdate.git.hooks.update_warnings import unrendered_values_warnings, warnings_as_of_update
 from pkgupdate.git.repository.git_state import index_stages
 from pkgupdate.git.repository.merge_commits import MergeCommits, merge_in_progress
 from pkgupdate.git.repository.merge_state import MergeState, containing_package
@@ -97,6 +98,7 @@ def check_staged_merge(root: Path, commits: MergeCommits) -> HookOutcome:
             warnings += _merge_warnings(root, state, package, inner, outcome.notes)
         outcome.findings += [finding for finding in findings if finding not in outcome.findings]
         outcome.warnings += [warning for warning in warnings if warning not in outcome.warnings]
+    outcome.notes += unrendered_values_warnings(root, state)
     outcome.notes += _rebased_update_warnings(root, commits)
     return outcome
 
@@ -213,14 +215,22 @@ def _merge_warnings(
     can_block = policy.fail_on_warning or any(rule.then == "fail" for rule in policy.warning_rules)
     if not (is_new or can_block):
         return []
-    trees = (state.index, state.base, state.theirs[0], state.ours)
-    merged, *sides = (tree.own_files(package, inner) for tree in trees)
-    warnings = merge_warnings(root / package, Sides(*sides), merged)
-    if any(may_have_mutators(tree.entries, tree.read) for tree in sides):
-        warnings += _pipeline_warnings(Sides(*sides), merged, config, warnings)
-    if built := check_merged_builds(root, state, package, config, warnings):
-        warnings = built.warnings
-        notes += built.notes if is_new else ()
+
+    def check(merge: MergeState) -> list[MergeWarning]:
+        sides = Sides(merge.base, merge.theirs[0], merge.ours)
+        own = sides.map(lambda tree: tree.own_files(package, inner))
+        merged = merge.index.own_files(package, inner)
+        warnings = merge_warnings(root / package, own, merged)
+        has_real_sides = merge is state
+        if has_real_sides and any(may_have_mutators(tree.entries, tree.read) for tree in own):
+            warnings += _pipeline_warnings(own, merged, config, warnings)
+        if not (built := check_merged_builds(root, merge, package, config, warnings)):
+            return warnings
+        if has_real_sides and is_new:
+            notes.extend(built.notes)
+        return built.warnings
+
+    warnings = warnings_as_of_update(root, state, package, inner, check)
     shown = (warning for warning in warnings if is_new or warning.is_fatal)
     return located_warnings(shown, root / package, package)
 

@@ -26,6 +26,7 @@ from pkgupdate.git.repository.process import Git
 from pkgupdate.git.repository.rebase_steps import dropped_commits, is_stopped_after_pick
 from pkgupdate.git.repository.replay_check import GitResult
 from pkgupdate.git.repository.stashes import conflicted_stash
+from pkgupdate.kptfile import BASE_FILE
 from pkgupdate.util.package_site import site_of_kptfile
 from pkgupdate.util.regex import regex
 
@@ -45,6 +46,7 @@ It overrides display attributes such as `-diff` and `diff=sops`.
 _GITHEAD = regex(r"GITHEAD_([0-9a-f]{40,64})")
 SQUASHED_COMMIT = regex(r"(?m)^commit ([0-9a-f]{40,64})$")
 _CLEAN_PICK, _STOPPED_PICK = "cherry-pick: ", "commit (cherry-pick): "
+_STORED_BASES = f":/*{BASE_FILE}*"
 _STASHED = "reset: moving to HEAD"
 
 
@@ -332,7 +334,7 @@ def merge_for_hook(git: Git, hook: str) -> MergeCommits | None:
 
 
 def _may_touch_package(git: Git, commits: MergeCommits) -> bool:
-    """Return whether a changed file is unmerged, or lies beside or below a Kptfile."""
+    """Return whether a changed file is unmerged, is in a package's folder, or may hold values."""
     names = ("diff", "--name-status", "--no-renames", "-z")
     changes = git.run_checked(*names, "--cached", commits.start or commits.ours, "--").output_names
     if "U" in changes[::2] or not commits.base:
@@ -342,6 +344,12 @@ def _may_touch_package(git: Git, commits: MergeCommits) -> bool:
     paths = changes[1::2]
     if commits.replay:
         paths += changed_blobs(git, commits.replay.base, commits.replay.theirs)
-    kptfiles = git.run_checked("ls-files", "-z", "--full-name", ":/*Kptfile*").output_names
-    folders = {site.folder for site in map(site_of_kptfile, (*kptfiles, *paths)) if site}
-    return "" in folders or any(path.startswith(f"{f}/") for f in folders for path in paths)
+    patterns = ":/*Kptfile*", _STORED_BASES
+    own_files = git.run_checked("ls-files", "-z", "--full-name", *patterns).output_names
+    folders = {site.folder for site in map(site_of_kptfile, (*own_files, *paths)) if site}
+    if "" in folders or any(path.startswith(f"{f}/") for f in folders for path in paths):
+        return True
+    # A chart that our branch rendered may have its values anywhere.
+    if not any(BASE_FILE in path for path in own_files):
+        return False
+    return bool(git.run("diff", "--quiet", commits.base, commits.ours, "--", _STORED_BASES).status)

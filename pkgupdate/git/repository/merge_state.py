@@ -2,14 +2,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
-from dataclasses import dataclass, field
+from collections.abc import Iterator, Mapping, Set
+from dataclasses import dataclass, field, replace
 from functools import cache, partial
 
 from pkgupdate.git.repository.git_state import read_state_file, rebase_folder
 from pkgupdate.git.repository.markers import GIT_SIDES
 from pkgupdate.git.repository.merge_commits import MergeCommits, Operation, Replay, merge_to_resolve
-from pkgupdate.git.repository.moved_packages import follow_moves
+from pkgupdate.git.repository.moved_packages import follow_moves, is_changed_in_place
 from pkgupdate.git.repository.process import Git
 from pkgupdate.git.repository.stashes import cleanly_applied_stash
 from pkgupdate.git.repository.trees import GitTree, differing_paths, index_tree, tree_of_commit
@@ -26,6 +26,7 @@ class MergeState:
 
     replays: also those of a cleanly applied stash.
     former_folders: of the packages that one branch moved. All sides have them in the new folder.
+    moved_and_changed: those of these packages that the other branch changed.
     """
 
     commits: MergeCommits
@@ -36,6 +37,7 @@ class MergeState:
     start: GitTree | None = None
     replays: Mapping[Replay, Sides[GitTree]] = field(default_factory=dict)
     former_folders: Mapping[str, str] = field(default_factory=dict)
+    moved_and_changed: Set[str] = frozenset()
 
     @classmethod
     def read(cls, git: Git, commits: MergeCommits) -> MergeState:
@@ -52,11 +54,22 @@ class MergeState:
         first = commits.replay.ours if commits.replay else commits.start
         start = tree(first) if first else None
         base, ours, theirs = tree(commits.base), tree(commits.ours), [*map(tree, commits.theirs)]
-        former_folders: dict[str, str] = {}
-        if commits.has_known_sides:
-            (base, theirs[0], ours), former_folders = follow_moves(Sides(base, theirs[0], ours))
-        index = index_tree(git)
-        return cls(commits, index, base, ours, tuple(theirs), start, replays, former_folders)
+        state = cls(commits, index_tree(git), base, ours, tuple(theirs), start, replays)
+        return state._with_moves_followed()
+
+    def _with_moves_followed(self) -> MergeState:
+        if not (sides := self.sides):
+            return self
+        (base, theirs, ours), former_folders = follow_moves(sides)
+        changed = {new for new, old in former_folders.items() if is_changed_in_place(old, sides)}
+        return replace(
+            self,
+            base=base,
+            ours=ours,
+            theirs=(theirs, *self.theirs[1:]),
+            former_folders=former_folders,
+            moved_and_changed=changed,
+        )
 
     @property
     def before(self) -> GitTree:
@@ -92,6 +105,8 @@ class MergeState:
 
     def is_changed_on_both_sides(self, package: str) -> bool:
         """Return whether the branches changed a package, or a subpackage, in different ways."""
+        if package in self.moved_and_changed:
+            return True
         trees = (self.base, self.ours, *self.theirs)
         base, ours, *theirs = (tree.subtree(package).entries for tree in trees)
         return ours != base and any(side not in (base, ours) for side in theirs)

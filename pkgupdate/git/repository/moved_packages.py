@@ -25,6 +25,12 @@ def follow_moves(sides: Sides[GitTree]) -> tuple[Sides[GitTree], dict[str, str]]
     return sides, former_folders
 
 
+def is_changed_in_place(folder: str, sides: Sides[GitTree]) -> bool:
+    """Return whether a branch changed a package, and left it in this folder."""
+    base, *branches = (tree.subtree(folder).entries for tree in sides)
+    return any(KPTFILE in files and files != base for files in branches)
+
+
 def _moves(base: GitTree, branch: GitTree) -> Iterator[tuple[str, str]]:
     """A move removes a Kptfile, and adds exactly one with the same source. Children come first."""
     removed, added = _folders_only_in(base, branch), _folders_only_in(branch, base)

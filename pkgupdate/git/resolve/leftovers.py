@@ -41,6 +41,7 @@ from pkgupdate.util.repository import find_repository, site_in_repository
 
 if TYPE_CHECKING:
     from pkgupdate.git.resolve.chart_merge import ChartMerge, ReadValues
+    from pkgupdate.git.resolve.chart_update import UpdatedChart
 
 
 class PendingRender(Exception):
@@ -64,6 +65,8 @@ def find_leftovers(
         read_values = partial(read_merged_values, Git(package.checkout.top), root, frozenset())
     try:
         chart = chart_merge_of(root, packages, [files], read_values)
+        if chart and chart.is_rendered(files):
+            return []
         if chart and chart.is_render_pending(files):
             raise PendingRender
     except PkgUpdateError as error:
@@ -100,10 +103,10 @@ def chart_merge_of(
     return find_chart_merge(root, packages, readings, read_values)
 
 
-def remove_leftovers(root: Path, warnings: list[str]) -> list[str]:
+def remove_leftovers(root: Path, charts: list[UpdatedChart]) -> list[str]:
     """Make the files and the stored base on disk match the lock; return the changed files.
 
-    warnings: gets those of a chart's render.
+    charts: gets the package's update, if it is a chart that had to be rendered.
     """
     from pkgupdate.journal.journal import apply_changes
     from pkgupdate.planning.plan import lock_and_recover
@@ -117,16 +120,16 @@ def remove_leftovers(root: Path, warnings: list[str]) -> list[str]:
         if commits and commits.theirs:  # `resolve_without_questions` has tried to render
             changes += find_leftovers(root, commits)
         else:
-            changes = _rendered_chart(root, changes, warnings) or changes + find_leftovers(
-                root, None
-            )
+            changes = _rendered_chart(root, changes, charts) or changes + find_leftovers(root, None)
     if changes:
         with lock_and_recover(root):
             apply_changes(root, changes)
     return [change.path for change in changes]
 
 
-def _rendered_chart(root: Path, repairs: list[FileChange], warnings: list[str]) -> list[FileChange]:
+def _rendered_chart(
+    root: Path, repairs: list[FileChange], charts: list[UpdatedChart]
+) -> list[FileChange]:
     """Return the changes that render a committed merge of a chart. They include `repairs`."""
     package = LocalPackage(root)
     on_disk = package.checkout.files
@@ -135,12 +138,17 @@ def _rendered_chart(root: Path, repairs: list[FileChange], warnings: list[str]) 
         return []
     read_values = partial(read_recorded_values, package_folder(root))
     chart = chart_merge_of(root, packages, [files], read_values)
-    if not (chart and (chart.is_render_pending(files) or chart.loser_has_own_secrets)):
+    if chart is None or chart.is_rendered(files):
         return []
-    stored = package.checkout.tree_in_stored_form(files, *[MemoryTree(chart.winner.base.files)] * 2)
-    rendered = chart.render(stored, stored)
-    warnings += rendered.warnings
-    result = rendered.readings[0]
+    if not (chart.is_render_pending(files) or chart.loser_has_own_secrets):
+        return []
+    from pkgupdate.git.resolve.chart_update import update_merged_chart
+
+    locked = MemoryTree(chart.winner.base.files)
+    stored = package.checkout.tree_in_stored_form(files, locked, locked)
+    updated = update_merged_chart(chart, stored, stored, branches=None)
+    charts.append(updated)
+    result = updated.ours
     paths = {*changed_paths(stored, result), *(change.path for change in repairs)}
     changes = (
         FileChange(p, read_file_state(on_disk, p), read_file_state(result, p)) for p in paths

@@ -8,12 +8,12 @@ from functools import partial
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-from pkgupdate.advice import shell_line
+from pkgupdate.advice import readdress, shell_line
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.git.driver.branch_merge import adapt_rules_to_branch_merge
 from pkgupdate.git.driver.run import Settings, read_settings
-from pkgupdate.git.hooks.checks import check_merge
-from pkgupdate.git.hooks.findings import Code, PackageProblem
+from pkgupdate.git.hooks.checks import check_merge, located_warnings, path_for_user
+from pkgupdate.git.hooks.findings import Code, PackageProblem, render_text
 from pkgupdate.git.repository.merge_state import MergeState
 from pkgupdate.git.repository.process import Git
 from pkgupdate.git.repository.trees import GitTree, differing_paths
@@ -39,6 +39,7 @@ from pkgupdate.util.package_site import site_among
 
 if TYPE_CHECKING:
     from pkgupdate.git.resolve.chart_merge import ChartMerge
+    from pkgupdate.git.resolve.chart_update import UpdatedChart
 
 
 def blocking_findings(
@@ -74,7 +75,8 @@ def wrongly_merged_files(root: Path, state: MergeState, package: str, inner: Set
     git, staged = Git(root), Readings(state.index, state.index)
     try:
         chart = chart_merge_in(root, state, package, staged)
-        if chart and chart.loser_has_own_secrets:
+        is_rendered = chart and chart.is_rendered(state.index.subtree(package))
+        if is_rendered or (chart and chart.loser_has_own_secrets):
             return []  # only a render can merge them
         merge = whole_merge_of(root, state, package, inner, staged, read_settings(git))
         result = merge.result(resolved_paths(git, state, state.index, staged)) if merge else staged
@@ -144,6 +146,16 @@ def obstacle_warnings(package: str, update: KeptUpdate) -> list[str]:
 def package_warning(package: str, text: str) -> str:
     """Format a warning about a package."""
     return printable(f"warning: {package or '.'}: {text}")
+
+
+def chart_findings(chart: UpdatedChart, root: Path, package: str) -> list[str]:
+    """Format what the update of a merged chart found, as the hooks format their warnings."""
+    warnings = located_warnings(chart.warnings, root, package)
+    notes = (readdress(note, path_for_user(root)) for note in chart.notes)
+    return [
+        *(render_text([], [warning]).rstrip("\n") for warning in warnings),
+        *(package_warning(package, note) for note in notes),
+    ]
 
 
 def whole_merge_of(

@@ -21,6 +21,7 @@ from pkgupdate.git.resolve.kept_resources import update_kept_resources
 from pkgupdate.git.resolve.merge_findings import (
     blocking_findings,
     branch_policy,
+    chart_findings,
     chart_merge_in,
     obstacle_warnings,
     package_warning,
@@ -33,6 +34,11 @@ from pkgupdate.git.resolve.readings import (
     read_merge,
 )
 from pkgupdate.git.resolve.repairs import copies_by_resource, merge_duplicate, restore_functions
+from pkgupdate.git.resolve.setter_conflicts import (
+    SetterConfig,
+    files_with_setters,
+    with_answered_setters,
+)
 from pkgupdate.git.resolve.two_updates import UnsettledLock
 from pkgupdate.git.resolve.undone_deletions import (
     DeletionSearch,
@@ -45,16 +51,10 @@ from pkgupdate.kptfile import KPTFILE
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.three_way import Winner
-from pkgupdate.package.changes import FileChange
 from pkgupdate.package.tree import Tree, read_file_state
 from pkgupdate.planning.checkout import Checkout
-from pkgupdate.planning.private.inputs import Work
-from pkgupdate.planning.private.staging import StagingDecision
-from pkgupdate.planning.private.storage import WorkTree
 from pkgupdate.planning.trees import changed_paths
-from pkgupdate.planning.update_options import PackageSettings
 from pkgupdate.secrets.printable import printable
-from pkgupdate.settings.config import load_config
 from pkgupdate.settings.policy_file import POLICY_FILES
 from pkgupdate.util.package_site import plain_name, site_among
 
@@ -67,7 +67,8 @@ class Resolution:
     """What was done. Paths are relative to the top of the work tree.
 
     packages, files: those that were merged again. staged: files that the user had resolved.
-    postponed: conflicts that depend on an answer about a lock, a policy, values or a file's name.
+    postponed: conflicts that depend on an answer about a lock, a policy, values, a setter
+        or a file's name.
     """
 
     packages: list[str] = field(default_factory=list)
@@ -142,6 +143,7 @@ class Resolver:
         )
         self._redo_deletions(package, inner, policy)
         self._update_kept_resources(package, policy)
+        self._follow_setters(package)
         self._record_changes(package, before)
 
     def _record_changes(self, package: str, before: Readings) -> None:
@@ -158,6 +160,8 @@ class Resolver:
             return False
         with_lock = _with_winning_lock(self.readings, package, chart)
         try:
+            if all(chart.is_rendered(reading.subtree(package)) for reading in self.readings):
+                return True
             if not (
                 chart.is_render_pending(with_lock.ours.subtree(package))
                 or chart.loser_has_own_secrets
@@ -175,32 +179,31 @@ class Resolver:
         return True
 
     def _render(self, package: str, inner: Set[str], chart: ChartMerge, current: Readings) -> None:
+        from pkgupdate.git.resolve.chart_update import BranchMerge, update_merged_chart
+
         merge = whole_merge_of(
             self._root, self.state, package, inner, current, self.settings, is_rendered_next=True
         )
-        merged = (
-            _with_winning_lock(merge.result(self._resolved), package, chart) if merge else current
-        )
-        before = [tree.subtree(package) for tree in merged]
-        rendered = chart.render(*before)
-        changes = [
-            {name: read_file_state(new, name) for name in changed_paths(old, new)}
-            for old, new in zip(before, rendered.readings, strict=True)
-        ]
+        assert merge  # both branches changed the lock
+        merged = _with_winning_lock(merge.result(self._resolved), package, chart)
+        theirs, ours = (reading.subtree(package) for reading in merged)
+        kept = merge.names_to_keep(self._resolved)
+        branches = BranchMerge(merge.merge_instead, kept, merge.preferred_side)
+        updated = update_merged_chart(chart, theirs, ours, branches)
+        changes = [_changed_files(theirs, updated.theirs), _changed_files(ours, updated.ours)]
         self.readings = _with_files(merged, package, changes)
         site = site_among(package, merged.ours.entries)
-        if rendered.disputed:
-            raise _AskFirst({*map(site.path, rendered.disputed)})
-        written = [
-            FileChange(n, read_file_state(before[1], n), new) for n, new in changes[1].items()
-        ]
-        work = Work(before[1], written, snapshot=rendered.snapshot)
-        rules = PackageSettings.from_config(load_config(self._root / package)).verdict_rules
-        decision = StagingDecision(WorkTree(Checkout(self._root / package)), work, rules)
-        self.kept_out_of_git |= {*map(site.path, decision.staging.left_out)}
-        self._find_untracked(package, rendered.outdated)
-        for text in (*map(decision.hiding.text, rendered.warnings), *decision.notes):
-            self._warn(package, text)
+        if updated.disputed:
+            raise _AskFirst({*map(site.path, updated.disputed)})
+
+        # A question about a resource that a branch enabled shows that branch's render as original.
+        for copy in (chart.loser, chart.winner):
+            rendered = {site.path(name): state for name, state in copy.base.files.items()}
+            without_base = (self.readings.open_paths & rendered.keys()) - self.base.entries.keys()
+            self.base = self.base.with_files({path: rendered[path] for path in without_base})
+        self.kept_out_of_git |= {*map(site.path, updated.private)}
+        self._find_untracked(package, updated.outdated)
+        self.done.notes += chart_findings(updated, self._root / package, package)
         version = printable(chart.winner.base.version)
         self.done.notes.append(
             f"{printable(package or '.')}: rendered {version} with the merged values"
@@ -310,6 +313,26 @@ class Resolver:
         theirs, ours = self.readings
         self.readings = Readings(updated(theirs, ours), updated(ours, theirs))
 
+    def _follow_setters(self, package: str) -> None:
+        """The conflicts in fields that a setter fills wait for its answer, and then take it."""
+        readings = [reading.subtree(package) for reading in self.readings]
+        open_names = differing_paths(*readings)
+        sides = self.state.sides_of(package)
+        if not (open_names and sides):
+            return
+        theirs, ours = map(SetterConfig.read, readings)
+        if theirs.values != ours.values:
+            site = site_among(package, self.readings.ours.entries)
+            filled = open_names - theirs.files - ours.files
+            for reading in readings:
+                self.done.postponed.update(map(site.path, files_with_setters(reading, filled)))
+        elif ours.values:
+            branches = [
+                SetterConfig.read(t.subtree(package)) for t in (sides.upstream, sides.local)
+            ]
+            changes = [with_answered_setters(r, open_names, ours, branches) for r in readings]
+            self.readings = _with_files(self.readings, package, changes)
+
     def _findings(self, tree: GitTree, package: str, inner: Set[str]) -> list[PackageProblem]:
         findings = blocking_findings(self.state, tree, package, inner)
         return [finding for finding in findings if self._is_error(finding, package)]
@@ -318,6 +341,10 @@ class Resolver:
         """The policy can allow a finding."""
         errors, _ = apply_finding_rules([finding], self._root / package, package)
         return bool(errors)
+
+
+def _changed_files(before: Tree, after: Tree) -> Files:
+    return {name: read_file_state(after, name) for name in changed_paths(before, after)}
 
 
 def _with_winning_lock(readings: Readings, package: str, chart: ChartMerge) -> Readings:

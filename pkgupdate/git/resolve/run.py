@@ -8,6 +8,7 @@ from __future__ import annotations
 import os
 from collections.abc import Callable, Sequence
 from pathlib import Path
+from typing import TYPE_CHECKING
 
 from pkgupdate.git.driver.run import read_settings
 from pkgupdate.git.repository.markers import MarkerForm
@@ -16,7 +17,7 @@ from pkgupdate.git.repository.merge_state import MergeState
 from pkgupdate.git.repository.own_work import require_no_own_work, unstaged_among
 from pkgupdate.git.repository.process import Git
 from pkgupdate.git.resolve.leftovers import remove_leftovers
-from pkgupdate.git.resolve.merge_findings import package_warning
+from pkgupdate.git.resolve.merge_findings import chart_findings
 from pkgupdate.git.resolve.readings import (
     are_written,
     file_versions,
@@ -26,6 +27,9 @@ from pkgupdate.git.resolve.readings import (
 from pkgupdate.git.resolve.resolver import Resolution, Resolver
 from pkgupdate.util.package_site import package_path
 from pkgupdate.util.repository import find_repository
+
+if TYPE_CHECKING:
+    from pkgupdate.git.resolve.chart_update import UpdatedChart
 
 
 def resolve_without_questions(
@@ -78,8 +82,9 @@ def repair_packages(roots: Sequence[Path]) -> Resolution:
             done.files |= {os.path.relpath(top / path) for path in part.files}
             done.notes += part.notes
     for root in roots:
-        warnings: list[str] = []
-        names = remove_leftovers(root, warnings)
+        charts: list[UpdatedChart] = []
+        names = remove_leftovers(root, charts)
         done.files |= {os.path.relpath(package_path(root, name)) for name in names}
-        done.notes += (package_warning(os.path.relpath(root), text) for text in warnings)
+        for chart in charts:
+            done.notes += chart_findings(chart, root, os.path.relpath(root))
     return done

@@ -18,8 +18,8 @@ from pkgupdate.errors import PkgUpdateError
 from pkgupdate.git.driver.locked_versions import (
     both_branches_updated,
     changes_between_versions,
+    decided_as,
     locked_commit,
-    merged_tree,
     with_lock_of,
 )
 from pkgupdate.git.resolve.leftovers import leftover_changes, require_versions
@@ -64,11 +64,8 @@ class TwoUpdates:
             changed_tree(base, changes_between_versions(package, old, new, winner))
             for winner in (OnConflict.LOCAL, OnConflict.UPSTREAM)
         )
-        updated = with_edits
-        if changed_paths(with_edits, without_edits):
-            # Decide each collision of that update as its branch did, so that it is no new edit.
-            restored = merged_tree(Sides(without_edits, with_edits, loser), OnConflict.LOCAL)
-            updated = merged_tree(Sides(restored, loser, with_edits), OnConflict.UPSTREAM)
+        # Decide each collision of that update as its branch did, so that it is no new edit.
+        updated = decided_as(loser, default=with_edits, other=without_edits)
         files = {path: read_file_state(updated, path) for path in changed_paths(base, updated)}
         return files | with_lock_of(updated, loser)
 

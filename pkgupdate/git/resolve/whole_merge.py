@@ -17,6 +17,7 @@ from pkgupdate.git.driver.branch_merge import NotStructural, merge_file, merge_w
 from pkgupdate.git.driver.line_merge import has_same_documents
 from pkgupdate.git.repository.file_texts import is_yaml, text_of, with_text
 from pkgupdate.git.repository.trees import GitTree, differing_paths
+from pkgupdate.git.resolve.linked_paths import with_linked
 from pkgupdate.git.resolve.readings import Readings
 from pkgupdate.git.resolve.two_updates import TwoUpdates, find_two_updates
 from pkgupdate.kptfile import BASE_FILE, KPTFILE
@@ -26,7 +27,7 @@ from pkgupdate.merge.sides import Sides
 from pkgupdate.package.model.file_types import is_kustomization
 from pkgupdate.package.model.identity import Identity
 from pkgupdate.package.model.sources import FilteredTree, path_in
-from pkgupdate.package.model.subpackages import package_dirs
+from pkgupdate.package.model.subpackages import package_dirs, without_directories
 from pkgupdate.package.package_merge import merge_trees
 from pkgupdate.package.tree import FileKind, FileState, Tree, read_file_state
 from pkgupdate.package.write_check import check_write
@@ -120,6 +121,28 @@ class WholeMerge:
                 readings = self._merge_files(partly_resolved, {path}, readings)
         return Readings(*(self._without_leftovers(tree, self.updates) for tree in readings))
 
+    @property
+    def preferred_side(self) -> str:
+        """The side that wins without a question, if any. A policy may need those questions."""
+        return "" if self._policy.protected or self._policy.rules else self._winner
+
+    def names_to_keep(self, resolved: Set[str]) -> set[str]:
+        """Return the package's files that no new merge may replace. resolved: as for `result`."""
+        paths = self._with_linked_files(resolved)
+        names = _file_names(map(self._own_files, (*self._sides, *self._current)))
+        return {name for name in names if self._site.path(name) in paths}
+
+    def merge_instead(self, packages: Sides[Tree]) -> tuple[Files, Files]:
+        """Merge other versions of the package, with their side winning collisions, and with ours.
+
+        A file that only the real sides have is deleted in both results.
+        """
+        inner = [folder.removeprefix(self._site.path("")) for folder in self._inner]
+        own = packages.map(lambda package: without_directories(package, inner))
+        theirs, ours = _merge_both_ways(own, self._policy)
+        deleted = dict.fromkeys(_file_names(map(self._own_files, self._sides)))
+        return {**deleted, **theirs}, {**deleted, **ours}
+
     def _former_path(self, path: str) -> str:
         return self._former_folder + path.removeprefix(self._site.folder)
 
@@ -201,18 +224,15 @@ class WholeMerge:
             added = [getattr(v, side) for v in versions if getattr(v, side) and not v.original]
             if removed and added:
                 links.append(set().union(*removed, *added))
-        linked = set(paths)
-        while more := {path for link in links if link & linked for path in link} - linked:
-            linked |= more
-        return linked
+        return with_linked(paths, links)
 
     def _merge_files(self, sides: Sides[GitTree], paths: Set[str], current: Readings) -> Readings:
         """Merge the package, and take these files from the result."""
         if not paths:
             return current
         theirs, ours = _merge_both_ways(sides.map(self._own_files), self._policy)
-        if self._winner and not (self._policy.protected or self._policy.rules):
-            theirs = ours = theirs if self._winner == "theirs" else ours
+        if self.preferred_side:
+            theirs = ours = theirs if self.preferred_side == "theirs" else ours
         before = [tree.only(paths) for tree in current]
         names = [
             name
@@ -241,7 +261,8 @@ def _is_same_clean_result(
     old, new = before[0], after[0]
     if not (old and new and before[1] == old and after[1] == new and old.kind is new.kind):
         return False
-    return is_yaml(path) and has_same_documents(*(decode_lenient(s.content) for s in (old, new)))
+    old_text, new_text = decode_lenient(old.content), decode_lenient(new.content)
+    return is_yaml(path) and has_same_documents(old_text, new_text, parses_strings=True)
 
 
 def _merge_both_ways(sides: Sides[Tree], policy: Policy) -> tuple[Files, Files]:

@@ -1,0 +1,86 @@
+"""Ask about a setter once, and give its answer to the fields that it fills.
+
+One branch set `zone` to `east`, the other to `west`, and both rendered. The answer is `west`:
+
+    theirs          ours            with `# kpt-set: db-${zone}`
+    db-east         db-west         db-west, without a question
+    db-special      db-west         still a question, since theirs is an edit
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence, Set
+from typing import NamedTuple
+
+from pkgupdate.document.document import Document
+from pkgupdate.document.stream import Stream
+from pkgupdate.document.values import Missing
+from pkgupdate.document.write.apply import apply_edits
+from pkgupdate.document.write.edits import FromData, SetValue
+from pkgupdate.errors import DocumentError
+from pkgupdate.git.repository.file_texts import is_yaml, read_text, replace_text
+from pkgupdate.merge.rules.setter_patterns import MARK, substitutable_slots
+from pkgupdate.package.load.setters import function_config_values
+from pkgupdate.package.tree import FileState, Tree
+from pkgupdate.secrets.encryption import is_encrypted
+
+
+class SetterConfig(NamedTuple):
+    """The setters of one version of a package, and the files that define them."""
+
+    values: Mapping[str, str]
+    files: Set[str]
+
+    @classmethod
+    def read(cls, package: Tree) -> SetterConfig:
+        """A package without a usable `apply-setters` step has no values."""
+        files = set()
+
+        def read_file(name: str) -> bytes | None:
+            files.add(name)
+            return package.read(name) if name in package.entries else None
+
+        return cls(function_config_values(read_file), files)
+
+
+def files_with_setters(package: Tree, names: Set[str]) -> set[str]:
+    """Return those of these files in which setters fill fields."""
+    manifests = filter(is_yaml, names & package.entries.keys())
+    texts = {name: read_text(package, name) for name in manifests}
+    return {name for name, text in texts.items() if MARK in text and not is_encrypted(text)}
+
+
+def with_answered_setters(
+    reading: Tree, names: Set[str], answered: SetterConfig, branches: Sequence[SetterConfig]
+) -> dict[str, FileState | None]:
+    """Return these files with the answered values, wherever they have those of a branch."""
+    files: dict[str, FileState | None] = {}
+    for name in files_with_setters(reading, names):
+        stream = Stream(read_text(reading, name), name=name)
+        changed: dict[int, str | None] = {}
+        for number, part in enumerate(stream.parts):
+            try:
+                if edits := _substitutions(part.document, answered, branches):
+                    changed[number] = apply_edits(part.document, edits)
+            except DocumentError:  # its conflicts remain questions
+                continue
+        if changed:
+            files[name] = replace_text(reading, name, stream.render(changed, []))
+    return files
+
+
+def _substitutions(
+    document: Document, answered: SetterConfig, branches: Sequence[SetterConfig]
+) -> list[SetValue]:
+    filled = set()
+    for branch in branches:
+        for slot, value, _ in substitutable_slots(document, branch.values):
+            if value == slot.node.data:
+                filled.add(slot.node.start)
+    edits = []
+    for slot, value, undefined in substitutable_slots(document, answered.values):
+        if slot.collection is None or undefined or isinstance(value, Missing):
+            continue
+        if slot.node.start in filled and value != slot.node.data:
+            edits.append(SetValue(slot.collection, slot.position, FromData(value)))
+    return edits
