@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import os
 import shutil
-from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence, Set
+from collections.abc import Iterable, Iterator, Mapping, Sequence, Set
 from contextlib import suppress
 from pathlib import Path
 from tempfile import TemporaryDirectory
@@ -71,9 +71,13 @@ def check_commit(root: Path) -> None:
     """
     top = work_tree_root(root)
     git = Git(top)
-    for (name, what), path in zip(_IN_PROGRESS.items(), _git_paths(git, _IN_PROGRESS), strict=True):
-        is_ref = name.endswith("_HEAD")  # with reftable, refs are not files
-        if resolve_ref(git, name) if is_ref else path.exists():
+    paths = _git_paths(git)
+    for name, what in _IN_PROGRESS.items():
+        is_in_progress = paths[name].exists()
+        # With reftable, refs are not files.
+        if name.endswith("_HEAD") and (is_in_progress or paths["reftable"].exists()):
+            is_in_progress = bool(resolve_ref(git, name))
+        if is_in_progress:
             raise _cannot_commit_error(
                 f"{what} is in progress", f"finish it first: git {what} --continue"
             )
@@ -97,7 +101,7 @@ def check_commit(root: Path) -> None:
 
 def check_index(git: Git) -> None:
     """Verify that the index is not locked. Raises PackageError `commit-impossible`."""
-    if (lock := _git_path(git, "index.lock")).exists():
+    if (lock := _git_paths(git)["index.lock"]).exists():
         raise PackageError(
             "commit-impossible",
             "Git's index is locked, so nothing was written",
@@ -130,7 +134,7 @@ def commit_updates(packages: Sequence[Written], message: str, *, date: str = "")
     """
     written = {package.root: package.changes for package in packages}
     git = Git(work_tree_root(packages[0].root))
-    index = _git_path(git, "index")
+    index = _git_paths(git)["index"]
     before = index.read_bytes() if index.exists() else None
     results = {
         package_path(package.root.resolve(), change.path): change.after
@@ -297,7 +301,7 @@ def _distinct_lines(content: bytes) -> set[bytes]:
 
 def _commit_hooks(git: Git) -> list[Path]:
     """Return the executable hooks that Git runs before a commit."""
-    places = _git_paths(git, [f"hooks/{name}" for name in _HOOKS])
+    places = (path for name, path in _git_paths(git).items() if name.startswith("hooks/"))
     return [hook for hook in places if os.access(hook, os.X_OK)]
 
 
@@ -314,16 +318,15 @@ def _why_hook_cannot_start(hook: Path, top: Path) -> str:
     return "" if exists else f"there is no program {program!r}"
 
 
-def _git_path(git: Git, name: str) -> Path:
-    """Resolve a path inside this work tree's Git directory."""
-    return Path(git.run_checked("rev-parse", "--path-format=absolute", "--git-path", name).text)
-
-
-def _git_paths(git: Git, names: Collection[str]) -> list[Path]:
-    """Resolve several paths with one process, unless a folder's name has a line break."""
+def _git_paths(git: Git) -> dict[str, Path]:
+    """Locate all that a commit needs in the Git directory, with one question."""
+    names = (*_IN_PROGRESS, "reftable", "index", "index.lock", *(f"hooks/{h}" for h in _HOOKS))
     options = (word for name in names for word in ("--git-path", name))
-    lines = git.run_checked("rev-parse", "--path-format=absolute", *options).text.split("\n")
-    return [*map(Path, lines)] if len(lines) == len(names) else [_git_path(git, n) for n in names]
+    lines = git.run_checked("rev-parse", *options).text.split("\n")
+    if len(lines) != len(names):  # a folder's name has a line break
+        lines = [git.run_checked("rev-parse", "--git-path", name).text for name in names]
+    paths = (Path(os.path.realpath(Path(git.directory or "", line))) for line in lines)
+    return dict(zip(names, paths, strict=True))
 
 
 def _restore_index(index: Path, content: bytes | None) -> None:

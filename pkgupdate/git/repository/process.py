@@ -16,6 +16,7 @@ from pathlib import Path
 from typing import Final
 
 from pkgupdate.errors import PackageError
+from pkgupdate.util.git_answers import ask_once
 from pkgupdate.util.limits import LOCAL_SECONDS
 from pkgupdate.util.package_site import package_folder
 from pkgupdate.util.repository import find_repository
@@ -82,8 +83,9 @@ class Git:
         seconds: None for commands that may prompt or run hooks.
         Raises PackageError `git-missing`, or `git-failed` on a timeout.
         """
-        try:
-            done = subprocess.run(
+
+        def start() -> subprocess.CompletedProcess[bytes]:
+            return subprocess.run(
                 ["git", *args],
                 cwd=self.directory,
                 env=self._env,
@@ -92,6 +94,9 @@ class Git:
                 check=False,
                 timeout=seconds,
             )
+
+        try:
+            done = ask_once(args, self.directory, self._env, start)
         except subprocess.TimeoutExpired as error:
             raise PackageError(
                 "git-failed", f"git {args[0]} failed", why=f"timed out after {seconds:g} seconds"
