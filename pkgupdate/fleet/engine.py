@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import gc
 import multiprocessing
 import os
 import signal
@@ -24,6 +23,7 @@ from typing import TYPE_CHECKING, Final, TypeAlias, TypeVar
 
 from pkgupdate.bot.faults import error_without_message
 from pkgupdate.errors import PkgUpdateError, UsageError, install_hint
+from pkgupdate.util.garbage import collect_in_worker
 
 if TYPE_CHECKING:
     from multiprocessing.connection import Connection
@@ -295,7 +295,7 @@ def _init_worker(events: Connection | None) -> None:
     """Leave interruptions to the parent process, and prevent prompts."""
     global _events
     _events = events
-    gc.enable()  # the short-lived parent disables it
+    collect_in_worker()
     signal.signal(signal.SIGINT, signal.SIG_IGN)
     signal.signal(_ABORT_SIGNAL, _abort_work)
     signal.signal(signal.SIGTERM, signal.SIG_DFL)  # a broken pool stops its workers with it

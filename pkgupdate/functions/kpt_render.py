@@ -5,7 +5,10 @@ from __future__ import annotations
 import re
 import shutil
 import subprocess
-from collections.abc import Mapping
+from collections.abc import Hashable, Mapping
+from copy import copy
+from dataclasses import dataclass, field
+from functools import partial
 from pathlib import Path
 from typing import Final, NamedTuple
 
@@ -34,6 +37,28 @@ FAILURES: Final = (
 """The error codes of rendering."""
 
 
+@dataclass(frozen=True)
+class _KptResults:
+    """What kpt returned in one command. A program or an image may change before the next one."""
+
+    by_input: dict[Hashable, Mapping[str, bytes | None] | PackageError] = field(
+        default_factory=dict, compare=False, repr=False
+    )
+
+    def run_once(self, renderer: Renderer, tree: Tree, name: str) -> Mapping[str, bytes | None]:
+        """Call the renderer, unless it has had these files, whose Kptfile holds the step."""
+        key = frozenset(tree.entries.items())
+        if key not in self.by_input:
+            try:
+                self.by_input[key] = renderer(tree, name)
+            except PackageError as error:
+                self.by_input[key] = error
+        result = self.by_input[key]
+        if isinstance(result, PackageError):
+            raise copy(result)  # callers add to its text
+        return result
+
+
 class RenderSettings(NamedTuple):
     """Options of `render`. `allow_exec` lets kpt start the programs that a pipeline names."""
 
@@ -43,11 +68,13 @@ class RenderSettings(NamedTuple):
     mirrors: tuple[str, ...] = ()
     substitutes_versions: bool = True
     edits_encrypted: bool = False
+    kpt_results: _KptResults | None = None
 
     @classmethod
     def from_config(cls, config: Config, *, best_effort: bool) -> RenderSettings:
         """Take the options from the user's settings."""
-        return cls(best_effort, config["allow_exec"], mirrors=tuple(config["function_mirrors"]))
+        mirrors = tuple(config["function_mirrors"])
+        return cls(best_effort, config["allow_exec"], mirrors=mirrors, kpt_results=_KptResults())
 
 
 def run_pipelines(
@@ -68,6 +95,8 @@ def _run_steps(
     tree: Tree, settings: RenderSettings, steps: list[PipelineStep], pipelines: Tree | None = None
 ) -> Rendering:
     external = None if settings.built_in_only else _kpt_renderer(allow_exec=settings.allow_exec)
+    if external and settings.kpt_results:
+        external = partial(settings.kpt_results.run_once, external)
     return render(
         tree,
         pipelines,
@@ -93,11 +122,11 @@ def _kpt_renderer(*, allow_exec: bool) -> Renderer | None:
 
     def run_kpt_render(tree: Tree, name: str) -> Mapping[str, bytes | None]:
         with scratch_folder() as folder:
-            copy = Path(folder) / "package"
-            write_tree(tree, copy)
+            package = Path(folder) / "package"
+            write_tree(tree, package)
             try:
                 done = subprocess.run(
-                    [program, "fn", "render", str(copy), *options],
+                    [program, "fn", "render", str(package), *options],
                     stdin=subprocess.DEVNULL,
                     capture_output=True,
                     text=True,
@@ -118,7 +147,7 @@ def _kpt_renderer(*, allow_exec: bool) -> Renderer | None:
                     hint="`image` needs a container runtime and `exec` needs --allow-exec; "
                     f"or {SKIP_ADVICE}",
                 )
-            after = DiskTree(copy)
+            after = DiskTree(package)
             paths = tree.entries.keys() | after.entries.keys()
             return {
                 path: after.read(path) if path in after.entries else None

@@ -71,6 +71,7 @@ MODULES: Final[dict[Step, tuple[str, ...]]] = {
         "pkgupdate.planning.findings.crd_users",
         "pkgupdate.planning.tracking.team_repository",
         "pkgupdate.planning.tracking.surroundings",
+        "pkgupdate.planning.rendering.new_steps",
         "pkgupdate.planning.rendering.unrendered",
         "pkgupdate.releases.excerpts",
         "pkgupdate.releases.ranked_items",

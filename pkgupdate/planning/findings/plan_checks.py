@@ -104,10 +104,13 @@ def _check_version_labels(plan: Plan, workspace: Workspace, log: MergeLog) -> No
 def _try_pipelines(
     plan: Plan, workspace: Workspace, log: MergeLog, settings: PackageSettings
 ) -> None:
-    if settings.render:  # the pipelines have really run
-        return
     had_mutators = may_have_mutators(workspace.on_disk.entries, workspace.read_from_disk)
-    if had_mutators or may_have_mutators(workspace, workspace.read):
+    if not (had_mutators or may_have_mutators(workspace, workspace.read)):
+        return
+    from pkgupdate.planning.rendering.new_steps import report_placeholders
+
+    report_placeholders(plan, workspace, log, settings.policy)
+    if not settings.render:  # otherwise the pipelines have really run
         from pkgupdate.planning.rendering.unrendered import report_pending_render
 
         report_pending_render(plan, workspace, log, settings)

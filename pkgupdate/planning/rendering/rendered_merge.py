@@ -164,7 +164,8 @@ def render_sides(
     local = render_local(sides.original, sides.local, render, history)
     unrendered = _merge_without_output(sides, local, merge, settings)
     lacked_output = local.files is not sides.local
-    if lacked_output and PipelineChange(sides.local, unrendered):
+    # In a copy that was never rendered, nothing has tested whether a step may run again.
+    if lacked_output and (local.was_never_rendered or PipelineChange(sides.local, unrendered)):
         files = with_edits_unrendered(sides.local, local.files, local.original)
         if files is not local.files:
             local = local._replace(files=files)

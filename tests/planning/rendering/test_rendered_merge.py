@@ -18,10 +18,11 @@ from pkgupdate.functions.rendering import render
 from pkgupdate.merge.decisions import Kind
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.changes import FileChange
-from pkgupdate.package.tree import EMPTY_TREE, FileKind, FileState, MemoryTree
+from pkgupdate.package.tree import EMPTY_TREE, FileKind, FileState, MemoryTree, Overlay
 from pkgupdate.planning.merging import PackageMerger
 from pkgupdate.planning.package_plan import PackagePlan, Plan
 from pkgupdate.planning.record import PackageRecord
+from pkgupdate.planning.rendering.copy_history import CopyHistory
 from pkgupdate.planning.rendering.last_render import LastRender
 from pkgupdate.planning.rendering.rendered import sides_with_pipeline_rules
 from pkgupdate.planning.rendering.rendered_merge import LocalRender, RenderedMerge
@@ -200,6 +201,64 @@ def test_an_update_equals_a_fresh_render_or_is_not_clean(seeds):
             assert parsed(local) == parsed(rendered(configured(version, seed))), (seed, number)
             clean += 1
     assert clean > 0.9 * total
+
+
+TWIN = LABELS | {"configMap": {"stage": "preview"}}
+OWN = {"own.yaml": config_map("own", town="unset", size="small")}
+
+
+@pytest.mark.integration
+@pytest.mark.parametrize("seed", range(150))
+@pytest.mark.sweep(8)
+def test_an_own_resource_equals_a_fresh_render_or_has_a_warning(seed):
+    chance = random.Random(seed)
+    old = random_package(chance)
+    old["Kptfile"]["pipeline"]["mutators"] += deepcopy([NOTES, NOTES | {"configMap": {"a": "b"}}])
+    new = next_version(chance, old, 0)
+    local = rendered(configured(old | OWN, seed))
+    is_rendered = seed % 2
+    if not is_rendered:
+        local = Overlay(local, tree(OWN))
+    result, plan = planned(tree(old), tree(new), local, PackageSettings(render=BUILT_IN))
+    if plan.collisions:
+        return
+    files, fresh = parsed(result), parsed(rendered(configured(new | OWN, seed)))
+    differing = {path for path in fresh if files[path] != fresh[path]}
+    stale = {warning.file for warning in plan.warnings if "may remain" in warning.message}
+    assert differing <= stale
+    assert is_rendered or not differing
+
+
+@pytest.mark.parametrize(
+    ("steps", "is_rendered", "stale"),
+    [
+        pytest.param([LABELS], True, ["stage"], id="one of two steps is removed"),
+        pytest.param([LABELS], False, [], id="it has not run on the resource"),
+        pytest.param(
+            [LABELS, TWIN | {"exclude": [{"name": "own"}]}], True, ["stage"], id="narrowed"
+        ),
+        pytest.param([LABELS, TWIN | {"configMap": {"a": "b"}}], True, ["stage"], id="another key"),
+        pytest.param([TWIN, LABELS], True, [], id="reordered"),
+        pytest.param(
+            [LABELS | {"configMap": {"tier": "web", "stage": "preview"}}], True, [], id="combined"
+        ),
+    ],
+)
+def test_old_output_in_an_own_resource_warns_by_field(steps, is_rendered, stale):
+    old = {"Kptfile": kptfile(LABELS, TWIN), "menu.yaml": config_map("menu")}
+    new = old | {"Kptfile": kptfile(*steps)}
+    local = rendered(tree(old | OWN)) if is_rendered else Overlay(rendered(tree(old)), tree(OWN))
+    result, plan = planned(tree(old), tree(new), local, PackageSettings(render=BUILT_IN))
+    assert [warning.path[-1] for warning in plan.warnings] == stale
+    assert stale or parsed(result) == parsed(rendered(tree(new | OWN)))
+
+
+@pytest.mark.parametrize("steps", [[COPY], [COPY, LABELS]], ids=["same steps", "a new step"])
+def test_the_first_render_of_a_copy_acts_once_on_an_own_resource(steps, monkeypatch):
+    monkeypatch.setattr(CopyHistory, "first_files", set(APPENDING))
+    new = APPENDING | {"Kptfile": kptfile(*steps), "hours.yaml": config_map("hours")}
+    result, _ = update(tree(APPENDING), tree(new), tree(APPENDING | OWN))
+    assert parsed(result)["own.yaml"]["data"]["town"] == "unset-Alder"
 
 
 def test_a_hand_edit_survives_the_removal_of_a_step():

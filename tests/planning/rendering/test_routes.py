@@ -341,3 +341,55 @@ def test_a_new_setter_warns_of_a_field_that_already_named_it(tmp_path, run):
     release = Release(tmp_path, run, old, new)
     found = warnings_of(release.update(release.deployed).report, "new-setter")
     assert [warning["file"] for warning in found] == ["web.yaml"]
+
+
+@pytest.mark.parametrize(
+    ("step", "options", "warns"),
+    [
+        pytest.param(
+            "set-labels:v0.2.0, configMap: {cost: shop}", ["--render"], True, id="replaced"
+        ),
+        pytest.param("set-labels:v0.2.0, configMap: {cost: low}", [], False, id="a plain value"),
+        pytest.param("apply-setters:v0.2.0, configMap: {zone: zone-123}", [], True, id="a setter"),
+        pytest.param("apply-setters:v0.2.0, configMap: {zone: east}", [], False, id="no effect"),
+    ],
+)
+def test_a_new_step_warns_if_it_has_a_placeholder(tmp_path, run, step, options, warns):
+    web = "owner: shop # kpt-set: ${name}\n  zone: east # kpt-set: ${zone}"
+    old = package(SETTERS, web=web) | config_map("setters", "name: shop", LOCAL)
+    release = Release(tmp_path, run, old, old | package(SETTERS, f"{{image: {step}}}", web=web))
+    warnings = warnings_of(release.update(release.deployed, *options).report, "new-setter")
+    assert [warning["file"] for warning in warnings] == ["Kptfile"] * warns
+
+
+def test_a_renamed_setter_collides_instead_of_renaming_a_namespace(tmp_path, run, report_of):
+    def version(setter):
+        text = (
+            f"apiVersion: v1\nkind: Namespace\nmetadata:\n  name: shop # kpt-set: ${{{setter}}}\n"
+        )
+        setters = config_map("setters", f"{setter}: shop", LOCAL)
+        return package(SETTERS) | setters | {"ns.yaml": text.encode()}
+
+    release = Release(tmp_path, run, version("name"), version("tenant"))
+    update = release.update(release.deployed, "--render")
+    assert resource(update.folder, "ns")["metadata"]["name"] == "my-shop"
+    assert update.has_collisions and update.report["warnings"] == []
+    report_of("choose", update.folder, "--on-conflict", "upstream")
+    assert differing_files(read_folder(update.folder), release.fresh) == []
+
+
+def test_a_plain_update_names_old_output_in_an_own_resource(tmp_path, run):
+    release = Release(tmp_path, run, package(NOTES), package())
+    own = config_map("own", "a: b", "  annotations: {desk: front, floor: two}\n")
+    (loss,) = release.update(release.deployed, edits=own).losses
+    assert (loss["file"], loss["path"]) == ("own.yaml", "metadata.annotations.desk")
+
+
+@needs_starlark
+def test_a_deferred_render_names_a_scripts_old_output_in_an_own_resource(tmp_path, run):
+    old = package(SCRIPT, web="host: web") | suffix_script(".old")
+    release = Release(tmp_path, run, old, package(web="host: web"))
+    own = config_map("own", "host: own.old") | config_map("other", "a: b")
+    plain = release.update(release.deployed, edits=own)
+    (loss,) = release.update(plain.folder, "--render").losses
+    assert (loss["file"], loss["path"]) == ("own.yaml", "data.host")
