@@ -53,10 +53,12 @@ def _is_idle_hook(hook: str) -> bool:
     from pkgupdate.errors import PkgUpdateError
     from pkgupdate.git.repository.merge_commits import HOOKS, merge_for_hook
     from pkgupdate.git.repository.process import Git
+    from pkgupdate.git.repository.staged_pipelines import may_change_pipeline
 
     with suppress(PkgUpdateError, OSError):  # the command reports them
         git = Git()
-        return hook in HOOKS and git.own_folder.is_dir() and merge_for_hook(git, hook) is None
+        if hook in HOOKS and git.own_folder.is_dir() and merge_for_hook(git, hook) is None:
+            return hook != "pre-commit" or not may_change_pipeline(git)
     return False
 
 

@@ -138,6 +138,31 @@ def autostash_across_update(fork):
     fork.edit({})
 
 
+def remove_step(fork):
+    (fork.local / "p/Kptfile").write_text(fork.read("Kptfile").replace(STEP, ""))
+    (fork.local / "p/a.yaml").write_text(config_map("a", k=1))
+
+
+@pytest.mark.parametrize("change", [change_label, remove_step])
+def test_committing_an_autostashed_pipeline_change_warns(team, change):
+    add_step(team)
+    update_on_branch(team, "--render")
+    change(team)
+    team.ok("git", "enable")
+    git(team.local, "pull", "--autostash", "--ff-only", ".", "update")
+    (team.local / ".git/AUTO_MERGE").unlink(missing_ok=True)  # only some versions of Git keep it
+    done = subprocess.run(["git", "commit", "-am", "x"], capture_output=True, text=True, check=True)
+    assert "p/b.yaml: warning: render-pending" in done.stderr
+    assert "a.yaml" not in done.stderr
+
+
+def test_committing_a_rendered_pipeline_change_is_quiet(team):
+    add_step(team)
+    change_label(team)
+    git(team.local, "add", "p")
+    assert hook_output(team) == ""
+
+
 def commit_without_rendering(fork):
     fork.ok("update", "p@v1.0.1", "--render", "--commit")
     fork.edit({"Kptfile": fork.read("Kptfile").replace("blue", "green")})

@@ -9,7 +9,8 @@ config instead.
 
     hook                  runs for
     pre-merge-commit      a clean merge
-    pre-commit            resolved conflicts, merge --squash, cherry-pick -n, revert -n, stash pop
+    pre-commit            resolved conflicts, merge --squash, cherry-pick -n, revert -n, stash pop;
+                          an edited pipeline, since an autostash leaves no trace
     prepare-commit-msg    rebase --continue; a clean cherry-pick
     pre-applypatch        conflicts in am or rebase --apply
     post-rewrite          a finished rebase
@@ -27,6 +28,7 @@ from pathlib import Path
 from pkgupdate.errors import ApplyError, Location
 from pkgupdate.git.repository.merge_commits import HOOKS, NEW_MARKERS, TRACES
 from pkgupdate.git.repository.process import Git
+from pkgupdate.git.repository.staged_pipelines import SHELL_TEST
 from pkgupdate.util.locks import atomic_replacement
 from pkgupdate.util.regex import regex
 
@@ -45,22 +47,23 @@ _MADE = ", which made this file"
 # The 0.1 form has no end marker, and always moves an existing hook aside.
 _OLD_FORM = r"(?ms)^# pkgupdate-hook {name}:.*?^exec [^\n]* hook run {name}\n"
 # Skip ordinary commits without starting Python.
-_ONLY_IN_MERGES = f"""\
+_FIND_MERGE = f"""\
   merging=
   for trace in {" ".join(TRACES)}; do
     test -e "$(git rev-parse --git-path "$trace")" && merging=yes
     git rev-parse --quiet --verify "$trace" >/dev/null 2>&1 && merging=yes
   done
   git {shlex.join(NEW_MARKERS)} || merging=yes
-  test "$merging" || exit 0
 """
+_ONLY_IN_MERGES = _FIND_MERGE + '  test "$merging" || exit 0\n'
+_ALSO_FOR_PIPELINES = _FIND_MERGE + f'  test "$merging" || {{ {SHELL_TEST}; }} || exit 0\n'
 _ONLY_IN_PICKS = """\
   picked=CHERRY_PICK_HEAD
   test -d "$(git rev-parse --git-path rebase-merge)" && picked=REBASE_HEAD
   git rev-parse --quiet --verify $picked >/dev/null || exit 0
 """
 _GUARDS = {
-    "pre-commit": _ONLY_IN_MERGES,
+    "pre-commit": _ALSO_FOR_PIPELINES,
     "prepare-commit-msg": _ONLY_IN_PICKS,
     "post-rewrite": '  test "$1" = rebase || exit 0\n',
     "pre-applypatch": _ONLY_IN_MERGES,

@@ -6,6 +6,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field
 from fnmatch import fnmatchcase
 from pathlib import Path
+from posixpath import basename, dirname
 
 from pkgupdate.advice import about, command, readdress
 from pkgupdate.errors import Location, PkgUpdateError
@@ -28,7 +29,8 @@ from pkgupdate.git.repository.merge_commits import MergeCommits, merge_in_progre
 from pkgupdate.git.repository.merge_state import MergeState, containing_package
 from pkgupdate.git.repository.own_work import require_no_own_work, unstaged_among, unstaged_paths
 from pkgupdate.git.repository.process import Git, work_tree_root
-from pkgupdate.git.repository.trees import differing_paths, index_tree
+from pkgupdate.git.repository.staged_pipelines import may_change_pipeline
+from pkgupdate.git.repository.trees import differing_paths, index_tree, tree_of_commit
 from pkgupdate.git.resolve.merge_findings import (
     blocking_findings,
     outdated_resources,
@@ -38,6 +40,7 @@ from pkgupdate.git.resolve.merge_findings import (
     wrongly_merged_files,
 )
 from pkgupdate.git.resolve.run import resolve_without_questions
+from pkgupdate.kptfile import KPTFILE
 from pkgupdate.merge.decisions import Decision
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.warnings import MergeWarning, apply_warning_rules, fatal_warning_error
@@ -72,8 +75,10 @@ def run_hook(*, fix: bool = False, directory: Path | None = None) -> HookOutcome
     root = work_tree_root(directory)
     git = Git(root)
     if not (commits := merge_in_progress(git)):
-        return HookOutcome()
+        return HookOutcome(warnings=_staged_pipeline_warnings(git, root))
     outcome = _fix_and_check(root, commits) if fix else check_staged_merge(root, commits)
+    if commits.may_include_staged_changes and not outcome.findings:
+        outcome.warnings += _staged_pipeline_warnings(git, root)
     is_sound = not outcome.findings and not fatal_warning_error(outcome.warnings)
     if (
         is_sound
@@ -83,6 +88,28 @@ def run_hook(*, fix: bool = False, directory: Path | None = None) -> HookOutcome
     ):
         _update_on_merge(git, root, MergeState.read(git, commits), outcome)
     return outcome
+
+
+def _staged_pipeline_warnings(git: Git, root: Path) -> list[MergeWarning]:
+    """A stash or a revert may have carried a pipeline change across an update."""
+    if not may_change_pipeline(git):
+        return []
+    from pkgupdate.git.hooks.unrendered_files import incomplete_change_warnings
+
+    head, index = tree_of_commit(git, "HEAD"), index_tree(git)
+    packages = {dirname(path) for path in index.entries if basename(path) == KPTFILE}
+    warnings = []
+    for package in sorted(packages):
+        # A parent's pipeline has the last word, so it is rendered with its subpackages.
+        if any(is_below(package, outer) for outer in packages - {package}):
+            continue
+        old, new = head.own_files(package, ()), index.own_files(package, ())
+        if old.entries != new.entries and KPTFILE in old.entries:
+            config = config_after_merge(root / package)
+            pending = incomplete_change_warnings(old, new, config["function_mirrors"])
+            pending = apply_warning_rules(pending, config.policy())
+            warnings += located_warnings(pending, root / package, package)
+    return warnings
 
 
 def check_staged_merge(root: Path, commits: MergeCommits) -> HookOutcome:

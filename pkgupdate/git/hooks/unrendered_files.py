@@ -1,7 +1,8 @@
 """Warn if a package is committed with its pipeline's output, but some files lack that output.
 
 No hook sees a clean revert, an autostash or a host's merge. Each can combine a pipeline change with
-resources that were rendered without it.
+resources that were rendered without it. `check` looks for that, and so does the hook when the
+autostashed change is committed.
 
     a recent change of the pipeline or its config    a render now changes   result
     was committed with its output                    service.yaml           a warning
@@ -20,6 +21,7 @@ from typing import Final
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.functions.output import PipelineOutput
 from pkgupdate.functions.pipeline_change import PipelineChange
+from pkgupdate.functions.stale_output import StaleFields, added_resources
 from pkgupdate.functions.steps import steps_in_order
 from pkgupdate.git.driver.locked_versions import locked_commit
 from pkgupdate.git.repository.process import Git
@@ -30,6 +32,7 @@ from pkgupdate.package.model.subpackages import find_kptfile
 from pkgupdate.package.tree import Tree
 from pkgupdate.planning.checkout import Checkout
 from pkgupdate.planning.rendering.unrendered import PENDING_CHECK
+from pkgupdate.planning.trees import changed_paths
 
 _MAX_COMMITS: Final = 10
 _MESSAGE: Final = "this package is committed with its pipeline's output, which this file lacks"
@@ -47,6 +50,33 @@ def unrendered_file_warnings(root: Path, tree: Tree, mirrors: Sequence[str]) -> 
         if any(PipelineOutput({"": old}, new, mirrors).has_output for old, new in changes):
             return warnings
     return []
+
+
+def incomplete_change_warnings(old: Tree, new: Tree, mirrors: Sequence[str]) -> list[MergeWarning]:
+    """Warn if a local pipeline change has reached some resources, but not all."""
+    warnings: list[MergeWarning] = []
+    with suppress(PkgUpdateError):  # `check` reports an invalid pipeline
+        if _is_local_change(old, new):
+            if PipelineOutput({"": old}, new, mirrors).has_output:
+                warnings += _missing_output(new, mirrors)
+            warnings += _remaining_output(old, new, mirrors)
+    return warnings
+
+
+def _is_local_change(old: Tree, new: Tree) -> bool:
+    """An update has reported what its own change of the pipeline leaves to do."""
+    is_update = locked_commit(find_kptfile(old)) != locked_commit(find_kptfile(new))
+    return not is_update and bool(PipelineChange(old, new))
+
+
+def _remaining_output(old: Tree, new: Tree, mirrors: Sequence[str]) -> list[MergeWarning]:
+    """Name a step's old output, if the change has taken it out of other files."""
+    resources = added_resources(new, [])
+    stale = [s for s in StaleFields(PipelineChange(old, new), mirrors).find(resources) if s.field]
+    without_output = {item.path for item in resources} - {field.resource.path for field in stale}
+    if without_output.isdisjoint(changed_paths(old, new)):  # the team means to keep it
+        return []
+    return [field.warning(PENDING_CHECK) for field in stale]
 
 
 def _missing_output(tree: Tree, mirrors: Sequence[str]) -> list[MergeWarning]:
@@ -69,12 +99,13 @@ def _pipeline_changes(checkout: Checkout, tree: Tree) -> Iterator[tuple[Tree, Tr
     def package_at(commit: str) -> Tree:
         return tree_of_commit(git, commit).subtree(checkout.site.address).only(tree.entries)
 
+    if checkout.committed_content("HEAD", KPTFILE) and _is_local_change(package_at("HEAD"), tree):
+        yield package_at("HEAD"), tree
     last = "HEAD"
     for commit in checkout.commits_changing([KPTFILE, *configs])[:_MAX_COMMITS]:
         if checkout.committed_content(f"{commit}^", KPTFILE) is None:
             return
         old, new = package_at(f"{commit}^"), package_at(last)
         last = f"{commit}^"
-        is_update = locked_commit(find_kptfile(old)) != locked_commit(find_kptfile(new))
-        if not is_update and PipelineChange(old, new):
+        if _is_local_change(old, new):
             yield old, new

@@ -1,0 +1,35 @@
+"""Recognise cheaply the commits that cannot change a pipeline, in the shell and in Python.
+
+A Kptfile mentions each config file, and itself by its kind. So a search of the Kptfiles for the
+names of the edited files suffices: a false match only causes work.
+"""
+
+from __future__ import annotations
+
+import os
+import shlex
+from posixpath import basename
+from typing import Final
+
+from pkgupdate.git.repository.process import Git
+
+_EDITED: Final = ("diff", "--cached", "--name-only", "--no-renames", "--diff-filter=M", "-z")
+_SEARCH: Final = ("grep", "--cached", "--quiet", "--fixed-strings")
+_HAS_MUTATORS: Final = (*_SEARCH, "mutators", "--", ":/*Kptfile")
+_HAD_MUTATORS: Final = ("grep", "--quiet", "mutators", "HEAD", "--", ":/*Kptfile")
+_MENTIONS_INPUT: Final = (*_SEARCH, "-f", "-", "--", ":/*Kptfile")
+
+SHELL_TEST: Final = (
+    f"git {shlex.join(_EDITED)} | tr '\\0' '\\n' | sed 's|.*/||' |\n"
+    f"    git {shlex.join(_MENTIONS_INPUT)} 2>/dev/null &&\n"
+    f"    {{ git {shlex.join(_HAS_MUTATORS)} ||\n"
+    f"      git {shlex.join(_HAD_MUTATORS)}; }}"
+)
+
+
+def may_change_pipeline(git: Git) -> bool:
+    """Return whether the staged changes may edit mutators, or a file in their `configPath`."""
+    names = "\n".join(map(basename, git.run(*_EDITED).output_names))
+    if not names or git.run(*_MENTIONS_INPUT, stdin=os.fsencode(names)).status:
+        return False
+    return any(git.run(*search).status == 0 for search in (_HAS_MUTATORS, _HAD_MUTATORS))
