@@ -4,7 +4,8 @@
 
 REPOSITORY is a Git repository on this machine, and OLD and NEW are its tags. The edit adds a field
 to the file's first workload. `--copies 10` repeats the other documents under new names, unchanged
-on both sides, to show what untouched documents cost.
+on both sides, to show what untouched documents cost. `--against PROGRAM` compares CPU time with
+another release instead.
 """
 
 from __future__ import annotations
@@ -52,19 +53,22 @@ def main() -> None:
     parser.add_argument("versions", nargs=2, metavar="VERSION")
     parser.add_argument("--runs", type=int, default=5)
     parser.add_argument("--copies", type=int, default=1)
+    parser.add_argument("--against")
     options = parser.parse_args()
     show = ["git", "-C", options.repository, "show"]
     versions = [
         subprocess.check_output([*show, f"{tag}:{options.file}"], text=True)
         for tag in options.versions
     ]
-    commands = [sys.executable, "-m", "pkgupdate", "update"], ["kpt", "pkg", "update"]
+    other = [options.against] if options.against else ["kpt", "pkg"]
+    commands = [sys.executable, "-m", "pkgupdate", "update"], [*other, "update"]
     with tempfile.TemporaryDirectory() as folder:
         make(Path(folder), versions, options.copies)
         ours, theirs = interleaved(Path(folder), options.runs, *([*c, "pkg@v2"] for c in commands))
-    seconds = ours.median("wall")
-    ratio = seconds / theirs.median("wall")
-    print(f"{seconds:.2f} s, {ours.median('memory'):.0f} MiB, {ratio:.2f} of kpt's time")
+    clock = "cpu" if options.against else "wall"
+    seconds = ours.median(clock)
+    ratio = seconds / theirs.median(clock)
+    print(f"{seconds:.2f} s, {ours.median('memory'):.0f} MiB, {ratio:.2f} of {other[0]}'s time")
 
 
 if __name__ == "__main__":
