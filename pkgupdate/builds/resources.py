@@ -14,6 +14,7 @@ from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.document.stream import Part
 from pkgupdate.matching.engine import Key, Matcher, Pairs, Pass
 from pkgupdate.package.model.identity import document_identity
+from pkgupdate.package.model.job_names import match_renamed_jobs
 from pkgupdate.package.model.manifests import split_manifests
 from pkgupdate.package.model.resource_changes import is_deployed
 from pkgupdate.references.index import Manifest
@@ -101,6 +102,7 @@ _PASSES: Final[Sequence[Pass[Matcher[Manifest], Manifest]]] = (
     Pass("other-file", "exact", _same(lambda m: (m.namespace, name_without_hash(m)))),
     Pass("other-namespace", "heuristic", _same(lambda m: (m.file, name_without_hash(m)))),
     Pass("name", "heuristic", _same(name_without_hash)),
+    Pass("next-run", "heuristic", lambda m: match_renamed_jobs(m.removed_items(), m.added_items())),
     Pass("only-one-in-file", "heuristic", _same(lambda m: m.file)),
     Pass("only-one", "heuristic", _same(lambda m: None)),
 )

@@ -11,6 +11,7 @@ from pkgupdate.builds.resources import match_previous_resources, name_without_ha
 from pkgupdate.field_paths import Path
 from pkgupdate.merge.warnings import MergeWarning
 from pkgupdate.package.model.images import unknown_tag_text
+from pkgupdate.package.model.job_names import is_next_run
 from pkgupdate.package.model.resource_changes import ResourceChanges
 from pkgupdate.references.fields import find_fields
 from pkgupdate.references.image_ref import ImageRef, base_name, is_mirror_of, parse_image
@@ -133,10 +134,7 @@ def strict_reasons(
 
 def _is_next_version(old: Manifest, new: Manifest) -> bool:
     """Return whether two names differ at most in a generator's hash or in a Job's version."""
-    from pkgupdate.package.checks.structure import versioned_job_key
-
-    is_same_job = new.kind == "Job" and versioned_job_key(old) == versioned_job_key(new)
-    return is_same_job or name_without_hash(old) == name_without_hash(new)
+    return is_next_run(old, new) or name_without_hash(old) == name_without_hash(new)
 
 
 def _removed_resources(build: BuildComparison) -> list[Manifest]:

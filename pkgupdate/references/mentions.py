@@ -11,6 +11,7 @@ from pkgupdate.util.regex import regex
 
 T = TypeVar("T")
 _TOKEN: Final = regex(r"""[^\s"',\[\]{}]+""")
+_VARIABLE: Final = regex(r"\$\$|\$\(([\w.-]+)\)")
 
 
 def scalar_tokens(text: str) -> set[str]:
@@ -30,6 +31,11 @@ def index_by_token(documents: Iterable[T], text_of: Callable[[T], str]) -> Mappi
 def mentions_name(text: str, name: str) -> bool:
     """Return whether the text contains the name, other than as part of a longer name."""
     return name in text and bool(re.search(rf"(?<![\w-]){re.escape(name)}(?![\w-])", text))
+
+
+def expanded_variables(text: str) -> list[str]:
+    """Return each NAME in `$(NAME)`, which the kubelet expands, unless it is written `$$(NAME)`."""
+    return [name for name in _VARIABLE.findall(text) if name]
 
 
 def uses_name(text: str, name: str) -> bool:

@@ -31,7 +31,7 @@ PLAIN_WORDS: Final[dict[str, str]] = {
     "build-failed": "a kustomization that no longer builds",
     "immutable-field": "a resource that cannot be changed in place",
     "destructive-removal": "a removal that can delete data",
-    "invalid-combination": "a resource that the API server refuses",
+    "invalid-combination": "a resource that Kubernetes refuses",
     "schema-violation": "a resource that its CRD rejects",
     "removed-api": "an API version that Kubernetes has removed",
     "too-large-to-apply": "a resource too large for `kubectl apply`",

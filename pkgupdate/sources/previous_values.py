@@ -12,6 +12,7 @@ from pkgupdate.errors import DocumentError
 from pkgupdate.matching.engine import Key, Matcher, Pairs, Pass
 from pkgupdate.merge.match.two_way import match_positions
 from pkgupdate.package.model.identity import Identity, document_identity
+from pkgupdate.package.model.job_names import match_renamed_jobs
 from pkgupdate.sources.scalars import split_into_documents
 from pkgupdate.sources.source import Files
 
@@ -20,6 +21,10 @@ class _Located(NamedTuple):
     file: str
     identity: Identity
     part: Part
+
+    @property
+    def key(self) -> Identity:
+        return self.identity
 
 
 def list_resources(files: Files) -> list[_Located]:
@@ -40,6 +45,7 @@ _PASSES: Final[Sequence[Pass[Matcher[_Located], _Located]]] = (
     Pass("identity", "exact", _same(lambda r: (r.file, r.identity))),
     Pass("other-file", "exact", _same(lambda r: r.identity)),
     Pass("other-namespace", "heuristic", _same(lambda r: (r.identity.kind, r.identity.name))),
+    Pass("next-run", "heuristic", lambda m: match_renamed_jobs(m.removed_items(), m.added_items())),
     # A chart that renames its Secret must not give it new passwords.
     Pass("only-one-in-file", "heuristic", _same(lambda r: (r.identity.kind, r.file))),
 )

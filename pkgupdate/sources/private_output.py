@@ -16,6 +16,7 @@ from collections.abc import Container, Iterable, Iterator, Mapping, Sequence
 from itertools import groupby
 from typing import Final
 
+from pkgupdate.document.merge_comment import MERGE_MARK
 from pkgupdate.sources.fragments import Fragment, find_credential_fragments, find_fragments
 from pkgupdate.sources.known_text import WORD, KnownText
 from pkgupdate.sources.masking import PLACEHOLDER
@@ -24,20 +25,18 @@ from pkgupdate.sources.private_text import (
     is_address,
     is_checksum,
     is_restart_annotation,
+    is_time_or_number,
     random_words,
     stand_in,
 )
 from pkgupdate.sources.scalars import PRIVATE_KEY, decode_base64_text
 from pkgupdate.sources.secret_copies import plain_and_base64_forms
 from pkgupdate.sources.source import Files, StandInRenders
-from pkgupdate.util.regex import regex
 
 _MIN_SHARED: Final = 6
 """Two texts may share a shorter word by chance."""
 _MIN_FIXED: Final = 4
 """So may two renders of a random text, such as a key in base64."""
-_TIME_OR_NUMBER: Final = regex(r"\d+(?:T\d+)?Z?")
-"""A word of `1700000000` or `2026-01-31T08:00:59Z`."""
 
 
 def generated_secrets(files: Files, second: Files, replaced: Files) -> list[PrivateText]:
@@ -75,8 +74,8 @@ def _generated_by_file(files: Files, other_run: KnownText) -> dict[str, list[Pri
             return False
         if any(_repeats(word, passwords) for word in words):
             return True
-        is_time_or_number = all(_TIME_OR_NUMBER.fullmatch(word) for word in words)
-        return not (is_time_or_number or is_restart_annotation(fragment.steps, fragment.text))
+        is_numeric = all(map(is_time_or_number, words))
+        return not (is_numeric or is_restart_annotation(fragment.steps, fragment.text))
 
     by_file: dict[str, list[PrivateText]] = {path: [] for path in files}
     for path, in_file in differing.items():
@@ -192,7 +191,8 @@ def _decoded(text: str) -> str:
 
 
 def _is_name(fragment: Fragment) -> bool:
-    return fragment.steps == ("metadata", "name")
+    is_earlier_name = fragment.is_comment and fragment.text.startswith(MERGE_MARK)
+    return is_earlier_name or fragment.steps == ("metadata", "name")
 
 
 def _repeats(text: str, secrets: Iterable[str]) -> bool:

@@ -33,6 +33,7 @@ _ALPHABETS: Final = (
 _REPLACEABLE: Final = regex(r"\\(?:[xuU][\da-fA-F]+|.)|\{\{.*?\}\}|-----[A-Z ]+-----|([^\W_])")
 """A letter or digit, outside escapes, template expressions and PEM labels."""
 _SINGLE_WORD: Final = regex(r"[\w-]+")
+_TIME_OR_NUMBER: Final = regex(r"\d+(?:(?:[T :._+-]| [+-])\d+)*Z?(?: [A-Z]{3,5})?(?: m=[\d.+]+)?")
 _MIN_ENCODED: Final = 8
 
 
@@ -115,9 +116,14 @@ def is_checksum(path: Sequence[str], value: str) -> bool:
 def is_restart_annotation(path: Sequence[str], value: str) -> bool:
     """Return whether a generated label or annotation only serves to restart pods."""
     is_of_pod = tuple(path[-4:-2]) == ("template", "metadata")
-    if is_of_pod and _SINGLE_WORD.fullmatch(value):
+    if is_of_pod and (_SINGLE_WORD.fullmatch(value) or is_time_or_number(value)):
         return True
     return is_checksum(path, value) or _is_metadata_in("restart", path, value)
+
+
+def is_time_or_number(text: str) -> bool:
+    """Recognize `1700000000`, `2026-01-31T08:00:59Z`, and what a bare `now` prints in a chart."""
+    return bool(_TIME_OR_NUMBER.fullmatch(text))
 
 
 def _is_metadata_in(table: str, path: Sequence[str], value: str) -> bool:

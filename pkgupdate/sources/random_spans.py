@@ -33,6 +33,7 @@ from pkgupdate.sources.masking import PLACEHOLDER
 _PEM: Final = r"-----BEGIN [A-Z ]+-----[^-]+-----END [A-Z ]+-----"
 SALTED_HASH: Final = r"\$(?:2[abxy]|[156y]|apr1|argon2\w+|scrypt|pbkdf2[\w-]*)\$[\w./$+=,-]+"
 _TIME: Final = r"\d{4}-\d\d-\d\d[T ]\d\d:\d\d:[\w.:+-]+(?: [+-]\d{4} \w+(?: m=[\d.+]+)?)?"
+_START_OF_TIME = re.compile(r"(?<!\d)20\d\d[-_]?\d\d[-_]?\d\d[\dTt_-]*\Z")
 _ATOM = re.compile(f"{_PEM}|{SALTED_HASH}|{_TIME}")
 WORD: Final = re.compile(rf"({_ATOM.pattern}|[\w+/$-]+)")
 _LINE = re.compile(rf"(?:{_PEM}|[^\n])+\n?|\n")
@@ -59,6 +60,9 @@ def find_generated_spans(text: str, other: str, offset: int = 0) -> Iterator[Ran
             head = tail = 0
             if not _ATOM.match(twin):  # in a name such as `app-x7k2p`, the prefix is fixed
                 head, tail = _common_prefix_and_suffix(word[0], twin, "[-/_]")
+                # Two renders differ only in the seconds, but the date is generated too.
+                if date := _START_OF_TIME.search(word[0][:head]):
+                    head = date.start()
             yield RandomSpan(offset + word.start() + head, offset + word.end() - tail, True)
         return
     # A password with punctuation, as from `randAscii`, breaks the pattern of words in its line.

@@ -94,3 +94,12 @@ def decode_base64_text(text: str) -> str:
         return base64.b64decode(text, validate=True).decode()
     except ValueError:
         return ""
+
+
+def decoded_entries(document: Document) -> dict[str, str]:
+    """Return the decoded entries of a Secret or ConfigMap."""
+    return {
+        steps[-1]: decode_base64_text(scalar.text) or scalar.text
+        for steps, scalar in walk_scalars(document.root)
+        if steps and steps[0] in ("data", "stringData")
+    }

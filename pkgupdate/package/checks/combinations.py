@@ -240,6 +240,17 @@ def _check_host_network(pod: Any) -> Iterator[str]:
             yield f"with `hostNetwork`, hostPort {host_port} must equal its containerPort"
 
 
+def _check_non_root(pod: Any) -> Iterator[str]:
+    if 0 not in field_values(pod, "securityContext.runAsUser", "*.*.securityContext.runAsUser"):
+        return
+    from pkgupdate.package.model.container_settings import inherited_security_fields
+
+    for container in field_values(pod, "initContainers.*", "containers.*"):
+        if _all_hold(inherited_security_fields(pod, container), ("runAsNonRoot", "runAsUser=0")):
+            name = value_at_path(container, "name")
+            yield f"a container (`{name}`) gets `runAsUser: 0` and `runAsNonRoot`, so cannot start"
+
+
 def _check_sysctls(pod: Any) -> Iterator[str]:
     for name in field_values(pod, "securityContext.sysctls.*.name"):
         for row in profiles.rows("validation", "sysctls"):
@@ -300,6 +311,7 @@ _CODE: Final[Mapping[str, Callable[[Any], Iterator[str]]]] = {
     "requests": _check_requests_within_limits,
     "pod_resources": _check_pod_resources,
     "host_network": _check_host_network,
+    "non_root": _check_non_root,
     "sysctls": _check_sysctls,
     "devices": _check_devices,
     "block_volumes": _check_block_volumes,

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Set
-from typing import Any, Final, NamedTuple
+from typing import Any, NamedTuple
 
 from pkgupdate import profiles
 from pkgupdate.field_paths import Path
@@ -12,10 +12,7 @@ from pkgupdate.package.checks.dangling import dangling_ports_and_selectors
 from pkgupdate.package.checks.patches import is_patch
 from pkgupdate.references.fields import find_fields, value_at_path
 from pkgupdate.references.index import Manifest, Reference, ReferenceIndex, find_references
-from pkgupdate.references.mentions import scalar_tokens
-from pkgupdate.util.regex import regex
-
-_VARIABLE: Final = regex(r"\$\$|\$\(([\w.-]+)\)")
+from pkgupdate.references.mentions import expanded_variables, scalar_tokens
 
 
 def _outgoing_references(ctx: CheckContext, owner: Manifest) -> Iterator[Reference]:
@@ -165,7 +162,7 @@ def _unexpanded_in_container(container: Any, at: Path) -> Iterator[_Unexpanded]:
     for path, expression in find_fields(container, "volumeMounts.*.subPathExpr", at):
         uses.append((path, expression, names))
     for path, text, visible in uses:
-        for variable in filter(None, _VARIABLE.findall(str(text))):
+        for variable in expanded_variables(str(text)):
             if variable in visible:
                 continue
             if variable in names:

@@ -7,17 +7,19 @@ from collections.abc import Callable, Iterable, Iterator, Mapping, Set
 from functools import cache, partial
 from typing import Any, Final, NamedTuple, Self
 
+from pkgupdate import profiles
 from pkgupdate.document.stream import Stream
 from pkgupdate.document.template_tags import without_template_suffix
-from pkgupdate.document.values import Missing
+from pkgupdate.document.values import MaybeValue, Missing
 from pkgupdate.field_paths import Keyed, Path
-from pkgupdate.merge.decisions import Decision, Kind, Place
+from pkgupdate.merge.decisions import Decision, Kind, Place, Rule
 from pkgupdate.package.checks.context import CheckContext, Finding, kustomization_index, place_of
 from pkgupdate.package.model.file_types import Route, file_type, is_kustomization
 from pkgupdate.package.model.images import containers_by_name, images_that_run
 from pkgupdate.references.fields import field_values, value_at_path
 from pkgupdate.references.image_fields import (
     count_images,
+    image_name_with_registry,
     is_kustomize_images_entry,
     parsed_container_images,
     referenced_images,
@@ -25,11 +27,13 @@ from pkgupdate.references.image_fields import (
 from pkgupdate.references.image_ref import (
     ImageRef,
     base_name,
+    canonical_host,
     full_name,
     image_name,
     is_docker_official_image,
     parse_image,
     repository_path,
+    split_prefixed_image,
 )
 from pkgupdate.references.index import Manifest, ReferenceIndex
 from pkgupdate.util.listing import abbreviate_names
@@ -218,6 +222,53 @@ def unmirrored_images(ctx: CheckContext) -> Iterator[Finding]:
             count = f" (in {len(files)} files)" if len(files) > 1 else ""
             message, brief = f"{image}{count} is {reason}", summary if mirrors else ""
             yield Finding(Place(files[0]), message, hint=hint, brief=brief)
+
+
+def mirrors_of_left_registries(ctx: CheckContext) -> Iterator[Finding]:
+    """Report a mirror that is kept for an image which upstream moved to a different registry.
+
+    A cache of Docker Hub has nothing from ghcr.io. If the path moved too, the result is a new
+    name, which `unmirrored_images` reports.
+    """
+    reported = set()
+    for decision in ctx.decisions:
+        if decision.rule is not Rule.IMAGE_PARTS:
+            continue
+        values = decision.original, decision.upstream, decision.local, decision.result
+        old, new, local, result = map(_full_image_name, values)
+        if not (old and new and local) or result != local or local in reported:
+            continue
+        left, entered, mirror = (canonical_host(_registry_host(n)) for n in (old, new, local))
+        if left == entered or mirror in (left, entered) or _serves_registry(ctx, local, new):
+            continue
+        reported.add(local)
+        message = (
+            f"{local} is a guess: upstream moved the image from {left} to {entered}, "
+            "and the mirror may not serve that registry"
+        )
+        hint = f"Check that your mirror gets it from {new}, or change the image."
+        yield Finding(Place(decision.file, decision.resource), message, decision.path, hint=hint)
+
+
+def _full_image_name(value: MaybeValue) -> str:
+    """Return the name in a reference, a flag or Helm's fields; empty if there is none."""
+    if isinstance(value, dict):
+        keys = [row["name"] for row in profiles.rows("images", "split")]
+        value = image_name_with_registry(value, keys)
+    if not isinstance(value, str):
+        return ""
+    image = parse_image(split_prefixed_image(value)[1] or value)
+    return full_name(image.name) if image else ""
+
+
+def _serves_registry(ctx: CheckContext, mirrored: str, source: str) -> bool:
+    """Return whether the same mirror and prefix already have an image from a source's registry."""
+    prefix = mirrored.removesuffix(repository_path(source))
+    return any(
+        image_name(own) == prefix + repository_path(name)
+        for name, own in _replaced_images(ctx).items()
+        if _registry_host(name) == _registry_host(source)
+    )
 
 
 def _summarize(unmirrored: Iterable[_Unmirrored]) -> str:

@@ -9,6 +9,7 @@ The team changed, added or removed a setting, and the container got the result:
     edits a ConfigMap of `envFrom`    no longer references the ConfigMap     a warning
     edits any resource                repeats it in a later file             a warning
     sets `--port` in `command`        sets the same port in `args`           nothing
+    sets `OPTS` in a ConfigMap        adds `OPTS: $(OPTS) -x` to `env`       nothing
     sets `--port` in `args`           changes it there, and wins             only the collision
 
 An edit whose text the update replaces is the merge's to report, as in the last row.
@@ -16,18 +17,23 @@ An edit whose text the update replaces is the merge's to report, as in the last 
 
 from __future__ import annotations
 
-import json
 import posixpath
 from collections import defaultdict
-from collections.abc import Iterable, Iterator, Sequence
-from typing import Any, Final, NamedTuple
+from collections.abc import Iterator, Sequence
+from typing import Any, NamedTuple
 
 from pkgupdate import profiles
-from pkgupdate.document.stream import Part
 from pkgupdate.field_paths import Keyed, Path
-from pkgupdate.merge.decisions import NO_EFFECT, Decision, Kind, Subject, list_item_resource
+from pkgupdate.merge.decisions import Decision
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.checks.context import CheckContext, Finding, place_of
+from pkgupdate.package.checks.overrides import (
+    ResourceVersions,
+    caveats_for,
+    collisions_at,
+    one_line,
+    upstream_wins,
+)
 from pkgupdate.package.load.normalize import without_fetch_metadata
 from pkgupdate.package.model.applied import AppliedResources
 from pkgupdate.package.model.container_settings import (
@@ -35,40 +41,13 @@ from pkgupdate.package.model.container_settings import (
     Container,
     containers_of,
     data_entries,
+    effective_assignments,
     flag_syntax,
 )
-from pkgupdate.package.model.identity import Identity, document_identity, identity_when_fetched
 from pkgupdate.references.fields import field_values, find_fields
 from pkgupdate.references.index import Manifest
 from pkgupdate.references.mentions import mentions_name
 from pkgupdate.secrets.documents import HIDDEN, hide_secrets, secret_locations
-from pkgupdate.secrets.printable import redact
-
-_MAX_VALUE: Final = 80
-"""The longest value that a warning shows in full."""
-
-
-class _Versions:
-    """The original, upstream, local and merged resources."""
-
-    def __init__(self, ctx: CheckContext) -> None:
-        self.sides = Sides(ctx.original, ctx.upstream, ctx.local).map(AppliedResources)
-        self.result = AppliedResources(ctx.result)
-        self._merges = {
-            (local.path, local.identity): merged
-            for merged in ctx.merged
-            if (local := merged.unit.local)
-        }
-
-    def counterpart(self, local: Manifest, version: AppliedResources) -> Manifest | None:
-        """Return another version of a local resource, which either side may have renamed."""
-        identity = Identity(*local.key)
-        identities, files = [identity, identity_when_fetched(local.part, identity)], {local.file}
-        if merged := self._merges.get((local.file, identity)):
-            identities += [side.identity for side in merged.unit if side]
-            identities.append(document_identity(Part(merged.text or "", merged.path, 1)))
-            files |= {merged.path, *(side.path for side in merged.unit if side)}
-        return version.counterpart(list(filter(None, identities)), files)
 
 
 class _History(NamedTuple):
@@ -87,11 +66,18 @@ class _Loss(NamedTuple):
 
 
 def _winner(assignments: Sequence[Assignment]) -> Assignment | None:
-    return next((a for a in reversed(assignments) if a.value is not None), None)
+    return next(iter(effective_assignments(assignments)), None)
 
 
-def _value(assignment: Assignment | None) -> Any:
-    return assignment.value if assignment else None
+def _effective_values(assignments: Sequence[Assignment]) -> list[Any]:
+    return [assignment.value for assignment in effective_assignments(assignments)]
+
+
+def _edit_without_effect(history: _History) -> Assignment | None:
+    """Return the local assignment whose value only the local container gets."""
+    in_other_versions = _effective_values(history.original) + _effective_values(history.result)
+    local = effective_assignments(history.local)
+    return next((edit for edit in local if edit.value not in in_other_versions), None)
 
 
 def overridden_settings(ctx: CheckContext) -> Iterator[Finding]:
@@ -107,7 +93,7 @@ def overridden_settings(ctx: CheckContext) -> Iterator[Finding]:
 
 
 def _losses(ctx: CheckContext) -> Iterator[_Loss]:
-    versions = _Versions(ctx)
+    versions = ResourceVersions(ctx)
     for workload in _affected_workloads(ctx, versions.sides.local):
         original, upstream, result = (
             containers_of(versions.counterpart(workload, version), version)
@@ -135,28 +121,29 @@ def _lost_edits(ctx: CheckContext, sides: Sides[Container], result: Container) -
     changed = [
         setting
         for setting in before | after
-        if _value(_winner(before.get(setting, ()))) != _value(_winner(after.get(setting, ())))
+        if _effective_values(before.get(setting, ())) != _effective_values(after.get(setting, ()))
     ]
     unedited = sides.original.assignments(syntax) if changed else {}
     for setting in changed:
         history = _History(*(side.get(setting, ()) for side in (unedited, before, after)))
-        original, local, now = map(_winner, history)
-        edit = local or original
-        if not edit or _value(local) == _value(original) or _is_restored(history):
+        local, now = _edit_without_effect(history), _winner(history.result)
+        is_removed = _winner(history.local) is None
+        edit = _winner(history.original) if is_removed else local
+        if not edit or _is_restored(history):
             continue
         owners = [edit.holder] if edit.is_imported else [sides.local.workload, result.workload]
-        collisions = [d for d in _collisions_at(ctx, owners, edit.path) if _may_concern(d, edit)]
+        collisions = [d for d in collisions_at(ctx, owners, edit.path) if _may_concern(d, edit)]
         if local:
             is_lost = _is_overridden(local, history) or _is_unread(local, now, sides, result)
         else:
-            is_reported = any(map(_upstream_wins, collisions))
+            is_reported = any(map(upstream_wins, collisions))
             is_lost = not is_reported and not _comes_from_elsewhere(edit, sides.local)
         if is_lost:
             finding = _describe_loss(local, now, edit)
             if now and (unknown := result.unknown_sources_after(now)):
                 doubt = f"unless {' or '.join(unknown)} sets it"
                 finding = finding._replace(message=f"{finding.message}, {doubt}")
-            caveats = _caveats(collisions, f"your edit of `{_one_line(_label(edit))}`")
+            caveats = caveats_for(collisions, f"your edit of `{one_line(_label(edit))}`")
             is_in_workload = now is not None and not now.is_imported  # its path names the container
             container = "the container" if is_in_workload else _container_name(result)
             yield _Loss(finding._replace(caveats=caveats), container)
@@ -246,53 +233,17 @@ def _where(assignment: Assignment) -> str:
 def _show(assignment: Assignment, is_secret: bool) -> str:
     """Write a setting with its value, unless that is secret."""
     if assignment.flag:
-        return f"`{_one_line(assignment.flag)}`"
+        return f"`{one_line(assignment.flag)}`"
     name = assignment.setting.name
     # Either the variable's name or the key that it reads may show that it is a password.
     value = hide_secrets(hide_secrets(assignment.value, (name,)), assignment.path[-1:])
     sign = "=" if assignment.setting.sort == "variable" else ": "
-    return f"`{name}{sign}{HIDDEN if is_secret else _one_line(value)}`"
-
-
-def _one_line(value: Any) -> str:
-    is_plain = isinstance(value, str) and "\n" not in value
-    text = redact(value if is_plain else json.dumps(value, ensure_ascii=False, default=str))
-    return text if len(text) <= _MAX_VALUE else f"{text[:_MAX_VALUE]}…"
+    return f"`{name}{sign}{HIDDEN if is_secret else one_line(value)}`"
 
 
 def _label(assignment: Assignment) -> str:
     """Return a setting's name as it is written."""
     return assignment.flag.replace(" ", "=").partition("=")[0] or assignment.setting.name
-
-
-def _caveats(collisions: Iterable[Decision], edit: str) -> tuple[tuple[Decision, str], ...]:
-    """Correct each collision that says that the edit wins."""
-    # A resource that is kept whole may have many edits, which the warnings list.
-    return tuple(
-        (collision, f"{'at least one edit' if collision.is_whole else edit} {NO_EFFECT}")
-        for collision in collisions
-        if not _upstream_wins(collision)
-    )
-
-
-def _upstream_wins(collision: Decision) -> bool:
-    return collision.result == collision.upstream
-
-
-def _collisions_at(ctx: CheckContext, owners: Sequence[Manifest], path: Path) -> Iterator[Decision]:
-    """Yield the collisions at, above or below a path."""
-    for decision in ctx.decisions:
-        if decision.kind is not Kind.COLLISION:
-            continue
-        item = list_item_resource(decision.path)
-        resource, field = (item, decision.path[2:]) if item else (decision.resource, decision.path)
-        is_in_owner = any(
-            resource == owner.id and owner.file in (decision.file, decision.new_path)
-            for owner in owners
-        )
-        overlaps = all(ours == theirs for ours, theirs in zip(path, field, strict=False))
-        if is_in_owner and overlaps and decision.subject in (Subject.VALUE, Subject.RESOURCE):
-            yield decision
 
 
 def _may_concern(collision: Decision, edit: Assignment) -> bool:
@@ -305,7 +256,7 @@ def _may_concern(collision: Decision, edit: Assignment) -> bool:
 
 def overriding_copies(ctx: CheckContext) -> Iterator[Finding]:
     """Report edits of a resource that `kubectl apply` now overwrites with a later copy."""
-    versions = _Versions(ctx)
+    versions = ResourceVersions(ctx)
     arrivals = {(posixpath.dirname(m.file), m.cluster_key): m for m in ctx.arriving_resources}
     for arrival in arrivals.values():
         before, after = versions.sides.local.copies(arrival), versions.result.copies(arrival)
@@ -330,10 +281,10 @@ def _overwritten_fields(
             continue
         effect = "leaves this field out"
         if path in now:
-            effect = f"sets this to `{_one_line(hide_secrets(now[path], path, secrets))}`"
+            effect = f"sets this to `{one_line(hide_secrets(now[path], path, secrets))}`"
         message = f"`kubectl apply` reads this copy after your edit in {kept.file}, and it {effect}"
         hint = "Repeat your edit in the later copy, or delete one of the two."
-        caveats = _caveats(_collisions_at(ctx, (local, kept), path), "your edit")
+        caveats = caveats_for(collisions_at(ctx, (local, kept), path), "your edit")
         yield Finding(place_of(last), message, path, hint=hint, caveats=caveats)
 
 

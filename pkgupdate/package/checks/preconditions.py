@@ -9,6 +9,7 @@ import posixpath
 from collections.abc import Callable, Iterable
 from typing import Any
 
+from pkgupdate import profiles
 from pkgupdate.document.merge_comment import is_fetched_copy
 from pkgupdate.document.values import MISSING
 from pkgupdate.kptfile import is_kptfile
@@ -49,6 +50,34 @@ def may_override_settings(ctx: CheckContext) -> bool:
     if reads_other_files or ctx.configs_with_new_keys:
         return _has_edits(ctx, ctx.customized_files)
     return _has_edits(ctx, (old.file for old in workloads))
+
+
+def may_override_accounts(ctx: CheckContext) -> bool:
+    """Require a changed document with a field that pods inherit, and an edited ServiceAccount."""
+    workloads = [new.text for new in ctx.changed_documents.after if "containers" in new.text]
+    if not workloads:
+        return False
+    fields = profiles.names("precedence", "account_field")
+    has_field = any(field in text for text in workloads for field in fields)
+    return has_field and _has_edits_beside(ctx, "ServiceAccount")
+
+
+def may_override_replicas(ctx: CheckContext) -> bool:
+    """Require a new or changed autoscaler, and local edits in a file with `replicas`."""
+    kinds = {new.kind for new in ctx.changed_documents.after}
+    if not kinds or kinds.isdisjoint(r["kind"] for r in profiles.rows("precedence", "autoscaler")):
+        return False
+    return _has_edits_beside(ctx, "replicas")
+
+
+def _has_edits_beside(ctx: CheckContext, word: str) -> bool:
+    manifests = (path for path in ctx.customized_files if path.endswith(MANIFEST_SUFFIXES))
+    return _has_edits(ctx, (path for path in manifests if word in ctx.local.text(path)))
+
+
+def merges_image_parts(ctx: CheckContext) -> bool:
+    """Require an image that both sides changed."""
+    return any(decision.rule is Rule.IMAGE_PARTS for decision in ctx.decisions)
 
 
 def may_override_resources(ctx: CheckContext) -> bool:

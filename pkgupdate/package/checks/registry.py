@@ -120,6 +120,8 @@ CHECKS: Final[Mapping[str, Sequence[Probe]]] = {
         Probe("function_targets.unmatched_functions", when.has_own_pipeline),
         Probe("overridden_edits.overridden_settings", when.may_override_settings),
         Probe("overridden_edits.overriding_copies", when.may_override_resources),
+        Probe("overriding_resources.overridden_accounts", when.may_override_accounts),
+        Probe("overriding_resources.overridden_replicas", when.may_override_replicas),
     ],
     "delete-hook": [],  # these four come from rendering a source
     "generated-value": [],
@@ -152,7 +154,10 @@ CHECKS: Final[Mapping[str, Sequence[Probe]]] = {
         Probe("files.stale_copies", when.has_local_files, _COPY),
         Probe("images.moved_containers", when.no_precondition),
     ],
-    "unmirrored-image": [Probe("images.unmirrored_images", when.changes_files, _IMAGE)],
+    "unmirrored-image": [
+        Probe("images.unmirrored_images", when.changes_files, _IMAGE),
+        Probe("images.mirrors_of_left_registries", when.merges_image_parts),
+    ],
     "unlisted-file": [
         Probe("unlisted.unlisted_files", when.has_local_files, _UNLISTED),
         Probe("unlisted.unlisted_additions", when.adds_files),

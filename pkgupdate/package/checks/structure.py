@@ -14,6 +14,7 @@ from pkgupdate.package.checks.privileges.fields import privileged_containers
 from pkgupdate.package.checks.routine.differences import differences
 from pkgupdate.package.checks.routine.wording import describe_difference
 from pkgupdate.package.model.images import images_by_container
+from pkgupdate.package.model.job_names import match_renamed_jobs
 from pkgupdate.package.model.resource_changes import ResourceChanges
 from pkgupdate.profiles import Row
 from pkgupdate.references.fields import field_values, value_at_path
@@ -22,10 +23,8 @@ from pkgupdate.references.image_ref import ImageRef, base_name, release_line
 from pkgupdate.references.index import Manifest
 from pkgupdate.secrets.printable import redact
 from pkgupdate.util.listing import abbreviate_names
-from pkgupdate.util.regex import regex
 from pkgupdate.verdict.reasons import ReasonName, review_finding
 
-_VERSION_IN_NAME: Final = regex(r"[-.]v?\d+(?:[-.]\d+)*(?=-|$)")
 _MAX_VALUES: Final = 3
 _MAJOR_HINT: Final = (
     "A new major version may drop flags or need a migration: read the image's release notes."
@@ -56,24 +55,14 @@ def _finding(resource: Manifest, message: str) -> MergeWarning:
     return review_finding(ReasonName.STRUCTURAL_CHANGE, message, resource.file, resource.id)
 
 
-def versioned_job_key(resource: Manifest) -> tuple[str, str] | None:
-    """Return a Job's namespace, and its name without a version; None for other kinds."""
-    name = _VERSION_IN_NAME.sub("", resource.name)
-    return (resource.namespace, name) if resource.kind == "Job" else None
-
-
 def with_versioned_jobs_matched(changes: ResourceChanges) -> ResourceChanges:
     """Treat `migrate-1-4-0` and `migrate-1-4-1` as one Job, since a Job cannot be edited."""
-    added, edited, removed = list(changes.added), list(changes.edited), []
-    for old in changes.removed:
-        key = versioned_job_key(old)
-        new = next((job for job in added if versioned_job_key(job) == key), None) if key else None
-        if new:
-            added.remove(new)
-            edited.append((old, new))
-        else:
-            removed.append(old)
-    return ResourceChanges(added, edited, removed)
+    runs = dict(match_renamed_jobs(changes.removed, changes.added))
+    return ResourceChanges(
+        [new for new in changes.added if new not in runs.values()],
+        [*changes.edited, *runs.items()],
+        [old for old in changes.removed if old not in runs],
+    )
 
 
 def _describe_field_change(old: Manifest, new: Manifest, row: Row) -> str:

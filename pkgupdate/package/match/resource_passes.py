@@ -356,13 +356,14 @@ def _match_in_relocated_namespace(m: ResourceMatcher) -> Pairs[Resource]:
 
 def _match_by_fetched_name(m: ResourceMatcher) -> Pairs[Resource]:
     """Match by a merge comment whose namespace a `customize` rule has replaced in the original."""
-    if m.is_upstream:
-        return
     originals = {r.identity for r in m.old}
 
     def fetched_name(r: Resource) -> Hashable:
-        fetched = r.fetched_identity
-        if MERGE_MARK not in r.part.text or not fetched or fetched in originals:
+        fetched = r.fetched_identity if MERGE_MARK in r.part.text else None
+        if not fetched or fetched in originals:
+            return None
+        # Upstream's comment counts only for a rename, as of a Job with a generated name.
+        if m.is_upstream and fetched.name == metadata_name(r):
             return None
         return r.path, fetched._replace(namespace="")
 

@@ -27,6 +27,7 @@ from pkgupdate.package.model.applied import AppliedResources
 from pkgupdate.profiles import Row
 from pkgupdate.references.fields import find_fields, value_at_path
 from pkgupdate.references.index import Manifest
+from pkgupdate.references.mentions import expanded_variables
 from pkgupdate.secrets.documents import hide_secrets
 
 
@@ -58,6 +59,13 @@ class Assignment(NamedTuple):
     def is_imported(self) -> bool:
         """Whether the value is written in a ConfigMap or Secret."""
         return self.holder.holds_arbitrary_data
+
+    @property
+    def includes_earlier_value(self) -> bool:
+        """Whether this is like `OPTS: $(OPTS) -x`. Only a `value` in `env` is expanded."""
+        if self.setting.sort != "variable" or self.is_imported:
+            return False
+        return self.setting.name in expanded_variables(str(self.value))
 
     @property
     def place(self) -> tuple[str, ...]:
@@ -186,6 +194,30 @@ def containers_of(
                     container = Container(resources, workload, pod_path, pod, path, data)
                     containers[pod_path, name] = container
     return containers
+
+
+def effective_assignments(assignments: Sequence[Assignment]) -> list[Assignment]:
+    """Return the assignment that wins, followed by those whose value it includes."""
+    effective = []
+    for assignment in reversed(assignments):
+        if assignment.value is not None:
+            effective.append(assignment)
+            if not assignment.includes_earlier_value:
+                break
+    return effective
+
+
+def inherited_security_fields(pod: Any, container: Any) -> dict[str, Any]:
+    """Return what a container gets for the security fields that its pod can set too."""
+    owners = {"pod": pod, "container": container}
+    fields = {}
+    for row in profiles.rows("precedence", "origin"):
+        if row["reads"] != "fields":
+            continue
+        for name in profiles.names("precedence", "inherited_field"):
+            for _, value in find_fields(owners[row["of"]], f"{row['at']}.{name}"):
+                fields[name] = value
+    return fields
 
 
 def flag_syntax(versions: Sides[Container], result: Container) -> FlagSyntax:

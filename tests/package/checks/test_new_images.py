@@ -253,3 +253,28 @@ def test_all_images_that_leave_the_mirror_are_named_together() -> None:
     assert {w.brief for w in warnings if w.check == "unmirrored-image"} == {
         "3 images do not come from your mirror.corp: `log`, `job`, `web`"
     }
+
+
+FORMS = {
+    "web.yaml": uses("web", "a=%s/acme/web:%s")["web.yaml"],
+    "flags.yaml": "args:\n- --image=%s/acme/web:%s\n",
+    "values.yaml": "image:\n  registry: %s\n  repository: acme/web\n  tag: %s\n",
+}
+
+
+@pytest.mark.parametrize("file", FORMS)
+def test_a_mirror_of_the_registry_that_upstream_leaves_is_reported(file: str) -> None:
+    sides = ("docker.io", "v1"), ("ghcr.io", "v2"), ("hub.corp", "v1")
+    (warning,) = merge(*({file: FORMS[file] % side} for side in sides)).warnings
+    assert warning.check == "unmirrored-image"
+    assert "from docker.io to ghcr.io" in warning.message
+
+
+@pytest.mark.parametrize(("other_mirror", "count"), [("hub.corp", 0), ("hub.corp/github", 1)])
+def test_a_mirror_that_already_serves_the_new_registry_is_not(
+    other_mirror: str, count: int
+) -> None:
+    original = uses("web", "a=acme/web:v1", "b=ghcr.io/acme/db:v1")
+    upstream = uses("web", "a=ghcr.io/acme/web:v2", "b=ghcr.io/acme/db:v1")
+    local = uses("web", "a=hub.corp/acme/web:v1", f"b={other_mirror}/acme/db:v1")
+    assert len(merge(original, upstream, local).warnings) == count

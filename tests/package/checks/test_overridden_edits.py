@@ -461,7 +461,7 @@ def test_a_package_without_edits_is_not_checked(monkeypatch, name):
         path: text.replace("metadata:", f"metadata: # kpt-merge: /{path.removesuffix('.yaml')}")
         for path, text in original.items()
     }
-    monkeypatch.setattr(overridden_edits, "_Versions", None)
+    monkeypatch.setattr(overridden_edits, "ResourceVersions", None)
     assert merge(original, upstream, fetched).changes
 
 
@@ -555,3 +555,115 @@ def test_an_edit_keeps_its_effect_or_is_reported(seed):
     is_fallback = "7" not in str(effective(local)) and any(effective(local))
     assert is_lost or not is_warned
     assert is_warned or upstream_won or is_fallback or not is_lost
+
+
+def account(**fields):
+    return {"account.yaml": document("ServiceAccount", "web", **fields)}
+
+
+def runs_as_account(**pod):
+    return web({"serviceAccountName": "web", **pod})
+
+
+def token(is_mounted):
+    return {"automountServiceAccountToken": is_mounted}
+
+
+def pulls(*names):
+    return {"imagePullSecrets": [{"name": name} for name in names]}
+
+
+# The original and the local ServiceAccount, the old and the new pod, and whether that is reported.
+ACCOUNTS = {
+    "the pod mounts the token": ({}, token(False), {}, token(True), True),
+    "the pod drops the token": (token(False), {}, {}, token(False), True),
+    "the pod agrees": ({}, token(False), {}, token(False), False),
+    "the pod overrode it before": ({}, token(False), token(True), token(True) | user(1), False),
+    "upstream overrides itself": (token(False), token(False) | pulls("a"), {}, token(True), False),
+    "another pull secret": ({}, pulls("ours"), {}, pulls("theirs"), True),
+    "both pull secrets": ({}, pulls("ours"), {}, pulls("theirs", "ours"), False),
+    "an empty list": ({}, pulls("ours"), {}, pulls(), False),
+}
+
+
+@pytest.mark.parametrize("name", ACCOUNTS)
+def test_a_pod_that_overrides_an_edited_service_account_is_reported(name):
+    original, local, old_pod, new_pod, is_reported = ACCOUNTS[name]
+    warnings = found(
+        account(**original) | runs_as_account(**old_pod),
+        account(**original) | runs_as_account(**new_pod),
+        account(**local) | runs_as_account(**old_pod),
+    )
+    assert len(warnings) == is_reported
+    assert all("your edit of ServiceAccount `web`" in warning.message for warning in warnings)
+
+
+def test_a_pod_also_overrides_the_teams_own_service_account():
+    assert found(web(), web(pulls("theirs")), runs_as_account() | account(**pulls("ours")))
+
+
+def replicas(count):
+    return {"web.yaml": document("Deployment", "web", spec={"replicas": count})}
+
+
+def autoscaler(target="web", **bounds):
+    spec = {"scaleTargetRef": {"kind": "Deployment", "name": target}, "maxReplicas": 3, **bounds}
+    text = document("HorizontalPodAutoscaler", "web", apiVersion="autoscaling/v2", spec=spec)
+    return {"scaler.yaml": text}
+
+
+KEDA = document(
+    "ScaledObject", "web", apiVersion="keda.sh/v1alpha1", spec={"scaleTargetRef": {"name": "web"}}
+)
+# The local count, the old and the new autoscaler, and whether that is reported.
+AUTOSCALERS = {
+    "a new one": (5, {}, autoscaler(), True),
+    "a new target": (5, autoscaler("db"), autoscaler(), True),
+    "KEDA scales up from zero": (0, {}, {"scaler.yaml": KEDA}, True),
+    "Kubernetes does not": (0, {}, autoscaler(), False),
+    "no edit": (1, {}, autoscaler(), False),
+    "another workload": (5, {}, autoscaler("db"), False),
+    "it was there before": (5, autoscaler(), autoscaler(maxReplicas=4), False),
+    "its bounds allow only that count": (3, {}, autoscaler(minReplicas=3), False),
+}
+
+
+@pytest.mark.parametrize("name", AUTOSCALERS)
+def test_an_autoscaler_that_overrides_edited_replicas_is_reported(name):
+    count, old, new, is_reported = AUTOSCALERS[name]
+    warnings = found(replicas(1) | old, replicas(1) | new, replicas(count) | old)
+    assert len(warnings) == is_reported
+    assert all(f"your `replicas: {count}`" in warning.message for warning in warnings)
+
+
+@pytest.mark.parametrize(
+    ("before", "after", "is_reported"),
+    [
+        pytest.param({}, "$(A) -x", False, id="it includes the edit"),
+        pytest.param({"A": "$(A) -x"}, "$(A) -y", False, id="it still does"),
+        pytest.param({"A": "$(A) -x"}, "-x", True, id="it no longer does"),
+        pytest.param({}, "$$(A) -x", True, id="the reference is escaped"),
+    ],
+)
+def test_a_variable_may_extend_an_edited_value(before, after, is_reported):
+    old = web(envFrom=reads("settings"), env=env(**before))
+    new = web(envFrom=reads("settings"), env=env(A=after))
+    assert len(found(old | config(A="1"), new | config(A="1"), old | config(A="2"))) == is_reported
+
+
+NON_ROOT = {"securityContext": {"runAsNonRoot": True}}
+EXEMPT = {"securityContext": {"runAsUser": 0, "runAsNonRoot": False}}
+
+
+@pytest.mark.parametrize(
+    ("upstream", "local", "is_reported"),
+    [
+        pytest.param(web(NON_ROOT), web(**user(0)), True, id="the container is root"),
+        pytest.param(web(**NON_ROOT), web(user(0)), True, id="the pod is root"),
+        pytest.param(web(NON_ROOT), web(**EXEMPT), False, id="the container is exempt"),
+        pytest.param(web(NON_ROOT), web(user(0), **user(1)), False, id="it has another user"),
+    ],
+)
+def test_a_root_container_that_can_no_longer_start_is_reported(upstream, local, is_reported):
+    checks = [warning.check for warning in merge(web(), upstream, local).warnings]
+    assert checks == (["invalid-combination"] if is_reported else [])
