@@ -87,7 +87,8 @@ def _first(package: TrackedPackage) -> str:
     if choice is None:
         return f"unknown: {package.error.what}" if package.error else "unknown"
     if choice.is_waiting or (lock and choice.target.commit.startswith(lock.commit)):
-        return f"none yet: {choice.held_back}" if choice.held_back else "none: up to date"
+        held_back = choice.held_back or package.pin_note
+        return f"none yet: {held_back}" if held_back else "none: up to date"
     target = short_ref(choice.target.ref)
     if choice.target.kind == "branch":
         target = f"{target} at {short_ref(choice.target.commit)}"

@@ -23,6 +23,7 @@ from pkgupdate.planning.trees import changed_tree
 from pkgupdate.planning.update_options import RunOptions, UpdateRequest
 from pkgupdate.planning.versions.answers import VersionChoice
 from pkgupdate.planning.versions.choice import Followed, VersionRequest, choose_version
+from pkgupdate.planning.versions.commit_pins import newer_commits_note
 from pkgupdate.planning.versions.copy_state import examine_copy
 from pkgupdate.settings.config import VersionSettings, load_config
 from pkgupdate.settings.policy_file import package_roots
@@ -50,7 +51,7 @@ class ArchivedUpstream(NamedTuple):
 class TrackedPackage:
     """A package with an upstream. choice: its first update, unless there is an `error`.
 
-    obstacle: why that update may fail.
+    obstacle: why that update may fail. pin_note: see `newer_commits_note`.
     """
 
     folder: str
@@ -62,6 +63,7 @@ class TrackedPackage:
     error: PkgUpdateError | None = None
     obstacle: str = ""
     archived: ArchivedUpstream | None = None
+    pin_note: str = ""
 
     @property
     def files(self) -> list[str]:
@@ -169,7 +171,10 @@ def _choose(
             followed = package.followed._replace(copy=state)
             followed = followed.with_earlier_stages(copy, settings, repositories)
             package.choice = choose_version(upstream, followed, settings, request)
-            package.obstacle = _obstacle(upstream, package.kptfile, package.choice.target)
+            target = package.choice.target
+            package.obstacle = _obstacle(upstream, package.kptfile, target)
+            if followed.lock:
+                package.pin_note = newer_commits_note(upstream, package.kptfile, target, root)
         except PkgUpdateError as error:
             package.error = error
 

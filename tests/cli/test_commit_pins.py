@@ -10,7 +10,8 @@ def test_newer_commits_are_reported_but_not_taken(fork):
     assert "Everything is up to date" in fork.ok("outdated")
     fork.release({"a.yaml": config_map(size="large")})
     assert "pkgupdate update p@main" in fork.ok("outdated", "--exit-code")
-    for words in (["status"], ["outdated", "--format=markdown"], ["bot"]):
+    setup = ["setup", "--host=github", "--dry-run"]
+    for words in (["status"], ["outdated", "--format=markdown"], ["bot"], setup):
         output = fork.ok(*words)
         assert "1 newer commit on main" in output and "up to date" not in output
     assert validated_json(fork.ok("outdated", "--format=json"))["heldBack"]
