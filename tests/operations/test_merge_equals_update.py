@@ -154,6 +154,14 @@ def test_value_that_equals_the_old_default_still_counts(team):
     assert manifests()["web.yaml"]["spec"]["minReadySeconds"] == 10
 
 
+def test_new_default_that_the_values_replace_does_not_collide_with_an_edit(team):
+    team.start(new_defaults={"seconds": 20})
+    team.set_values(seconds=10)
+    team.edit("web", "minReadySeconds")
+    team.assert_merge_equals_update("merge")
+    assert not team.user.questions and "pkgupdate update" not in team.user.output
+
+
 def test_own_answer_keeps_an_edit_and_the_colleagues_answer_is_not_asked_again(team):
     team.start(old_edit=("web", "image"), options=["--on-conflict=local"])
     team.set_values(worker=True)

@@ -11,7 +11,6 @@ a rebase onto a colleague's update, upstream's changes are `ours`.
 
 from __future__ import annotations
 
-import posixpath
 from collections.abc import Callable, Iterator, Set
 from contextlib import suppress
 from dataclasses import replace
@@ -24,15 +23,14 @@ from pkgupdate.git.driver.run import read_settings
 from pkgupdate.git.hooks.checks import path_for_user
 from pkgupdate.git.repository.merge_state import MergeState
 from pkgupdate.git.repository.process import Git
-from pkgupdate.git.repository.trees import GitTree, differing_paths
+from pkgupdate.git.repository.trees import GitTree
+from pkgupdate.git.resolve.chart_values import unrendered_values
 from pkgupdate.git.resolve.merge_findings import package_warning, whole_merge_of
 from pkgupdate.git.resolve.merge_search import UncheckedMerge
 from pkgupdate.git.resolve.readings import Readings
 from pkgupdate.git.resolve.two_updates import UnsettledLock
-from pkgupdate.kptfile import BASE_FILE
 from pkgupdate.merge.warnings import MergeWarning
 from pkgupdate.package.model.subpackages import find_kptfile
-from pkgupdate.util.package_site import split_own_file
 
 _ABOUT_LOCAL_EDITS = "stale-override"
 
@@ -84,33 +82,11 @@ def _base_after_update(
 
 
 def unrendered_values_warnings(root: Path, state: MergeState) -> Iterator[str]:
-    """Warn if one branch rendered a chart, and the other changed only its values.
-
-    A value that equals the old default changes no manifest, but may differ from the new default.
-    """
-    if not (sides := state.sides):
-        return
-    for updated, other in ((sides.upstream, sides.local), (sides.local, sides.upstream)):
-        only_updated = differing_paths(state.base, updated) - differing_paths(state.base, other)
-        changed_since = differing_paths(updated, state.index)
-        for site, name in filter(None, map(split_own_file, sorted(only_updated - changed_since))):
-            if name != BASE_FILE:
-                continue
-            names = _values_files(state.index.subtree(site.address))
-            paths = {posixpath.normpath(posixpath.join(site.folder, name)) for name in names}
-            if edited := sorted(paths & changed_since):
-                update = command("update", path_for_user(root / site.address))
-                text = (
-                    f"one branch rendered the chart without the other's edit of {edited[0]}; "
-                    f"when the merge is committed, run `{update}`"
-                )
-                yield package_warning(site.address, text)
-
-
-def _values_files(package: GitTree) -> list[str]:
-    from pkgupdate.git.resolve.chart_options import render_options
-
-    with suppress(PkgUpdateError):  # a broken Kptfile has a finding of its own
-        if kptfile := find_kptfile(package):
-            return [*map(str, render_options(kptfile).get("valuesFiles", ()))]
-    return []
+    """Advise the update that renders the values which only one branch has."""
+    for package, file in unrendered_values(state).items():
+        update = command("update", path_for_user(root / package))
+        text = (
+            f"one branch rendered the chart without the other's edit of {file}; "
+            f"when the merge is committed, run `{update}`"
+        )
+        yield package_warning(package, text)

@@ -3,12 +3,21 @@
 from __future__ import annotations
 
 import os
+import posixpath
 from collections.abc import Set
+from contextlib import suppress
 from pathlib import Path
 
+from pkgupdate.errors import PkgUpdateError
+from pkgupdate.git.repository.merge_state import MergeState
 from pkgupdate.git.repository.process import Git
+from pkgupdate.git.repository.trees import differing_paths
+from pkgupdate.kptfile import BASE_FILE
+from pkgupdate.kptfile.kptfile import INPUTS
+from pkgupdate.package.model.subpackages import find_kptfile
+from pkgupdate.package.tree import Tree
 from pkgupdate.planning.source_adapters import read_recorded_values
-from pkgupdate.util.package_site import package_folder
+from pkgupdate.util.package_site import package_folder, split_own_file
 
 
 class ValuesInConflict(Exception):
@@ -26,3 +35,36 @@ def read_merged_values(git: Git, root: Path, open_paths: Set[str], name: str) ->
         raise ValuesInConflict(path)
     staged = git.run("cat-file", "--filters", f":0:{path}")
     return read_recorded_values(folder, name) if staged.status else staged.stdout
+
+
+def unrendered_values(state: MergeState) -> dict[str, str]:
+    """Map each chart that only one branch rendered to a values file that the other one edited.
+
+    A value that equals the old default changes no manifest, but may differ from the new default.
+    """
+    charts: dict[str, str] = {}
+    if not (sides := state.sides):
+        return charts
+    for updated, other in ((sides.upstream, sides.local), (sides.local, sides.upstream)):
+        only_updated = differing_paths(state.base, updated) - differing_paths(state.base, other)
+        changed_since = differing_paths(updated, state.index)
+        for site, name in filter(None, map(split_own_file, sorted(only_updated - changed_since))):
+            if name != BASE_FILE:
+                continue
+            packages = updated.subtree(site.address), state.index.subtree(site.address)
+            for file in _values_files_of_same_render(*packages):
+                path = posixpath.normpath(posixpath.join(site.folder, file))
+                if path in changed_since:
+                    charts[site.address] = path
+    return charts
+
+
+def _values_files_of_same_render(branch: Tree, result: Tree) -> list[str]:
+    """Return a branch's values files, unless the result has been rendered from other inputs."""
+    from pkgupdate.git.resolve.chart_options import render_options
+
+    with suppress(PkgUpdateError):  # a broken Kptfile has a finding of its own
+        before, after = find_kptfile(branch), find_kptfile(result)
+        if before and after and before.tracking.get(INPUTS) == after.tracking.get(INPUTS):
+            return [*map(str, render_options(before).get("valuesFiles", ()))]
+    return []

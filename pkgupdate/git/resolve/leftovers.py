@@ -91,12 +91,20 @@ def _merged_updates(
 
 
 def chart_merge_of(
-    root: Path, packages: Sides[Tree], readings: Sequence[Tree], read_values: ReadValues
+    root: Path,
+    packages: Sides[Tree],
+    readings: Sequence[Tree],
+    read_values: ReadValues,
+    *,
+    has_new_values: bool = False,
 ) -> ChartMerge | None:
-    """Return `find_chart_merge`, whose modules only a chart that both branches rendered needs."""
+    """Return `find_chart_merge`, whose modules only a chart that both branches rendered needs.
+
+    has_new_values: one branch has only edited the values, which counts as its render.
+    """
     kptfiles = packages.map(find_kptfile)
     is_chart = all(kptfile and kptfile.source_type == "helm" for kptfile in kptfiles)
-    if not (is_chart and both_branches_updated(kptfiles)):
+    if not (is_chart and (has_new_values or both_branches_updated(kptfiles))):
         return None
     from pkgupdate.git.resolve.chart_merge import find_chart_merge
 

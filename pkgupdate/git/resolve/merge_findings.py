@@ -186,15 +186,16 @@ def whole_merge_of(
 
 
 def chart_merge_in(
-    root: Path, state: MergeState, package: str, current: Readings
+    root: Path, state: MergeState, package: str, current: Readings, *, has_new_values: bool = False
 ) -> ChartMerge | None:
-    """Return None unless two known sides rendered the package as a chart."""
+    """Return None unless two known sides rendered the package as a chart. See `chart_merge_of`."""
     if not (sides := state.sides_of(package)):
         return None
     packages: Sides[Tree] = sides.map(lambda tree: tree.subtree(package))
     read_values = partial(read_merged_values, Git(root), root / package, current.open_paths)
+    readings = [reading.subtree(package) for reading in current]
     return chart_merge_of(
-        root / package, packages, [r.subtree(package) for r in current], read_values
+        root / package, packages, readings, read_values, has_new_values=has_new_values
     )
 
 

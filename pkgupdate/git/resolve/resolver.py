@@ -16,7 +16,7 @@ from pkgupdate.git.repository.git_state import index_stages
 from pkgupdate.git.repository.merge_state import MergeState
 from pkgupdate.git.repository.process import Git
 from pkgupdate.git.repository.trees import GitTree, differing_paths
-from pkgupdate.git.resolve.chart_values import ValuesInConflict
+from pkgupdate.git.resolve.chart_values import ValuesInConflict, unrendered_values
 from pkgupdate.git.resolve.kept_resources import update_kept_resources
 from pkgupdate.git.resolve.merge_findings import (
     blocking_findings,
@@ -156,7 +156,11 @@ class Resolver:
 
     def _merge_chart(self, package: str, inner: Set[str]) -> bool:
         """Return whether the package needs a render. If that fails, only its lock is settled."""
-        if not (chart := chart_merge_in(self._root, self.state, package, self.readings)):
+        has_new_values = self._renders and self._has_conflict_and_new_values(package)
+        chart = chart_merge_in(
+            self._root, self.state, package, self.readings, has_new_values=has_new_values
+        )
+        if not chart:
             return False
         with_lock = _with_winning_lock(self.readings, package, chart)
         try:
@@ -176,7 +180,15 @@ class Resolver:
             why = ": ".join(filter(None, (f"{error.what} {error.where}".strip(), error.why)))
             self._warn(package, f"the merged chart cannot be rendered: {why}")
             self.readings = with_lock
+            return not has_new_values  # with a single render, the files can still be merged
         return True
+
+    def _has_conflict_and_new_values(self, package: str) -> bool:
+        """Such a conflict may be about a default that the merged values replace."""
+        has_conflict = differing_paths(*(reading.subtree(package) for reading in self.readings))
+        if not (has_conflict and self.state.is_changed_on_both_sides(package)):
+            return False
+        return package in unrendered_values(self.state)
 
     def _render(self, package: str, inner: Set[str], chart: ChartMerge, current: Readings) -> None:
         from pkgupdate.git.resolve.chart_update import BranchMerge, update_merged_chart
@@ -184,7 +196,7 @@ class Resolver:
         merge = whole_merge_of(
             self._root, self.state, package, inner, current, self.settings, is_rendered_next=True
         )
-        assert merge  # both branches changed the lock
+        assert merge  # both branches changed the package
         merged = _with_winning_lock(merge.result(self._resolved), package, chart)
         theirs, ours = (reading.subtree(package) for reading in merged)
         kept = merge.names_to_keep(self._resolved)
