@@ -1,0 +1,131 @@
+"""Count the work of four everyday commands, because a slowdown passes every other test.
+
+If a number rises, avoid the new work, or change the number and give the reason in the commit.
+If it falls, lower it here, so that the gain stays.
+"""
+
+import json
+import subprocess
+import sys
+from pathlib import Path
+from typing import NamedTuple
+
+import pytest
+
+from tests.support.command_fixtures import isolated_home, run
+from tests.support.forks import Fork, config_map
+
+__all__ = ["isolated_home", "run"]
+
+
+class Work(NamedTuple):
+    """merges: of packages or files, including those that only compare two versions."""
+
+    git_processes: int = 0
+    renders: int = 0
+    merges: int = 0
+    parsed_documents: int = 0
+
+
+FOLDER = Work(git_processes=6, renders=0, merges=3, parsed_documents=32)
+LARGE_FILE = Work(git_processes=6, renders=0, merges=2, parsed_documents=34)
+BLUEPRINT = Work(git_processes=6, renders=3, merges=1, parsed_documents=128)
+DRIVER = Work(git_processes=2, renders=0, merges=1, parsed_documents=4)
+
+KPTFILE = """\
+apiVersion: kpt.dev/v1
+kind: Kptfile
+metadata:
+  name: p
+pipeline:
+  mutators:
+  - image: gcr.io/kpt-fn/apply-setters:v0.2.0
+    configPath: setters.yaml
+"""
+COUNTING_PROGRAM = """\
+import json, os, sys
+from collections import Counter
+from pkgupdate.cli import main
+from pkgupdate.document.parse import _TreeBuilder
+from pkgupdate.functions import rendering
+from pkgupdate.package import package_merge
+
+events = []
+
+def count(owner, name, event):
+    function = getattr(owner, name)
+    def counted(*arguments, **options):
+        events.append(event)
+        return function(*arguments, **options)
+    setattr(owner, name, counted)
+
+def count_git(event, details):
+    if event == "subprocess.Popen" and os.path.basename(details[0]) == "git":
+        events.append("git_processes")
+
+count(rendering, "_StepRunner", "renders")
+count(package_merge, "_run_stages", "merges")
+count(_TreeBuilder, "build", "parsed_documents")
+sys.addaudithook(count_git)
+code = main(sys.argv[1:])
+print(json.dumps(Counter(events)))
+sys.exit(code)
+"""
+
+
+def work_of(*words):
+    """Run a command in a new process, where no earlier test has filled a cache."""
+    command = [sys.executable, "-c", COUNTING_PROGRAM, *words]
+    done = subprocess.run(command, capture_output=True, text=True, check=False)
+    assert done.returncode == 0, done.stdout + done.stderr
+    return Work(**json.loads(done.stdout.splitlines()[-1]))
+
+
+@pytest.fixture
+def fork(tmp_path, run, monkeypatch, processes):
+    fork = Fork(tmp_path, run)
+    monkeypatch.chdir(fork.local)
+    return fork
+
+
+def resources(count, **data):
+    return {f"r{number}.yaml": config_map(f"r{number}", **data) for number in range(count)}
+
+
+def test_an_update_of_a_folder(fork):
+    fork.release(resources(10, size="small", owner="nobody"), "v1.0.0")
+    fork.get("v1.0.0", resources(1, size="small", owner="shop"))
+    fork.release(resources(3, size="large", owner="nobody"), "v1.0.1")
+    assert work_of("update", "p@v1.0.1") == FOLDER
+
+
+def test_an_update_of_one_large_file(fork):
+    text = "---\n".join(resources(200, size="small", owner="nobody").values())
+    fork.release({"all.yaml": text}, "v1.0.0")
+    fork.get("v1.0.0", {"all.yaml": text.replace("nobody", "shop", 1)})
+    fork.release({"all.yaml": text.replace("small", "large", 3)}, "v1.0.1")
+    assert work_of("update", "p@v1.0.1") == LARGE_FILE
+
+
+def test_an_update_of_a_rendered_blueprint(fork):
+    """Upstream also changes the setters, so the update searches for stale output."""
+    owner = "nobody # kpt-set: ${owner}"
+    pipeline = {"Kptfile": KPTFILE, "setters.yaml": config_map("setters", owner="nobody")}
+    fork.release(pipeline | resources(10, size="small", owner=owner), "v1.0.0")
+    fork.get("v1.0.0", {"setters.yaml": config_map("setters", owner="shop")})
+    fork.ok("render", "p")
+    fork.edit({})
+    setters = {"setters.yaml": config_map("setters", owner="nobody", zone="east")}
+    fork.release(setters | resources(3, size="large", owner=owner), "v1.0.1")
+    assert work_of("update", "p@v1.0.1") == BLUEPRINT
+
+
+def test_one_call_of_the_merge_driver(fork):
+    text = config_map(size="small", owner="nobody")
+    fork.edit({"Kptfile": KPTFILE.partition("pipeline")[0], "a.yaml": text})
+    sides = {"base": text, "ours": text.replace("nobody", "shop")}
+    sides["theirs"] = text.replace("small", "large")
+    for name, content in sides.items():
+        Path(name).write_text(content)
+    assert work_of("merge-driver", *sides, "7", "p/a.yaml") == DRIVER
+    assert Path("ours").read_text() == config_map(size="large", owner="shop")
