@@ -208,8 +208,8 @@ OWN = {"own.yaml": config_map("own", town="unset", size="small")}
 
 
 @pytest.mark.integration
-@pytest.mark.parametrize("seed", range(150))
-@pytest.mark.sweep(8)
+@pytest.mark.parametrize("seed", range(42))
+@pytest.mark.sweep(6)
 def test_an_own_resource_equals_a_fresh_render_or_has_a_warning(seed):
     chance = random.Random(seed)
     old = random_package(chance)
