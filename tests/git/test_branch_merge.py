@@ -47,3 +47,21 @@ def test_one_sided_changes_are_clean() -> None:
     merged = merge_file(Sides(*(HEAD + side for side in sides)), "a.yaml")
     assert merged.is_clean
     assert merged.local == HEAD + "  a: 1 # two\n  b: 2\n"
+
+
+@pytest.mark.parametrize(
+    "fetched_as",
+    [
+        pytest.param("a", id="the colleague renamed it"),
+        pytest.param("b", id="upstream renamed it"),
+        pytest.param("c", id="both renamed it"),
+    ],
+)
+def test_merge_comment_keeps_upstreams_name(fetched_as: str) -> None:
+    def resource(comment: str, name: str, size: int) -> str:
+        metadata = f"metadata: # kpt-merge: /{comment}\n  name: {name}\n"
+        return f"apiVersion: v1\nkind: ConfigMap\n{metadata}data:\n  size: s{size}\n  zone: east\n"
+
+    sides = Sides(resource("a", "a", 1), resource(fetched_as, "b", 1), resource("a", "a", 2))
+    merged = merge_file(sides, "a.yaml")
+    assert merged.upstream == merged.local == resource(fetched_as, "b", 2)

@@ -369,7 +369,11 @@ class UnitMerger:
             text, decisions = self._merge_as_data(unit, local)
         else:
             text, decisions = self._merge_unedited(unit, upstream, local)
-        return Merged(unit, _update_identity_comments(text, unit), path, moves + decisions)
+        if self._policy.merges_branches and original and _is_renamed_copy(upstream):
+            text = _merge_fetched_names(text, original, upstream)
+        else:
+            text = _update_identity_comments(text, unit)
+        return Merged(unit, text, path, moves + decisions)
 
     def _merge_unedited(
         self, unit: Unit, upstream: Resource, local: Resource
@@ -637,6 +641,21 @@ def _api_version_and_kind(data: MaybeValue) -> tuple[str, str]:
 def _is_moved_to_json(upstream: Resource, local: Resource) -> bool:
     """Return whether upstream has the resource in a different, JSON file."""
     return upstream.path != local.path and file_type(upstream.path) is Route.JSON
+
+
+def _is_renamed_copy(resource: Resource) -> bool:
+    """Return whether a resource was renamed after it was fetched, by hand or by a setter."""
+    comment = read_merge_comment(resource.part.text)
+    return bool(comment and resource.identity and comment != resource.identity.merge_comment)
+
+
+def _merge_fetched_names(text: str, base: Resource, theirs: Resource) -> str:
+    """A colleague's rename is not upstream's: the next update needs the name in their comment."""
+    before, after = read_merge_comment(base.part.text), read_merge_comment(theirs.part.text)
+    is_changed_only_by_them = after != before and read_merge_comment(text) == before
+    if after and is_changed_only_by_them and not is_encrypted(text):
+        return add_merge_comment(text, *after)
+    return text
 
 
 def _update_identity_comments(text: str, unit: Unit) -> str:
