@@ -1,9 +1,13 @@
 """The hook warns if a merge lacks a part of an update, or a step's output."""
 
+import shutil
 import subprocess
+from unittest.mock import patch
 
 import pytest
 
+from pkgupdate.git.repository.staged_pipelines import SHELL_TEST
+from pkgupdate.git.repository.trees import GitTree
 from tests.support.example import git
 from tests.support.forks import config_map
 
@@ -161,6 +165,36 @@ def test_committing_a_rendered_pipeline_change_is_quiet(team):
     change_label(team)
     git(team.local, "add", "p")
     assert hook_output(team) == ""
+
+
+@pytest.mark.parametrize("strictness", ["true", "invalid"])
+def test_a_commit_with_part_of_the_output_is_not_stopped(team, monkeypatch, strictness):
+    team.edit({"own.yaml": config_map("own", k=1)})
+    add_step(team)
+    change_label(team)
+    git(team.local, "add", "p/Kptfile", "p/a.yaml")
+    monkeypatch.setenv("PKGUPDATE_FAIL_ON_WARNING", strictness)
+    assert ("own.yaml" in hook_output(team)) == (strictness == "true")
+
+
+def test_a_commit_reads_only_the_packages_that_it_changes(team):
+    shutil.copytree(team.local / "p", team.local / "other")
+    add_step(team)
+    change_label(team)
+    git(team.local, "add", ".")
+    with patch.object(GitTree, "own_files", autospec=True, side_effect=GitTree.own_files) as read:
+        hook_output(team)
+    assert {call.args[1] for call in read.call_args_list} == {"p"}
+
+
+def test_a_commit_that_only_adds_files_searches_nothing(team, monkeypatch):
+    (team.local / "notes.txt").write_text("new")
+    git(team.local, "add", ".")
+    monkeypatch.setenv("GIT_TRACE", "1")
+    words = ["sh", "-c", SHELL_TEST.replace("2>/dev/null", "")]
+    done = subprocess.run(words, cwd=team.local, capture_output=True, text=True, check=False)
+    assert done.returncode == 1
+    assert "git grep" not in done.stderr
 
 
 def commit_without_rendering(fork):

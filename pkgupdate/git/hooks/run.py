@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
+from contextlib import suppress
 from dataclasses import dataclass, field
 from fnmatch import fnmatchcase
 from pathlib import Path
-from posixpath import basename, dirname
 
 from pkgupdate.advice import about, command, readdress
 from pkgupdate.errors import Location, PkgUpdateError
@@ -44,7 +44,7 @@ from pkgupdate.kptfile import KPTFILE
 from pkgupdate.merge.decisions import Decision
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.warnings import MergeWarning, apply_warning_rules, fatal_warning_error
-from pkgupdate.package.model.sources import is_below, path_in
+from pkgupdate.package.model.sources import ancestors, is_below, path_in
 from pkgupdate.package.model.subpackages import find_kptfile
 from pkgupdate.package.tree import Tree
 from pkgupdate.planning.trees import may_have_mutators
@@ -91,25 +91,36 @@ def run_hook(*, fix: bool = False, directory: Path | None = None) -> HookOutcome
 
 
 def _staged_pipeline_warnings(git: Git, root: Path) -> list[MergeWarning]:
-    """A stash or a revert may have carried a pipeline change across an update."""
+    """A stash or a revert may have carried a pipeline change across an update.
+
+    This never stops the commit, which is no merge: the rest of the output may be in the next one.
+    """
     if not may_change_pipeline(git):
         return []
     from pkgupdate.git.hooks.unrendered_files import incomplete_change_warnings
 
     head, index = tree_of_commit(git, "HEAD"), index_tree(git)
-    packages = {dirname(path) for path in index.entries if basename(path) == KPTFILE}
     warnings = []
-    for package in sorted(packages):
-        # A parent's pipeline has the last word, so it is rendered with its subpackages.
-        if any(is_below(package, outer) for outer in packages - {package}):
+    for package in _outermost_packages(index, differing_paths(head, index)):
+        if path_in(package, KPTFILE) not in head.entries:
             continue
-        old, new = head.own_files(package, ()), index.own_files(package, ())
-        if old.entries != new.entries and KPTFILE in old.entries:
+        with suppress(PkgUpdateError):  # every other command reports an invalid setting
+            old, new = head.own_files(package, ()), index.own_files(package, ())
             config = config_after_merge(root / package)
             pending = incomplete_change_warnings(old, new, config["function_mirrors"])
             pending = apply_warning_rules(pending, config.policy())
             warnings += located_warnings(pending, root / package, package)
-    return warnings
+    return [warning._replace(is_fatal=False) for warning in warnings]
+
+
+def _outermost_packages(tree: Tree, paths: Iterable[str]) -> list[str]:
+    """A parent's pipeline has the last word, so it is rendered with its subpackages."""
+    packages = set()
+    for path in paths:
+        folders = (*ancestors(path), "")
+        if enclosing := [f for f in folders if path_in(f, KPTFILE) in tree.entries]:
+            packages.add(enclosing[-1])
+    return sorted(packages)
 
 
 def check_staged_merge(root: Path, commits: MergeCommits) -> HookOutcome:

@@ -19,8 +19,10 @@ _HAS_MUTATORS: Final = (*_SEARCH, "mutators", "--", ":/*Kptfile")
 _HAD_MUTATORS: Final = ("grep", "--quiet", "mutators", "HEAD", "--", ":/*Kptfile")
 _MENTIONS_INPUT: Final = (*_SEARCH, "-f", "-", "--", ":/*Kptfile")
 
+# Without any name, Git would take the pathspec for the pattern, and search every file.
 SHELL_TEST: Final = (
-    f"git {shlex.join(_EDITED)} | tr '\\0' '\\n' | sed 's|.*/||' |\n"
+    f"edited=$(git {shlex.join(_EDITED)} | tr '\\0' '\\n') &&\n"
+    """    test "$edited" && printf '%s\\n' "$edited" | sed 's|.*/||' |\n"""
     f"    git {shlex.join(_MENTIONS_INPUT)} 2>/dev/null &&\n"
     f"    {{ git {shlex.join(_HAS_MUTATORS)} ||\n"
     f"      git {shlex.join(_HAD_MUTATORS)}; }}"
