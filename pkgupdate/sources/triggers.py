@@ -22,12 +22,14 @@ from pkgupdate.document.merge_comment import add_merge_comment, read_merge_comme
 from pkgupdate.errors import DocumentError
 from pkgupdate.package.model.identity import Identity
 from pkgupdate.references.mentions import mentions_name
+from pkgupdate.secrets.documents import hide_secrets
 from pkgupdate.sources.generated_value import GeneratedValue, write_kept_values
 from pkgupdate.sources.masking import PLACEHOLDER
 from pkgupdate.sources.previous_values import PreviousResources, list_resources
 from pkgupdate.sources.private_text import is_checksum, is_restart_annotation, is_time_or_number
 from pkgupdate.sources.scalars import (
     decoded_entries,
+    secret_scalars,
     split_into_documents,
     walk_scalars,
     with_document_texts,
@@ -91,6 +93,8 @@ class Triggers:
         with_generated = {(value.file, value.identity.kind) for value in self._generated}
         may_be_covered = any((file, identity.kind) in with_generated for file, identity in configs)
         for annotation in self._annotations:
+            if _is_immutable(annotation):
+                continue
             if may_be_covered or reads_changed_config(annotation):
                 yield annotation
         for name in self._uses_by_job:
@@ -154,9 +158,22 @@ def _restart_annotations(values: Sequence[GeneratedValue]) -> list[GeneratedValu
 
 
 def _may_restart_pods(value: GeneratedValue) -> bool:
+    if is_checksum(value.steps, value.text):
+        return True
     if value.steps[:1] == ("metadata",):  # of the resource itself, so in no pod template
-        return is_checksum(value.steps, value.text)
-    return is_restart_annotation(value.steps, value.text)
+        return False
+    return is_restart_annotation(value.steps, value.text) and not _is_credential(value)
+
+
+def _is_credential(value: GeneratedValue) -> bool:
+    """A sidecar may take its token from an annotation. Only `--rotate` replaces that."""
+    document = value.document
+    return value.scalar in secret_scalars(document.root, hide_secrets(document.data))
+
+
+def _is_immutable(annotation: GeneratedValue) -> bool:
+    """A new time in a Job's pod template restarts nothing: the API server refuses the change."""
+    return annotation.identity.kind == "Job" and not is_checksum(annotation.steps, annotation.text)
 
 
 def _spec(job: Document) -> dict[str, str]:

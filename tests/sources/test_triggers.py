@@ -94,6 +94,21 @@ def test_a_label_that_a_selector_needs_is_kept():
     assert updated(chart) == chart(WORDS[0], 2)
 
 
+@pytest.mark.parametrize(
+    ("kind", "key"),
+    [
+        pytest.param("Deployment", "example.org/api-token", id="credential"),
+        pytest.param("Job", "rollme", id="immutable"),
+    ],
+)
+def test_an_annotation_that_must_not_change_is_kept(kind, key):
+    def chart(word, version):
+        metadata = {"annotations": {key: f"{word}7Qx" * 3}}
+        return [workload(kind, "web", metadata, reads="settings"), settings(version)]
+
+    assert updated(chart) == chart(WORDS[0], 2)
+
+
 def test_an_annotation_that_repeats_a_token_is_kept():
     def chart(word, version):
         web = workload("Deployment", "web", {"annotations": {"id": word}}, reads="settings")
