@@ -13,7 +13,6 @@ from pkgupdate.bot import branches
 from pkgupdate.bot.assignment import Assignment
 from pkgupdate.bot.branch_names import BranchNames, is_numbered
 from pkgupdate.bot.branches import JobCheckout, Owner, RemoteBranch
-from pkgupdate.bot.dashboard_entries import entry_for_stuck_merge
 from pkgupdate.bot.description import describe, is_titled_like, verdict_of, with_paragraph
 from pkgupdate.bot.grouping import RELEASE, has_one_branch
 from pkgupdate.bot.hosts.host import LABELS, Description, Host, PullRequest
@@ -385,7 +384,7 @@ class JobRequests:
             if isinstance(goals.get(branch.name), LeaveToPerson):
                 branch.leave_to_person(self._remote(branch.name), result.url_of(branch.name))
             elif isinstance(goals.get(branch.name), Propose):
-                blocked_by = self._why_blocked(branch.name, result)
+                blocked_by = result.why_blocked(branch.name, self._host)
                 for outcome in branch.updated:
                     outcome.state, outcome.url = (
                         result.state_of(branch.name),
@@ -395,19 +394,6 @@ class JobRequests:
                     outcome.is_blocked = bool(blocked_by)
                     outcome.hint = _hint_for_hold(result.target_of(branch.name))
         self.notes += (f"<{url}>: {escape_prose(notice)}" for url, notice in result.unwanted)
-
-    def _why_blocked(self, branch: str, result: Published) -> str:
-        """Name the checks that keep a clean pull request from merging until a person acts."""
-        target = result.target_of(branch)
-        if result.state_of(branch) is not UpdateState.MERGING or not (target and target.request):
-            return ""
-        if target.proposal and target.proposal.needs_push:  # the checks are the previous head's
-            return ""
-        try:
-            checks = self._host.read_checks(target.request)
-        except PkgUpdateError:  # a host that requires checks merges without our reading them
-            return ""
-        return entry_for_stuck_merge(checks).cause if checks.need_person else ""
 
     def _remote(self, name: str) -> RemoteBranch:
         if name not in self._remotes:

@@ -7,6 +7,7 @@ from contextlib import suppress
 from dataclasses import dataclass, field
 from typing import NamedTuple
 
+from pkgupdate.bot.dashboard_entries import entry_for_stuck_merge
 from pkgupdate.bot.hosts.host import AutoMergeLeftOff, Description, Host, PullRequest
 from pkgupdate.bot.merging import CloneFacts, MergeGate
 from pkgupdate.bot.reconcile import Action, Reconciliation, Target, Verb, Wanted, reconcile
@@ -58,6 +59,19 @@ class Published:
         why = self.waiting.get(branch)
         waiting = why and f"a later run merges it once its checks have passed: {why}"
         return "; ".join(filter(None, (notice, waiting, self.problem)))
+
+    def why_blocked(self, branch: str, host: Host) -> str:
+        """Name the checks that keep a clean pull request from merging until a person acts."""
+        target = self.target_of(branch)
+        if self.state_of(branch) is not UpdateState.MERGING or not (target and target.request):
+            return ""
+        if target.proposal and target.proposal.needs_push:  # the checks are the previous head's
+            return ""
+        try:
+            checks = host.read_checks(target.request)
+        except PkgUpdateError:  # a host that requires checks merges without our reading them
+            return ""
+        return entry_for_stuck_merge(checks).cause if checks.need_person else ""
 
     @property
     def unwanted(self) -> list[tuple[str, str]]:

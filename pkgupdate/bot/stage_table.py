@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Container, Iterable, Iterator, Sequence
 
-from pkgupdate.bot.states import UpdateState
-from pkgupdate.bot.summary import BLOCKED, Outcome
+from pkgupdate.bot.states import BLOCKED, UpdateState
+from pkgupdate.bot.summary import Outcome
 from pkgupdate.report.markup import escape, escape_prose, inline_code, table_lines
 from pkgupdate.report.report import short_ref
 from pkgupdate.secrets.printable import printable

@@ -3,6 +3,10 @@
 from __future__ import annotations
 
 from enum import StrEnum
+from typing import Final
+
+BLOCKED: Final = "blocked"
+"""What people read instead of `merging` if a check has failed or waits for a person."""
 
 
 class UpdateState(StrEnum):

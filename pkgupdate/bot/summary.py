@@ -9,7 +9,7 @@ from pathlib import Path
 from typing import Final
 
 from pkgupdate.advice import fill_in, quote_commands, readdress
-from pkgupdate.bot.states import UpdateState
+from pkgupdate.bot.states import BLOCKED, UpdateState
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.planning.versions.addons import Addon
 from pkgupdate.planning.versions.answers import VersionChoice
@@ -20,7 +20,6 @@ from pkgupdate.report.report import Report, short_ref
 from pkgupdate.report.verdict import decide_verdict
 from pkgupdate.secrets.printable import sanitize_lines
 
-BLOCKED: Final = "blocked"
 _MOST_URGENT_FIRST: Final = (
     UpdateState.FAILED,
     BLOCKED,

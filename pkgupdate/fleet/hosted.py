@@ -101,7 +101,7 @@ class _HostedRepository:
         clone = CloneFacts(self._has_ci, self._repository.commit_timestamp)
         results = publish(self._host, wanted, requests, self._push, clone)
         return [
-            _with_result(outcome, goals[outcome.branch], result)
+            _with_result(outcome, goals[outcome.branch], result, self._host)
             for (goals, outcome), result in zip(planned, results, strict=True)
         ]
 
@@ -148,7 +148,9 @@ class _HostedRepository:
             )
 
 
-def _with_result(outcome: PackageOutcome, goal: Goal, result: Published) -> PackageOutcome:
+def _with_result(
+    outcome: PackageOutcome, goal: Goal, result: Published, host: Host
+) -> PackageOutcome:
     if result.error:
         return _failed(outcome, result.error)
     if not isinstance(goal, Propose):
@@ -157,7 +159,11 @@ def _with_result(outcome: PackageOutcome, goal: Goal, result: Published) -> Pack
     state = result.state_of(branch)
     if state is UpdateState.IN_REVIEW and (goal.needs_push or branch in result.created):
         state = UpdateState.HANDED_IN
-    return replace(outcome, state=state, answer=result.url_of(branch), note=result.note_of(branch))
+    blocked_by = result.why_blocked(branch, host)
+    note = result.note_of(branch) or blocked_by
+    return replace(
+        outcome, state=state, answer=result.url_of(branch), note=note, is_blocked=bool(blocked_by)
+    )
 
 
 def _failed(outcome: PackageOutcome, error: PkgUpdateError) -> PackageOutcome:

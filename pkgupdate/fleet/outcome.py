@@ -2,12 +2,11 @@
 
 from __future__ import annotations
 
-from collections import Counter
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any
 
-from pkgupdate.bot.states import UpdateState
+from pkgupdate.bot.states import BLOCKED, UpdateState
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.kptfile.kptfile import format_upstream
 from pkgupdate.merge.decisions import Kind
@@ -62,6 +61,12 @@ class PackageOutcome:
     """With `details`, the text of each collision and warning; see `text_findings`."""
     is_undecided: bool = False
     """The policy refuses a collision or warning, which a pull request leaves to a person."""
+    is_blocked: bool = False
+
+    @property
+    def result(self) -> str:
+        """Its state in words for people."""
+        return BLOCKED if self.is_blocked else self.state.value
 
 
 def new_outcome(member: Member, fork: Fork, target: ResolvedRef | None) -> PackageOutcome:
@@ -94,12 +99,6 @@ def exit_code(outcomes: Iterable[PackageOutcome]) -> int:
         ),
         default=0,
     )
-
-
-def count_states(outcomes: Iterable[PackageOutcome]) -> Counter[UpdateState]:
-    """Count the packages in each state, the most urgent first."""
-    numbers = Counter(outcome.state for outcome in outcomes)
-    return Counter({state: numbers[state] for state in UpdateState if numbers[state]})
 
 
 def outcome_json(outcome: PackageOutcome) -> dict[str, Any]:

@@ -3,14 +3,14 @@
 from __future__ import annotations
 
 import io
-from collections import defaultdict
+from collections import Counter, defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import TYPE_CHECKING, Final
 
 from pkgupdate.bot.states import UpdateState
 from pkgupdate.field_paths import Path as FieldPath
 from pkgupdate.field_paths import format_path
-from pkgupdate.fleet.outcome import PackageOutcome, count_states
+from pkgupdate.fleet.outcome import PackageOutcome
 from pkgupdate.merge.decisions import Kind
 from pkgupdate.merge.resource_id import parse_resource_id
 from pkgupdate.report.brief import Names
@@ -124,7 +124,8 @@ def outcome_table_rows(
     for outcome in outcomes:
         counts = tuple(outcome.counts.get(kind, 0) for kind in _COUNTED)
         versions = (outcome.upstream, outcome.from_ref, outcome.to_ref)
-        groups[_ORDER[outcome.state], *versions, outcome.files, *counts].append(outcome)
+        key = (_ORDER[outcome.state], *versions, outcome.result, outcome.files, *counts)
+        groups[key].append(outcome)
     rows: list[tuple[str, ...]] = [_HEAD]
     for _, members in sorted(groups.items(), key=lambda item: item[0][:2]):
         first = members[0]
@@ -132,7 +133,7 @@ def outcome_table_rows(
         names = sorted(package_label(outcome, short) for outcome in members)
         rows.append(
             (
-                first.state.value,
+                first.result,
                 str(len(members)),
                 printable(upstreams.get(first.upstream, "-")),
                 version_text(first.from_ref),
@@ -212,5 +213,7 @@ def _packages_by_remark(
 
 def summary_line(outcomes: Sequence[PackageOutcome]) -> str:
     """Return a line such as `20 packages: 3 failed, 17 in review.`"""
-    parts = ", ".join(f"{number} {state}" for state, number in count_states(outcomes).items())
+    urgent_first = sorted(outcomes, key=lambda outcome: _ORDER[outcome.state])
+    numbers = Counter(outcome.result for outcome in urgent_first)
+    parts = ", ".join(f"{number} {result}" for result, number in numbers.items())
     return f"{count(len(outcomes), 'package')}{': ' if parts else ''}{parts}."

@@ -12,7 +12,7 @@ from pkgupdate.merge.origin import Origin, ValueSource
 from pkgupdate.merge.sides import Sides
 from pkgupdate.references.rbac import PolicyRule
 from pkgupdate.report.content_summary import ContentSummary
-from pkgupdate.report.message import path_text
+from pkgupdate.report.message import decision_message, path_text
 from pkgupdate.report.record_json import read_value as read_fact
 from pkgupdate.report.record_json import value_json
 from pkgupdate.report.report import Item
@@ -37,7 +37,7 @@ def decision_json(item: Item, *, is_stored: bool = False) -> dict[str, Any]:
         "changedBy": list(item.changed_by),
         "winner": item.winner,
         "absent": [s for s in SIDES if isinstance(getattr(decision, s), Missing)],
-        "message": item.message,
+        "message": decision_message(item.decision, item.winner, is_whole=True),
         "note": decision.note,
     }
     data |= {side: to_plain(getattr(decision, side), as_written=True) for side in SIDES}

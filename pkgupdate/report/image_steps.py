@@ -11,7 +11,7 @@ from pkgupdate.references.image_ref import OFFICIAL, ImageRef, base_name, reposi
 from pkgupdate.report.effects import changed_image
 from pkgupdate.report.images import abbreviate_digests
 from pkgupdate.report.markup import escape, inline_code
-from pkgupdate.util.listing import abbreviate_names
+from pkgupdate.util.listing import abbreviate_names, limit_length
 
 _MAX_NAMES: Final = 3
 
@@ -67,15 +67,19 @@ def format_image_steps(steps: Mapping[ImageStep, Sequence[str]]) -> list[str]:
 
 
 def _format_step(step: ImageStep, names: Sequence[str], *, is_same_move: bool) -> str:
-    images = abbreviate_names(list(map(inline_code, names)), most=_MAX_NAMES)
+    images = abbreviate_names(list(map(_shown_name, names)), most=_MAX_NAMES)
     versions = escape(step.new if step.old == step.new else f"{step.old} → {step.new}")
     if not step.new_location:
         return f"{images} {versions}"
-    old, new = inline_code(step.old_location), inline_code(step.new_location)
+    old, new = _shown_name(step.old_location), _shown_name(step.new_location)
     if step.is_renamed:
         return f"{old} {escape(step.old)} → {new} {escape(step.new)}"
     move = "moved likewise" if is_same_move else f"from {new} instead of {old}"
     return f"{images} {versions}, {move}"
+
+
+def _shown_name(name: str) -> str:
+    return inline_code(limit_length(name))
 
 
 def short_image_name(name: str) -> str:

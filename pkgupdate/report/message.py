@@ -48,7 +48,7 @@ def path_text(path: Path) -> str:
     return redact(format_path(path))
 
 
-def format_location(decision: Decision) -> str:
+def format_location(decision: Decision, *, is_whole: bool = False) -> str:
     """Format a decision's location: file, resource and path, or file and pipeline function."""
     if decision.function:
         return _join_words(decision.file, pipeline_location(decision))
@@ -56,18 +56,24 @@ def format_location(decision: Decision) -> str:
     inside = f"({subject})" if subject else ""
     if decision.is_about_lines:
         path, inside = path[:-1], f"line {path[-1]}"
-    return _join_words(join_location(decision.file, decision.resource, path), inside)
+    location = join_location(decision.file, decision.resource, path, is_whole=is_whole)
+    return _join_words(location, inside)
 
 
-def join_location(file: str, resource: str, path: Path) -> str:
+def join_location(file: str, resource: str, path: Path, *, is_whole: bool = False) -> str:
     """Format a file, resource and path; a Kptfile needs no resource name."""
-    return _join_words(file, "" if is_kptfile(file) else resource, limit_length(path_text(path)))
+    field = path_text(path) if is_whole else limit_length(path_text(path))
+    return _join_words(file, "" if is_kptfile(file) else resource, field)
 
 
-def decision_message(decision: Decision, winner: str) -> str:
-    """Describe a decision in one line, starting with its location."""
+def decision_message(decision: Decision, winner: str, *, is_whole: bool = False) -> str:
+    """Describe a decision in one line, starting with its location.
+
+    is_whole: do not shorten an overlong path, because a program reads it.
+    """
     who = f" ({by})" if (by := origin_text(decision.origin)) else ""
-    return f"{format_location(decision)}: {describe_outcome(decision, winner)}{who}"
+    location = format_location(decision, is_whole=is_whole)
+    return f"{location}: {describe_outcome(decision, winner)}{who}"
 
 
 def describe_outcome(decision: Decision, winner: str) -> str:

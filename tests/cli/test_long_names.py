@@ -17,4 +17,14 @@ def test_an_archive_that_names_a_list_item_is_cut(fork):
     preview = ("update", "p@v1.0.1", "--dry-run")
     for words in ((*preview, "-v"), (*preview, "--format=markdown"), ("diff", "p@v1.0.1")):
         assert len(fork.ok(*words)) < len(ARCHIVE)
-    assert ARCHIVE in fork.ok(*preview, "--format=json")
+    assert f"a.yaml example.org/Render/web charts[name={ARCHIVE}]" in fork.ok(
+        *preview, "--format=json"
+    )
+
+
+def test_an_overlong_image_name_is_cut_in_markdown(fork):
+    head = "apiVersion: v1\nkind: Pod\nmetadata:\n  name: web\nspec:\n  containers:\n"
+    for version in ("v1.0.0", "v1.0.1"):
+        fork.release({"a.yaml": f"{head}  - name: web\n    image: {ARCHIVE}:{version}\n"}, version)
+    fork.get("v1.0.0")
+    assert ARCHIVE not in fork.ok("update", "p@v1.0.1", "--dry-run", "--format=markdown")

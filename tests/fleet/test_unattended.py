@@ -6,6 +6,7 @@ from pathlib import Path
 
 import pytest
 
+from pkgupdate.bot.checks import Checks
 from pkgupdate.bot.hosts.host import Description
 from pkgupdate.fleet import engine, hosted
 from tests.fleet.small_fleet import BASE, validated_json
@@ -56,6 +57,18 @@ def test_a_host_merges_clean_updates_and_remembers_declined_ones(fleet, run, mon
     fleet.add_to_inventory(f"{GROUP}  handIn: {{host: gitlab, autoMerge: true}}\n")
     assert [p["state"] for p in packages(run)] == ["merging", "declined", "handed in"]
     assert not fleet.branches("team-1")
+
+
+def test_a_failed_check_is_not_called_merging(fleet, run, monkeypatch):
+    hosts = defaultdict(MemoryHost)
+    monkeypatch.setattr(hosted, "_open_host", lambda batch, _: hosts[batch.member.name])
+    monkeypatch.setattr(engine, "_start_local_pool", lambda *_: (ThreadPoolExecutor(1), lambda: 1))
+    fleet.add_to_inventory(f"{GROUP}  handIn: {{host: gitlab, autoMerge: true}}\n")
+    run("update")
+    hosts[min(hosts)].checks = Checks(failed=["unit"])
+    output = run("update").out
+    assert "\nblocked " in output and "`unit` failed" in output
+    assert "1 blocked, 1 merging" in output
 
 
 def test_a_manual_commit_withdraws_auto_merge(fleet, run, monkeypatch):
