@@ -5,6 +5,7 @@ changes a kustomization, a patch or a generator's file        yes
 adds or deletes a file, together with its `resources` entry   only if the build transforms it
 changes a listed resource in a way that is not routine        only if the build transforms it
 raises an image                                               only if a local override may apply
+changes a version label                                       only if a local patch selects by it
 changes a build that has parts which are not among the items  yes
 """
 
@@ -16,6 +17,7 @@ from functools import cached_property
 
 from pkgupdate.advice import PKG, command
 from pkgupdate.builds.inputs import BuildInputs
+from pkgupdate.builds.local_patches import local_patch_targets, selects
 from pkgupdate.builds.targets import RepositoryUpdate, Target, Targets
 from pkgupdate.builds.usage import Reader, RepositoryFile, reader_with_tree
 from pkgupdate.document.encoding import decode_lenient
@@ -31,6 +33,7 @@ from pkgupdate.package.tree import EMPTY_TREE, MemoryTree, Overlay, Tree
 from pkgupdate.planning.findings.review_reasons import judge_changes
 from pkgupdate.planning.trees import changed_tree
 from pkgupdate.references.image_fields import tagged_images
+from pkgupdate.references.index import Manifest
 from pkgupdate.secrets.printable import printable
 from pkgupdate.verdict.notes import NamedNote, Note
 from pkgupdate.verdict.versions import VersionStep
@@ -74,9 +77,9 @@ class _UnbuiltUpdate:
         for directory, tree in originals.items():
             original = reader_with_tree(original, directory, tree)
         readers = original, _reader(before), _reader(self._result)
-        update = RepositoryUpdate(Ownership.of(None), *readers, before, [*self._changes])
+        self._update = RepositoryUpdate(Ownership.of(None), *readers, before, [*self._changes])
         folders = map(posixpath.dirname, filter(is_kustomization, self._result.entries))
-        self._targets = Targets(update, sorted(set(folders)))
+        self._targets = Targets(self._update, sorted(set(folders)))
 
     def changed_builds(self) -> list[Target]:
         return [target for target in self._targets.select().deployed if target.has_changed_inputs]
@@ -98,6 +101,8 @@ class _UnbuiltUpdate:
             return f"it transforms `{unusual[0]}`, whose change is not routine"
         if self._changes_images(after) and self._may_override_images(target):
             return "it may override an image that the update changes"
+        if self._changes_patch_selection(target):
+            return "the update changes which resources one of your patches selects"
         return ""
 
     @cached_property
@@ -108,6 +113,18 @@ class _UnbuiltUpdate:
             changes, self._items, lambda: self._result, is_strict=True, steps=self._steps
         )
         return {finding.file for finding in findings}
+
+    def _changes_patch_selection(self, target: Target) -> bool:
+        """A new version label is routine, unless a patch selects by it."""
+        patch_targets = local_patch_targets(target.after, self._update)
+        if not patch_targets:
+            return False
+        for path in target.after.resources & self._changes.keys():
+            old = split_manifests(path, _text(target.before.files.get(path)))
+            new = split_manifests(path, _text(target.after.files.get(path)))
+            if any(_selected(patch, old) != _selected(patch, new) for patch in patch_targets):
+                return True
+        return False
 
     def _changes_images(self, inputs: BuildInputs) -> bool:
         for path in inputs.resources & self._changes.keys():
@@ -152,6 +169,11 @@ def _kustomizations(inputs: BuildInputs) -> Iterator[Kustomization]:
     for path in filter(is_kustomization, inputs.files):
         for document in split_manifests(path, _text(inputs.files[path])):
             yield Kustomization(path, document.data)
+
+
+def _selected(patch_target: object, resources: Sequence[Manifest]) -> set[object]:
+    selected = (resource for resource in resources if selects(patch_target, resource))
+    return {(resource.kind, resource.namespace, resource.name) for resource in selected}
 
 
 def _images(content: bytes) -> set[object]:

@@ -143,3 +143,12 @@ def test_upgrade_by_hand_needs_a_review(verdicts, monkeypatch):
 )
 def test_routine_patch_stays_clean(verdicts, upstream, local):
     assert verdicts([upstream], [local]) == (True, True)
+
+
+def test_patch_that_selects_by_the_old_version_needs_a_review(verdicts, monkeypatch):
+    label = "app.kubernetes.io/version"
+    labelled = WEB.replace("metadata:\n", f"metadata:\n  labels:\n    {label}: 1.0.0\n")
+    monkeypatch.setitem(FIRST_RELEASE, "web.yaml", labelled)
+    selector = replacing(KUSTOMIZATION, "kind: Deployment", f"labelSelector: {label}=1.0.0")
+    monkeypatch.setitem(LOCAL, "selector", selector)
+    assert verdicts(["only the image"], ["patch", "selector"]) == (False, False)
