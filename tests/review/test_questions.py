@@ -254,6 +254,7 @@ def test_edit_of_a_deleted_resource_is_shown_without_secrets(kind):
     [
         ("a: 1\nb: old\nc: 1\n", "b: old"),
         ("b: old\na: 1\nc: 1\n", "b: old"),
+        pytest.param("a: 0\nb: old\nc: 0\n", "b: old", id="the neighbours merged cleanly"),
         ("a: 1\nc: 1\n", "(absent)"),
         ("a: 1\nother: old\nc: 1\n", None),
         (None, None),

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from bisect import bisect_right
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence, Set
 from typing import TypeAlias
 
 from pkgupdate.document import nodes
@@ -35,12 +35,14 @@ def original_texts(text: str, base: str, *, is_yaml: bool) -> list[str | None]:
         in_sides = [[*_fields_by_line("".join(lines))] for lines, _ in sides]
     except DocumentError:  # a template has only lines
         return by_place
-    texts = []
+    texts: list[str | None] = []
     for number, span in enumerate(spans):
         blocks = [(fields, *side[1][number]) for fields, side in zip(in_sides, sides, strict=True)]
         covered = {field for fields, start, end in blocks for field in fields[start:end]}
         if any(in_base[line] in covered for line in span):
-            texts.append(by_place[number])
+            # A neighbouring field that merged cleanly is in the span too, since its line changed.
+            others = {field for fields in in_sides for field in fields} - covered
+            texts.append("".join(base_lines[line] for line in _trimmed(span, in_base, others)))
             continue
         # A line of a string, or an item without a name, cannot be looked up.
         begun = covered - {field for fields, start, _ in blocks for field in fields[:start]}
@@ -51,6 +53,17 @@ def original_texts(text: str, base: str, *, is_yaml: bool) -> list[str | None]:
         else:
             texts.append(None if lines or span else "")
     return texts
+
+
+def _trimmed(span: range, fields: Sequence[_Field], others: Set[_Field]) -> range:
+    """Drop the first and last lines of a span as long as they belong to other named fields."""
+
+    def is_other(line: int) -> bool:
+        _, path = fields[line]
+        return fields[line] in others and not positional_segments(path)
+
+    own = [line for line in span if not is_other(line)]
+    return range(own[0], own[-1] + 1)
 
 
 def _fields_by_line(text: str) -> Iterator[_Field]:
