@@ -274,3 +274,13 @@ def test_new_ignored_file_with_a_generated_password_stays_out_of_git(chart, fork
     assert "left out of Git: db.yaml" in " ".join(report.split()) and "not-applied" in report
     assert git(fork.local, "ls-files", "p/db.yaml", "p/new.yaml") == "p/new.yaml\n"
     assert chart.passwords().keys() == {"db"}
+
+
+def test_values_that_moved_with_the_package_need_no_render(chart, fork, user):
+    chart.branch("colleague", version=2)
+    git(fork.local, "switch", "-q", "main")
+    Path("infra").mkdir()
+    git(fork.local, "mv", "p", "values.yaml", "infra")
+    git(fork.local, "commit", "-m", "move")
+    user.git("merge", "colleague")
+    assert Path("infra/p/new.yaml").exists() and "warning" not in user.output

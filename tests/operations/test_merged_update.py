@@ -74,6 +74,7 @@ def test_new_file_moves_with_the_folder(fork, user, operation, renames):
     git(fork.local, "commit", "-m", "move")
     user.git(operation, "colleague")
     assert git(fork.local, "ls-files", "*new.yaml") == "moved/new.yaml\n"
+    assert "moved/p/" not in user.output
     assert not user.questions and not git(fork.local, "status", "-s")
 
 

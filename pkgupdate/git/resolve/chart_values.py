@@ -54,7 +54,11 @@ def unrendered_values(state: MergeState) -> dict[str, str]:
             packages = updated.subtree(site.address), state.index.subtree(site.address)
             for file in _values_files_of_same_render(*packages):
                 path = posixpath.normpath(posixpath.join(site.folder, file))
-                if path in changed_since:
+                former_folder = state.former_folders.get(site.address, site.folder)
+                former_path = posixpath.normpath(posixpath.join(former_folder, file))
+                rendered = updated.entries.get(path) or updated.entries.get(former_path)
+                # A file that only moved together with the package is no edit.
+                if path in changed_since and rendered != state.index.entries.get(path):
                     charts[site.address] = path
     return charts
 

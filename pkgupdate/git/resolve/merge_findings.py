@@ -83,7 +83,9 @@ def wrongly_merged_files(root: Path, state: MergeState, package: str, inner: Set
     except (PkgUpdateError, UncheckedMerge, UnsettledLock):
         return []  # these have findings or warnings of their own
     site = site_among(package, state.index.entries)
-    paths = staged.paths_changed_in(result)
+    # A file that Git left in the package's former folder is reported where it belongs.
+    changed = staged.paths_changed_in(result)
+    paths = {merge.current_path(path) for path in changed} if merge else changed
     return sorted(site.stored_name(path.removeprefix(site.path(""))) for path in paths)
 
 

@@ -26,7 +26,7 @@ from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.model.file_types import is_kustomization
 from pkgupdate.package.model.identity import Identity
-from pkgupdate.package.model.sources import FilteredTree, path_in
+from pkgupdate.package.model.sources import FilteredTree, is_below, path_in
 from pkgupdate.package.model.subpackages import package_dirs, without_directories
 from pkgupdate.package.package_merge import merge_trees
 from pkgupdate.package.tree import FileKind, FileState, Tree, read_file_state
@@ -142,6 +142,12 @@ class WholeMerge:
         theirs, ours = _merge_both_ways(own, self._policy)
         deleted = dict.fromkeys(_file_names(map(self._own_files, self._sides)))
         return {**deleted, **theirs}, {**deleted, **ours}
+
+    def current_path(self, path: str) -> str:
+        """Return where a file belongs, which differs if it is in the package's former folder."""
+        if self._former_folder and is_below(path, self._former_folder):
+            return self._site.folder + path.removeprefix(self._former_folder)
+        return path
 
     def _former_path(self, path: str) -> str:
         return self._former_folder + path.removeprefix(self._site.folder)
