@@ -37,6 +37,9 @@ from pkgupdate.upstream.repository import Upstream
 from pkgupdate.upstream.versions import LATEST
 from pkgupdate.util.package_site import site_on_disk
 
+_MOVE_THE_PIN: Final = (
+    f"choose a branch or a newer commit, and run `{command('update', PKG, ref='REF')}`"
+)
 _NAME_A_VERSION: Final = (
     f"find upstream's newest release, and run `{command('update', PKG, ref='TAG')}`"
 )
@@ -203,7 +206,7 @@ class Selection:
             outcome.advise(_NAME_A_VERSION if choice.target.kind == "commit" else choice.remedy)
         elif is_at_target and (why := _why_newer_may_exist(upstream, status, choice)):
             outcome.held_back = why
-            outcome.advise(_NAME_A_VERSION)
+            outcome.advise(_MOVE_THE_PIN if choice.target.kind == "commit" else _NAME_A_VERSION)
 
     def _describe_newer(self, repositories: Repositories, outcome: Outcome, why: str) -> None:
         """Say if a package that this job does not move is behind."""

@@ -446,11 +446,13 @@ def split_render(
         text = strip_start_marker(part.text)
         if not is_one_file and (source := _SOURCE.match(text)):
             path = _output_path(source[1].strip(), folder)
+        # Helm's own folder has a file for a disabled template that leaves only its licence header.
+        keeps_comments = folder is not None and _SOURCE.match(text)
         if is_teardown_hook(text):
             omitted.append(str(document_identity(Part(text, path, 1))))
         elif is_one_time_hook(text) and not is_one_file:
             documents[path.rpartition(".")[0] + INSTALL_SUFFIX].append(text)
-        elif _CONTENT.search(text) and not is_never_deployed(text):
+        elif (keeps_comments or _CONTENT.search(text)) and not is_never_deployed(text):
             documents[path].append(text)
     check_upstream_paths(frozenset(documents))
     files = {

@@ -311,6 +311,8 @@ def test_the_scans_command_tracks_helms_output_in_one_file(
 @pytest.mark.parametrize("package", ["out", "out/app", "out/app/templates"])
 def test_a_new_template_joins_the_others_in_helms_output_folder(fork, charts, package):
     charts.publish("1.0.0", resource("a"), "", name="a.yaml")
+    if package != "out/app/templates":  # that one has the layout of `get`, without such files
+        charts.publish("1.0.0", "# Copyright\n", "", name="disabled.yaml")
     render = ["helm", "template", "app", "app", "--repo", charts.url, "--output-dir", "out"]
     subprocess.run(render, check=True, capture_output=True)
     assert "Local changes: none" in fork.ok("adopt", package, "--chart", f"{charts.url}/app@1.0.0")

@@ -255,3 +255,13 @@ def test_a_job_in_a_subfolder_says_where_its_commands_run(runner, host, monkeypa
     monkeypatch.chdir("p")
     runner.job(*WORDS)
     assert "The job runs in `p`. Run this page's commands there." in host.issues[0].body
+
+
+def test_a_commit_pin_is_not_sent_to_releases_that_do_not_exist(runner, host):
+    runner.ok("update", f"p@{runner.release({'b.yaml': config_map('b')})}")
+    runner.push({})
+    git(runner.upstream, "tag", "-d", "v1.0.0")
+    runner.release({"c.yaml": config_map("c")})
+    runner.job(*WORDS)
+    rows = unfolded(host.issues[0].body)
+    assert "1 newer commit on main" in rows and "choose a branch or a newer commit" in rows
