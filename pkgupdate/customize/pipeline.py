@@ -4,11 +4,13 @@ from __future__ import annotations
 
 from collections.abc import Collection, Sequence
 from contextlib import suppress
+from functools import partial
 
 from pkgupdate import profiles
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.functions.catalog import substitute_version, supported_version
 from pkgupdate.functions.failures import Unsupported
+from pkgupdate.functions.pipeline_change import PipelineChange
 from pkgupdate.functions.rendering import Rendering, render
 from pkgupdate.functions.steps import PipelineStep, steps_in_order
 from pkgupdate.functions.trial import try_steps
@@ -51,27 +53,15 @@ def _steps_that_upstream_left_alone(
 
     If upstream changes a step or its config, the local one would undo that change.
     """
-    before, after = steps_in_order(sides.original), steps_in_order(sides.upstream)
-    steps = []
-    for step in steps_in_order(sides.local):
-        if step.name not in profiles.names("customize", "pipeline_rule"):
-            continue
-        old = _definitions(step, before, sides.original, mirrors)
-        if old == _definitions(step, after, sides.upstream, mirrors):
-            steps.append(step)
-    return steps
-
-
-def _definitions(
-    like: PipelineStep, steps: Sequence[PipelineStep], tree: Tree, mirrors: Sequence[str]
-) -> list[object]:
-    """Return the entries and config files of the steps that run the same function."""
-    definitions: list[object] = []
-    for step in steps:
-        if (step.kptfile, step.name) == (like.kptfile, like.name):
-            content = tree.read(step.config_file) if step.config_file in tree.entries else None
-            definitions.append((_with_implementation(step.entry, mirrors), content))
-    return definitions
+    rule_functions = profiles.names("customize", "pipeline_rule")
+    steps = [step for step in steps_in_order(sides.local) if step.name in rule_functions]
+    if not steps:
+        return []
+    normalize = partial(_with_implementation, mirrors=mirrors)
+    change = PipelineChange(sides.original, sides.upstream, normalize)
+    # Two steps of one function may write the same field, so a change to either counts for both.
+    changed = {(step.kptfile, step.name) for step in change.outdated + change.added_or_changed}
+    return [step for step in steps if (step.kptfile, step.name) not in changed]
 
 
 def _with_implementation(entry: Map, mirrors: Sequence[str]) -> Map:

@@ -11,7 +11,7 @@ Steps correspond as they do in the pipeline merge, so two steps of one function 
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from functools import cached_property
 from typing import NamedTuple
 
@@ -32,10 +32,12 @@ class _Match(NamedTuple):
 class PipelineChange:
     """The mutators of two versions of a package; true if they differ.
 
+    normalize: removes the differences between two entries that do not matter to the caller.
     Raises PackageError for a pipeline that kpt rejects.
     """
 
-    def __init__(self, before: Tree, after: Tree) -> None:
+    def __init__(self, before: Tree, after: Tree, normalize: Callable[[Map], Map] = dict) -> None:
+        self._normalize = normalize
         self.before, self.after = before, after
         self.old_steps, self.steps = steps_in_order(before), steps_in_order(after)
 
@@ -73,7 +75,7 @@ class PipelineChange:
 
     def _is_unchanged(self, match: _Match) -> bool:
         old, new = match
-        if old.entry != new.entry:
+        if self._normalize(old.entry) != self._normalize(new.entry):
             return False
         return config_resources(old, self.before) == config_resources(new, self.after)
 

@@ -37,6 +37,7 @@ def render_note(package: str, contents: Sides[bytes]) -> str | None:
     """Advise a render if an update meets a pipeline change outside a `git merge`.
 
     No hook compares the two after a clean revert or `stash pop`. An autostash hides this note.
+    `PipelineChange` needs the config files, which the driver lacks, so only the entries count.
     """
     from pkgupdate.git.driver.locked_versions import locked_commit
     from pkgupdate.git.repository.merge_commits import heads_in_environment

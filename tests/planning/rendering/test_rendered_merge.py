@@ -15,6 +15,7 @@ from pkgupdate import Policy, Target, merge_package
 from pkgupdate.errors import PackageError
 from pkgupdate.functions.kpt_render import RenderSettings, run_pipelines
 from pkgupdate.functions.rendering import render
+from pkgupdate.functions.resources import replace_files
 from pkgupdate.merge.decisions import Kind
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.changes import FileChange
@@ -330,6 +331,15 @@ def test_a_step_still_acts_as_a_rule_in_the_catalogs_new_registry(image, namespa
     local = rendered(tree(files | {CONTEXT: context("edge")}))
     sides, _ = sides_with_pipeline_rules(Sides(tree(files), tree(upstream), local), ())
     assert parsed(sides.upstream)["a.yaml"]["metadata"]["namespace"] == namespace
+
+
+def test_a_step_still_acts_as_a_rule_if_its_config_gets_a_comment():
+    files = {"Kptfile": kptfile(NAMESPACE), CONTEXT: context("example")}
+    upstream = tree(files | {"a.yaml": config_map("a")})
+    upstream = replace_files(upstream, {CONTEXT: b"# Licence\n" + upstream.read(CONTEXT)})
+    local = rendered(tree(files | {CONTEXT: context("edge")}))
+    sides, _ = sides_with_pipeline_rules(Sides(tree(files), upstream, local), ())
+    assert parsed(sides.upstream)["a.yaml"]["metadata"]["namespace"] == "edge"
 
 
 def with_labels_from(image):
