@@ -9,7 +9,7 @@ from __future__ import annotations
 
 import hashlib
 import json
-import secrets
+import os
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from enum import StrEnum
@@ -113,7 +113,7 @@ def new_record(
     parents = {parent for entry in ordered for parent in parent_directories(entry.path)}
     modes = {path: folder.directory_mode(path) for path in sorted(parents)}
     directories = {path: mode for path, mode in modes.items() if mode is not None}
-    return ChangeRecord(purpose, secrets.token_hex(4), directories, tuple(ordered))
+    return ChangeRecord(purpose, os.urandom(4).hex(), directories, tuple(ordered))
 
 
 def combine_records(

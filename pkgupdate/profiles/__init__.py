@@ -22,7 +22,8 @@ class _Tables(Mapping[str, Sequence[Row]]):
 
         self._parse = tomllib.loads
         head, *table_rows = f"\n{text}".split("\n[[")
-        self._parsed: dict[str, Sequence[Row]] = self._parse(head)
+        has_values = any(line and not line.startswith("#") for line in head.split("\n"))
+        self._parsed: dict[str, Sequence[Row]] = self._parse(head) if has_values else {}
         self._texts = dict.fromkeys(self._parsed, "")
         for row in table_rows:
             table = row.partition("]]")[0]

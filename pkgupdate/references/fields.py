@@ -11,6 +11,8 @@ from pkgupdate.document.values import from_plain, key_text
 from pkgupdate.field_paths import ANY_DEPTH, Keyed, Path, Pattern, Segment, Wildcard, parse_pattern
 from pkgupdate.profiles import Row
 
+_COLLECTIONS = (dict, list)
+
 
 def value_at_path(data: Any, path: str) -> Any:
     """Return the value at a path of map keys, or None."""
@@ -74,12 +76,21 @@ def _select_recursively(data: Any, pattern: Pattern, at: Path) -> Iterator[tuple
             yield from _select_recursively(data[first], rest, (*at, first))
         return
     if first is ANY_DEPTH:
-        yield from _select_recursively(data, rest, at)
+        yield from _select_at_any_depth(data, rest, at)
+        return
     for key, child in _children(data):
-        if first is not ANY_DEPTH and segment_selects(first, key, child):
+        if segment_selects(first, key, child):
             yield from _select_recursively(child, rest, (*at, _address(key, child)))
-        elif first is ANY_DEPTH and isinstance(child, dict | list):
-            yield from _select_recursively(child, pattern, (*at, _address(key, child)))
+
+
+def _select_at_any_depth(data: Any, pattern: Pattern, at: Path) -> Iterator[tuple[Path, Any]]:
+    """Most checks walk whole documents this way, so it tries only the nodes that can match."""
+    starts_with_key = pattern and isinstance(pattern[0], str)
+    if not starts_with_key or (isinstance(data, dict) and pattern[0] in data):
+        yield from _select_recursively(data, pattern, at)
+    for key, child in _children(data):
+        if isinstance(child, _COLLECTIONS):
+            yield from _select_at_any_depth(child, pattern, (*at, _address(key, child)))
 
 
 def segment_selects(segment: Segment | Wildcard, key: str | int, value: Any) -> bool:

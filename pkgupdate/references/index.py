@@ -69,6 +69,11 @@ class Manifest:
         """The value as plain Python data."""
         return to_plain(self.value)
 
+    @cached_property
+    def port_targets(self) -> list[PortTarget]:
+        """The Service that it is, or its pod templates."""
+        return list(_port_targets(self))
+
     def reduced_to(self, text: str) -> Manifest:
         """Return a shorter version to parse, or this one if the cut lost a brace or an anchor."""
         reduced = Manifest(Part(text, self.file, 1), self.key)
@@ -261,19 +266,18 @@ class ReferenceIndex:
 
 def find_port_targets(manifests: Iterable[Manifest]) -> list[PortTarget]:
     """Return the Services and pod templates in some documents."""
-    return [
-        PortTarget(
-            row["is"],
-            manifest,
-            labels_at_path(found, "metadata.labels"),
-            frozenset(map(str, field_values(found, *row["ports"]))),
-        )
-        for manifest in manifests
-        for row in profiles.rows("references", "target")
-        if row["with"].rpartition(".")[2] in manifest.text
-        for _, found in manifest.values_matching_rule(row)
-        if value_at_path(found, row["with"])
-    ]
+    return [target for manifest in manifests for target in manifest.port_targets]
+
+
+def _port_targets(manifest: Manifest) -> Iterator[PortTarget]:
+    for row in profiles.rows("references", "target"):
+        if row["with"].rpartition(".")[2] not in manifest.text:
+            continue
+        for _, holder in manifest.values_matching_rule(row):
+            if value_at_path(holder, row["with"]):
+                labels = labels_at_path(holder, "metadata.labels")
+                ports = frozenset(map(str, field_values(holder, *row["ports"])))
+                yield PortTarget(row["is"], manifest, labels, ports)
 
 
 def port_and_label_references(manifest: Manifest) -> Iterator[Reference]:

@@ -16,7 +16,11 @@ from pkgupdate.util.lines import plain_lines
 # Patterns are compiled at first use: most runs need none of them.
 
 REDACTED = "***"
-_INVISIBLE = "[\u034f\u115f\u1160\u17b4\u17b5\u180b-\u180f\u2800\u3164\uffa0\U000e0100-\U000e01ef]"
+_INVISIBLE = {
+    *"\u034f\u115f\u1160\u17b4\u17b5\u2800\u3164\uffa0",
+    *map(chr, range(0x180B, 0x1810)),
+    *map(chr, range(0xE0100, 0xE01F0)),
+}
 """Invisible characters that Python considers printable."""
 
 _OBJECT_ID = r"[\da-f]{40}|[\da-f]{64}"
@@ -36,11 +40,11 @@ _COMMAND = r"(?m)^(?P<margin>[ \t]*):(?=:[A-Za-z].*::)|#(?=#\w*\[)"
 
 def printable(text: str) -> str:
     """Escape the invisible and control characters in `text`."""
-    if text.isprintable() and (text.isascii() or not re.search(_INVISIBLE, text)):
+    if text.isprintable() and (text.isascii() or _INVISIBLE.isdisjoint(text)):
         return text
     return "".join(
         char
-        if char.isprintable() and not re.match(_INVISIBLE, char)
+        if char.isprintable() and char not in _INVISIBLE
         else char.encode("unicode_escape", "surrogatepass").decode()
         for char in text
     )

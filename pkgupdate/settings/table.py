@@ -5,7 +5,6 @@ from __future__ import annotations
 import re
 from contextlib import suppress
 from dataclasses import asdict
-from difflib import get_close_matches
 from typing import Any, Final, Literal, NamedTuple
 
 from pkgupdate.errors import Location, PolicyError, UpstreamError, UsageError
@@ -216,6 +215,8 @@ def _parse_string_list(value: object) -> tuple[str, ...] | None:
 
 def did_you_mean(word: str, words: tuple[str, ...]) -> str:
     """Return ``did you mean 'x'?``, or an empty string if no word is similar."""
+    from difflib import get_close_matches
+
     found = get_close_matches(word, words, n=1)
     return f"did you mean {found[0]!r}?" if found else ""
 

@@ -19,6 +19,7 @@ from __future__ import annotations
 import os
 from collections.abc import Callable, Hashable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
+from functools import cached_property
 from pathlib import Path
 from typing import TYPE_CHECKING, Final
 
@@ -96,7 +97,7 @@ def _observe(
         sources = _Sources(Path(os.path.realpath(directory or "", strict=True)), env)
         folder, contents = sources.of_question(args[0], args[1:])
         question = folder, tuple(args), frozenset(env.items())
-        return question, (sources.git_dir, sources.common_dir, *sources.settings(), *contents)
+        return question, (sources.git_dir, sources.common_dir, *sources.settings, *contents)
     except (_UnknownSources, OSError):
         return None
 
@@ -148,8 +149,9 @@ class _Sources:
                 return self._top, []
         raise _UnknownSources
 
+    @cached_property
     def settings(self) -> list[bytes | None]:
-        """Read each file that may have settings; see FILES in git-config(1)."""
+        """The content of each file that may have settings; see FILES in git-config(1)."""
         home = self._env.get("HOME", "")
         user_folder = self._env.get("XDG_CONFIG_HOME") or f"{home}/.config"
         # The system's file is below the prefix at which Git is installed.
@@ -169,7 +171,7 @@ class _Sources:
     def _may_include(self) -> bool:
         """Only Git can follow `include` and `includeIf`. A false alarm costs one process."""
         given = (value for name, value in self._env.items() if name.startswith("GIT_CONFIG_"))
-        texts = (*filter(None, self.settings()), *map(os.fsencode, given))
+        texts = (*filter(None, self.settings), *map(os.fsencode, given))
         return any(b"include" in text.lower() for text in texts)
 
     def _ref(self, name: str) -> list[bytes | None]:

@@ -11,7 +11,9 @@ from pkgupdate.document.values import AS_WRITTEN, Typed, Value, key_text, parse_
 from pkgupdate.document.write.texts import double_quoted, is_printable, literal_block_lines
 from pkgupdate.util.regex import regex
 
-_UNSAFE = r"\x00-\x1f\x7f-\xa0\ufeff\u2028\u2029"
+_UNSAFE = r"\x00-\x1f\x7f-\xa0"
+_UNSAFE_BEYOND_LATIN_1 = frozenset("\ufeff\u2028\u2029")
+"""In a character class, these would make the patterns several times slower to compile."""
 _MARKS = r",\[\]{}&*!|>'\"%`"
 _PLAIN = regex(rf"[A-Za-z0-9_./$(][^{_UNSAFE}:#{_MARKS}]*(?::[^{_UNSAFE} #{_MARKS}:]+)*(?<! )\Z")
 _BARELY_PLAIN = regex(
@@ -48,6 +50,7 @@ def plain_scalar_text(text: str, *, in_flow: bool) -> str:
 def _needs_no_quotes(text: str, allowed: re.Pattern[str] = _PLAIN) -> bool:
     return (
         allowed.match(text) is not None
+        and _UNSAFE_BEYOND_LATIN_1.isdisjoint(text)
         and isinstance(parse_plain_scalar(text), str)
         and text not in ("---", "...", "=")
     )

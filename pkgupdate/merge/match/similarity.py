@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections import Counter
-from difflib import SequenceMatcher
 from functools import lru_cache, partial
 from typing import Final, TypeGuard
 
@@ -53,7 +52,9 @@ def _string_similarity(a: str, b: str) -> float:
         return 0.0
     if max(len(a), len(b)) > thresholds.SHORT_STRING:
         return word_similarity(a, b)
-    matcher = SequenceMatcher(None, a, b, autojunk=False)
+    import difflib
+
+    matcher = difflib.SequenceMatcher(None, a, b, autojunk=False)
     return matcher.ratio() if matcher.quick_ratio() >= thresholds.MIN_STRING_SCORE else 0.0
 
 

@@ -18,7 +18,6 @@ from pkgupdate.document.write.verify import same_value
 from pkgupdate.errors import DocumentError, WriteCheckError
 from pkgupdate.field_paths import Foreign, Path, format_path, positional_segments
 from pkgupdate.merge.comments.attachment import comments_with_offsets
-from pkgupdate.merge.comments.by_line import merge_comments_by_line
 from pkgupdate.merge.comments.headers import align_header_boundaries
 from pkgupdate.merge.decisions import (
     Choice,
@@ -194,6 +193,8 @@ def _combine_yaml(texts: Sides[str], policy: Policy, merge_data: MergeData) -> C
     Return None for scalars, templates, reordered documents, or a document deleted on one side and
     edited on the other. Raises WriteCheckError if the output fails verification.
     """
+    from pkgupdate.merge.comments.by_line import merge_comments_by_line
+
     if len(set(map(_trailing_newlines, texts))) == len(texts):
         return None
     try:
