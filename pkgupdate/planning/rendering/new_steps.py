@@ -13,7 +13,7 @@ The team has replaced `project: example` by `project: shop`, and upstream adds a
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Set
 from contextlib import suppress
 from typing import Final
 
@@ -30,6 +30,7 @@ from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.warnings import MergeWarning, apply_warning_rules
 from pkgupdate.package.load.setters import FUNCTION as APPLY_SETTERS
 from pkgupdate.package.model.sources import FilteredTree, is_below
+from pkgupdate.package.model.subpackages import find_kptfile
 from pkgupdate.package.tree import Tree
 from pkgupdate.planning.merging import MergeLog
 from pkgupdate.planning.package_plan import Plan
@@ -60,11 +61,9 @@ def report_placeholders(plan: Plan, workspace: Workspace, log: MergeLog, policy:
 def _unfilled_settings(change: PipelineChange, sides: Sides[Tree]) -> Iterator[MergeWarning]:
     if not change.added:
         return
-    replaced = set(_replaced_values(PipelineChange(sides.original, sides.local)))
+    replaced = set(_replaced_settings(PipelineChange(sides.original, sides.local)))
     if not replaced:  # the team uses the package as upstream configured it
         return
-    # Unrelated settings share values such as `true` and `1`.
-    placeholders = {value for value in replaced if isinstance(parse_plain_scalar(value), str)}
     defaults = [_settings(step, sides.upstream) for step in steps_in_order(sides.upstream)]
     for step in change.added:
         file = step.config_file or step.kptfile
@@ -74,7 +73,9 @@ def _unfilled_settings(change: PipelineChange, sides: Sides[Tree]) -> Iterator[M
                 continue
             if step.name == APPLY_SETTERS and _sets_new_value(step, name, value, change):
                 message = f"the new setter {name} in {file} still has upstream's value"
-            elif step.name != APPLY_SETTERS and value in placeholders:
+            elif step.name != APPLY_SETTERS and _is_placeholder(
+                name, value, replaced, sides.upstream
+            ):
                 message = (
                     f"the setting {name} of the new step {step.label} still has upstream's value, "
                     "which you replaced in another step"
@@ -84,11 +85,23 @@ def _unfilled_settings(change: PipelineChange, sides: Sides[Tree]) -> Iterator[M
             yield MergeWarning("new-setter", file, "", (), message)
 
 
-def _replaced_values(by_team: PipelineChange) -> Iterator[str]:
+def _is_placeholder(name: str, value: str, replaced: Set[tuple[str, str]], upstream: Tree) -> bool:
+    if not isinstance(parse_plain_scalar(value), str):  # unrelated settings share `true` and `1`
+        return False
+    # Many packages have a namespace of their own name. In a label, that name is still right.
+    kptfile = find_kptfile(upstream)
+    if kptfile and name != "namespace":
+        replaced = replaced - {("namespace", kptfile.name)}
+    return any(value == old for _, old in replaced)
+
+
+def _replaced_settings(by_team: PipelineChange) -> Iterator[tuple[str, str]]:
     for step in by_team.outdated:
         if own_step := by_team.successor(step):
             old, own = _settings(step, by_team.before), _settings(own_step, by_team.after)
-            yield from (value for name, value in old.items() if own.get(name, value) != value)
+            for name, value in old.items():
+                if own.get(name, value) != value:
+                    yield name, value
 
 
 def _is_overridden(name: str, step: PipelineStep, change: PipelineChange) -> bool:
