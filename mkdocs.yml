@@ -63,9 +63,12 @@ nav:
       - Finding and following copies: adoption-rules.md
       - Merge rules: merge-rules.md
       - Pipelines: pipeline.md
+      - Git: git-reference.md
       - Compatibility with kpt: kpt-compat.md
       - Warnings: warnings.md
       - The verdict: verdict.md
+      - Flux and Argo CD fields: deployers.md
+      - How secrets are detected: secrets-reference.md
       - Security: security.md
       - The bot and CI jobs: ci.md
       - Python API: api.md
