@@ -167,6 +167,8 @@ class Checkout:
 
     def committed_content(self, revision: str, name: str) -> bytes | None:
         """Return a file's stored content; None if the revision or the file does not exist."""
+        if self.repository is None:
+            return None
         with suppress(PackageError):
             return self._run_git("cat-file", "blob", f"{revision}:{self._path_in_repository(name)}")
         return None

@@ -230,3 +230,9 @@ def test_check_leaves_a_subpackage_to_its_parents_pipeline(team):
     team.edit({})
     assert "team: green" in team.read("a.yaml")
     assert "render-pending" not in team.ok("check")
+
+
+def test_check_accepts_an_unrendered_package_outside_git(team):
+    add_step(team, renders=False)
+    shutil.rmtree(team.local / ".git")
+    assert "render-pending" not in team.ok("check")

@@ -269,7 +269,7 @@ def test_deletion_is_not_undone_by_a_move(fork, seed, monkeypatch):
         git(fork.local, "switch", "-qc", branch, "main")
         steps[branch] = commit_steps(fork, rng, branch, step)
     if operation == "stash" and steps["own"] == ["delete"]:
-        # A stash that changes nothing leaves no trace; see docs/git.md.
+        # A stash that changes nothing leaves no trace; see docs/git-reference.md.
         git(fork.local, "switch", "-q", "own")
         fork.edit({"notes.txt": "text\n"})
     user = Follower(fork.run, monkeypatch, rng.choice("lu"))

@@ -56,7 +56,7 @@ class Follower:
         for _ in range(_MAX_STOPS):
             self.output += output
             has_stopped = status or try_git("ls-files", "--unmerged")[1]
-            # If every commit of a rebase is dropped, Git may run no hook; see docs/git.md.
+            # If a rebase drops every commit, Git may run no hook; see docs/git-reference.md.
             is_advised = "pkgupdate resolve" in output or "contents already upstream" in output
             if not has_stopped and not is_advised:
                 return
