@@ -123,10 +123,10 @@ def _values_files(package: Tree, root: Path | None) -> tuple[ValuesFiles, list[b
         return ValuesFiles(), []
     from pkgupdate.planning.source_adapters import read_recorded_values
     from pkgupdate.sources.encrypted_values import encrypted_file_names
-    from pkgupdate.sources.helm import parse_options
+    from pkgupdate.sources.helm import recorded_values_files
 
     folder = root and package_folder(root)
-    names = [*map(str, parse_options(kptfile.tracking.get("helm", "")).get("valuesFiles", ()))]
+    names = recorded_values_files(kptfile.tracking)
     paths = paths_from_here(names, folder)
     contents = {}
     for path, name in zip(paths, names, strict=True):

@@ -141,6 +141,12 @@ def parse_options(text: str) -> dict[str, Any]:
     )
 
 
+def recorded_values_files(tracking: Mapping[str, str]) -> list[str]:
+    """Return the values files that a Kptfile's annotations name, from the package's folder."""
+    options = parse_options(tracking.get("helm", ""))
+    return [str(name) for name in options.get("valuesFiles", ())]
+
+
 def options_without_version(text: str) -> dict[str, Any]:
     """Return the options that the team chose, without the version of Helm that was used."""
     return {key: value for key, value in parse_options(text).items() if key != HELM_VERSION}

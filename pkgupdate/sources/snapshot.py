@@ -39,9 +39,9 @@ class Snapshot(NamedTuple):
         """A chart's values files, from the package's folder."""
         if not self.tracking.get("helm"):
             return []
-        from pkgupdate.sources.helm import parse_options
+        from pkgupdate.sources.helm import recorded_values_files
 
-        return [*map(str, parse_options(self.tracking["helm"]).get("valuesFiles", ()))]
+        return recorded_values_files(self.tracking)
 
     @property
     def secret_values(self) -> Mapping[str, str]:

@@ -114,7 +114,7 @@ def _staged_pipeline_warnings(git: Git, root: Path) -> list[MergeWarning]:
 
 
 def _outermost_packages(tree: Tree, paths: Iterable[str]) -> list[str]:
-    """A parent's pipeline has the last word, so it is rendered with its subpackages."""
+    """A parent's pipeline runs last, so it is rendered with its subpackages."""
     packages = set()
     for path in paths:
         folders = (*ancestors(path), "")

@@ -31,7 +31,7 @@ from pkgupdate.package.model.subpackages import find_kptfile
 from pkgupdate.package.tree import FileState, MemoryTree, Overlay, Tree
 from pkgupdate.planning.snapshots import file_states
 from pkgupdate.sources.base_file import Base, inputs_hash, read_base
-from pkgupdate.sources.helm import HELM_VERSION, parse_options
+from pkgupdate.sources.helm import HELM_VERSION, parse_options, recorded_values_files
 from pkgupdate.sources.masking import find_placeholders
 from pkgupdate.sources.source import Files
 
@@ -156,7 +156,7 @@ class ChartMerge:
             return True
         if INPUTS not in kptfile.tracking:  # only values explain a new render of the same version
             return self.loser.base.version == self.ancestor.base.version
-        values = [self.read_values(str(name)) for name in options.get("valuesFiles", ())]
+        values = [self.read_values(name) for name in recorded_values_files(kptfile.tracking)]
         return inputs_hash(self.winner.base, kptfile.tracking, values) != kptfile.tracking[INPUTS]
 
     def is_rendered(self, files: Tree) -> bool:

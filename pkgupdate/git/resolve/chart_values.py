@@ -65,10 +65,10 @@ def unrendered_values(state: MergeState) -> dict[str, str]:
 
 def _values_files_of_same_render(branch: Tree, result: Tree) -> list[str]:
     """Return a branch's values files, unless the result has been rendered from other inputs."""
-    from pkgupdate.git.resolve.chart_options import render_options
+    from pkgupdate.sources.helm import recorded_values_files
 
     with suppress(PkgUpdateError):  # a broken Kptfile has a finding of its own
         before, after = find_kptfile(branch), find_kptfile(result)
         if before and after and before.tracking.get(INPUTS) == after.tracking.get(INPUTS):
-            return [*map(str, render_options(before).get("valuesFiles", ()))]
+            return recorded_values_files(before.tracking)
     return []

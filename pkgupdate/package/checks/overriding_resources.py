@@ -103,7 +103,7 @@ def _kept_edit(
     original = versions.counterpart(local, versions.sides.original)
     in_same_file = versions.sides.original.index.for_files([local.file]).manifests
     if not original and any(other.kind == local.kind for other in in_same_file):
-        return None  # an overlay renamed upstream's resource, so it is not the team's own
+        return None  # an overlay renamed upstream's resource, so it is not a local one
     before = _entries(original.data, field) if original else set()
     after = _entries(local.data, field)
     edit = _Edit(added=after - before, removed=before - after)
