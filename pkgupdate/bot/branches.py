@@ -228,8 +228,9 @@ class JobCheckout:
             for role, name, email, date in _IDENTITY.findall(headers)
             for part, value in (("NAME", name), ("EMAIL", email), ("DATE", f"@{date}"))
         }
-        signs = _git_or_empty("config", "--type=bool", "commit.gpgSign") == "true"
-        words = ["-c", "i18n.commitEncoding=UTF-8", "commit-tree", *["-S"] * signs]
+        words = ["-c", "i18n.commitEncoding=UTF-8", "commit-tree"]
+        if _git_or_empty("config", "--type=bool", "commit.gpgSign") == "true":
+            words.append("-S")
         words += ["-p", "HEAD^", "HEAD^{tree}"]
         text = sealed.encode("utf-8", "surrogateescape")
         commit = Git(env=identity).run_checked(*words, stdin=text, seconds=None).text

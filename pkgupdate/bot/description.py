@@ -78,8 +78,9 @@ def shorten(
 def with_notice(text: str, notice: str, *, is_outdated: bool = False) -> str:
     """Replace the first line, which says why a pull request is not merged or is closed."""
     text = _NOTICE.sub("", text)
-    warning = "<br>**Do not rely on the report below: it may be out of date.**" * is_outdated
-    line = escape_prose(notice[:_MAX_NOTICE]) + warning
+    line = escape_prose(notice[:_MAX_NOTICE])
+    if is_outdated:
+        line += "<br>**Do not rely on the report below: it may be out of date.**"
     return f"> **pkgupdate:** {line}\n\n{text}" if notice else text
 
 

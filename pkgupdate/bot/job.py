@@ -300,7 +300,9 @@ def _follow_parents(outcomes: Sequence[Outcome]) -> None:
     """Give a subpackage the state of the parent whose update also moves it."""
     by_folder = {outcome.folder: outcome for outcome in outcomes}
     for parent in outcomes:
-        for line in parent.report.packages[1:] if parent.report else ():
+        if not parent.report:
+            continue
+        for line in parent.report.packages[1:]:
             folder = f"{parent.folder}/{line.directory}".removeprefix("./")
             if line.from_commit != line.to_commit and folder in by_folder:
                 nested = by_folder[folder]

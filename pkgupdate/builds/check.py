@@ -305,8 +305,9 @@ class _BuildCheck:
             self.outputs.append(BuiltOutput(target.after, after.built))
         self._findings.add_about_build(warnings, target)
         self._findings.add_review_reasons(self._review_reasons(target, comparison), target)
-        for text in unknown_tags(comparison) if self._targets.is_customized(target) else ():
-            self._findings.add_note(Note.UNKNOWN_IMAGE_TAG, text)
+        if self._targets.is_customized(target):
+            for text in unknown_tags(comparison):
+                self._findings.add_note(Note.UNKNOWN_IMAGE_TAG, text)
         return comparison.changed_resource_count
 
     def _review_reasons(

@@ -46,12 +46,16 @@ class FieldVersions(NamedTuple):
     @property
     def starts_overriding(self) -> bool:
         """Whether the input is unchanged, and the build only now changes it."""
-        return bool(self.old_built == self.old_source == self.new_source != self.new_built)
+        is_input_unchanged = self.old_source == self.new_source
+        was_passed_through = self.old_built == self.old_source
+        return bool(is_input_unchanged and was_passed_through and self.new_built != self.new_source)
 
     @property
     def hides_input_change(self) -> bool:
         """Whether the input changed and the build did not."""
-        return bool(self.old_source != self.new_source != self.new_built == self.old_built)
+        has_input_changed = self.old_source != self.new_source
+        is_overridden = self.new_source != self.new_built
+        return bool(has_input_changed and is_overridden and self.new_built == self.old_built)
 
 
 def overridden_fields(

@@ -45,8 +45,9 @@ def flux_deployers(
     location = sources.locate(resource, path_in_source)
     if not location:
         obstacle = "its artifact is not a copy of one folder"
-        for origin in sources.possible_origins(resource) if edits else ():
-            yield unbuilt_deployer(resource, known_url(origin.url), origin.path, obstacle)
+        if edits:
+            for origin in sources.possible_origins(resource):
+                yield unbuilt_deployer(resource, known_url(origin.url), origin.path, obstacle)
         return
     path, url = folder_in_repository(location.path), known_url(location.url)
     if path is None:

@@ -80,9 +80,10 @@ def _assigned_names(data: Any) -> Iterator[_Name]:
     for patch in Kustomization("", data).patches():
         for document in split_manifests("", patch.text):
             yield from _assigned_names(document.data)
-    for operation in data if isinstance(data, list) else ():
-        if value_at_path(operation, "path") == "/metadata/name":
-            yield "", str(value_at_path(operation, "value"))
+    if isinstance(data, list):
+        for operation in data:
+            if value_at_path(operation, "path") == "/metadata/name":
+                yield "", str(value_at_path(operation, "value"))
 
 
 class _PartialBuild:

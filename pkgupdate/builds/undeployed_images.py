@@ -37,7 +37,9 @@ def undeployed_images(update: RepositoryUpdate, built: Iterable[Manifest]) -> tu
 def _images_in(read: Reader, paths: Iterable[str]) -> Iterator[ImageRef]:
     for path in paths:
         file = read(path) if path.endswith(MANIFEST_SUFFIXES) else None
-        for document in split_manifests(path, decode_lenient(file.content)) if file else ():
+        if not file:
+            continue
+        for document in split_manifests(path, decode_lenient(file.content)):
             if is_kustomization(path):
                 yield from images_with_tag(document)
             elif document.kind and not document.holds_arbitrary_data:

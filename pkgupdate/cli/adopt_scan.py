@@ -23,7 +23,9 @@ def adopted_lines(
     adopted: Sequence[tuple[Suggestion, Adoption]], *, dry_run: bool
 ) -> Iterator[str]:
     """Format what `--all` adopted."""
-    for suggestion, adoption in adopted if not console.is_quiet() else ():
+    if console.is_quiet():
+        return
+    for suggestion, adoption in adopted:
         title = (
             f"{'Would adopt' if dry_run else 'Adopted'} {suggestion.path} from {adoption.source}"
         )

@@ -158,10 +158,13 @@ def print_outcome(
         return report_exit_code(package.report, wanted=exit_code)
     print_reports(done, form, next_steps)
     print_errors((package.folder, package.error) for package in done)
-    return max(
-        error.exit_code if error else report_exit_code(report, wanted=exit_code) if report else 0
-        for _, report, error, _ in done
-    )
+    codes = [0]
+    for package in done:
+        if package.error:
+            codes.append(package.error.exit_code)
+        elif package.report:
+            codes.append(report_exit_code(package.report, wanted=exit_code))
+    return max(codes)
 
 
 def print_reports(

@@ -101,7 +101,9 @@ class Customizer:
 
     def _customize_document(self, part: Part) -> Customized:
         identity = document_identity(part)
-        kind = "Kustomization" if is_kustomization(part.name) else identity.kind if identity else ""
+        kind = identity.kind if identity else ""
+        if is_kustomization(part.name):  # it may omit its kind
+            kind = "Kustomization"
         is_other_json = not kind and file_type(part.name) is Route.JSON
         last_mention = self._last_mention(part.text, kind)
         if last_mention < 0 or is_other_json or is_encrypted(part.text):

@@ -96,7 +96,9 @@ class NamespaceMoves(NamedTuple):
 
     def _patch_changes(self, resource: Any, kind: str) -> Iterator[FieldChange]:
         for row in profiles.rows("customize", "inline_patch"):
-            for pattern in row["at"] if kind in row["kinds"] else ():
+            if kind not in row["kinds"]:
+                continue
+            for pattern in row["at"]:
                 for _, holder in find_fields(resource, pattern):
                     for container, key in _patch_strings(holder):
                         yield FieldChange(container, key, self._moved_in_patch(container[key]))

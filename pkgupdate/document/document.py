@@ -96,9 +96,11 @@ class Document:
     def maps_with_duplicates(self) -> list[Value]:
         """The data of each map that repeats a key."""
         repeated = set(map(id, self.tree.repeated))
+        if not repeated or not self.root:
+            return []
         return [
             node.data
-            for node in (walk_nodes(self.root) if repeated and self.root else ())
+            for node in walk_nodes(self.root)
             if isinstance(node, Mapping) and not repeated.isdisjoint(map(id, node.entries))
         ]
 

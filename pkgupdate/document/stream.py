@@ -140,7 +140,9 @@ class Stream:
 
         Raises DocumentError `too-large` if a document is over a limit.
         """
-        for part in self.parts if _may_be_too_large(self.text) else ():
+        if not _may_be_too_large(self.text):
+            return self
+        for part in self.parts:
             try:
                 parse_tree(part.text.removeprefix(BOM))
             except DocumentError as error:
@@ -179,10 +181,7 @@ class Stream:
                     and after
                     and _has_end_marker(self.parts[i].text) > _has_end_marker(before)
                 ):
-                    mark = (
-                        "..." if has_directives(after) else "" if has_start_marker(after) else "---"
-                    )
-                    texts[i + 1] = (mark + self.newline if mark else "") + after
+                    texts[i + 1] = _with_separator(after, self.newline)
             return "".join(text for text in texts if text is not None)
         header, texts[0] = self._split_file_header(texts[0])
         pieces: list[str] = []
@@ -274,6 +273,15 @@ def _may_be_too_large(text: str) -> bool:
         return True
     brackets = text.encode(errors="replace").translate(None, _NOT_BRACKETS)
     return len(brackets) >= half and sum(_bracket_depth(brackets, pair) for pair in _PAIRS) >= half
+
+
+def _with_separator(document: str, newline: str) -> str:
+    """Prepend the marker that a document needs after one without an end marker."""
+    if has_directives(document):
+        return f"...{newline}{document}"
+    if has_start_marker(document):
+        return document
+    return f"---{newline}{document}"
 
 
 def _has_indentation_levels(text: str, count: int) -> bool:

@@ -98,11 +98,9 @@ def _is_yaml(part: Part) -> bool:
         root = part.document.root
     except DocumentError:
         return False
-    maps = (
-        n
-        for n in (walk_nodes(root) if root and "{{" in part.text else ())
-        if isinstance(n, Mapping)
-    )
+    if not root or "{{" not in part.text:
+        return True
+    maps = (node for node in walk_nodes(root) if isinstance(node, Mapping))
     return not any(isinstance(entry.key, Mapping) for node in maps for entry in node.entries)
 
 
@@ -167,9 +165,12 @@ def _parse_nodes(lines: list[_Line]) -> Iterator[tuple[Document, Node]]:
 def _hide_else_branch_keys(lines: list[_Line]) -> None:
     """Hide each entry that repeats a key after a statement, as an `else` branch does."""
     visible = [i for i, line in enumerate(lines) if line.blanked is not None]
-    for document, node in [*_parse_nodes(lines)] if len(visible) < len(lines) else ():
-        for entry in node.entries if isinstance(node, Mapping) and document.tree.repeated else ():
-            assert isinstance(node, Mapping)
+    if len(visible) == len(lines):
+        return
+    for document, node in list(_parse_nodes(lines)):
+        if not isinstance(node, Mapping) or not document.tree.repeated:
+            continue
+        for entry in node.entries:
             first = node.entries[node.index(key_data(entry))]
             if first is entry or not (first.key and entry.key) or _BLANK in str(entry.key.data):
                 continue

@@ -91,8 +91,10 @@ def labels_as_strings(node: nodes.Node | None) -> dict[str, str]:
     from pkgupdate.document.nodes import Alias, Scalar
     from pkgupdate.document.nodes import Mapping as MappingNode
 
+    if not isinstance(node, MappingNode):
+        return {}
     found = {}
-    for entry in node.entries if isinstance(node, MappingNode) else ():
+    for entry in node.entries:
         value = entry.value.target if isinstance(entry.value, Alias) else entry.value
         if isinstance(entry.key, Scalar) and isinstance(value, Scalar):
             found[entry.key.text] = value.text

@@ -216,7 +216,9 @@ def unmatched_selector_notes(
 ) -> Iterator[str]:
     """Yield a note for each package glob or group that matches nothing."""
     for survey in surveys:
-        for glob in survey.member.packages if not survey.error else ():
+        if survey.error:
+            continue
+        for glob in survey.member.packages:
             if not any(matches_directory(glob, fork.directory) for fork in survey.forks):
                 yield f"{survey.member.name} has no package '{glob}'"
     chosen = {package.group for package in packages if package.fork.follows}

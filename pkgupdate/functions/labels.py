@@ -89,7 +89,9 @@ def _sorted_config_values(config: Map, field: str) -> Map:
 def _profile_field_specs(implementation: str) -> Iterator[Map]:
     """Yield the profile's fields in the form of kustomize field specs."""
     for row in profiles.rows("functions", "field"):
-        for name in row["types"] if implementation in row["runs"] else ():
+        if implementation not in row["runs"]:
+            continue
+        for name in row["types"]:
             *prefix, kind = name.split("/")
             selector = dict(zip(("group", "version"), prefix, strict=False), kind=kind)
             for mode in ("create", "update"):

@@ -196,8 +196,12 @@ def _parse_field_path(path: str) -> list[_Step]:
     for bracketed, key in _STEP.findall(dotted):
         text = (bracketed or key).replace("\\.", ".")
         name, equals, value = text.partition("=")
-        is_index = re.fullmatch(r"[0-9]{1,9}", key)
-        steps.append((name, value) if bracketed and equals else int(key) if is_index else text)
+        if bracketed and equals:
+            steps.append((name, value))
+        elif re.fullmatch(r"[0-9]{1,9}", key):
+            steps.append(int(key))
+        else:
+            steps.append(text)
     return steps
 
 

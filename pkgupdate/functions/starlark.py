@@ -159,9 +159,10 @@ def _reject_change_to_updates(path: str, old: Map, new: Map) -> None:
     """Upstream's code must not weaken the package's policy, or redirect its next update."""
     if is_policy_file(path):
         raise ScriptFailed(f"a script cannot write the policy file {path}")
-    for key in ("upstream", "upstreamLock") if is_kptfile(path) else ():
-        if old.get(key) != new.get(key):
-            raise ScriptFailed(f"a script cannot change `{key}` in {path}")
+    if is_kptfile(path):
+        for key in ("upstream", "upstreamLock"):
+            if old.get(key) != new.get(key):
+                raise ScriptFailed(f"a script cannot change `{key}` in {path}")
 
 
 def _write_outputs(

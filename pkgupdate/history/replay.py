@@ -227,7 +227,9 @@ def _list_commits(git: Git, name: str) -> Iterator[tuple[str, str, str]]:
             why=found.error_output,
             hint="run this inside the repository that has the commit",
         )
-    for line in found.text.split("\n") if found.text else ():
+    if not found.text:
+        return
+    for line in found.text.split("\n"):
         commit, parents, subject = line.split("\0", 2)
         yield commit, parents.partition(" ")[0], subject
 

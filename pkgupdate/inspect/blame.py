@@ -124,7 +124,9 @@ def render_blame(blame: Blame, *, style: Style = unstyled) -> str:
     for value, cells in zip(blame.values, heads, strict=True):
         if (subject := value.line[:2]) != before:
             name = " ".join(printable(part) for part in subject if part)
-            lines += [""] * bool(lines) + [style(name, "title")]
+            if lines:
+                lines.append("")
+            lines.append(style(name, "title"))
             before = subject
         head = "  ".join(cell.ljust(width) for cell, width in zip(cells, widths, strict=False))
         lines.append(f"  {style(head, value.local_origin.source)}  {_format_path_and_value(value)}")

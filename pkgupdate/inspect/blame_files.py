@@ -90,7 +90,8 @@ class Committed(NamedTuple):
 
 def short_commit_id(commit: str, *, is_oldest: bool) -> str:
     """Abbreviate a commit ID. Like `git blame`, mark a shallow boundary with ^."""
-    return "^" * is_oldest + commit[:ID_LENGTH]
+    short_id = commit[:ID_LENGTH]
+    return f"^{short_id}" if is_oldest else short_id
 
 
 def format_commit_lines(title: str, commits: Iterable[Committed], style: Style) -> Iterator[str]:

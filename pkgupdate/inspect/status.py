@@ -269,8 +269,10 @@ class _StatusCollector:
 
         After an upstream failure, only the cache is consulted.
         """
+        if not self._local:
+            return
         with Repositories(self._repositories.run._replace(offline=True)) as cached:
-            for status in self._statuses if self._local else ():
+            for status in self._statuses:
                 try:
                     with convert_read_errors(status.root):
                         found = _local_differences(

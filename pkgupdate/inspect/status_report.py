@@ -127,7 +127,6 @@ def _table_row(status: PackageStatus) -> tuple[str, ...]:
     name = printable(str(status.root))
     if status.package is not None and follows is None:
         return name, _NONE, _NONE, _NONE, _NONE, "follows no upstream"
-    changes = status.local_changes
     return (
         name,
         printable(short_ref((lock.ref if lock else "") or (follows.ref if follows else "")))
@@ -135,8 +134,15 @@ def _table_row(status: PackageStatus) -> tuple[str, ...]:
         lock.commit[:_COMMIT] if lock else _NONE,
         _format_newest(status),
         "?" if status.commits_behind is None else status.behind_text,
-        "?" if changes is None else _NONE if not changes else summarize_differences(changes),
+        _format_local_changes(status),
     )
+
+
+def _format_local_changes(status: PackageStatus) -> str:
+    changes = status.local_changes
+    if changes is None:
+        return "?"
+    return summarize_differences(changes) if changes else _NONE
 
 
 def _format_newest(status: PackageStatus) -> str:

@@ -214,10 +214,11 @@ class Folder:
     @contextmanager
     def _open_subdirectory(self, path: str, make: bool = False) -> Iterator[int]:
         """Open the directory at `path`; no component may be a symlink."""
+        parts = path.split("/") if path else []
         fd = os.dup(self._fd)
         parent = ""
         try:
-            for part in path.split("/") if path else ():
+            for part in parts:
                 if _differs_in_case(part, fd):
                     raise OSError(errno.EEXIST if make else errno.ENOENT, _CASE_CLASH)
                 try:

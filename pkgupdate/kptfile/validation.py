@@ -199,5 +199,6 @@ def _field_names(shape: Any) -> Iterator[str]:
     if isinstance(shape, dict):
         yield from shape
         shape = list(shape.values())
-    for inner in shape if isinstance(shape, list) else ():
-        yield from _field_names(inner)
+    if isinstance(shape, list):
+        for inner in shape:
+            yield from _field_names(inner)

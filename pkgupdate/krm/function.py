@@ -375,7 +375,12 @@ def _not_checked_result(error: UpstreamError) -> Result:
 
 
 def _planned_change_result(change: FileChange) -> Result:
-    what = "change" if change.before and change.after else "add" if change.after else "delete"
+    if not change.after:
+        what = "delete"
+    elif not change.before:
+        what = "add"
+    else:
+        what = "change"
     return make_result(f"{change.path}: the update would {what} this file", INFO, file=change.path)
 
 

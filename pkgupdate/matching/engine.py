@@ -94,10 +94,14 @@ class Matcher(Generic[T]):
         """Group the unmatched items by key, and return the groups that span both versions."""
         groups: dict[Hashable, tuple[list[T], list[T]]] = {}
         added = self.added_items()
-        for old in self.removed_items() if added else ():
+        if not added:
+            return []
+        for old in self.removed_items():
             if (value := key(old)) is not None:
                 groups.setdefault(value, ([], []))[0].append(old)
-        for new in added if groups else ():
+        if not groups:
+            return []
+        for new in added:
             if (value := (new_key or key)(new)) in groups:
                 groups[value][1].append(new)
         return [group for group in groups.values() if group[1]]

@@ -19,3 +19,8 @@ class Sides(NamedTuple, Generic[T]):
     def map(self, function: Callable[[T], U]) -> Sides[U]:
         """Apply a function to each version."""
         return Sides(function(self.original), function(self.upstream), function(self.local))
+
+    @property
+    def only_upstream_changed(self) -> bool:
+        """Whether upstream differs from the original, and local does not."""
+        return self.local == self.original and self.upstream != self.original

@@ -307,7 +307,7 @@ class DocumentMerge:
     def _note_renamed_anchor(self, sides: SlotSides, path: Path) -> None:
         """Report that upstream renamed an anchor. The local name stays, as aliases use it."""
         names = sides.map(_anchor_name)
-        is_renamed_upstream = all(names) and names.upstream != names.original == names.local
+        is_renamed_upstream = all(names) and names.only_upstream_changed
         # If upstream still has the name, it moved that anchor; `rules.aliases` follows it.
         if is_renamed_upstream and names.local not in self._upstream_anchors:
             note = f"the anchor stays &{names.local}; upstream renamed it to &{names.upstream}"

@@ -155,9 +155,10 @@ def fatal_warning_error(warnings: Iterable[MergeWarning]) -> PkgUpdateError | No
     fatal = [warning for warning in warnings if warning.is_fatal]
     if not fatal:
         return None
+    noun = "warnings" if len(fatal) > 1 else "warning"
     return PkgUpdateError(
         "warnings",
-        f"{len(fatal)} warning{'s' * (len(fatal) > 1)}; nothing was written",
+        f"{len(fatal)} {noun}; nothing was written",
         why=printable(", ".join(dict.fromkeys(f"{w.check} in {w.file}" for w in fatal))),
         hint="fix the cause, ignore the check in the policy, or pass --no-fail-on-warning",
     )

@@ -163,7 +163,9 @@ def _plan_workflows(
 def _own_workflow_jobs(workflows: Mapping[str, Any], command: str) -> Iterator[_OwnJob]:
     for path, workflow in workflows.items():
         jobs = workflow.get("jobs") if workflow else None
-        for key, job in jobs.items() if isinstance(jobs, dict) else ():
+        if not isinstance(jobs, dict):
+            continue
+        for key, job in jobs.items():
             actions = (
                 str(action).partition("@")[0] for action in field_values(job, "steps.*.uses")
             )

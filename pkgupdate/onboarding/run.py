@@ -125,7 +125,9 @@ class _Writer:
             self.changes.setdefault(root, []).extend(changes)
 
     def revert(self) -> None:
-        for root in () if self._is_dry_run else self.changes:
+        if self._is_dry_run:
+            return
+        for root in self.changes:
             undo(root)
 
 

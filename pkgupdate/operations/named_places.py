@@ -43,7 +43,9 @@ class NamedPlaces(PackagePlaces):
         targets: list[Target] = []
         try:
             targets = _parse_targets(words)
-            problems = [self.explain_no_match(target) * (target not in known) for target in targets]
+            problems = [
+                "" if target in known else self.explain_no_match(target) for target in targets
+            ]
             if "" in problems and not self._is_known_by_its_list(text, known):
                 return targets[problems.index("")], False
             what = problems[-1] if is_path else what
@@ -70,7 +72,9 @@ class NamedPlaces(PackagePlaces):
 
     def replace_indexes_with_keys(self, target: Target) -> Target:
         """Replace list indexes in the target with identifying fields."""
-        for entry in self._selected(target) if positional_segments(target.path) else ():
+        if not positional_segments(target.path):
+            return target
+        for entry in self._selected(target):
             for place in self._list_values(entry):
                 if place.about.path == target.path:
                     return target._replace(path=protection_target(place.about).path)
@@ -145,7 +149,9 @@ class NamedPlaces(PackagePlaces):
             yield entry, _entry_names(entry), ()
             # A List has no name, so its report name ends with its kind.
             holds_items = is_list(entry.name.rpartition("/")[2])
-            for place in self._list_values(entry) if holds_items else ():
+            if not holds_items:
+                continue
+            for place in self._list_values(entry):
                 _, name, path = resource_location(place.about)
                 if path == ("kind",) and name != entry.name:  # once per resource
                     yield entry, _entry_names(NamedEntry(entry.file, name)), place.about.path[:2]

@@ -41,8 +41,9 @@ def keep_functions_hint(
         return ()
     again = command("update", root, "--pipeline-fallback", "align", ref=ref)
     if is_written:
-        # If the update was committed, `undo` leaves uncommitted changes.
-        again = f"{command('undo', root)} && {again}{' --allow-dirty' * is_committed}"
+        again = f"{command('undo', root)} && {again}"
+        if is_committed:  # then `undo` leaves uncommitted changes
+            again += " --allow-dirty"
     return (f"{again}   # keeps the replaced functions",)
 
 

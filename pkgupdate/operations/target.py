@@ -53,9 +53,8 @@ def find_targets(words: Sequence[str], *, everywhere: bool = False) -> Targets:
                 check_package(root)
             except PackageError as error:
                 if error.code == "kptfile-missing" and not is_named and _find_packages_in(root):
-                    error.hint += (
-                        f"\n--all{f' {word}' * bool(word)} takes every package of the repository"
-                    )
+                    option = f"--all {word}" if word else "--all"
+                    error.hint += f"\n{option} takes every package of the repository"
                 raise
             refuse_part_of_parent(root, ref)
         for package in inside or [root]:
@@ -100,8 +99,10 @@ def enclosing_package(folder: Path) -> Path:
     """Like `package_address`, and resolve ``.`` to the enclosing package in this repository."""
     from pkgupdate.package.model.ownership import package_address
 
+    if folder != Path():
+        return package_address(folder)
     here = Path.cwd()
-    for around in (here, *here.parents) if folder == Path() else ():
+    for around in (here, *here.parents):
         if (around / KPTFILE).is_file():
             return Path(os.path.relpath(around))
         if (around / ".git").exists():

@@ -28,8 +28,11 @@ _MAX_LATER_COMMITS: Final = 20
 
 def updated_packages(folder: Path) -> list[Path]:
     """Return the package at `folder`, or else those below it with an update to revert."""
-    folder, found = package_address(folder), []
-    for package in [] if is_package(folder) else find_updatable_packages(folder):
+    folder = package_address(folder)
+    if is_package(folder):
+        return [folder]
+    found = []
+    for package in find_updatable_packages(folder):
         try:
             undo_changes(package)
         except ApplyError as error:

@@ -55,7 +55,8 @@ class _ParentPackage(NamedTuple):
         """Return whether a subpackage that follows `sub` also moves to the new ref."""
         directory = normalize_directory(self.follows.directory).rstrip("/") + "/"
         return (
-            self.new_ref != self.follows.ref == sub.ref
+            self.new_ref != self.follows.ref
+            and sub.ref == self.follows.ref
             and same_repo(self.follows.repo, sub.repo)
             and f"{normalize_directory(sub.directory)}/".startswith(directory)
         )

@@ -33,8 +33,10 @@ def parent_setter_values(root: Path | None) -> Mapping[str, str]:
     from pkgupdate.package.tree import DiskTree, read_file_state
     from pkgupdate.settings.policy_file import folder_and_parents
 
+    if not root:
+        return {}
     found: dict[str, str] = {}
-    for folder, relative_path in folder_and_parents(root) if root else ():
+    for folder, relative_path in folder_and_parents(root):
         if relative_path:
 
             def read_parent_file(path: str, folder: Path = folder) -> bytes | None:

@@ -32,7 +32,9 @@ class HistoryCache:
     def entries_newest_first(self, commits: Sequence[str]) -> Iterator[Any]:
         """Yield the cached data for these commits, last commit first."""
         found = {path.name.removeprefix(self._prefix): path for path in self._cache_files()}
-        for commit in reversed(commits) if found else ():
+        if not found:
+            return
+        for commit in reversed(commits):
             if commit in found:
                 with suppress(OSError, ValueError), open_file(found[commit]) as file:
                     yield json.load(file)

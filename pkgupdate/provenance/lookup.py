@@ -132,13 +132,10 @@ class Provenance:
                 secrets = (
                     secret_locations([data]) if may_have_secret_fields(document.part.text) else None
                 )
-                for place, value, origin in (
-                    ()
-                    if document.part.is_empty
-                    else leaf_origins(data, mark, schema, function_key=key)
-                ):
-                    is_secret = secrets is not None and is_secret_value(place, secrets, [value])
-                    yield Line(path, resource, place, value, origins[origin], is_secret)
+                if not document.part.is_empty:
+                    for place, value, origin in leaf_origins(data, mark, schema, function_key=key):
+                        is_secret = secrets is not None and is_secret_value(place, secrets, [value])
+                        yield Line(path, resource, place, value, origins[origin], is_secret)
                 document.part.forget_document()
             if not file.documents and is_selected("", path):
                 yield Line(path, "", (), "", origins[newest_origin(file.marks)])

@@ -497,7 +497,7 @@ class _CommitTracer:
     ) -> int:
         """Return the origin index of a value that the commit set or deleted."""
         value, old, new = (slot_value(slot) for slot in versions[1:])
-        if update and value == new != old:
+        if update and value == new and new != old:
             return self._origin_index(ValueSource.UPSTREAM, update)
         if isinstance(versions.after, Slot) and is_setter_output(
             versions.before, versions.after, runs

@@ -152,10 +152,11 @@ def referenced_images(text: str) -> set[str]:
     """Return the full names of the images in a YAML text that have a registry or a version."""
     images = map(parse_image, _parsed_images(text, image_keys()))
     names = {i.name for i in images if i and (has_registry(i.name) or any(i.version))}
-    for part in Stream(text).parts if REPOSITORY in text else ():
-        if REPOSITORY in part.text:
-            with suppress(DocumentError):
-                names.update(_helm_images(part.document.data))
+    if REPOSITORY in text:
+        for part in Stream(text).parts:
+            if REPOSITORY in part.text:
+                with suppress(DocumentError):
+                    names.update(_helm_images(part.document.data))
     return {*map(full_name, names)}
 
 

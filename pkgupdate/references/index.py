@@ -335,5 +335,7 @@ def _port_references(ref: Reference, data: Any, row: Row) -> Iterator[Reference]
 
 def labels_at_path(data: Any, path: str) -> Labels:
     """Return the map at a path as labels."""
-    found = value_at_path(data, path)
-    return frozenset((k, str(v)) for k, v in (found.items() if isinstance(found, dict) else ()))
+    labels = value_at_path(data, path)
+    if not isinstance(labels, dict):
+        return frozenset()
+    return frozenset((key, str(value)) for key, value in labels.items())

@@ -74,8 +74,9 @@ def nested_maps(value: MaybeValue) -> Iterator[dict[Value, Value]]:
     if isinstance(value, dict):
         yield value
         value = list(value.values())
-    for child in value if isinstance(value, list) else ():
-        yield from nested_maps(child)
+    if isinstance(value, list):
+        for child in value:
+            yield from nested_maps(child)
 
 
 def scalar_field(fields: Value, key: str) -> str | None:
@@ -101,7 +102,9 @@ def _referenced_names(value: Value) -> Iterator[str]:
 def _defined_names(items: Value, row: profiles.Row) -> Iterator[str]:
     if isinstance(items, dict):
         yield from map(key_text, items)
-    for item in items if isinstance(items, list) else ():
+    if not isinstance(items, list):
+        return
+    for item in items:
         if isinstance(item, list):  # parallel steps
             yield from _defined_names(item, row)
         elif isinstance(item, str) and row.get("strings"):

@@ -449,7 +449,12 @@ def text_changes(what: str, old: str, new: str) -> Iterator[Change]:
         )
         return
     for line, now in changes:
-        sign = ADDED if line is None else DELETED if now is None else CHANGED
+        if line is None:
+            sign = ADDED
+        elif now is None:
+            sign = DELETED
+        else:
+            sign = CHANGED
         # Columns are aligned with spaces, which only take room here.
         x, y = (printable(_PADDING.sub(" ", (side or "").strip())) for side in (line, now))
         blank = "white space in a line" if x else "a blank line"

@@ -196,8 +196,10 @@ def _duplicate_key_notes(
     edited = _edited_resources(*map(resource_texts, change[1:]))
     resources = (name for name in edited if not _is_crd_id(name))
     suspects = {name for name in resources if any(map(may_repeat_keys, edited[name]))}
+    if not suspects:
+        return {}
     notes = {}
-    for text, when in zip(_texts(change), ("was", "is"), strict=True) if suspects else ():
+    for text, when in zip(_texts(change), ("was", "is"), strict=True):
         for part in Stream(text).parts:
             if (name := str(document_identity(part))) in suspects:
                 with suppress(DocumentError):

@@ -231,11 +231,13 @@ def excerpt_differing_words(texts: Sequence[str], room: int) -> list[str]:
     first, *others = (WORD.findall(text) for text in texts)
     pairs = [dict(align(first, words)) for words in others]
     common = set(range(len(first))).intersection(*pairs)
+    if not common:
+        return []
     places = {*range(len(first))} - common
     for found in pairs:  # insertions between adjacent words
         places |= {i for i in found if found.get(i + 1, found[i] + 1) > found[i] + 1}
     shown: list[str] = []
-    for beside in range(_CONTEXT_WORDS, -1, -1) if common else ():
+    for beside in range(_CONTEXT_WORDS, -1, -1):
         near = {i + distance for i in places for distance in range(-beside, beside + 1)}
         kept = [near]
         for words, found in zip(others, pairs, strict=True):

@@ -23,7 +23,9 @@ def image_spans(text: str) -> Iterator[tuple[int, int]]:
 
     `redis:7` looks like a host and a port, so it counts only alone or after `image:`.
     """
-    for word in _WORD.finditer(text) if ":" in text else ():
+    if ":" not in text:
+        return
+    for word in _WORD.finditer(text):
         if ":" not in word[0] or len(word[0]) > _LONGEST_REFERENCE:
             continue
         image = parse_image(word[0])

@@ -329,7 +329,9 @@ def winner_name(decision: Decision) -> str:
     local = decision.result == decision.local
     if upstream and local:
         return "both"
-    return "upstream" if upstream else "local" if local else "merged"
+    if upstream:
+        return "upstream"
+    return "local" if local else "merged"
 
 
 def format_value(decision: Decision, value: MaybeValue, width: int = VALUE_WIDTH) -> str:

@@ -460,7 +460,8 @@ def _edits_previous_result(before: Decision, after: Decision) -> bool:
         return False
     if after.is_whole:
         return _is_about_whole_content(before) and _is_about_whole_content(after)
-    return before.result == after.local != after.result and before.local != before.result
+    both_edit = before.local != before.result and after.local != after.result
+    return both_edit and before.result == after.local
 
 
 def _redact_text_part(item: Item, whole: Decision, shown: Decision) -> Item:

@@ -97,7 +97,8 @@ def render_text(
 
 def packages_heading(folders: Sequence[str], *, is_rest: bool = False) -> str:
     """Return the heading for some packages; `is_rest` marks changes beyond the shared ones."""
-    return f"==> {printable(', '.join(folders))}{_REST * is_rest} <=="
+    suffix = _REST if is_rest else ""
+    return f"==> {printable(', '.join(folders))}{suffix} <=="
 
 
 class ReportPart(NamedTuple):
@@ -217,7 +218,8 @@ def render_markdown(packages: Sequence[PackageReport]) -> str:
             report.counts[Kind.COLLISION] or report.warnings or report.deletions
         )
         names = ", ".join(escape_html(folder) for part in parts for folder in part.folders)
-        names += _REST * parts[0].is_rest
+        if parts[0].is_rest:
+            names += _REST
         start = "<details open>" if is_urgent else "<details>"
         blocks.append(f"{start}\n<summary>{names}</summary>\n\n{rendered}\n\n</details>")
     blocks.append(render_choices(package.report for package in packages if package.report))
@@ -326,5 +328,6 @@ def _old_and_new_refs(package: PackageRecord) -> tuple[str, str]:
 
 def _package_notes(packages: Sequence[PackageReport]) -> Iterator[str]:
     for package in packages:
-        for note in package.report.notes if package.report else ():
-            yield f"{printable(package.folder)}: {printable(note)}"
+        if package.report:
+            for note in package.report.notes:
+                yield f"{printable(package.folder)}: {printable(note)}"

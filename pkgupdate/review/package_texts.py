@@ -111,8 +111,9 @@ class PackageTexts:
         }
         found = {name: text for name, text in texts.items() if text is not None}
         here = found.get("local", found.get(RESULT))
-        for name in found.keys() & {"original", "upstream"} if here else ():
-            found[name] = _add_fetch_metadata(found[name], here or "", paths[0])
+        if here:
+            for name in found.keys() & {"original", "upstream"}:
+                found[name] = _add_fetch_metadata(found[name], here, paths[0])
         if self._shows_secrets:
             return found
         mask = Mask()
@@ -168,7 +169,9 @@ class _VersionTexts:
         if path not in self._texts:
             text = self._read_text(path)
             found = self._texts[path] = []
-            for part in Stream(text).parts if text else ():
+            if not text:
+                return found
+            for part in Stream(text).parts:
                 identity = document_identity(part)
                 found.append((str(identity or ""), part.text))
                 if identity and is_list(identity.kind, identity.name):
@@ -187,7 +190,9 @@ def _resource_texts_of_list(part: Part, *, holds_secrets: bool) -> Iterator[tupl
     with suppress(DocumentError):
         root = part.document.root
         items = root.get("items") if isinstance(root, Map) else None
-        for entry in items.entries if isinstance(items, List) else ():
+        if not isinstance(items, List):
+            return
+        for entry in items.entries:
             identity = key_by_identity(entry.value.data)
             # An item without `kind: Secret` would escape redaction outside its SecretList.
             if identity and (("kind", "Secret") in identity.pairs or not holds_secrets):

@@ -107,13 +107,10 @@ def _child_schemas(schema: Mapping[str, Any]) -> Children:
         or schema.get("x-kubernetes-preserve-unknown-fields") is True
         or (_schema_shape(schema) == "any")
     )
+    undeclared = UNKNOWN if is_open else None
     return Children(
         fields={str(name): _convert_schema(field) for name, field in declared.items()},
-        values=_convert_schema(values)
-        if isinstance(values, Mapping)
-        else UNKNOWN
-        if is_open
-        else None,
+        values=_convert_schema(values) if isinstance(values, Mapping) else undeclared,
         item=_convert_schema(schema.get("items")),
     )
 

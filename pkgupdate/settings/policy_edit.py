@@ -82,7 +82,9 @@ def with_follows(text: str, paths: Iterable[str]) -> str:
 
 def _with_header(text: str, header: Callable[[], str]) -> str:
     if Document(text, name=POLICY_FILE).data == NULL:
-        text += "\n" * (text[-1:] not in ("", "\n")) + header()
+        if text and not text.endswith("\n"):
+            text += "\n"
+        text += header()
     return text
 
 

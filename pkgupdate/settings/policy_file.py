@@ -304,7 +304,9 @@ def folder_and_parents(folder: Path) -> Iterator[tuple[Path, str]]:
     full = folder.resolve()
     tops = [top for top in (full, *full.parents) if (top / ".git").exists()]
     yield folder, ""
-    for parent in full.parents if tops and tops[0] != full else ():
+    if not tops or tops[0] == full:
+        return
+    for parent in full.parents:
         yield Path(os.path.relpath(parent)), full.relative_to(parent).as_posix()
         if parent == tops[0]:
             return

@@ -25,8 +25,10 @@ def lenient_settings(content: bytes, name: str) -> list[tuple[str, Any]]:
     Raises DocumentError and PolicyError for a file that cannot be read.
     """
     data = to_plain(Document(settings_text(content, name), name=name).data)
+    if not isinstance(data, dict):
+        return []
     settings = []
-    for key, value in data.items() if isinstance(data, dict) else ():
+    for key, value in data.items():
         # An empty `follows` overrides that of a parent folder.
         entries = value if isinstance(value, list) and key != "follows" else [value]
         settings += [(str(key), entry) for entry in entries if not _is_stricter(key, entry)]

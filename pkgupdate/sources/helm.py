@@ -383,7 +383,8 @@ class HelmSource:
     def _chart_reference(self) -> list[str]:
         """Return the chart's reference and flags for a helm command."""
         if self._is_in_registry:
-            return [parse_oci(self.source).source, *["--plain-http"] * is_loopback(self.source)]
+            reference = parse_oci(self.source).source
+            return [reference, "--plain-http"] if is_loopback(self.source) else [reference]
         url, _, chart = self.source.rpartition("/")
         repository = self.repositories.open(url)
         return [f"{repository.alias}/{chart}", *repository.flags]
@@ -430,9 +431,10 @@ def secret_values(given: Mapping[Keys, tuple[str, Any]]) -> Iterator[str]:
 
 def walk_values(keys: Keys, value: Any) -> Iterator[tuple[Keys, Any]]:
     """Yield a value, and if it is a list, the values inside its items."""
-    for item in value if isinstance(value, list) else ():
-        for leaf in leaf_values(item, keys):
-            yield from walk_values(*leaf)
+    if isinstance(value, list):
+        for item in value:
+            for leaf in leaf_values(item, keys):
+                yield from walk_values(*leaf)
     yield keys, value
 
 

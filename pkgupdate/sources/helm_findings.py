@@ -17,8 +17,9 @@ from pkgupdate.sources.source import Files, UnusedValue
 
 def dropped_value_warning(value: UnusedValue, version: str) -> MergeWarning:
     """Warn about a value that the previous chart read."""
-    successor = f"; its successor may be `{format_path(value.successor)}`" * bool(value.successor)
-    message = f"version {version} of the chart no longer reads this value{successor}"
+    message = f"version {version} of the chart no longer reads this value"
+    if value.successor:
+        message += f"; its successor may be `{format_path(value.successor)}`"
     hint = "Move the value to its new key, and update again."
     return MergeWarning("stale-override", value.file, "", value.keys, message, hint)
 
@@ -26,7 +27,7 @@ def dropped_value_warning(value: UnusedValue, version: str) -> MergeWarning:
 def unused_value_names(values: Iterable[UnusedValue]) -> Iterator[str]:
     """Name values for a note, each with its file and the key that was probably meant."""
     for value in values:
-        meant = f" (did you mean {format_path(value.successor)}?)" * bool(value.successor)
+        meant = f" (did you mean {format_path(value.successor)}?)" if value.successor else ""
         yield printable(f"{format_path(value.keys)} in {value.file}{meant}")
 
 

@@ -151,13 +151,12 @@ class Masker:
             self._raw_text_placeholder(value)
         if needed - self._known.keys():
             self._remember_booleans()
-        for word in (
-            self._candidate_values(texts.values(), trees) if needed - self._known.keys() else ()
-        ):
-            if self._raw_text_placeholder(word) in needed:
-                self._restored.add(word)
-                if needed <= self._known.keys():
-                    break
+        if needed - self._known.keys():
+            for word in self._candidate_values(texts.values(), trees):
+                if self._raw_text_placeholder(word) in needed:
+                    self._restored.add(word)
+                    if needed <= self._known.keys():
+                        break
         for tree in trees:
             self._remember_local_fragments(tree, files, wanted)
         # A value restored in one place may have copies that only its Secret identified.

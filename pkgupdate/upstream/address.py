@@ -144,7 +144,8 @@ def _from_kustomize_url(text: str) -> str:
 
     query = dict(pair.partition("=")[::2] for pair in (match["query"] or "").split("&"))
     ref = unquote(query.get("ref") or query.get("version", ""))
-    repo = f"{'https://' * bool(match['host'])}{match['start']}{match['repo']}"
+    scheme = "https://" if match["host"] else ""
+    repo = f"{scheme}{match['start']}{match['repo']}"
     if match["path"] is None:
         return f"{repo}@{ref}" if ref else ""
     is_download = repo.endswith((".tgz", ".zip")) or ".tar" in repo.rpartition("/")[2]

@@ -247,9 +247,10 @@ class Downstream(Upstream):
         wanted, args = list(changes), list(options)
         refused = self._run_online(lambda: self._push_refs(wanted, args))
         declined = [c for c in wanted if refuses_whole_push(refused.get(c.name, ""))]
-        for change in declined if len(declined) > 1 else ():
-            del refused[change.name]
-            refused |= self._run_online(partial(self._push_refs, [change], args))
+        if len(declined) > 1:
+            for change in declined:
+                del refused[change.name]
+                refused |= self._run_online(partial(self._push_refs, [change], args))
         return refused
 
     def _push_refs(self, changes: list[RefChange], options: list[str]) -> dict[str, str]:

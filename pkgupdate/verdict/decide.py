@@ -224,7 +224,9 @@ def _version_reasons(record: UpdateRecord, rules: VerdictRules) -> Iterator[Reas
 
 def _unread_notes_reasons(record: UpdateRecord, directory: str) -> Iterator[Reason]:
     for package in record.packages:
-        for what, why, _ in package.unread_notes if package.directory == directory else ():
+        if package.directory != directory:
+            continue
+        for what, why, _ in package.unread_notes:
             message = f"could not read {what}: {why}"
             yield Reason(ReasonName.NOT_CHECKED.value, message, directory, cause=UNREAD_NOTES_CAUSE)
 

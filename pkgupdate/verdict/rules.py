@@ -23,7 +23,9 @@ class VerdictRules(NamedTuple):
 
         Only an entry for the cause `build` selects by the path of a build.
         """
-        for rule in self.waivers if name in WAIVABLE else ():
+        if name not in WAIVABLE:
+            return False
+        for rule in self.waivers:
             is_for_cause = rule.check == f"{name}/{cause}"
             path = build if is_for_cause and build else file
             if (is_for_cause or rule.check == name) and rule.target.names(resource, path):

@@ -121,8 +121,9 @@ def adopt(
         whole_folder=whole_folder,
     )
     adoptions = plan_each_copy(path, plan)
-    for adoption in () if dry_run else adoptions:
-        apply_changes(adoption.root, adoption.changes)
+    if not dry_run:
+        for adoption in adoptions:
+            apply_changes(adoption.root, adoption.changes)
     if form is AdoptFormat.JSON:
         first, *others = (_report_json(adoption, dry_run, remember) for adoption in adoptions)
         console.print_result(json.dumps(first | {"others": others}, indent=2) + "\n")

@@ -118,15 +118,17 @@ def validate(
     for file in files:
         try:
             policy = read_policy(file)
-            for root in package_roots(file.parent) if policy and policy.follows else ():
-                check_follows(root)
+            if policy and policy.follows:
+                for root in package_roots(file.parent):
+                    check_follows(root)
         except PkgUpdateError as error:
             code = error.exit_code
             console.print_message(render_error(error))
             continue
         console.print_result(f"{file}: valid\n")
-        for hint in unmatched_protection_notes(policy) if policy else ():
-            console.print_note(f"note: {file}: {hint}")
+        if policy:
+            for hint in unmatched_protection_notes(policy):
+                console.print_note(f"note: {file}: {hint}")
     if not files:
         console.print_note("there is no policy file")
     return code
@@ -158,4 +160,6 @@ def _format_value(key: str, value: object) -> str:
         return format_duration(value)
     if isinstance(value, tuple):
         return ",".join(value) or "-"
-    return "-" if value is None else str(value).lower() if isinstance(value, bool) else str(value)
+    if isinstance(value, bool):
+        return str(value).lower()
+    return "-" if value is None else str(value)

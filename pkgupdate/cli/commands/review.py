@@ -134,7 +134,8 @@ def _open_browser(address: str, port: int) -> None:
         host, ssh_port = connection[2:]
         option = "" if ssh_port == "22" else f"-p {ssh_port} "
         user = os.environ.get("USER", "")
-        tunnel = f"ssh {option}-N -L {port}:127.0.0.1:{port} {user}{'@' * bool(user)}{host}"
+        destination = f"{user}@{host}" if user else host
+        tunnel = f"ssh {option}-N -L {port}:127.0.0.1:{port} {destination}"
         console.print_message(f"run on your own machine: {tunnel}\nthen open: {address}")
         return
     console.print_message(f"the review is at: {address}")

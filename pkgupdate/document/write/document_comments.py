@@ -119,7 +119,9 @@ def _set_comment(document: Document, edit: SetDocumentComment) -> str:
         below = min(geometry.blank_lines_end(last), end)
         is_parted = edit.is_parted and not _START_LINE.match(text, end)
         if not edit.lines or (below > last) != is_parted:
-            lines, last = lines + newline * is_parted, below
+            last = below
+            if is_parted:
+                lines += newline
     return text[:first] + (lines if edit.lines else "") + text[last:]
 
 

@@ -337,7 +337,8 @@ class FlowEditor:
         elif rest[1]:
             is_last = index == self.changes.surviving_indexes[-1]
             ends_bare = is_last and not _COMMA.match(self.geometry.text, self._entry_end(-1))
-            self._add_splice(rest.end(), rest.end(), text[1:] + "," * (not ends_bare) + note)
+            comma = "" if ends_bare else ","
+            self._add_splice(rest.end(), rest.end(), text[1:] + comma + note)
         else:
             self._add_splice(end, end, ",", extra=2)  # before a comment that arrives there
             self._add_splice(rest.end(), rest.end(), text[1:] + note)

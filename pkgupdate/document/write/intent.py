@@ -96,14 +96,14 @@ class Intent:
         sets = changes.sets if changes else {}
         keys = changes.keys if changes else {}
         if isinstance(node, Sequence):
-            items = [
-                self.content_value(slot.content)
-                if isinstance(slot, InsertEntry)
-                else self.content_value(sets[slot])
-                if slot in sets
-                else self.node_value(node.entries[slot].value)
-                for slot in slots
-            ]
+            items = []
+            for slot in slots:
+                if isinstance(slot, InsertEntry):
+                    items.append(self.content_value(slot.content))
+                elif slot in sets:
+                    items.append(self.content_value(sets[slot]))
+                else:
+                    items.append(self.node_value(node.entries[slot].value))
             return tagged_value(node.tag, items)
         pairs = []
         for slot in slots:

@@ -106,8 +106,12 @@ def _to_json_key(key: Value) -> Value:
 
 
 def _with_json_compatible_data(content: Content, where: Location) -> Content:
-    node = source_node(content)
-    data = content.data if isinstance(content, FromData) else node.data if node else None
+    if isinstance(content, FromData):
+        data = content.data
+    elif node := source_node(content):
+        data = node.data
+    else:
+        return content
     if data is None or (new := to_json_value(data, where)) == data:
         return content
     return FromData(new)

@@ -288,8 +288,14 @@ class SourceCopier:
 
     def _comment_lines(self, lines: list[str], column: int) -> list[str]:
         """Return comment and blank lines, indented relative to `column`."""
-        texts = ((line.lstrip(), len(line) - len(line.lstrip()) - column) for line in lines)
-        return [
-            UnalignedLine(width, text) if text and width < 0 else " " * width + text if text else ""
-            for text, width in texts
-        ]
+        relative: list[str] = []
+        for line in lines:
+            text = line.lstrip()
+            width = len(line) - len(text) - column
+            if not text:
+                relative.append("")
+            elif width < 0:
+                relative.append(UnalignedLine(width, text))
+            else:
+                relative.append(" " * width + text)
+        return relative

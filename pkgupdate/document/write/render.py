@@ -192,10 +192,13 @@ class UnalignedLine(str):
 def indented(lines: list[str], width: int) -> list[str]:
     """Indent the lines, except empty ones."""
     pad = " " * width
-    return [
-        line.indented_by(width) if isinstance(line, UnalignedLine) else pad + line if line else line
-        for line in lines
-    ]
+    result: list[str] = []
+    for line in lines:
+        if isinstance(line, UnalignedLine):
+            result.append(line.indented_by(width))
+        else:
+            result.append(pad + line if line else line)
+    return result
 
 
 def dedented(lines: list[str], width: int) -> list[str]:

@@ -116,11 +116,11 @@ class Splicer:
         """Return whether a flow collection has comments at its brackets after the edits."""
         place = self.intent.parents.get(id(collection))
         outer = self.changes.find_changes(place[0]) if place else None
-        edited = {
-            name: bool(lines)
-            for (index, name), lines in (outer.comments.items() if outer else ())
-            if place and index == place[1]
-        }
+        edited = {}
+        if place and outer:
+            for (index, name), lines in outer.comments.items():
+                if index == place[1]:
+                    edited[name] = bool(lines)
         opening = opening_comment_span(self.geometry, collection) or (0, 0)
         closing = closing_comment_span(self.geometry, collection) or (0, 0)
         return edited.get("opening", opening[0] < opening[1]) or edited.get(

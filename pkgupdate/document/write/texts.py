@@ -318,8 +318,10 @@ def _block_scalar_header(old: Written, parts: _TextParts, width: int) -> str:
     keeps = "+" in before or (breaks > 1 and not old.is_parted)
     if not parts.texts[0] or (breaks > 1 and not keeps) or len(indicator) > 1:
         return ""  # blank lines that follow in the document would become content
-    has_end = breaks or _lacks_final_newline(old)
-    chomping = "-" if not has_end else "+" if keeps else ""
+    if breaks or _lacks_final_newline(old):
+        chomping = "+" if keeps else ""
+    else:
+        chomping = "-"
     header = old.style + indicator + chomping
     return before if sorted(before) == sorted(header) else header
 
@@ -349,7 +351,9 @@ def _double_quoted_lines(text: str, old: Written, other: Written | None) -> list
             if not chunk or ("\n" in chunk and len(old.lines) == 1):
                 own, chunk = "", double_quoted(line)[1:-1]
                 if index and len(old.lines) > 1:
-                    chunk = (breaks[0] if breaks else "") + "\\" * (chunk[0] == " ") + chunk
+                    line_break = breaks[0] if breaks else ""
+                    escape = "\\" if chunk[0] == " " else ""  # or it would count as indentation
+                    chunk = line_break + escape + chunk
         if not out:
             chunk = _ESCAPED_BREAK.sub("", chunk, count=1) if chunk[:2] == "\\\n" else chunk
         if out.endswith("\n"):

@@ -131,13 +131,10 @@ class ValueEditor:
         end = below = geometry.line_end(max(value.end, lead))
         foot: list[str] = []
         if is_block(value) or new.lines or (index, "foot") in self.comments:
-            indent = (
-                self._block_value_indent(collection, new)
-                if new.lines
-                else 1
-                if new.is_block_scalar
-                else 2
-            )
+            if new.lines:
+                indent = self._block_value_indent(collection, new)
+            else:
+                indent = 1 if new.is_block_scalar else 2
             is_multiline = bool(new.lines) or new.is_block_scalar
             foot = self._foot_comments(collection, index, indent, is_multiline=is_multiline)
             end = below = geometry.entry_end(collection, index)

@@ -111,7 +111,9 @@ def adapt_rules_to_branch_merge(rules: Sequence[PolicyRule]) -> tuple[PolicyRule
             except ConditionFailed:
                 return True
 
-        name = rule.name + " (it reads history, which a merge cannot evaluate)" * rule.asks_history
+        name = rule.name
+        if rule.asks_history:
+            name += " (it reads history, which a merge cannot evaluate)"
         return PolicyRule(name, conflict_rule_matches, Then.WITHHOLD)
 
     return tuple(
@@ -265,7 +267,8 @@ def _merge_kptfile(
     documents = lock.copy_upstream_status(texts.map(lambda text: Document(text, name=path)))
     winner = lock.side_with_newer_lock(documents, is_ancestor)
     pins = documents.map(lock.pinned_upstream)
-    are_both_new = pins.original != pins.upstream != pins.local != pins.original
+    both_changed = pins.upstream != pins.original and pins.local != pins.original
+    are_both_new = both_changed and pins.upstream != pins.local
     if winner and not (are_both_new and _may_mix_versions(texts, winner)):
         return _merge_with_fixed_lock(documents, winner, winner, policy)
     merged = _merge_with_fixed_lock(documents, "upstream", "local", policy)

@@ -99,7 +99,8 @@ def render_text(findings: Sequence[PackageProblem], warnings: Sequence[MergeWarn
     lines = []
     for finding in _output_entries(findings, warnings):
         location = f"{finding.file}:{finding.line}" if finding.line else finding.file
-        location += ": warning" * (finding.level == "warning")
+        if finding.level == "warning":
+            location += ": warning"
         lines.append(f"{printable(location)}: {finding.code}: {printable(finding.message)}")
         if finding.hint:
             lines.append(f"  hint: {finding.hint}")

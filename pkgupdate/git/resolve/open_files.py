@@ -233,7 +233,8 @@ class OpenFile:
             note = _ENCRYPTED
         elif self.is_filtered:
             note = _FILTERED
-        if rule is Rule.DELETE_EDIT and ids.original == (ids.upstream or ids.local) != "":
+        surviving_id = ids.upstream or ids.local
+        if rule is Rule.DELETE_EDIT and surviving_id and surviving_id == ids.original:
             keeps, deletes = "ul" if ids.upstream else "lu"
             note = f"one branch deleted it, and the other has it unchanged; {keeps} keeps it, "
             note += f"and {deletes} deletes it"
@@ -432,8 +433,10 @@ def _keep_name(git: Git, root: Path, paths: Sides[str], kept: str) -> None:
         (root / kept).parent.mkdir(parents=True, exist_ok=True)
         (root / declined).rename(root / kept)
     (root / declined).unlink(missing_ok=True)
-    is_resolved = not has_conflict_markers(_read_text(root / kept) or "")
-    git.stage([paths.original, declined, *[kept] * is_resolved], removed={paths.original})
+    resolved = [paths.original, declined]
+    if not has_conflict_markers(_read_text(root / kept) or ""):
+        resolved.append(kept)
+    git.stage(resolved, removed={paths.original})
 
 
 def _is_file_unresolved(git: Git, path: str, stages: Mapping[int, str]) -> bool:

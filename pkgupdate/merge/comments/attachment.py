@@ -79,7 +79,8 @@ def comments_with_offsets(
     for (at, text), (after, below) in reversed([*pairs]):
         is_above = after >= 0 and not document.text[at + len(text) : after].strip()
         key = _key_near_comment(document.text, at, key if is_above else None)
-        text += f"\n{below}" * is_above
+        if is_above:
+            text += f"\n{below}"
         signatures.append((at, (text, key, _path_at_offset(document, at, scalars))))
     return signatures[::-1]
 
@@ -118,7 +119,9 @@ def _path_at_offset(
         end = entry.key.end if entry.key else document.text.find("\n", start)
         names.append(document.text[start:end])
         if isinstance(node, Sequence) and isinstance(entry.value, Scalar):
-            names += [str(after)] * (scalars_in(node)[entry.value.data] > 1)
+            is_duplicate = scalars_in(node)[entry.value.data] > 1
+            if is_duplicate:
+                names.append(str(after))
         node = entry.value
     return tuple(names)
 

@@ -108,7 +108,7 @@ def _merge_entry_comments(
         comments = comments.map(_bracket_comment_as_line_comment)
     for place, subject in _PLACES:
         lines = Sides(*(_comment_lines_at_position(entry, place) for entry in comments))
-        if _only_upstream_changed(lines) and not _can_hold_comment(local, place):
+        if lines.only_upstream_changed and not _can_hold_comment(local, place):
             _note_unplaced_comment(record, lines, path, subject)
             continue
         is_opening = place == "line" and comments.local.line != beside
@@ -145,10 +145,6 @@ def _edit_with_spacing(
         return edit(place_entry_comment(sides, place, lines))
     gap = _line_comment_spacing(sides) if place == "line" else ""
     return edit(tuple(gap + line for line in lines))
-
-
-def _only_upstream_changed(lines: Sides[tuple[str, ...]]) -> bool:
-    return lines.original == lines.local != lines.upstream
 
 
 def _note_unplaced_comment(
@@ -228,7 +224,7 @@ def merge_document_comments(record: Record, documents: Sides[Document | None]) -
         return
     for place, subject in _DOCUMENT_COMMENTS:
         lines = Sides(*(document_comment(d, place) if d is not None else () for d in documents))
-        if _only_upstream_changed(lines) and not can_hold_comment(local, place):
+        if lines.only_upstream_changed and not can_hold_comment(local, place):
             _note_unplaced_comment(record, lines, (), subject)
             continue
         merge_comment(record, lines, (), subject, partial(_document_edit, documents, place, lines))

@@ -153,7 +153,10 @@ def _header_end_line(lines: Lines[str], start: int, end: int, skip: int, *, is_h
     If there are no further blocks, `is_header` decides for the entire range.
     """
     blanks = [i for i in range(start, end) if not lines[i] and any(lines[i:])]
-    cut = blanks[-1 - skip] + 1 if len(blanks) > skip else end if is_header else start
+    if len(blanks) > skip:
+        cut = blanks[-1 - skip] + 1
+    else:
+        cut = end if is_header else start
     while cut < len(lines) and not lines[cut]:
         cut += 1
     return cut

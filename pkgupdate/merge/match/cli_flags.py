@@ -98,17 +98,12 @@ def flags_with_values(items: Items) -> set[Value]:
     A word is a positional argument instead if some version has it without the flag.
     """
     bare = [(s, i) for s in items for i, item in enumerate(s) if is_flag(item) and "=" not in item]
-    positional = [
-        (
-            s,
-            {
-                to_hashable(item)
-                for i, item in enumerate(s)
-                if not i or not may_take_value(s, i - 1)
-            },
-        )
-        for s in (items if bare else ())
-    ]
+    if not bare:
+        return set()
+    positional = []
+    for version in items:
+        indexes = (i for i in range(len(version)) if not i or not may_take_value(version, i - 1))
+        positional.append((version, {to_hashable(version[i]) for i in indexes}))
 
     def has_value(side: list[Value], i: int) -> bool:
         return may_take_value(side, i) and not any(

@@ -104,7 +104,9 @@ class HeuristicMatches(NamedTuple):
 
     def attach_followed_match(self, decision: Decision) -> Decision:
         """Attach the innermost followed match around a decision."""
-        for end in range(len(decision.path), 0, -1) if self.followed else ():
+        if not self.followed:
+            return decision
+        for end in range(len(decision.path), 0, -1):
             if match := self.followed.get(decision.path[:end]):
                 return attach_match([decision], match._replace(path=decision.path[:end]))[0]
         return decision

@@ -168,8 +168,10 @@ def _rank_field(field: str, old: list[_Fields], new: list[_Fields]) -> tuple[int
 
 def _flatten_item_fields(item: Value, prefix: str = "") -> _Fields:
     """Return the scalars and lists of an item by their dotted paths."""
+    if not isinstance(item, dict):
+        return {}
     found: _Fields = {}
-    for key, value in item.items() if isinstance(item, dict) else ():
+    for key, value in item.items():
         field = prefix + key_text(key)
         if isinstance(value, dict) and field not in profile("opaque"):
             found |= _flatten_item_fields(value, f"{field}.")

@@ -155,7 +155,9 @@ def _match_deleted_by_similarity(m: RowMatcher) -> Pairs[Row]:
     """
     rows = {row for row, item in m.item.items() if not isinstance(item, str) or " " in item}
     olds, news = ([r for r in side if r in rows and r.count(None) == 2] for side in (m.old, m.new))
-    for a, b in product(olds, news) if len(olds) * len(news) <= MAX_ITEM_PAIRS else ():
+    if len(olds) * len(news) > MAX_ITEM_PAIRS:
+        return
+    for a, b in product(olds, news):
         old, new = m.item[a], m.item[b]
         if similarity(old, new, ignore_extra=True) >= SIMILAR_MOVED_ITEM:
             from pkgupdate.merge.match.inferred_keys import infer_key
@@ -313,7 +315,9 @@ def _one_list_contains_other(items: Items) -> bool:
 def _match_by_name(items: Items) -> ListMatching | None:
     """Match by `name`, unless both sides added different instances, as of one Helm chart."""
     matching = match_by_key(items, key_by_name)
-    for original, j, k in matching.rows if matching else ():
+    if not matching:
+        return matching
+    for original, j, k in matching.rows:
         if original is None and j is not None and k is not None:
             a, b = (
                 dict(scalar_fields_key(item).pairs) for item in (items.upstream[j], items.local[k])

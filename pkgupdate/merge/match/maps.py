@@ -92,7 +92,9 @@ class Fields:
         entries, positions = slot_collection(upstream).entries, self._positions.upstream
         value = entries[positions[key]].value
         anchored = [node.target.start for node in walk_nodes(value) if isinstance(node, Alias)]
-        for other, position in positions.items() if anchored else ():
+        if not anchored:
+            return
+        for other, position in positions.items():
             around = entries[position].value
             if around is not value and any(around.start <= at < around.end for at in anchored):
                 yield other
@@ -146,7 +148,9 @@ def _requoted_keys(data: Sides[dict[Value, Value]]) -> dict[Value, Value]:
         return found
     for side, other in ((upstream, local), (local, upstream)):
         new = [key for key in side if key not in original and key not in other]
-        for key in original if new else ():
+        if not new:
+            continue
+        for key in original:
             if key in side or other.get(key, MISSING) == original[key]:
                 continue
             for twin in new:

@@ -40,7 +40,9 @@ def find_joined_items(
     surviving = other.keys() - own.keys()
     new = sorted({*range(len(side))} - {*own.values()})
     deleted = [i for i in range(len(original)) if i not in other]
-    for i in deleted if surviving and len(deleted) * (len(new) + 1) <= MAX_ITEM_PAIRS else ():
+    if not surviving or len(deleted) * (len(new) + 1) > MAX_ITEM_PAIRS:
+        return
+    for i in deleted:
         for y in [own[i]] if i in own else new:
             rest = _extra_entries(side[y], original[i])
             sources = [x for x in surviving if rest and _has_entry_from_original(rest, original[x])]
@@ -137,10 +139,11 @@ def _deleted_entries(
             entries = left.get(field, frozenset())
             if entries < before:
                 deleted[_Owner(field, _item_without_list(original, field))] |= before - entries
-    for row in rows if deleted and other == UPSTREAM else ():
-        for held, entries in _nested_lists(items, row, other):
-            for each in deleted.keys() & {*held}:
-                deleted[each] -= entries
+    if deleted and other == UPSTREAM:
+        for row in rows:
+            for held, entries in _nested_lists(items, row, other):
+                for each in deleted.keys() & {*held}:
+                    deleted[each] -= entries
     return deleted
 
 
@@ -164,8 +167,9 @@ def _nested_list_entries(
     if isinstance(value, list):
         return {field: frozenset(map(to_hashable, value))}
     found: dict[_FieldPath, frozenset[Hashable]] = {}
-    for key, held in value.items() if isinstance(value, dict) else ():
-        found |= _nested_list_entries(held, (*field, key_text(key)))
+    if isinstance(value, dict):
+        for key, held in value.items():
+            found |= _nested_list_entries(held, (*field, key_text(key)))
     return found
 
 

@@ -105,9 +105,10 @@ def expand_unsafe_aliases(
     others = [expansion for expansion in changed if not expansion.is_local]
     results = chain([unexpanded], map(try_merge, (others, changed)))
     best = next(filter(wanted.is_equivalent, results), wanted)
-    for expansion in best.expanded if len(best.expanded) <= _MAX_MINIMIZED else ():
-        less = try_merge([other for other in best.expanded if other is not expansion])
-        best = less if wanted.is_equivalent(less) else best
+    if len(best.expanded) <= _MAX_MINIMIZED:
+        for expansion in best.expanded:
+            less = try_merge([other for other in best.expanded if other is not expansion])
+            best = less if wanted.is_equivalent(less) else best
     return _append_notes(best.decisions, _expansion_notes(indexes, best.expanded, place))
 
 

@@ -89,8 +89,9 @@ class AnchorIndex:
         """Map each set of routes that share a value to the route of its anchor."""
         groups = {route: {route} for route in self._names.values()}
         for user, aliases in self.aliases.items():
-            for owner in aliases if user[-1] != MERGE_KEY else ():
-                groups[owner].add(user)
+            if user[-1] != MERGE_KEY:
+                for owner in aliases:
+                    groups[owner].add(user)
         return {
             frozenset(common & places): owner for owner, places in groups.items() if owner in common
         }

@@ -84,9 +84,11 @@ class Node(NamedTuple):
 
     def volumes_still_mounted(self) -> frozenset[Keyed]:
         """Return the volumes mounted by values that one side deleted but the merge retained."""
+        if not self.is_volume:
+            return frozenset()
         retained = (
             d.result
-            for d in (self.record.decisions if self.is_volume else ())
+            for d in self.record.decisions
             if d.original is not MISSING and MISSING in (d.upstream, d.local)
             if d.subject is Subject.VALUE
         )

@@ -53,7 +53,8 @@ def combine_images(values: Sides[MaybeValue], on_conflict: OnConflict) -> Combin
     if original is None or upstream is None or local is None:
         return None
     for one, other in ((upstream, local), (local, upstream)):
-        if one.version == ("", "") != original.version and other.name != original.name:
+        drops_version = any(original.version) and not any(one.version)
+        if drops_version and other.name != original.name:
             return None  # a kustomization may set the version, keyed by the old name
     name = _merge_image_name(original.name, upstream.name, local.name)
     if name is None:
@@ -214,7 +215,7 @@ def _field_groups(
     is_split = len(fields) > 1 or (fallback and len({name in side for side in maps}) > 1)
     if not is_split and merged is not None:
         return (_image_field_group(maps, version),)
-    if merged and with_registry.original == with_registry.local != with_registry.upstream:
+    if merged and with_registry.only_upstream_changed:
         group = ImageFields(
             fields, "upstream", about, _split_image_into_fields(merged, name, maps.upstream)
         )
@@ -272,7 +273,8 @@ def _only_registry_changed(maps: Sides[dict[Value, Value]], name: str) -> bool:
     original, upstream, local = maps
     return (
         all(REGISTRY in side for side in maps)
-        and original[REGISTRY] == upstream[REGISTRY] != local[REGISTRY]
+        and upstream[REGISTRY] == original[REGISTRY]
+        and local[REGISTRY] != original[REGISTRY]
         and original.get(name) == local.get(name)
     )
 

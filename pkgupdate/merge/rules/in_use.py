@@ -66,7 +66,10 @@ def why_port_needed(sides: SlotSides, path: Path) -> str:
         if removed and isinstance(other, Slot):
             had, has = (Counter(_used_ports(side.document.data)) for side in (original, other))
             if not removed.isdisjoint(has - had):
-                what = "name" if field == "name" else "number" if is_field else "port"
+                if field == "name":
+                    what = "name"
+                else:
+                    what = "number" if is_field else "port"
                 return f"the other side added a use of the old {what}"
     return ""
 

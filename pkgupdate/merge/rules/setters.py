@@ -147,7 +147,7 @@ def _have_same_type(a: MaybeValue, b: Value) -> bool:
 def has_new_pattern(sides: SlotSides) -> bool:
     """Return whether upstream added or changed the value's pattern."""
     original, upstream, _ = map(setter_pattern, sides)
-    return original != upstream != ""
+    return upstream not in ("", original)
 
 
 def drops_customized_setter(sides: SlotSides, runs: Sequence[Setters]) -> bool:

@@ -250,11 +250,12 @@ def _side_results(node: Node, values: Sides[MaybeValue]) -> tuple[MaybeValue, Ma
         substituted = node.context.substitution.substituted_upstream_value(slot)
         results["upstream"] = value_with_aliases(substituted)
     sides: tuple[Winner, ...] = ("upstream", "local")
-    for side in sides if isinstance(values.local, str | Typed) else ():
-        with node.record.assuming_choice(node.path, side):
-            combined = propose_outcome(node, Rule.EDIT_EDIT).combined
-        if combined and combined.collides:
-            results[side] = combined.value
+    if isinstance(values.local, str | Typed):
+        for side in sides:
+            with node.record.assuming_choice(node.path, side):
+                combined = propose_outcome(node, Rule.EDIT_EDIT).combined
+            if combined and combined.collides:
+                results[side] = combined.value
     written = results["upstream"], results["local"]
     return None if written == values[1:] else written
 

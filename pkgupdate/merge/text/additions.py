@@ -94,9 +94,12 @@ class TextAdditions:
             [p for p in run if p.added_by and strip_comment(p.lines[0])] for run in self._unordered
         )
         starts_of_runs = [str(line[run[0]]) for run in kept if run]
-        places = ", ".join(starts_of_runs[:5]) + ", …" * (len(starts_of_runs) > 5)
-        note = f"both sides added lines at one point; check the order at line {places}"
-        return note * bool(places), tuple(
+        note = ""
+        if starts_of_runs:
+            places = ", ".join(starts_of_runs[:5])
+            more = ", …" if len(starts_of_runs) > 5 else ""
+            note = f"both sides added lines at one point; check the order at line {places}{more}"
+        return note, tuple(
             f"both sides added `{key}`: local at line {line[ours]}, upstream at line {line[theirs]}"
             for key, ours, theirs in self._duplicates
         )
@@ -116,7 +119,8 @@ class TextAdditions:
                     order = _safe_insertion_order(sides)
             for side in order:
                 run = [Piece((line,), side) for line in getattr(sides, side)]
-                self._unordered += [run] * (side == "upstream")
+                if side == "upstream":
+                    self._unordered.append(run)
                 yield from run
             if not order:
                 yield piece

@@ -90,8 +90,9 @@ def _upstream_insertions(
     for j, statement in enumerate(upstream):
         above = was.get(j, 0) - 1
         is_rewrite = above in in_local and above not in in_upstream and not original[above].path
-        if j in twins and j not in was:
-            pending += [statement] * (not statement.path or statement.path in merged)
+        is_kept = not statement.path or statement.path in merged
+        if j in twins and j not in was and is_kept:
+            pending.append(statement)
         if (k := shared.get(j, twins.get(j))) is not None:
             comments[in_local[above] if is_rewrite else k] += pending
             pending, point = [], _skip_local_additions(local, k + 1, known)

@@ -179,8 +179,9 @@ def _why_unread(disk: DiskTree, path: str, read: Callable[[str], str]) -> str:
             return ""
         if has_cr_line_ends(text):
             return CR_LINE_ENDS
-        has_other_case = not path.endswith(YAML_SUFFIXES)
-        return "its suffix is not in lower case, so it is not merged as YAML" * has_other_case
+        if not path.endswith(YAML_SUFFIXES):
+            return "its suffix is not in lower case, so it is not merged as YAML"
+        return ""
     try:
         content = disk.read(path)
     except FileNotFoundError:  # deleted, or outside a sparse checkout

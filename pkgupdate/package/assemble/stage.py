@@ -46,21 +46,34 @@ def assemble_package(loaded: Loaded, matched: Matched, draft: Draft) -> Draft:
     kptfiles = {path_in(folder, KPTFILE) for folder in parent_folders(loaded.changed)}
     for path in sorted(kptfiles & local.paths):
         _merge_moved_setters(path, loaded, draft)
-    for path in draft.files.keys() & local.paths if policy.protected else ():
-        if file_type(path) is not Route.KPTFILE and policy.is_protected("", path, ()):
-            draft.files[path] = local.file_state(path)  # a protected file keeps its layout too
+    if policy.protected:
+        _restore_protected_files(loaded, draft)
     if writes and any(isinstance(choice, FreeValue) for choice in policy.choices.values()):
         from pkgupdate.package.assemble.manual_values import write_manual_values
 
         draft.decisions[:] = write_manual_values(
             draft.files, local, draft.decisions, policy.choices
         )
-    for i, d in enumerate(draft.decisions if loaded.options.guesses else ()):
-        if d.matched_by or d.file in loaded.options.certain_files:
-            continue
-        if guess := enclosing_directory_match(d.file, loaded.options.guesses):
-            draft.decisions[i] = d._replace(matched_by=guess)
+    if loaded.options.guesses:
+        _attach_directory_matches(loaded, draft)
     return draft
+
+
+def _restore_protected_files(loaded: Loaded, draft: Draft) -> None:
+    """A protected file keeps its layout too."""
+    local = loaded.sources.local
+    for path in draft.files.keys() & local.paths:
+        if file_type(path) is not Route.KPTFILE and loaded.policy.is_protected("", path, ()):
+            draft.files[path] = local.file_state(path)
+
+
+def _attach_directory_matches(loaded: Loaded, draft: Draft) -> None:
+    """Mark the decisions that depend on a guessed move of their directory."""
+    for index, decision in enumerate(draft.decisions):
+        if decision.matched_by or decision.file in loaded.options.certain_files:
+            continue
+        if guess := enclosing_directory_match(decision.file, loaded.options.guesses):
+            draft.decisions[index] = decision._replace(matched_by=guess)
 
 
 def _restore_list(path: str, model: Part, draft: Draft) -> None:

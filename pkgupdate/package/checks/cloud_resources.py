@@ -26,7 +26,9 @@ def removed_cloud_resources(ctx: CheckContext) -> Iterator[Finding]:
 
 def pruning_finding(old: Manifest, deployed: ReferenceIndex, cause: str) -> Finding | None:
     """Describe what pruning a resource deletes in the cloud; None if it deletes no data."""
-    for row in () if old.is_built_in else profiles.rows("cloud_resources", "controller"):
+    if old.is_built_in:
+        return None
+    for row in profiles.rows("cloud_resources", "controller"):
         is_stateful = old.kind in row["kinds"] or old.kind in row["containers"]
         if not is_stateful or not re.fullmatch(row["group"], old.group):
             continue

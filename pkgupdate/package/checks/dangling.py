@@ -88,7 +88,9 @@ def _labels(documents: Iterable[Manifest]) -> set[tuple[str, tuple[str, str]]]:
 def _is_any_selected(ctx: CheckContext, owned: set[tuple[str, tuple[str, str]]]) -> bool:
     """Return whether a selector has one of the labels. Most that change are versions."""
     labels = {label for _, label in owned}
-    for manifest in ctx.result.manifests if labels else ():
+    if not labels:
+        return False
+    for manifest in ctx.result.manifests:
         text = manifest.text.lower()  # the label `True` may be written `true`
         has_words = any(key.lower() in text and value.lower() in text for key, value in labels)
         if has_words and any(ref.labels & labels for ref in port_and_label_references(manifest)):

@@ -137,8 +137,9 @@ def mutator_names(index: ReferenceIndex, kptfile: str) -> set[str]:
     """Return the programs that a Kptfile's mutators run."""
     text = index.text(kptfile)
     mutators: list[Value] = []
-    for manifest in split_manifests(kptfile, text) if "mutators" in text else ():
-        mutators += pipeline_functions(manifest.value, "mutators")
+    if "mutators" in text:
+        for manifest in split_manifests(kptfile, text):
+            mutators += pipeline_functions(manifest.value, "mutators")
     from pkgupdate.kptfile.function_identity import program_name
 
     return {program_name(function) or "" for function in mutators}

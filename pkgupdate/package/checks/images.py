@@ -437,7 +437,7 @@ def _images_in_collisions(decisions: Iterable[Decision]) -> Iterator[tuple[str, 
     """Yield the file and base name of each upstream image that a collision already shows."""
     for decision in decisions:
         value, key = decision.upstream, decision.path[-1] if decision.path else ""
-        is_upstreams = decision.result == value != decision.local
+        is_upstreams = decision.result == value and value != decision.local
         if decision.kind is Kind.COLLISION and is_upstreams and not isinstance(value, Missing):
             yield from ((decision.file, image) for image in count_images([value], key))
 

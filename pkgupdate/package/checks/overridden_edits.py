@@ -215,7 +215,7 @@ def _describe_loss(local: Assignment | None, now: Assignment | None, edit: Assig
     if local:
         message += f", instead of your {_show(local, is_secret)} in {_where(local)}"
         hint = f"Repeat your edit in {_where(now)}."
-        if local.holder.kind == "Secret" != now.holder.kind:
+        if local.holder.kind == "Secret" and now.holder.kind != "Secret":
             hint = "Check that the container still reads your Secret. Do not copy its value there."
     else:
         message += f", although you removed it from {_where(edit)}"

@@ -106,7 +106,9 @@ def _html_escape_size(text: str) -> int:
 
 def oversized_in_file(path: str, text: str) -> Iterator[Manifest]:
     """Yield the resources of a file that are too large for client-side apply."""
-    for resource in split_manifests(path, text) if _may_exceed_annotation_limit(text) else ():
+    if not _may_exceed_annotation_limit(text):
+        return
+    for resource in split_manifests(path, text):
         if resource.name and not _asks_for_server_side_apply(resource) and _is_oversized(resource):
             yield resource
 

@@ -343,7 +343,9 @@ def _broken_syntax_note(file: _File, texts: Sides[str], merged: str) -> str:
     if format := config_format_by_name(file.path):
         from pkgupdate.merge.text.keys import breaks_format
 
-        return "the two sides' keys are incompatible" * breaks_format(texts, merged, format)
+        return (
+            "the two sides' keys are incompatible" if breaks_format(texts, merged, format) else ""
+        )
     return file.note if file.note and all(map(_is_yaml, texts)) and not _is_yaml(merged) else ""
 
 

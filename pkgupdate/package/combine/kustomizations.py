@@ -82,7 +82,7 @@ def rewrite_kustomization_paths(
             later[file.upstream].add(file.end)
     for file in files:
         is_apart = file.upstream is None or len(later[file.upstream]) > 1
-        is_own = is_apart and file.end == file.local != file.upstream
+        is_own = is_apart and file.end == file.local and file.local != file.upstream
         before[file.original].add(None if is_own else file.local)
     names = [_FinalPaths(folders, _final_paths(side), matched.in_local) for side in (before, later)]
     return [
@@ -102,10 +102,13 @@ class _FilePaths(NamedTuple):
 
 def _final_paths(places: Mapping[str, Set[str | None]]) -> Mapping[str, str | None]:
     """Map each file to its single destination. A split file has none: its parts are listed."""
-    return {
-        old: next(iter(new)) if len(new) == 1 else old if old in new else None
-        for old, new in places.items()
-    }
+    final: dict[str, str | None] = {}
+    for old, destinations in places.items():
+        if len(destinations) == 1:
+            final[old] = next(iter(destinations))
+        else:
+            final[old] = old if old in destinations else None
+    return final
 
 
 def _unchanged_entries(unit: Unit, names: _FinalPaths) -> Mapping[_Entry, str]:

@@ -70,10 +70,10 @@ class PackageSchemas:
         found: dict[str, Part] = {}
         for source, paths in ((upstream, self._changed), (local, sorted(local.paths))):
             for path in paths:
-                if self._has_definitions(source, path):
-                    for part in (
-                        stream.parts if (stream := source.documents_without_header(path)) else ()
-                    ):
+                if not self._has_definitions(source, path):
+                    continue
+                if stream := source.documents_without_header(path):
+                    for part in stream.parts:
                         if _MARK in part.text:
                             found.setdefault(part.text, part)
         return list(found.values())

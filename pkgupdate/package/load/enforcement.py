@@ -32,7 +32,9 @@ def applicable_protections(path: str, content: bytes, policy: Policy) -> Iterato
             target, path, kinds, names
         ):
             yield str(target)
-    for rule in policy.rules if kinds else ():
+    if not kinds:
+        return
+    for rule in policy.rules:
         if rule.then not in (Then.UPSTREAM, Then.SKIP) and rule.name != KEEP_LOCAL.name:
             yield rule.name
 

@@ -30,7 +30,9 @@ def pipeline_edits(local: PackageVersion, path: str) -> Edits:
         mutators = value_at_path(
             _read_config_data(local, path_in(directory, KPTFILE)), "pipeline.mutators"
         )
-        for function in mutators if isinstance(mutators, list) else ():
+        if not isinstance(mutators, list):
+            continue
+        for function in mutators:
             config = {"data": value_at_path(function, "configMap")}
             if isinstance(file := value_at_path(function, "configPath"), str):
                 config = _read_config_data(local, posixpath.normpath(path_in(directory, file)))

@@ -91,8 +91,10 @@ def _files_with_changed_identities(
     sources: PackageVersions, identities: set[Identity | None]
 ) -> set[str]:
     """Return the files in which some versions, but not all, have one of these as a document."""
+    if not identities:
+        return set()
     found = set()
-    for path in set().union(*(source.paths for source in sources)) if identities else ():
+    for path in set().union(*(source.paths for source in sources)):
         if file_type(path) is Route.RESOURCES and len({s.entry(path) for s in sources}) > 1:
             a, b, c = (
                 identities & {*map(document_identity, _nonempty_documents(s, path))}

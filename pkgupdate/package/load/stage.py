@@ -201,9 +201,10 @@ def _changed_paths(sources: PackageVersions, policy: Policy) -> Iterator[str]:
     for path in original.paths | upstream.paths:
         if original.entry(path) != upstream.entry(path):
             yield path
-    for path in original.paths & local.paths if policy.takes_back else ():
-        if file_type(path) is Route.RESOURCES and original.entry(path) != local.entry(path):
-            yield path
+    if policy.takes_back:
+        for path in original.paths & local.paths:
+            if file_type(path) is Route.RESOURCES and original.entry(path) != local.entry(path):
+                yield path
 
 
 def _may_have_converted_list(path: str, loaded: Loaded) -> bool:

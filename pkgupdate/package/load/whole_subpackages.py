@@ -128,8 +128,9 @@ def _decide_repinned_by_both(
     if verdict is None:
         return None
     is_taken = verdict.winner == "upstream"
-    for source in (sources.original, sources.local) if is_taken else ():
-        source.hide_files(lambda path: is_below(path, directory))
+    if is_taken:
+        for source in (sources.original, sources.local):
+            source.hide_files(lambda path: is_below(path, directory))
     note = f"all of {directory} " + ("is replaced by upstream's" if is_taken else "stays unchanged")
     return _Decided(verdict.decision(note=note), is_deleted=is_taken, is_merged=is_taken)
 

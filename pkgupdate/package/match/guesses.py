@@ -59,11 +59,10 @@ def _is_moved_by_pipeline(old: Resource, new: Resource, loaded: Loaded) -> bool:
 def _differing_namespaces(old: Resource, new: Resource) -> tuple[str, str] | None:
     """Return both namespaces if nothing else distinguishes the identities."""
     a, b = old.identity, new.identity
-    return (
-        (a.namespace, b.namespace)
-        if a and b and a != b == a.with_name(b.namespace, a.name)
-        else None
-    )
+    if not a or not b or a == b:
+        return None
+    moved = a.with_name(b.namespace, a.name)
+    return (a.namespace, b.namespace) if moved == b else None
 
 
 def _describe_match(evidence: Evidence, side: int, old: Resource, new: Resource) -> MatchedBy:

@@ -418,8 +418,10 @@ def _match_confirmed_renames(scope: Key[Resource], m: ResourceMatcher) -> Pairs[
         partial(_identity_without_field, "name", lambda r: (scope(r), r.role_ref))
     ):
         size, similar = len(olds) * len(news), []
+        if size > thresholds.MAX_NAME_PAIRS:
+            continue
         named = map(_pair_with_names, (olds, news))
-        for (old, a), (new, b) in product(*named) if size <= thresholds.MAX_NAME_PAIRS else ():
+        for (old, a), (new, b) in product(*named):
             is_candidate = a != b and (size <= thresholds.MAX_RENAME_PAIRS or a in b or b in a)
             if (
                 is_candidate
@@ -484,8 +486,9 @@ def _match_similar_unnamed(
                 old, new
             ):
                 yield old, new
-        for old in olds if by_lines else ():
-            m.ambiguous.pop(old, None)  # only ties between values are reported
+        if by_lines:
+            for old in olds:
+                m.ambiguous.pop(old, None)  # only ties between values are reported
 
 
 def _match_by_file_name(m: ResourceMatcher) -> Pairs[Resource]:

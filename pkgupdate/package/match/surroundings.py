@@ -149,8 +149,10 @@ class MatchContext:
         known = {*chain(*before.values())}
         destinations: dict[str, set[str]] = defaultdict(set)
         for name, spaces in before.items():
+            if len(spaces) != 1:
+                continue
             now = after.get(name, set())
-            for space in spaces - now if len(spaces) == 1 else ():
+            for space in spaces - now:
                 destinations[space] |= now
         moves = {}
         for space, targets in destinations.items():

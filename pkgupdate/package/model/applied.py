@@ -54,8 +54,9 @@ class AppliedResources:
         names = {(m.kind, m.name) for m in like}
         nearby = self.index.for_files(files).manifests
         namesakes = [m for m in nearby if (m.kind, m.name) in names and self.includes(m)]
-        for kind, name in () if namesakes else sorted(names):
-            namesakes += filter(self.includes, self._mentioning(name).find_by_name(kind, name))
+        if not namesakes:
+            for kind, name in sorted(names):
+                namesakes += filter(self.includes, self._mentioning(name).find_by_name(kind, name))
         namespaces = {m.namespace for m in like}
         return self._only_or_last([m for m in namesakes if m.namespace in namespaces] or namesakes)
 

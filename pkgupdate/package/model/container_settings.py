@@ -188,7 +188,9 @@ def containers_of(
         return {}
     containers = {}
     for pod_path, pod in find_fields(workload.data, "**"):
-        for field in ("initContainers", "containers") if value_at_path(pod, "containers") else ():
+        if not value_at_path(pod, "containers"):
+            continue
+        for field in ("initContainers", "containers"):
             for path, data in find_fields(pod, f"{field}.*", pod_path):
                 if isinstance(name := value_at_path(data, "name"), str):
                     container = Container(resources, workload, pod_path, pod, path, data)
@@ -245,7 +247,9 @@ def data_entries(resource: Manifest) -> dict[str, tuple[Path, str]]:
     entries: dict[str, tuple[Path, str]] = {}
     for row in profiles.rows("precedence", "data_field"):
         data = value_at_path(resource.data, row["at"])
-        for key, value in data.items() if isinstance(data, dict) else ():
+        if not isinstance(data, dict):
+            continue
+        for key, value in data.items():
             text = _as_text(value)
             if resource.kind in row["encoded_in"]:
                 with suppress(ValueError):  # a placeholder, or encrypted

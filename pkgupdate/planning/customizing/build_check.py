@@ -39,7 +39,9 @@ def rule_warnings(
     original: the version before, with the same rules. What differed there is not reported again.
     """
     builder = Builder()
-    for inputs in _outermost_kustomizations(upstream) if builder.command else ():
+    if not builder.command:
+        return
+    for inputs in _outermost_kustomizations(upstream):
         known: Sequence[str] = ()
         if original and _has_same_configuration(inputs, original):
             continue

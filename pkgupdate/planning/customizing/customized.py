@@ -112,7 +112,9 @@ class CustomizedSides:
         for path in sorted(self.local.entries):
             content = self.local.read(path) if file_type(path) is Route.RESOURCES else b""
             text = decode(content) if MERGE_MARK.encode() in content else None
-            for part in Stream(text).parts if text else ():
+            if not text:
+                continue
+            for part in Stream(text).parts:
                 fetched_namespace, _ = read_merge_comment(part.text) or ("", "")
                 wanted = self.rules.namespaces.get(fetched_namespace)
                 identity = None if wanted is None else document_identity(part)
@@ -225,7 +227,9 @@ def stale_namespace_warnings(
 ) -> Iterator[MergeWarning]:
     """Report the new flags, variables and DNS names that have a namespace which a rule replaces."""
     vacated = {old for old, new in moves.items() if new and old not in moves.values()}
-    for path, before, after in changes if vacated else ():
+    if not vacated:
+        return
+    for path, before, after in changes:
         if file_type(path) not in (Route.RESOURCES, Route.JSON):
             continue
         mentions = _namespace_mentions(after, vacated)

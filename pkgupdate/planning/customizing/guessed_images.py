@@ -30,7 +30,9 @@ def guessed_image_warnings(
     doubtful = {
         new: old for old, new in rewritten.items() if new != old and _is_doubtful(old, registries)
     }
-    for path, before, after in changes if doubtful else ():
+    if not doubtful:
+        return
+    for path, before, after in changes:
         values = _unlabelled_values(path, after, doubtful)
         known = _unlabelled_values(path, before, doubtful) if values else set()
         for resource, new in sorted(values - known):

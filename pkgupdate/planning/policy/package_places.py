@@ -278,7 +278,9 @@ def _config_keys(place: _Place, text: str, format: str) -> Iterator[_Place]:
     """Yield the sections and keys of a properties, env, INI or TOML text."""
     about, _, positions, fields = place
     file = parse_config(text, format)
-    for key in file.named if file else ():
+    if not file:
+        return
+    for key in file.named:
         inner = about._replace(path=(*about.path, *key), text=about.path or None)
         yield _Place(inner, NULL, (*positions, *key), (*fields, *key))
 

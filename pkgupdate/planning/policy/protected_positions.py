@@ -29,7 +29,9 @@ def displaced_protection_notes(
 ) -> Iterator[NamedNote]:
     """Yield a note for each protection that these changes shift to a different item."""
     targets = [target for target in protected if positional_segments(target.path)]
-    for change in changes if targets else ():
+    if not targets:
+        return
+    for change in changes:
         if not (change.before and change.after) or file_type(change.path) is not Route.RESOURCES:
             continue
         before, after = _parse_resources(change.before), _parse_resources(change.after)

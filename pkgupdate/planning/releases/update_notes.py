@@ -113,9 +113,10 @@ class UpdateNotes:
                 self._add_excerpts(excerpts)
                 project = ProjectStep(next(iter(own.repos), ""), old_tag, own.tag)
                 self._add_missing(excerpts, project, tags_of_step("", new_version, ()))
-        for program in programs if step and self._lookup else ():
-            if not self._is_covered(program):
-                self._add_program(program, old_releases)
+        if step and self._lookup:
+            for program in programs:
+                if not self._is_covered(program):
+                    self._add_program(program, old_releases)
 
     def _add_excerpts(self, excerpts: Sequence[Excerpt], program: str = "") -> None:
         self._found.append(FoundNotes([e for e in excerpts if not e.problem], program))

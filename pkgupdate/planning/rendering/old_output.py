@@ -70,7 +70,9 @@ class OldOutput:
         # An old version may be gone, or no longer render. That must not stop every later update.
         with suppress(PackageError, UpstreamError):
             updates = [update for update in self._earlier_updates() if _outdates_a_step(update)]
-            for update in updates if updates and any(self._edits) else ():
+            if not updates or not any(self._edits):
+                return []
+            for update in updates:
                 for change in self._unrendered_changes(update):
                     # A later pipeline may have returned to the value.
                     if self._edits.touches(location := location_of(change)):

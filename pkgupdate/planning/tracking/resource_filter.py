@@ -89,8 +89,10 @@ def unfiltered_notes(tree: Tree, written: Set[str]) -> Iterator[NamedNote]:
 
 
 def _has_unparsable_resources(text: str) -> bool:
+    if "kind" not in text:
+        return False
     try:
-        for part in Stream(text).parts if "kind" in text else ():
+        for part in Stream(text).parts:
             _ = part.document.data
     except DocumentError:
         return True

@@ -78,7 +78,11 @@ def unreached_resource_notes(
         can_be_listed = (
             bool(owner.listed and owner.name_of(files[0])) and fate is not Fate.GIVEN_AWAY
         )
-        remedy = _MOVE_BACK + _LIST_IT * can_be_listed + _IGNORE_IT * (fate is Fate.SUBSTITUTE)
+        remedy = _MOVE_BACK
+        if can_be_listed:
+            remedy += _LIST_IT
+        if fate is Fate.SUBSTITUTE:
+            remedy += _IGNORE_IT
         if uncertainty == SHALLOW:
             remedy = _FETCH
         if replaces_files and removed.isdisjoint(olds):

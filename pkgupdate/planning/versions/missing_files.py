@@ -19,11 +19,13 @@ from pkgupdate.util.package_site import OWN_FILES
 def find_missing_files(tracked: TrackedResources) -> MissingFiles | None:
     """Return None if the team has only deleted a part of the copy, or moved one without images."""
     package, missing = tracked.package, set(tracked.missing)
+    if not missing:
+        return None
     by_file: dict[str, list[Definition]] = defaultdict(list)
-    for resource in tracked.resources if missing else ():
+    for resource in tracked.resources:
         by_file[resource.file].append(resource)
     empty = {file: own for file, own in by_file.items() if not has_content(package.folder, file)}
-    is_gone = bool(missing) and empty == by_file and len(missing) == len(tracked.resources)
+    is_gone = empty == by_file and len(missing) == len(tracked.resources)
     lost = {}
     for file, resources in empty.items():
         workloads = set(filter(is_workload, resources))

@@ -122,9 +122,11 @@ class _Pins:
     def charts(self) -> Iterator[tuple[str, str]]:
         """Find the resources that install an earlier version of the same series."""
         repository, old = self._package.repository, self._old
+        if not repository:
+            return
         words = {name.partition("-")[0] for name in self._names}
         series = ".".join(map(str, old.numbers[:2]))
-        for file in sorted(repository.search(words)) if repository else ():
+        for file in sorted(repository.search(words)):
             for manifest in self._untracked_manifests(file, series):
                 for what, name, version in _release_pins(manifest):
                     is_of_series = name in self._names and version.numbers[:2] == old.numbers[:2]
@@ -137,7 +139,9 @@ class _Pins:
         """Built output decides, since a kustomization may set the tag for all workloads."""
         for inputs, output in self._outputs:
             others = [m for m in output if m.file and not self._is_own(m.file)]
-            for manifest in others if others and self._old_images else ():
+            if not others or not self._old_images:
+                continue
+            for manifest in others:
                 if not any(name in manifest.text for name in self._old_images):
                     continue
                 own = (m for m in output if self._is_own(m.file))
@@ -150,8 +154,10 @@ class _Pins:
     def likely_in_folder(self, *, has_images: bool) -> Iterator[tuple[str, str]]:
         """Heuristic: images and charts beside the tracked files that have their name or version."""
         package, old = self._package, self._old
+        if not package.kptfile.listed_files:
+            return
         near = [name for name in package.folder.entries if name.count("/") <= 1]
-        for name in sorted(near) if package.kptfile.listed_files else ():
+        for name in sorted(near):
             for manifest in self._untracked_manifests(
                 package.site.path(name), self.project, old.number
             ):

@@ -147,7 +147,9 @@ def parse_signs(texts: Mapping[str, str], numbers: Collection[str]) -> set[Sign]
 
     tags = []
     for path, text in texts.items():
-        for manifest in split_manifests(path, text) if _has_any(text, numbers) else ():
+        if not _has_any(text, numbers):
+            continue
+        for manifest in split_manifests(path, text):
             if manifest.is_list or not _has_any(manifest.text, numbers):  # a List's items follow
                 continue
             tags += [(base_name(image.name), image.tag[1:]) for image in images_with_tag(manifest)]

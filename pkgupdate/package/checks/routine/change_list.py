@@ -89,7 +89,10 @@ class ChangeList:
     def _add_file(self, file: FileChange) -> tuple[list[Manifest], list[Manifest]]:
         """Add all but the resources, which may move between files. Return the documents."""
         path, is_edit = file.path, bool(file.before and file.after)
-        verb = "changes" if is_edit else "adds" if file.after else "removes"
+        if is_edit:
+            verb = "changes"
+        else:
+            verb = "adds" if file.after else "removes"
         old, new = read_documents(path, file.before), read_documents(path, file.after)
         if is_kustomization(path) and not is_edit:
             # Flux and Argo CD deploy all files of a folder, unless it has a kustomization.
