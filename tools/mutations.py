@@ -159,7 +159,7 @@ TABLE: dict[tuple[str, str], tuple[tuple[str, str], ...]] = {
             "is_unchanged(_up_to_metadata_end(original).part, _up_to_metadata_end(local).part)",
             "True",
         ),
-        ("split_after_metadata(original.bare_text)[1] != ", "False and "),
+        ("normalize_document_text(original_rest) != ", "False and "),
     ),
     ("document/write/splice.py", SPLICE): (
         ("if index or place is None or geometry.is_on_own_line(collection, 0):", "if index:"),

@@ -438,7 +438,10 @@ class UnitMerger:
             split_after_metadata(resource.part.text)[1]
             for resource in (unit.original, upstream, local)
         )
-        return text + apply_local_margins(new, old, own), [verdict.decision()]
+        rest = apply_local_margins(new, old, own)
+        if rest and not text.endswith("\n"):  # the file ended inside its metadata
+            return self._merge_as_data(unit, local)
+        return text + rest, [verdict.decision()]
 
     def _resolve_final_path(
         self, unit: Unit, upstream: Resource, local: Resource
@@ -583,10 +586,11 @@ class UnitMerger:
 
 def _differs_only_in_fetch_metadata(original: Resource, local: Resource) -> bool:
     """Return whether a local resource differs only by fetch marks in its metadata."""
-    if (
-        not has_fetch_metadata(local.part.text)
-        or split_after_metadata(original.bare_text)[1] != split_after_metadata(local.bare_text)[1]
-    ):
+    if not has_fetch_metadata(local.part.text):
+        return False
+    # Both halves come from one text, so that each line is compared.
+    original_rest, local_rest = (split_after_metadata(r.part.text)[1] for r in (original, local))
+    if normalize_document_text(original_rest) != normalize_document_text(local_rest):
         return False
     return is_unchanged(_up_to_metadata_end(original).part, _up_to_metadata_end(local).part)
 

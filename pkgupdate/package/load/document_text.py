@@ -12,7 +12,10 @@ from pkgupdate.errors import DocumentError
 from pkgupdate.util.lines import match_line_endings
 from pkgupdate.util.regex import regex
 
-_METADATA = regex(r"^metadata:[ \t]*(?:#[^\n]*)?\r?\n(?:[ \t][^\n]*\n)*+", re.MULTILINE)
+# A blank line or a comment does not end the block, and its last line may have no line break.
+_METADATA = regex(
+    r"^metadata:[ \t]*(?:#[^\n]*)?\r?\n(?:(?:(?:#[^\n]*|\r?)\n)*+[ \t][^\n]*\n?)*+", re.MULTILINE
+)
 _BLOCK_SCALAR = regex(r"[|>][-+0-9]*[ \t]*(?:#[^\n]*)?(?:\n|\Z)")
 _TOP = regex(r"(?:\r?\n)*+(?:---[ \t]*\r?\n)?(?:\r?\n)*+")
 
