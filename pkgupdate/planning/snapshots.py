@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from functools import partial
+from pathlib import Path
 from typing import Final, NamedTuple
 
 from pkgupdate.advice import PKG, REF, command
@@ -97,7 +98,9 @@ def fetch_non_git_versions(
     as_exported = _export_converter(files, local)
     files = as_exported(files, version)
     private = _private_fragments(files, download, findings.unrotated, kptfile.source_type)
-    masked = masker.mask_secrets(files, download.secrets, private)
+    masked = masker.mask_secrets(
+        files, download.secrets, _to_mask(private, request.root, local, files)
+    )
     new = Base(follows.repo, version, old.salt, masked)
     # A base may have been stored before the copy was recognized as an export.
     original = as_exported(masker.restore_secrets(old.files, local), old.version)
@@ -169,6 +172,18 @@ def _private_fragments(
             files, download.second, download.trials
         )
     return private
+
+
+def _to_mask(
+    private: list[PrivateText], root: Path | None, local: Tree, files: Files
+) -> list[PrivateText]:
+    secrets = [text for text in private if text.is_secret]
+    others = [text for text in private if not text.is_secret]
+    if root is None or not others:
+        return secrets
+    from pkgupdate.planning.private.stored_base import values_of_hidden_files
+
+    return [*values_of_hidden_files(root, local, files, others), *secrets]
 
 
 def _replaced_release_notes(

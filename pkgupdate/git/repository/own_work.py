@@ -13,6 +13,7 @@ from pathlib import Path
 
 from pkgupdate.advice import command, shell_line
 from pkgupdate.errors import PackageError
+from pkgupdate.git.repository.decrypted_files import require_not_decrypted
 from pkgupdate.git.repository.git_state import index_stages
 from pkgupdate.git.repository.merge_commits import MergeCommits, Operation
 from pkgupdate.git.repository.process import Git
@@ -45,7 +46,11 @@ def unstaged_among(git: Git, paths: Iterable[str]) -> set[str]:
 
 
 def require_no_own_work(git: Git, commits: MergeCommits, unstaged: Set[str]) -> None:
-    """Verify that Git is merging these files. Raises PackageError `uncommitted-work`."""
+    """Verify that Git is merging these files.
+
+    Raises PackageError `uncommitted-work` or `secret-in-commit`.
+    """
+    require_not_decrypted(git, unstaged)
     merged: set[str] = set()
     if unstaged and not commits.is_committed:
         result = GitResult.in_progress(git)

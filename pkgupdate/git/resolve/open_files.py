@@ -20,6 +20,7 @@ from pkgupdate.document.values import MISSING, MaybeValue
 from pkgupdate.document.write.joined_check import check_joined_segments
 from pkgupdate.errors import DocumentError
 from pkgupdate.field_paths import Segment
+from pkgupdate.git.repository.decrypted_files import require_not_decrypted
 from pkgupdate.git.repository.file_texts import is_yaml
 from pkgupdate.git.repository.filters import as_checked_out, has_filter, is_untouched
 from pkgupdate.git.repository.git_state import index_stages, resolve_ref
@@ -359,6 +360,7 @@ def require_unedited(git: Git, files: Iterable[OpenFile]) -> None:
         if may_be_edited and not is_untouched(git, file.path, file.stages.values()):
             edited.add(file.path)
     if edited:
+        require_not_decrypted(git, edited)  # the hint below advises `git add`
         raise uncommitted_work_error(git, edited)
 
 

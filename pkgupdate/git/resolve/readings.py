@@ -15,6 +15,7 @@ from tempfile import TemporaryDirectory
 from typing import NamedTuple
 
 from pkgupdate.document.encoding import decode
+from pkgupdate.git.repository.decrypted_files import require_not_decrypted
 from pkgupdate.git.repository.file_texts import read_text, text_of, with_text
 from pkgupdate.git.repository.git_state import (
     changed_blobs,
@@ -100,6 +101,8 @@ def read_merge(
 
 def read_from_disk(git: Git, paths: Iterable[str]) -> GitTree:
     """Return the staged files, and these files of the work tree as Git would store them."""
+    paths = set(paths)
+    require_not_decrypted(git, paths)
     with _scratch_index(git) as scratch:
         scratch.stage(paths)
         return GitTree(git, index_tree(scratch).entries)

@@ -98,6 +98,8 @@ class Adoption:
     """The files that a commit would give to Git with their secrets."""
     snapshot: Snapshot | None = field(default=None, kw_only=True, repr=False)
     """The download or render that the base was made from."""
+    original: Tree = field(default=EMPTY_TREE, kw_only=True, repr=False, compare=False)
+    """The base's files."""
 
     @property
     def is_in_doubt(self) -> bool:
@@ -245,6 +247,7 @@ class LocalCopy:
             _update_command(package, kptfile, source, candidates[0]),
             notes=[f"{name} now follows the package's customize rules" for name in customized],
             rules=rules,
+            original=original,
         )
 
     def _final_root(self, files: Sequence[str]) -> Path:

@@ -15,6 +15,7 @@ from pkgupdate.errors import PackageError, UpstreamError
 from pkgupdate.journal.journal import apply_changes
 from pkgupdate.kptfile.kptfile import GIT_FILES, GIT_JOINED, GIT_TYPES, format_upstream
 from pkgupdate.merge.resource_id import parse_resource_id
+from pkgupdate.merge.sides import Sides
 from pkgupdate.operations.adopt.copy import Adoption, LocalCopy
 from pkgupdate.operations.adopt.from_git import adopt_from_git, git_address
 from pkgupdate.operations.adopt.from_snapshot import adopt_snapshot
@@ -26,7 +27,7 @@ from pkgupdate.package.changes import FileChange, Stats
 from pkgupdate.package.load.resource_index import file_documents
 from pkgupdate.package.model.file_types import Route, file_type
 from pkgupdate.package.model.sources import PackageVersion
-from pkgupdate.planning.checkout import IGNORED, UNTRACKED, Checkout
+from pkgupdate.planning.checkout import IGNORED, Checkout
 from pkgupdate.planning.packages import convert_read_errors
 from pkgupdate.planning.repositories import Repositories
 from pkgupdate.planning.source_adapters import has_other_versions
@@ -125,8 +126,6 @@ def _decide_staging(copy: LocalCopy, adoption: Adoption, rules: VerdictRules) ->
     codes = checkout.git_status_codes
     names = codes.keys() & (adoption.files or copy.tree.entries.keys())
     added = {name for name in names if codes[name] != IGNORED}
-    if not (snapshot and snapshot.is_generating):  # then a new copy has only the team's own values
-        added = {name for name in added if codes[name] != UNTRACKED}
     if not (added or (snapshot and snapshot.private)):
         return
     from pkgupdate.planning.private.inputs import Work
@@ -136,7 +135,8 @@ def _decide_staging(copy: LocalCopy, adoption: Adoption, rules: VerdictRules) ->
     def repeat(local: object, download: object) -> list[FileChange]:
         return [change for change in adoption.changes if change.path not in added]
 
-    work = Work(copy.tree, adoption.changes, snapshot=snapshot, repeat=repeat, added=added)
+    upstream = {"": Sides(adoption.original, adoption.original, copy.tree)}
+    work = Work(copy.tree, adoption.changes, upstream, snapshot, repeat, added)
     decision = StagingDecision(WorkTree(checkout), work, rules)
     adoption.exposed = list(decision.staging.left_out)
     adoption.notes += decision.notes

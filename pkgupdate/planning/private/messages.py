@@ -6,6 +6,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from typing import Final, NamedTuple
 
 from pkgupdate.advice import shell_line
+from pkgupdate.kptfile import BASE_FILE
 from pkgupdate.planning.private.flow import Dependencies
 from pkgupdate.secrets.printable import printable
 from pkgupdate.sources.private_text import PrivateText
@@ -16,6 +17,10 @@ from pkgupdate.verdict.reasons import ReasonName
 _LISTED: Final = 8
 _IF_NO_SECRET: Final = "If it is no secret, commit the file yourself, and you are not asked again"
 _IGNORING: Final = "If only this clone updates and deploys, you can add the file to .gitignore"
+_MASKING: Final = (
+    "If not, encrypt or ignore the manifest. "
+    "Before you commit, update again with --allow-dirty, which masks the value in the base"
+)
 _NOT_STORED: Final = "which Git does not store in plain text"
 _LEFT_OUT: Final = {
     Note.IGNORED_FILE_UPDATED: "updated, but left out of Git, which ignores them: {}. "
@@ -97,6 +102,8 @@ def review_notes(files: Dependencies) -> Iterator[NamedNote]:
             f"{has} a value from {_either(sources)}, {_NOT_STORED}. "
             f"{_fields(files, names)}It does not look like a secret; check that it may be in Git"
         )
+        if BASE_FILE in names:
+            text += f". {_MASKING}"
         yield NamedNote(Note.PRIVATE_VALUES_WRITTEN, printable(text), files=tuple(names))
 
 

@@ -149,8 +149,7 @@ class StagingDecision:
         files = {name: texts for name, texts in self._dependencies.items() if name not in held_back}
         snapshot = self._work.snapshot
         if snapshot and BASE_FILE in self._changed:
-            named = {text.text for texts in files.values() for text in texts}
-            others = [t for t in self._inputs.texts if not t.is_secret and t.text not in named]
+            others = [text for text in self._inputs.texts if not text.is_secret]
             stored = KnownText.of_files(snapshot.new.files.values())
             if in_base := [text for text in others if text.text in stored]:
                 files[BASE_FILE] = in_base

@@ -67,7 +67,7 @@ class WorkTree(Storage):
         private = {name: Privacy.UNTRACKED for name in codes if codes[name] in (UNTRACKED, IGNORED)}
         edited = checkout.edited_unnoticed | (codes.keys() - private.keys())
         for name in edited & before.entries.keys():
-            if _is_decrypted(checkout.committed_content("HEAD", name), before.read(name)):
+            if is_decrypted(checkout.committed_content("HEAD", name), before.read(name)):
                 private[name] = Privacy.DECRYPTED
             else:
                 private[name] = Privacy.EDITED if name in codes else Privacy.IGNORED
@@ -172,7 +172,7 @@ def privacy_of_files(checkout: Checkout, files: Iterable[Path]) -> dict[Path, Pr
     private |= dict.fromkeys(untracked, Privacy.UNTRACKED)
     for file, tag in tags.items():
         stored = f"HEAD:{file.relative_to(checkout.top).as_posix()}"
-        if _is_decrypted(checkout.search_output("cat-file", "blob", stored), file.read_bytes()):
+        if is_decrypted(checkout.search_output("cat-file", "blob", stored), file.read_bytes()):
             private[file] = Privacy.DECRYPTED
         elif tag == "S" or tag.islower():  # skip-worktree or assume-unchanged
             private[file] = Privacy.IGNORED
@@ -185,7 +185,8 @@ def is_ciphertext_file(content: bytes) -> bool:
     return is_from_filter(content) or is_encrypted(decode_lenient(content))
 
 
-def _is_decrypted(committed: bytes | None, on_disk: bytes) -> bool:
+def is_decrypted(committed: bytes | None, on_disk: bytes) -> bool:
+    """Return whether plain text has replaced a file that Git stores encrypted."""
     return is_ciphertext_file(committed or b"") and not is_ciphertext_file(on_disk)
 
 

@@ -1,0 +1,48 @@
+"""Keep a file that someone decrypted during a merge out of the index and Git's objects."""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Set
+from pathlib import Path
+
+from pkgupdate.advice import command
+from pkgupdate.errors import PackageError
+from pkgupdate.git.repository.filters import has_filter, is_untouched
+from pkgupdate.git.repository.process import Git
+from pkgupdate.secrets.printable import printable
+from pkgupdate.util.listing import abbreviate_names
+
+_VERSIONS = (":0", ":2", ":3")
+"""The staged file, and both sides of a conflict."""
+
+
+def require_not_decrypted(git: Git, unstaged: Set[str]) -> None:
+    """Call this before staging the user's edits. Raises PackageError `secret-in-commit`.
+
+    git: runs at the top of the work tree.
+    """
+    files = {path: Path(git.directory or "", path) for path in sorted(unstaged)}
+    files = {path: file for path, file in files.items() if file.is_file()}
+    if not files:
+        return
+    from pkgupdate.planning.private.storage import is_decrypted
+
+    stored = git.read_blobs(f"{version}:{path}" for path in files for version in _VERSIONS)
+    decrypted = []
+    for path, file in files.items():
+        names = [f"{version}:{path}" for version in _VERSIONS]
+        content = file.read_bytes()
+        if not any(is_decrypted(stored.get(name), content) for name in names):
+            continue
+        # A filter encrypts it again. And if only one branch encrypted it, the other is public.
+        if not has_filter(git, path) and not is_untouched(git, path, names):
+            decrypted.append(printable(os.path.relpath(file)))
+    if decrypted:
+        raise PackageError(
+            "secret-in-commit",
+            "finishing the merge would put secrets into Git",
+            why=f"Git has {abbreviate_names(decrypted)} encrypted, but would now store plain text",
+            hint=f"encrypt the file again, and run `{command('resolve')}`; "
+            "if it has no secret, stage it yourself first",
+        )
