@@ -6,7 +6,7 @@ new result replaces only files that the user has not resolved.
 
 from __future__ import annotations
 
-from collections import defaultdict
+from collections import Counter, defaultdict
 from collections.abc import Iterable, Mapping, Set
 from functools import cached_property
 from pathlib import Path
@@ -14,7 +14,7 @@ from typing import TypeAlias
 
 from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.git.driver.branch_merge import NotStructural, merge_file, merge_with_each_winner
-from pkgupdate.git.driver.line_merge import has_same_documents
+from pkgupdate.git.driver.line_merge import has_same_documents, parse_documents
 from pkgupdate.git.repository.file_texts import is_yaml, text_of, with_text
 from pkgupdate.git.repository.trees import GitTree, differing_paths
 from pkgupdate.git.resolve.linked_paths import with_linked
@@ -24,6 +24,7 @@ from pkgupdate.kptfile import BASE_FILE, KPTFILE
 from pkgupdate.merge.decisions import Decision
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
+from pkgupdate.package.load.normalize import count_comments
 from pkgupdate.package.model.file_types import is_kustomization
 from pkgupdate.package.model.identity import Identity
 from pkgupdate.package.model.sources import FilteredTree, is_below, path_in
@@ -268,7 +269,13 @@ def _is_same_clean_result(
     if not (old and new and before[1] == old and after[1] == new and old.kind is new.kind):
         return False
     old_text, new_text = decode_lenient(old.content), decode_lenient(new.content)
-    return is_yaml(path) and has_same_documents(old_text, new_text, parses_strings=True)
+    if not (is_yaml(path) and has_same_documents(old_text, new_text, parses_strings=True)):
+        return False
+    return old_text == new_text or _comments(old_text) == _comments(new_text)
+
+
+def _comments(text: str) -> Counter[str]:
+    return sum(map(count_comments, parse_documents(text)), Counter())
 
 
 def _merge_both_ways(sides: Sides[Tree], policy: Policy) -> tuple[Files, Files]:

@@ -116,9 +116,9 @@ def is_unchanged(original: Part, local: Part) -> bool:
         one, other = original.document, local.document
     except DocumentError:
         return False
-    return _is_same_ignoring_kpt_metadata(one.data, other.data) and _count_comments(
+    return _is_same_ignoring_kpt_metadata(one.data, other.data) and count_comments(
         one
-    ) == _count_comments(other)
+    ) == count_comments(other)
 
 
 def has_same_data(
@@ -166,7 +166,7 @@ def note_on_deleted_comments(documents: Iterable[tuple[Part, Part]]) -> str:
     for original, local in documents:
         if "#" in local.text:
             with suppress(DocumentError):
-                comments += _count_comments(local.document) - _count_comments(original.document)
+                comments += count_comments(local.document) - count_comments(original.document)
             has_secret = has_secret or may_hold_secret(local.text)
     note = removed_comments_note(comments)
     return note.partition(":")[0] if has_secret else note
@@ -276,6 +276,7 @@ def changes_only_fetch_annotations(decision: Decision) -> bool:
     return original == upstream and (original, upstream) != sides
 
 
-def _count_comments(document: Document) -> Counter[str]:
+def count_comments(document: Document) -> Counter[str]:
+    """Count the comments by their words, except for merge comments."""
     lines = (" ".join(text.lstrip("#").split()) for _, text in document.all_comments)
     return Counter(f"# {line}" for line in lines if line and not line.startswith(MERGE_MARK))
