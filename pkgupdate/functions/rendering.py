@@ -35,7 +35,7 @@ from pkgupdate.functions.failures import (
     without_secrets,
 )
 from pkgupdate.functions.requirements import missing_starlark
-from pkgupdate.functions.resources import FileResource, Resources, replace_files
+from pkgupdate.functions.resources import FileResource, Resources, as_read_by, replace_files
 from pkgupdate.functions.selection import evaluate_when_condition, is_selected, scalar_text
 from pkgupdate.functions.step_edits import StepEdit, edits_of_step
 from pkgupdate.functions.steps import PipelineStep, steps_in_order
@@ -171,6 +171,8 @@ def render(
         steps = steps_in_order(pipelines or tree)
     if not steps:
         return result
+    if pipelines:
+        tree = as_read_by(pipelines, tree)
     resources = Resources(tree)
     result.inputs = [replace(item) for item in resources.items]
     configs = Resources(pipelines) if pipelines else None

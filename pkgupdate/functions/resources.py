@@ -12,6 +12,7 @@ from pkgupdate.document.document import Document
 from pkgupdate.document.encoding import decode, decode_lenient, encode_like_previous
 from pkgupdate.document.kubernetes_values import kubernetes_data
 from pkgupdate.document.stream import Stream
+from pkgupdate.errors import DocumentError
 from pkgupdate.functions.failures import ScriptFailed
 from pkgupdate.package.assemble.layout import replace_documents
 from pkgupdate.package.model.file_types import Route, file_type
@@ -161,6 +162,30 @@ class Resources:
         is_taken = any(place in self._tree.entries for place in (path, *ancestors(path)))
         is_free = path.isprintable() and not is_outside_or_hidden and not is_taken
         return file_type(path) is Route.RESOURCES and (is_free or path in self._streams)
+
+
+def as_read_by(copy: Tree, version: Tree) -> Tree:
+    """Return an upstream version without the files that the pipeline of a copy would not read.
+
+    Those are the files in the copy's `.krmignore`, and invalid YAML that the copy lacks, such as
+    the templates of a chart that the team deleted.
+    """
+    ignore = Ignore(copy)
+    unread = set()
+    for path, entry in version.entries.items():
+        if not entry.kind.is_file or file_type(path) not in (Route.RESOURCES, Route.JSON):
+            continue
+        if ignore.is_ignored(path) or (path not in copy.entries and _is_invalid(version, path)):
+            unread.add(path)
+    return replace_files(version, dict.fromkeys(unread))
+
+
+def _is_invalid(tree: Tree, path: str) -> bool:
+    try:
+        file_resources(shared_stream(decode_lenient(tree.read(path)), path), path)
+    except DocumentError:
+        return True
+    return False
 
 
 def shared_stream(text: str, path: str) -> Stream:

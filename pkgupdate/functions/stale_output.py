@@ -22,7 +22,7 @@ from pkgupdate.functions.assignments import Assignment, assignments_of
 from pkgupdate.functions.output import PipelineOutput
 from pkgupdate.functions.pipeline_change import PipelineChange
 from pkgupdate.functions.rendering import Rendering, render
-from pkgupdate.functions.resources import FileResource, Resources, file_and_kind
+from pkgupdate.functions.resources import FileResource, Resources, as_read_by, file_and_kind
 from pkgupdate.functions.step_edits import (
     StepEdit,
     changed_fields,
@@ -103,7 +103,7 @@ def added_resources(files: Tree, versions: Iterable[Tree]) -> list[FileResource]
     added = [item for item in Resources(files).items if not is_kptfile(item.path)]
     counts = Counter(map(file_and_kind, added))
     for version in versions:
-        known = Resources(version).items
+        known = Resources(as_read_by(files, version)).items
         identities = {item.identity for item in known}
         # A step may rename a resource, but its file then has no more of that kind than before.
         grown = counts - Counter(map(file_and_kind, known))
