@@ -6,6 +6,7 @@ they are checked out, because some filters encrypt the same text differently eac
 
 from __future__ import annotations
 
+import os
 from collections.abc import Iterable
 from pathlib import Path
 
@@ -16,8 +17,16 @@ _NO_FILTER = ("unspecified", "unset", "set")
 
 def has_filter(git: Git, path: str) -> bool:
     """Return whether `.gitattributes` names a filter for a file."""
-    _, _, value = git.run_checked("check-attr", "-z", "filter", "--", path).stdout.split(b"\0")[:3]
-    return value.decode(errors="replace") not in _NO_FILTER
+    return bool(paths_with_filter(git, [path]))
+
+
+def paths_with_filter(git: Git, paths: Iterable[str]) -> list[str]:
+    """Return those of the files for which `.gitattributes` names a filter."""
+    listed = b"".join(os.fsencode(f"{path}\0") for path in paths)
+    output = git.run_checked("check-attr", "-z", "--stdin", "filter", stdin=listed).stdout
+    fields = os.fsdecode(output).split("\0")
+    filters = zip(fields[::3], fields[2::3], strict=False)
+    return [path for path, name in filters if name not in _NO_FILTER]
 
 
 def as_checked_out(git: Git, path: str, name: str) -> bytes | None:

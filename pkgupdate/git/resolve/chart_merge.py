@@ -11,7 +11,7 @@ from __future__ import annotations
 
 import json
 from collections.abc import Callable, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import cached_property
 from pathlib import Path
 from typing import Generic, NamedTuple, TypeVar
@@ -119,6 +119,12 @@ class ChartMerge:
     loser: ChartCopy
     winner: ChartCopy
     they_win: bool = False
+
+    def with_files(self, convert: Callable[[Tree], Tree]) -> ChartMerge:
+        """Return the merge with the files of each commit in a different form."""
+        copies = (self.ancestor, self.loser, self.winner)
+        ancestor, loser, winner = (copy._replace(files=convert(copy.files)) for copy in copies)
+        return replace(self, ancestor=ancestor, loser=loser, winner=winner)
 
     def by_lock(self, theirs: T, ours: T) -> Pair[T]:
         """Name Git's two sides after their locks."""

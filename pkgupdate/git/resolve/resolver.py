@@ -12,6 +12,7 @@ from pkgupdate.errors import PkgUpdateError, WriteCheckError
 from pkgupdate.git.driver.run import read_settings
 from pkgupdate.git.hooks.checks import apply_finding_rules
 from pkgupdate.git.hooks.findings import Code, PackageProblem
+from pkgupdate.git.repository.filtered_files import FilteredFiles
 from pkgupdate.git.repository.git_state import index_stages
 from pkgupdate.git.repository.merge_state import MergeState
 from pkgupdate.git.repository.process import Git
@@ -201,10 +202,17 @@ class Resolver:
         theirs, ours = (reading.subtree(package) for reading in merged)
         kept = merge.names_to_keep(self._resolved)
         branches = BranchMerge(merge.merge_instead, kept, merge.preferred_side)
-        updated = update_merged_chart(chart, theirs, ours, branches)
-        changes = [_changed_files(theirs, updated.theirs), _changed_files(ours, updated.ours)]
-        self.readings = _with_files(merged, package, changes)
         site = site_among(package, merged.ours.entries)
+        # A render is plain text, so it cannot be merged with what git-crypt stores.
+        filters = FilteredFiles(self._git, site)
+        plain_theirs, plain_ours = filters.checked_out(theirs), filters.checked_out(ours)
+        plain_chart = chart.with_files(filters.checked_out)
+        updated = update_merged_chart(plain_chart, plain_theirs, plain_ours, branches)
+        changes = [
+            _changed_files(theirs, filters.stored(updated.theirs)),
+            _changed_files(ours, filters.stored(updated.ours)),
+        ]
+        self.readings = _with_files(merged, package, changes)
         if updated.disputed:
             raise _AskFirst({*map(site.path, updated.disputed)})
 
