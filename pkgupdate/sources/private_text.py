@@ -51,6 +51,11 @@ class Privacy(Enum):
     OUTSIDE = auto()
     """It is outside the repository, or a pipe."""
 
+    @property
+    def is_meant_for_git(self) -> bool:
+        """Whether the next commit would usually take the file as it is."""
+        return self in (Privacy.UNTRACKED, Privacy.EDITED)
+
 
 class PrivateFile(NamedTuple):
     """A values file that Git does not store in plain text. name: as the Kptfile records it."""

@@ -1,7 +1,7 @@
 """Find the secrets in a chart's private values files, and render the chart without them.
 
     the values file                        its secrets
-    is untracked, so a commit takes it     a value under a name such as `password`
+    is untracked or has uncommitted edits  a value under a name such as `password`
     is ignored, encrypted, outside the     those, a value that looks random, and any value
     repository, or a pipe                  that ends up in a Secret
 
@@ -54,7 +54,7 @@ def render_with_stand_ins(
         for value, parts in _strings_with_secrets(values[path], privacy):
             secrets |= {part: name for part in parts if part not in upstream}
             is_public = value in upstream or is_reference(value) or value in secrets
-            if privacy is not Privacy.UNTRACKED and not is_public:
+            if not privacy.is_meant_for_git and not is_public:
                 others[value] = name
     if not (secrets or others):
         return None
@@ -105,7 +105,7 @@ def _strings_with_secrets(content: bytes, privacy: Privacy) -> Iterator[tuple[st
             continue
         spans = secret_spans(text)
         parts = [text] if spans is None else [text[start:end] for start, end in spans]
-        if privacy is not Privacy.UNTRACKED and key not in _IMAGE_KEYS:
+        if not privacy.is_meant_for_git and key not in _IMAGE_KEYS:
             parts += random_words(text)
         yield text, [part for part in parts if not is_reference(part.strip("'\""))]
 

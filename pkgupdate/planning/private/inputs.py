@@ -217,7 +217,7 @@ class PrivateInputs:
         self, name: str, secrets: Sequence[PrivateText]
     ) -> Iterator[PrivateText]:
         """An earlier update or render may have written a secret that nobody has dealt with."""
-        # As in a tracked values file, a password in a tracked function config is meant for Git.
+        # A password in a tracked function config is meant for Git.
         is_tracked_config = self.files[name] is Privacy.EDITED and name in self._function_configs
         for fragment in self._private_fragments(name):
             in_fragment = KnownText([fragment.text])

@@ -73,7 +73,7 @@ def secrets_in_files(files: Dependencies, *, is_chart: bool) -> Iterator[Exposur
 
 
 def passwords_in_values(names: Sequence[str]) -> Exposure:
-    """Describe untracked values files, which a commit would include."""
+    """Describe uncommitted values files, which a commit would include."""
     problem = f"{_has(names)} a password that Git does not have"
     return Exposure(names, problem, _remedy(is_chart=True))
 

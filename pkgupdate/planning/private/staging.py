@@ -88,11 +88,10 @@ class StagingDecision:
         """What a report of the work must not show."""
         derived = [text for texts in self._dependencies.values() for text in texts]
         reviewed = [text.text for texts in self._to_review.values() for text in texts]
-        meant_for_git = (Privacy.UNTRACKED, Privacy.EDITED)
         files = {
             name
             for name, privacy in self._inputs.files.items()
-            if privacy not in meant_for_git or self._inputs.texts_of(name)
+            if not privacy.is_meant_for_git or self._inputs.texts_of(name)
         }
         files |= {*self._ignored_new, *self._with_secrets}
         files |= {name for name in self._changed if name in self._protected}
@@ -200,7 +199,7 @@ class StagingDecision:
     @cached_property
     def _exposures(self) -> list[messages.Exposure]:
         exposures = list(messages.secrets_in_files(self._with_secrets, is_chart=self._is_chart))
-        if names := self._untracked_values_with_secrets():
+        if names := self._uncommitted_values_with_secrets():
             exposures.append(messages.passwords_in_values(names))
         if self._decrypted:
             exposures.append(messages.decrypted_files(self._decrypted))
@@ -209,11 +208,11 @@ class StagingDecision:
             exposures.append(messages.uncovered_files(self._uncovered, rule_files))
         return exposures
 
-    def _untracked_values_with_secrets(self) -> list[str]:
+    def _uncommitted_values_with_secrets(self) -> list[str]:
         snapshot = self._work.snapshot
-        untracked = [name for name, kind in self._values_files.items() if kind is Privacy.UNTRACKED]
-        if not (snapshot and untracked):
+        uncommitted = [name for name, kind in self._values_files.items() if kind.is_meant_for_git]
+        if not (snapshot and uncommitted):
             return []
         secrets = snapshot.secret_values.items()
         sources = {name for value, name in secrets if value not in self._inputs.committed}
-        return [name for name in untracked if name in sources]
+        return [name for name in uncommitted if name in sources]

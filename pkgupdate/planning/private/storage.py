@@ -112,7 +112,8 @@ class WorkTree(Storage):
         names -= self._filtered(names - before.entries.keys()).keys()
         files = [checkout.path_on_disk(name) for name in names & differing]
         values = list(values_files)
-        files += map(self.file_from_folder, set(values) - self.values_files(values).keys())
+        hidden = {n for n, kind in self.values_files(values).items() if kind is not Privacy.EDITED}
+        files += map(self.file_from_folder, set(values) - hidden)
         paths = [file.relative_to(checkout.top).as_posix() for file in files]
         objects = [f"{commit}:{path}\n" for commit in _PUBLIC_COMMITS for path in paths]
         listed = b"".join(os.fsencode(name) for name in objects if name.count("\n") == 1)
@@ -172,10 +173,13 @@ def privacy_of_files(checkout: Checkout, files: Iterable[Path]) -> dict[Path, Pr
     private |= dict.fromkeys(untracked, Privacy.UNTRACKED)
     for file, tag in tags.items():
         stored = f"HEAD:{file.relative_to(checkout.top).as_posix()}"
-        if is_decrypted(checkout.search_output("cat-file", "blob", stored), file.read_bytes()):
+        committed, on_disk = checkout.search_output("cat-file", "blob", stored), file.read_bytes()
+        if is_decrypted(committed, on_disk):
             private[file] = Privacy.DECRYPTED
         elif tag == "S" or tag.islower():  # skip-worktree or assume-unchanged
             private[file] = Privacy.IGNORED
+        elif committed.splitlines() != on_disk.splitlines():
+            private[file] = Privacy.EDITED
     private |= dict.fromkeys(_filtered_files(checkout, inside), Privacy.FILTERED)
     return private | dict.fromkeys(_ignored_files(checkout, untracked), Privacy.IGNORED)
 
