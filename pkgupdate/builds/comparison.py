@@ -11,7 +11,7 @@ from typing import Any, Final, NamedTuple
 from pkgupdate.builds.fields import FieldVersions, overridden_fields
 from pkgupdate.builds.resources import Layers, match_previous_resources
 from pkgupdate.document.kubernetes_values import kubernetes_data
-from pkgupdate.field_paths import Path
+from pkgupdate.field_paths import Keyed, Path
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.warnings import MergeWarning, rules_enabling_only
@@ -228,6 +228,10 @@ def _describe_override(field: FieldVersions, path: Path) -> str:
         return "no longer adds this" if field.new_built is None else "no longer overrides this"
     if field.starts_overriding and field.new_built is None:
         return "now removes this"
+    # Kubernetes still reads a field such as `replicas`, but a program may no longer read its name.
+    has_own_name = isinstance(path[-1], Keyed) or path[:-1] in (("data",), ("stringData",))
+    if field.outlives_input and has_own_name:
+        return "still sets this, but upstream removed or renamed it"
     return HIDDEN_CHANGE if field.hides_input_change else ""
 
 

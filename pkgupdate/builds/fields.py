@@ -51,6 +51,12 @@ class FieldVersions(NamedTuple):
         return bool(is_input_unchanged and was_passed_through and self.new_built != self.new_source)
 
     @property
+    def outlives_input(self) -> bool:
+        """Whether the build overrode the field, and still sets it now that the input lacks it."""
+        was_overridden = self.old_source is not None and self.old_source != self.old_built
+        return was_overridden and self.new_source is None and self.new_built is not None
+
+    @property
     def hides_input_change(self) -> bool:
         """Whether the input changed and the build did not."""
         has_input_changed = self.old_source != self.new_source
@@ -64,7 +70,9 @@ def overridden_fields(
     """Yield the fields that changed in the update, and that either version of the build changes."""
     if not field.is_changed_by_build_and_update:
         return
-    if field.old_built is None or not isinstance(field.new_built, dict | list):
+    is_named_item = bool(at) and isinstance(at[-1], Keyed)
+    is_whole = field.old_built is None or (is_named_item and field.outlives_input)
+    if is_whole or not isinstance(field.new_built, dict | list):
         yield at, field
     elif isinstance(field.new_built, dict):
         maps = field.map(lambda value: value if isinstance(value, dict) else {})
@@ -87,22 +95,22 @@ def _track_list_items(lists: FieldVersions, schema: Schema) -> Iterator[FieldVer
     source_update = match(lists.old_source, lists.new_source)
     old_build = match(lists.old_source, lists.old_built)
     new_build = match(lists.new_source, lists.new_built)
+    build_update = match(lists.old_built, lists.new_built)
     unedited_source = match(lists.old_source, lists.unedited)
     for old_source in range(len(lists.old_source)):
         new_source = source_update.get(old_source)
+        old_built, new_built = old_build.get(old_source), new_build.get(new_source)
+        if new_source is None:  # a patch that changed the removed item may now add it
+            survivor = build_update.get(old_built)
+            new_built = None if survivor in new_build.values() else survivor
         yield FieldVersions(
-            old_source,
-            new_source,
-            old_build.get(old_source),
-            new_build.get(new_source),
-            unedited_source.get(old_source),
+            old_source, new_source, old_built, new_built, unedited_source.get(old_source)
         )
 
     # Items that the old build added.
     tracked_sources: set[int | None] = set(source_update.values())
     added_by_build = sorted(set(range(len(lists.old_built))) - set(old_build.values()))
     if added_by_build:
-        build_update = match(lists.old_built, lists.new_built)
         unedited_build = match(lists.old_built, lists.unedited)
         source_of: dict[int | None, int | None] = {b: source for source, b in new_build.items()}
         for old_built in added_by_build:

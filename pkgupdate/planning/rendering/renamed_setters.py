@@ -15,13 +15,13 @@ from __future__ import annotations
 from collections.abc import Mapping
 from posixpath import dirname
 
-from pkgupdate.functions.resources import Resources
+from pkgupdate.functions.resources import Resources, as_read_by
 from pkgupdate.kptfile import is_kptfile
 from pkgupdate.merge.rules.setters import Setters, substitute_into_upstream
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.load.setters import function_config_values
 from pkgupdate.package.model.sources import path_in
-from pkgupdate.package.tree import Tree
+from pkgupdate.package.tree import Overlay, Tree
 
 
 def without_renamed_setters(rendered: Tree, fetched: Sides[Tree]) -> Tree:
@@ -34,10 +34,11 @@ def without_renamed_setters(rendered: Tree, fetched: Sides[Tree]) -> Tree:
         if not (defaults and has_new_setter):
             continue
         reset = Setters(local, merged={**local, **defaults}, upstream=local)
-        resources = Resources(rendered)
+        readable = as_read_by(fetched.local, rendered)
+        resources = Resources(readable)
         for item in resources.in_directory(directory):
             item.set_document(substitute_into_upstream(item.document, reset))
-        rendered = resources.edited_tree()
+        rendered = Overlay(rendered, resources.edited_tree())
     return rendered
 
 
