@@ -22,7 +22,7 @@ from typing import Final, NamedTuple
 from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.errors import Location, PackageError
 from pkgupdate.field_paths import format_path
-from pkgupdate.functions.resources import replace_files
+from pkgupdate.functions.resources import FileResource, replace_files
 from pkgupdate.functions.step_edits import StepEdit, name_writers
 from pkgupdate.functions.steps import PipelineStep
 from pkgupdate.merge.warnings import MergeWarning
@@ -33,6 +33,7 @@ from pkgupdate.secrets.encryption import (
     KeyPath,
     as_sops_document,
     ciphertexts,
+    has_hidden_comments,
     is_encrypted,
     plain_documents,
 )
@@ -119,6 +120,17 @@ def keep_encrypted_files(
             in_file = [edit for edit in edits if edit.after.path == path]
             skipped.append(_skipped_edit(path, fields or [], in_file))
     return replace_files(after, restored), skipped
+
+
+def hidden_setter_notes(resources: Sequence[FileResource]) -> Iterator[NamedNote]:
+    """Name the files in which `apply-setters` cannot see whether a field uses a setter."""
+    paths = {item.path for item in resources if has_hidden_comments(item.document.text)}
+    if paths:
+        text = (
+            f"no setter reaches the encrypted values of {abbreviate_names(sorted(paths))}; "
+            "if one has a `# kpt-set:` comment, change it with `sops edit`"
+        )
+        yield NamedNote(Note.ENCRYPTED_COMMENTS, printable(text))
 
 
 def encrypted_config_warning(step: PipelineStep, config_path: str) -> MergeWarning:

@@ -23,6 +23,7 @@ from pkgupdate.functions.catalog import (
 from pkgupdate.functions.encrypted_files import (
     SkippedEdit,
     encrypted_config_warning,
+    hidden_setter_notes,
     keep_encrypted_files,
     without_sops_metadata,
 )
@@ -117,8 +118,11 @@ class Rendering:
 
     @property
     def encryption_notes(self) -> list[NamedNote]:
-        """The labels and annotations that encrypted files did not get."""
-        return [edit.note for edit in self.skipped_edits if not edit.needs_review]
+        """The labels, annotations and setters that encrypted files did not get."""
+        notes = [edit.note for edit in self.skipped_edits if not edit.needs_review]
+        if "apply-setters" in self.ran:
+            notes += hidden_setter_notes(self.inputs)
+        return notes
 
     @property
     def notes(self) -> list[NamedNote]:

@@ -13,6 +13,7 @@ from dataclasses import dataclass
 
 from pkgupdate.document.encoding import decode
 from pkgupdate.document.stream import Part, Stream
+from pkgupdate.document.template import is_template
 from pkgupdate.document.values import Value
 from pkgupdate.errors import DocumentError
 from pkgupdate.krm.item_package import ItemPackage
@@ -181,7 +182,7 @@ def _build_inputs(tree: Tree) -> list[str]:
         path
         for path, entry in sorted(tree.entries.items())
         if entry.kind.is_file and is_build_input(path) and not ignore.is_ignored(path)
-        if _kpt_can_pass_file(tree, path)
+        if _kpt_can_pass_file(tree, path) and not is_template(decode(tree.read(path)) or "")
     ]
 
 

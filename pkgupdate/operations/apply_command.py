@@ -11,7 +11,10 @@ from pkgupdate.package.model.resource_changes import is_deployed
 from pkgupdate.planning.findings.package_manifests import PackageManifests, find_deletions
 from pkgupdate.references.index import Manifest
 from pkgupdate.report.deletions import delete_command, deletion_steps
+from pkgupdate.secrets.encryption import is_encrypted
+from pkgupdate.secrets.printable import printable
 from pkgupdate.sources.helm_hooks import hook_events, runs_to_completion
+from pkgupdate.util.listing import abbreviate_names
 
 _SERVER_SIDE: Final = ("--server-side", "--force-conflicts")
 """Fields that an earlier client-side apply set would conflict, as KEDA's do from 2.10 to 2.11."""
@@ -65,9 +68,14 @@ def _hand_over_step(folder: str, old: PackageManifests, new: PackageManifests) -
 
 
 def _apply_effect(package: PackageManifests) -> str:
+    effect = "deploys it"
     if not package.kustomizations and _needs_context_namespace(package):
-        return "deploys it, and changes the namespace of your kubectl context"
-    return "deploys it"
+        effect += ", and changes the namespace of your kubectl context"
+    encrypted = {document.file for document in package.documents if is_encrypted(document.text)}
+    if encrypted and not package.kustomizations:
+        names = printable(abbreviate_names(sorted(encrypted)))
+        effect += f"; it fails for {names}, so first apply the output of sops --decrypt"
+    return effect
 
 
 def _apply_command(folder: str, package: PackageManifests) -> str:
@@ -141,10 +149,10 @@ def _file_options(folder: str, paths: Iterable[str]) -> list[str]:
 
 def _changed_hook_jobs(old: PackageManifests, new: PackageManifests) -> list[Manifest]:
     """Return the hooks that Helm would delete and create again, because a Job is immutable."""
-    hooks = {m.cluster_key: m for m in new.documents if runs_to_completion(m.kind)}
+    hooks = {new.cluster_object(m): m for m in new.documents if runs_to_completion(m.kind)}
     changed = []
     for resource in filter(is_deployed, old.documents):
-        hook = hooks.get(resource.cluster_key)
+        hook = hooks.get(old.cluster_object(resource))
         if hook and hook_events(hook.text) and hook.data != resource.data:
             changed.append(resource)
     return changed

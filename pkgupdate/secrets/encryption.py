@@ -163,6 +163,11 @@ def is_encrypted(text: str) -> bool:
     return any(_YAML_OR_JSON_METADATA.search(part) for part in _unparsable_parts(text))
 
 
+def has_hidden_comments(text: str) -> bool:
+    """Return whether SOPS encrypted a comment of a file."""
+    return ",type:comment]" in text and is_encrypted(text)
+
+
 def is_from_filter(content: bytes) -> bool:
     """Return whether a file is what a Git filter stores, as it is in a locked clone."""
     headers = profiles.names("privacy", "ciphertext")

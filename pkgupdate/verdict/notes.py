@@ -109,6 +109,7 @@ class Note(Enum):
     # Functions and builds
     RENDERED = "rendered", _INFORMATION
     LATEST_FUNCTION_SUBSTITUTED = "latest-function-substituted", _INFORMATION
+    ENCRYPTED_COMMENTS = "encrypted-comments", _INFORMATION
     ENCRYPTED_FILE_LACKS_LABELS = "encrypted-file-lacks-labels", _INFORMATION
     FUNCTION_SKIPPED = "function-skipped", ReasonName.NOT_CHECKED
     VALIDATOR_SKIPPED = "validator-skipped", ReasonName.NOT_CHECKED

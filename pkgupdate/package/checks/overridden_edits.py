@@ -217,6 +217,8 @@ def _describe_loss(local: Assignment | None, now: Assignment | None, edit: Assig
         hint = f"Repeat your edit in {_where(now)}."
         if local.holder.kind == "Secret" and now.holder.kind != "Secret":
             hint = "Check that the container still reads your Secret. Do not copy its value there."
+        elif is_secret:
+            hint += " Encrypt or ignore that file before you commit a password."
     else:
         message += f", although you removed it from {_where(edit)}"
         unless = ", unless another container needs it" if now.is_imported else ""

@@ -37,6 +37,7 @@ from pkgupdate.planning.checkout import Checkout
 from pkgupdate.planning.merging import MergeLog
 from pkgupdate.planning.package_plan import PackagePlan, Plan
 from pkgupdate.planning.policy.policies import policy_for_subdirectory
+from pkgupdate.planning.rendering.encrypted_setters import missed_setter_warnings
 from pkgupdate.planning.rendering.render_losses import Losses
 from pkgupdate.planning.rendering.render_once import RenderedOnce, Repetition, render_once
 from pkgupdate.planning.rendering.rendered_merge import (
@@ -119,6 +120,9 @@ class LastRender:
         if self._log.sides:
             stale = self._merge.stale_fields(result, self._render.mirrors)
             self._warn([field.warning(CHECK) for field in stale])
+            if folder:
+                upstream = self._merge.upstream.run.outputs
+                self._warn(list(missed_setter_warnings(Checkout(folder), result, upstream)))
         if self._plan.changes_content:  # Kptfiles have no output to lose
             merged, decisions = self._log.merged, self._plan.decisions
             history = partial(_history, folder)

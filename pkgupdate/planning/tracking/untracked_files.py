@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 from collections import defaultdict
-from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
+from collections.abc import Callable, Collection, Iterable, Iterator, Sequence, Set
 from typing import Final, NamedTuple
 
 from pkgupdate import profiles
@@ -85,16 +85,23 @@ def untracked_files(
 
 
 def duplicate_resource_warnings(
-    folder: Tree, changes: Sequence[FileChange]
+    folder: Tree, changes: Sequence[FileChange], *, only_in: Set[str] | None = None
 ) -> Iterator[MergeWarning]:
-    """Warn of added resources that the local folder already defines, even in an untracked file."""
+    """Warn of added resources that the local folder already defines, even in an untracked file.
+
+    only_in: report only the resources that these files define.
+    """
     changed = {each.path for each in changes}
     before = _files_by_resource((n, folder.read(n)) for n in changed & folder.entries.keys())
     after = _files_by_resource((each.path, each.after.content) for each in changes if each.after)
     if added := [key for key, files in after.items() if len(files) > len(before[key])]:
         others = (name for name in folder.entries if is_manifest(name) and name not in changed)
+        if only_in is not None:
+            others = (name for name in others if name in only_in)
         beside = _files_by_resource((name, folder.read(name)) for name in others)
         for resource in added:
+            if only_in is not None and not beside[resource]:
+                continue
             *rest, file = beside[resource] + after[resource]
             if rest:
                 message = f"is added, although {rest[0]} already defines it"
