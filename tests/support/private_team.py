@@ -94,7 +94,8 @@ class Team:
         files = sorted({tuple(reversed(entry.split(" ", 1))) for entry in entries})
         messages = [git(self.folder, "log", "-3", "--format=%B", ref) for ref in commits]
         blobs = _read_blobs(self.folder, [blob for _, blob in files])
-        self.raw += [*messages, *posted, *blobs]
+        objects = ["git", "cat-file", "--batch-all-objects", "--batch"]  # also unreferenced ones
+        self.raw += [*posted, os.fsdecode(subprocess.check_output(objects, cwd=self.folder))]
         texts = sorted(
             {(name, _without_public(blob)) for (name, _), blob in zip(files, blobs, strict=True)}
         )

@@ -115,6 +115,11 @@ def chart_releases(random, *, generates):
     """Each release may use the password in one more place and encoding."""
     password = '(include "pw" .)' if generates else ".Values.password"
     files = {"db.yaml": _use("secret", "db", password, "plain")}
+    # No detector takes this value for a password.
+    files["login.yaml"] = (
+        "{{- with .Values.login }}\napiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: login\n"
+        "data:\n  source: {{ quote . }}\n{{- end }}\n"
+    )
     if generates:
         maker = random.choice(("randAlphaNum 20", "randAlphaNum 20 | sha1sum"))
         files["_pw.tpl"] = GENERATED.replace("RANDOM", maker)

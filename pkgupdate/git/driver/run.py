@@ -17,6 +17,7 @@ from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import TYPE_CHECKING, cast
 
+from pkgupdate.advice import command
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.git.repository.process import Git
 from pkgupdate.merge.decisions import Decision, Kind
@@ -125,7 +126,7 @@ def _merge(arguments: Arguments, contents: Sides[bytes], size: int) -> int:
         return _mark_all_as_conflicts(
             git, arguments, settings, f"cannot enforce protection: {reason}"
         )
-    _print_message(f"{arguments.path}: merged by lines: {reason}")
+    _print_message(f"{arguments.path}: {_describe_line_merge(contents, reason)}")
     if by_lines and status == CLEAN and b"{{" in contents.local:
         with suppress(Exception, _OutOfTime), _time_limit(settings.seconds):  # Git's merge stands
             _check_line_merge(arguments.path, contents, by_lines)
@@ -479,6 +480,17 @@ def _time_limit(seconds: float) -> Iterator[None]:
     finally:
         signal.setitimer(signal.ITIMER_REAL, 0.0)
         signal.signal(signal.SIGALRM, before)
+
+
+def _describe_line_merge(contents: Sides[bytes], reason: str) -> str:
+    from pkgupdate.secrets.encryption import is_from_filter
+
+    if is_from_filter(contents.local):
+        return (
+            "it is encrypted, so it has no markers, and lacks the other side's change; "
+            f"run `{command('resolve')}`"
+        )
+    return f"merged by lines: {reason}"
 
 
 def _describe_failure(error: Exception) -> str:

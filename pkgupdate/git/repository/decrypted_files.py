@@ -9,6 +9,7 @@ from pathlib import Path
 from pkgupdate.advice import command
 from pkgupdate.errors import PackageError
 from pkgupdate.git.repository.filters import has_filter, is_untouched
+from pkgupdate.git.repository.merge_commits import Operation, merge_in_progress
 from pkgupdate.git.repository.process import Git
 from pkgupdate.secrets.printable import printable
 from pkgupdate.util.listing import abbreviate_names
@@ -35,8 +36,7 @@ def require_not_decrypted(git: Git, unstaged: Set[str]) -> None:
         content = file.read_bytes()
         if not any(is_decrypted(stored.get(name), content) for name in names):
             continue
-        # A filter encrypts it again. And if only one branch encrypted it, the other is public.
-        if not has_filter(git, path) and not is_untouched(git, path, names):
+        if not has_filter(git, path) and not _is_committed_version(git, path):
             decrypted.append(printable(os.path.relpath(file)))
     if decrypted:
         raise PackageError(
@@ -46,3 +46,11 @@ def require_not_decrypted(git: Git, unstaged: Set[str]) -> None:
             hint=f"encrypt the file again, and run `{command('resolve')}`; "
             "if it has no secret, stage it yourself first",
         )
+
+
+def _is_committed_version(git: Git, path: str) -> bool:
+    """If only one branch encrypted a file, the other's is public. A stash is no such branch."""
+    commits = merge_in_progress(git)
+    is_stash = commits is not None and commits.operation is Operation.STASH
+    versions = [f":2:{path}"] if is_stash else [f":2:{path}", f":3:{path}"]
+    return is_untouched(git, path, versions)

@@ -422,6 +422,7 @@ def _check_out_side(git: Git, root: Path, file: OpenFile, choice: Choice) -> Non
         if file.is_encrypted:  # it may have been staged with its markers
             git.run_checked("update-index", "--unresolve", file.path)
         git.run_checked("--literal-pathspecs", "checkout", "-q", f"--{side}", "--", file.path)
+        require_not_decrypted(git, {file.path})
         git.stage([file.path])
     else:
         git.run_checked("--literal-pathspecs", "rm", "-q", "-f", "--", file.path)

@@ -189,7 +189,7 @@ def write_readings(
     for path in files.keys() - present.keys():
         Path(git.directory or "", path).unlink(missing_ok=True)
     # A checkout applies the line endings and filters of the work tree.
-    with _scratch_index(git) as scratch:
+    with _scratch_index(git, keeps_blobs=False) as scratch:
         for path, state in present.items():
             _set_index_entries(scratch, path, {0: state})
         names = b"".join(os.fsencode(f"{path}\0") for path in present)
@@ -232,8 +232,20 @@ def _set_index_entries(git: Git, path: str, stages: Mapping[int, FileState | Non
 
 
 @contextmanager
-def _scratch_index(git: Git) -> Iterator[Git]:
-    """Run Git with a copy of the index."""
-    index = git.run_checked("rev-parse", "--path-format=absolute", "--git-path", "index").text
+def _scratch_index(git: Git, *, keeps_blobs: bool = True) -> Iterator[Git]:
+    """Run Git with a copy of the index.
+
+    keeps_blobs: otherwise new objects are temporary too, since they may have secrets.
+    """
+
+    def git_path(name: str) -> str:
+        return git.run_checked("rev-parse", "--path-format=absolute", "--git-path", name).text
+
     with TemporaryDirectory(prefix="pkgupdate-") as folder:
-        yield Git(git.directory, env={"GIT_INDEX_FILE": str(shutil.copy2(index, folder))})
+        variables = {"GIT_INDEX_FILE": str(shutil.copy2(git_path("index"), folder))}
+        if not keeps_blobs:
+            objects = Path(folder, "objects")
+            (objects / "info").mkdir(parents=True)
+            (objects / "info/alternates").write_bytes(os.fsencode(f"{git_path('objects')}\n"))
+            variables["GIT_OBJECT_DIRECTORY"] = str(objects)
+        yield Git(git.directory, env=variables)

@@ -12,6 +12,7 @@ from pkgupdate.sources.fragments import find_fragments
 from pkgupdate.sources.known_text import KnownText
 from pkgupdate.sources.private_text import Privacy, PrivateText
 from pkgupdate.sources.source import Files
+from pkgupdate.util.package_site import package_folder
 
 _IDENTIFYING = (("apiVersion",), ("kind",), ("metadata", "name"), ("metadata", "namespace"))
 
@@ -38,6 +39,8 @@ def values_of_hidden_files(
 def _hidden_files(root: Path, local: Tree, rendered: Files) -> set[str]:
     storage = WorkTree(Checkout(root))
     hidden = set(storage.protected_files(rendered.keys(), ()))
+    if not package_folder(root).is_dir():  # `get` has not created it yet
+        return hidden
     privacy = storage.private_files(local, ())
     for name in rendered:
         state = read_file_state(local, name)

@@ -106,7 +106,11 @@ class History:
         else:
             Path("public.yaml").write_text("extra: false\n")
             if self.source == "values":
-                Path("private.yaml").write_text(f"password: {self.secret}\n")
+                values = f"password: {self.secret}\n"
+                if self.keeps != "sops":  # which cannot cover a file before it exists
+                    values += f"login: app/{'-'.join(self.secret[:4])}\n"
+                    team.keep_out("p/login.yaml")
+                Path("private.yaml").write_text(values)
                 team.keep_out("private.yaml")
             team.commit_own_work()
             done = self._fetch_chart()
