@@ -26,6 +26,7 @@ from pkgupdate.schema import SchemaSet
 from pkgupdate.util.text_cache import TextCache
 
 _ABSENT: Final = object()
+_IF_NO_MANIFEST: Final = "if the pipeline should not read this file, list it in .krmignore"
 _SCHEMAS: Final = SchemaSet()
 _STREAMS: Final[TextCache[Stream]] = TextCache(capacity=4_000_000)
 """An update renders several versions, which share most of their files."""
@@ -98,7 +99,11 @@ class Resources:
             text = decode(tree.read(path))
             if text is not None and (route is not Route.JSON or '"apiVersion"' in text):
                 stream = self._streams[path] = shared_stream(text, path)
-                self.items += (item for item in file_resources(stream, path) if item.identity)
+                try:
+                    self.items += (item for item in file_resources(stream, path) if item.identity)
+                except DocumentError as error:
+                    error.hint = error.hint or _IF_NO_MANIFEST
+                    raise
         for item in self.items:
             item.origin = item.position
 

@@ -128,7 +128,7 @@ def list_collisions(
     if lost:
         resource, path, _ = protection_target(lost[0])
         place = f"{resource}:{format_path(path)}" if path else resource
-        steps.append(f"{choose('--protect', place)}   # keeps this local value")
+        steps.append(f"{choose('--protect', place)}   # keeps this local value, in this update")
         steps.append(f"{choose('--on-conflict', 'local')}   # local wins everywhere")
     if len(lost) < len(questions):
         steps.append(

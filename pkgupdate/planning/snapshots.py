@@ -14,6 +14,7 @@ from pkgupdate.errors import Location, PackageError, UpstreamError
 from pkgupdate.kptfile import ATTRIBUTES_FILE, BASE_FILE, GENERATED_BASE, KPTFILE
 from pkgupdate.kptfile.kptfile import Kptfile, read_kptfile
 from pkgupdate.kptfile.rewrite import set_tracking
+from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.warnings import MergeWarning, apply_warning_rules
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.tree import FileKind, FileState, MemoryTree, Tree, blob_id, read_file_state
@@ -98,12 +99,13 @@ def fetch_non_git_versions(
     as_exported = _export_converter(files, local)
     files = as_exported(files, version)
     private = _private_fragments(files, download, findings.unrotated, kptfile.source_type)
-    masked = masker.mask_secrets(
-        files, download.secrets, _to_mask(private, request.root, local, files)
-    )
+    to_mask = _texts_to_mask(private, request.root, old, files, local)
+    masked = masker.mask_secrets(files, download.secrets, to_mask)
     new = Base(follows.repo, version, old.salt, masked)
+    # If a masked value has become public and its file is encrypted, only the render has it.
+    restored = masker.restore_secrets(old.files, local, MemoryTree(files))
     # A base may have been stored before the copy was recognized as an export.
-    original = as_exported(masker.restore_secrets(old.files, local), old.version)
+    original = as_exported(restored, old.version)
     new = old if original == files and _hides_more(old, new) else new
     if other_base:
         earlier = download_version(other_base)
@@ -174,16 +176,17 @@ def _private_fragments(
     return private
 
 
-def _to_mask(
-    private: list[PrivateText], root: Path | None, local: Tree, files: Files
+def _texts_to_mask(
+    private: list[PrivateText], root: Path | None, old: Base, files: Files, local: Tree
 ) -> list[PrivateText]:
     secrets = [text for text in private if text.is_secret]
     others = [text for text in private if not text.is_secret]
     if root is None or not others:
         return secrets
-    from pkgupdate.planning.private.stored_base import values_of_hidden_files
+    from pkgupdate.planning.private.stored_base import values_of_hidden_resources
 
-    return [*values_of_hidden_files(root, local, files, others), *secrets]
+    versions = Sides(old.files, files, file_states(local))
+    return [*values_of_hidden_resources(root, versions, others), *secrets]
 
 
 def _replaced_release_notes(

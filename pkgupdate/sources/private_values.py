@@ -116,6 +116,9 @@ def _leaves(key: str, value: Any, shown: Any) -> Iterator[tuple[str, Any, Any]]:
         is_open = isinstance(shown, dict) and len(shown) == len(value)
         shown_values = shown.values() if is_open else [HIDDEN] * len(value)
         for (inner_key, inner), inner_shown in zip(value.items(), shown_values, strict=True):
+            if inner_key == "value" and isinstance(inner, str) and inner_shown != HIDDEN:
+                # In `password: {value: …, existingSecret: …}`, the outer key is its name.
+                inner_shown = HIDDEN if hide_secrets({key: inner}) == {key: HIDDEN} else inner_shown
             yield from _leaves(str(inner_key), inner, inner_shown)
     elif isinstance(value, list):
         shown_items = shown if isinstance(shown, list) else [HIDDEN] * len(value)

@@ -488,7 +488,7 @@ def _describe_line_merge(contents: Sides[bytes], reason: str) -> str:
     if is_from_filter(contents.local):
         return (
             "it is encrypted, so it has no markers, and lacks the other side's change; "
-            f"run `{command('resolve')}`"
+            f"run `{command('resolve')}` instead of `git add`"
         )
     return f"merged by lines: {reason}"
 

@@ -7,15 +7,18 @@ the pipeline   image: quay.io/web:2
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Set
 from typing import Final
 
 from pkgupdate.customize.trees import customized_tree
+from pkgupdate.field_paths import Path
+from pkgupdate.functions.rendering import Rendering
+from pkgupdate.functions.resources import FileResource
+from pkgupdate.functions.step_edits import changed_fields
+from pkgupdate.functions.steps import read_items
 from pkgupdate.merge.warnings import MergeWarning
-from pkgupdate.package.comparison import diff_trees
-from pkgupdate.package.difference_index import DifferenceIndex, location_of
 from pkgupdate.package.tree import Tree
-from pkgupdate.planning.rendering.rendered_merge import RenderedMerge
+from pkgupdate.planning.trees import changed_paths
 from pkgupdate.settings.customization import Customization
 
 _HINT: Final = (
@@ -24,21 +27,35 @@ _HINT: Final = (
 
 
 def undone_rule_warnings(
-    merge: RenderedMerge, result: Tree, rules: Customization
+    run: Rendering, before: Tree, after: Tree, rules: Customization
 ) -> Iterator[MergeWarning]:
-    """Report each field that the pipeline writes, the update changes, and a rule would change."""
-    upstream = merge.upstream
-    if not upstream.run.changes:
+    """Report each field that a render writes, if it newly has a value that a rule would change.
+
+    before, after: the local files. An update renders upstream's, and merges the output into those.
+    """
+    if not run.edits:
         return
-    against_rules = diff_trees(result, customized_tree(result, rules))
-    if not against_rules:
-        return
-    by_pipeline = DifferenceIndex(diff_trees(upstream.named_tree, upstream.source))
-    by_update = DifferenceIndex(diff_trees(result, merge.fetched.local))
-    for difference in against_rules:
-        location, place = location_of(difference), difference.place
-        if by_pipeline.touches(location) and by_update.touches(location):
+    paths = set(changed_paths(before, after))
+    known = {(item.identity, field) for item, field in _against_rules(before, paths, rules)}
+    for item, field in _against_rules(after, paths, rules):
+        origins = {output.origin for output in run.outputs if output.identity == item.identity}
+        edits = (edit for edit in run.edits if edit.after.origin in origins)
+        if (item.identity, field) not in known and any(edit.writes(field) for edit in edits):
             message = "the pipeline writes a value that does not follow your customize rules"
             yield MergeWarning(
-                "rule-mismatch", place.file, place.resource, place.path, message, _HINT
+                "rule-mismatch", item.path, str(item.identity), field, message, _HINT
             )
+
+
+def _against_rules(
+    files: Tree, paths: Set[str], rules: Customization
+) -> Iterator[tuple[FileResource, Path]]:
+    """Yield the fields of some files that the rules would change."""
+    customized = customized_tree(files, rules)
+    manifests = filter(customized.is_manifest, paths)
+    differing = {path for path in manifests if customized.read(path) != files.read(path)}
+    for path in sorted(differing):
+        versions = (read_items(tree, path) for tree in (files, customized))
+        for item, wanted in zip(*versions, strict=False):
+            for field in changed_fields(item.read(), wanted.read()):
+                yield item, field

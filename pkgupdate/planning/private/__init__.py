@@ -6,7 +6,7 @@
     staging.py    the decision
     messages.py   its notes
     hiding.py     keeps the same fragments out of reports, which become commit messages
-    stored_base.py  masks in the base what only ignored or encrypted files have
+    stored_base.py  masks in the base the private values that no plain file has
     uncommitted.py  asks the same about work that is in the way of an update
 
 Whatever stages, commits or advises `git add` only reads the resulting `Staging`.

@@ -188,7 +188,9 @@ class PrivateInputs:
             if self._work.snapshot and not directory:
                 continue
             private = (name for name in original.entries if path_in(directory, name) in self.files)
-            for name in {*changed_paths(original, upstream), *private}:
+            # An adopted copy may have upstream's content under any file name.
+            names = original.entries if self._work.added else private
+            for name in {*changed_paths(original, upstream), *names}:
                 with suppress(PkgUpdateError):  # without it, fewer values are public
                     states += [read_file_state(tree, name) for tree in (original, upstream)]
         return KnownText.of_files(filter(None, states))
@@ -291,7 +293,8 @@ def _is_public_by_kind(fragment: Fragment) -> bool:
         return fragment.text.startswith(_KPT_COMMENTS)
     is_from_kpt = any(step.startswith(_KPT_ANNOTATIONS) for step in fragment.steps)
     is_ordinary = _ORDINARY.fullmatch(fragment.text) is not None and not fragment.is_credential
-    return is_from_kpt or is_ordinary or is_reference(fragment.text)
+    is_sealed = fragment.steps[:2] == ("spec", "encryptedData")
+    return is_from_kpt or is_sealed or is_ordinary or is_reference(fragment.text)
 
 
 def _with_stand_ins(

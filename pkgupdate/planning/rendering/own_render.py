@@ -7,8 +7,10 @@ from typing import TYPE_CHECKING
 
 from pkgupdate.functions.kpt_render import RenderSettings, run_pipelines
 from pkgupdate.functions.rendering import Rendering
+from pkgupdate.package.model.subpackages import find_kptfile
 from pkgupdate.planning.checkout import Checkout
 from pkgupdate.planning.ciphertext import refuse_copied_ciphertext
+from pkgupdate.planning.customizing.package_rules import applied_rules
 from pkgupdate.planning.package_plan import Plan
 from pkgupdate.planning.packages import own_view
 from pkgupdate.planning.planned_tree import decide_staging_in_checkout
@@ -24,12 +26,15 @@ def render_own_files(view: OwnView, settings: RenderSettings) -> Rendering:
     """Render a package, and return the changes to its folder."""
     files = view.with_function_configs(view.tree)
     rendering = run_pipelines(files, settings, validates=True)
-    refuse_copied_ciphertext(rendering.changes, rendering.applied_to(files))
-    return replace(
-        rendering,
-        changes=view.changes_in_folder(rendering.changes),
-        warnings=rendering.warnings + rendering.encryption_warnings,
-    )
+    rendered = rendering.applied_to(files)
+    refuse_copied_ciphertext(rendering.changes, rendered)
+    warnings = rendering.warnings + rendering.encryption_warnings
+    kptfile = find_kptfile(files)
+    if kptfile and (rules := applied_rules(kptfile)):
+        from pkgupdate.planning.customizing.undone_rules import undone_rule_warnings
+
+        warnings += undone_rule_warnings(rendering, files, rendered, rules)
+    return replace(rendering, changes=view.changes_in_folder(rendering.changes), warnings=warnings)
 
 
 def decide_staging_of_render(plan: Plan, settings: RenderSettings) -> None:
