@@ -187,4 +187,4 @@ def test_only_a_full_run_passes_the_option_to_each_test_stage(tmp_path, mode):
     stages = [stage for stage in STAGES if stage.endswith("tests")]
     printed = subprocess.check_output([tmp_path / ".ci/run", *mode, *stages], text=True)
     runs = [line.split() for line in printed.splitlines() if line.startswith("pytest ")]
-    assert ["--full" in run for run in runs] == [bool(mode)] * 3
+    assert ["--full" in run for run in runs] == [bool(mode)] * 2

@@ -32,6 +32,8 @@ def test_the_user_gets_what_the_script_expects(script, tmp_path, processes):
     program.chmod(0o755)
     variables = {k: v for k, v in os.environ.items() if not k.startswith(("PKGUPDATE_", "GIT_"))}
     variables |= {"PKG": str(program), "PKGUPDATE_LOOK_UP_RELEASES": "false"}
+    # A version manager's `python3` is a shell script, which starts slowly.
+    variables["PATH"] = f"{Path(sys.executable).parent}{os.pathsep}{variables['PATH']}"
     for name in ("gitea", "helm", "kustomize", "sops"):
         variables["PATH"] += f"{os.pathsep}{Path(conda_programs.program(name)).parent}"
     done = subprocess.run(["bash", script], env=variables, capture_output=True, text=True)

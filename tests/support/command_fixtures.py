@@ -2,6 +2,7 @@
 
 import shutil
 import subprocess
+import tempfile
 from pathlib import Path
 
 import pytest
@@ -17,7 +18,10 @@ def isolated_home(
     tmp_path_factory: pytest.TempPathFactory, monkeypatch: pytest.MonkeyPatch
 ) -> Path:
     """Redirect the cache, state and config to a temporary folder, and return it."""
-    home = tmp_path_factory.mktemp("home")
+    # `mktemp` lists the folders of all earlier tests to find a free number.
+    homes = tmp_path_factory.getbasetemp() / "homes"
+    homes.mkdir(exist_ok=True)
+    home = Path(tempfile.mkdtemp(dir=homes))
     for name in ("CACHE", "STATE"):
         monkeypatch.setenv(f"PKGUPDATE_{name}_DIR", str(home / name.lower()))
     monkeypatch.setenv("PKGUPDATE_CONFIG", str(home / "config.yaml"))
