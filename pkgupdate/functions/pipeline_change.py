@@ -15,11 +15,13 @@ from collections.abc import Callable, Sequence
 from functools import cached_property
 from typing import NamedTuple
 
-from pkgupdate.functions.resources import Resources
+from pkgupdate.functions.resources import FileResource, Resources
 from pkgupdate.functions.steps import PipelineStep, read_items, steps_in_order
+from pkgupdate.kptfile import is_kptfile
 from pkgupdate.kptfile.functions import matches_config_ref
 from pkgupdate.package.tree import Tree
 from pkgupdate.patch.json_values import Map
+from pkgupdate.patch.kubernetes_data import is_local_config
 
 
 class _Match(NamedTuple):
@@ -43,6 +45,13 @@ class PipelineChange:
 
     def __bool__(self) -> bool:
         return bool(self.outdated or self.added_or_changed)
+
+    @cached_property
+    def has_other_settings(self) -> bool:
+        """Whether the steps differ, or the values that they read from other resources."""
+        if self:
+            return True
+        return _other_inputs(self.old_steps, self.before) != _other_inputs(self.steps, self.after)
 
     def successor(self, step: PipelineStep) -> PipelineStep | None:
         """Return the new version of an old step; None if it was removed."""
@@ -106,6 +115,27 @@ class PipelineChange:
                 _Match(step, s) for s in new if (s.position, s.name) == (position, step.name)
             )
         return matches
+
+
+def _other_inputs(steps: Sequence[PipelineStep], tree: Tree) -> list[object]:
+    """A step may read any local-config resource, and a replacement any field."""
+    if not steps:
+        return []
+    from pkgupdate.functions.replacements import source_values
+
+    resources = Resources(tree)
+    inputs: list[object] = [item.read() for item in local_configs(resources)]
+    for step in steps:
+        if step.name == "apply-replacements":
+            readable = [item.read() for item in resources.in_directory(step.directory)]
+            inputs += (source_values(readable, config) for config in config_resources(step, tree))
+    return inputs
+
+
+def local_configs(resources: Resources) -> list[FileResource]:
+    """Return the resources that only functions read, except for Kptfiles."""
+    items = (item for item in resources.items if not is_kptfile(item.path))
+    return [item for item in items if is_local_config(item.read())]
 
 
 def config_resources(step: PipelineStep, tree: Tree) -> list[Map]:

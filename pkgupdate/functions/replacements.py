@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator, Sequence
+from contextlib import suppress
 from copy import deepcopy
 from typing import Any, Final, NamedTuple, TypeAlias
 
@@ -29,6 +30,7 @@ from pkgupdate.functions.selection import (
     scalar_text,
 )
 from pkgupdate.patch.json_values import Map
+from pkgupdate.references.fields import field_values
 from pkgupdate.secrets.encryption import is_ciphertext
 from pkgupdate.util.regex import regex
 
@@ -85,6 +87,16 @@ def apply_replacements(
                     _DEFAULT_PATH
                 ]:
                     _replace_field(resource, str(path), value, options)
+
+
+def source_values(resources: Sequence[Map], config: Map) -> list[Any]:
+    """Return the values that a config copies, without those that a run would fail on."""
+    values = []
+    for source in field_values(config, "replacements.*.source"):
+        if isinstance(source, dict):
+            with suppress(InvalidConfig, Unsupported):
+                values.append(_source_value(resources, source))
+    return values
 
 
 def _parse_options(parent: Map) -> _Options:

@@ -168,11 +168,20 @@ class StaleFields:
         return self._no_longer_set(fields, resource)
 
     def _fields_of_script(self, step: PipelineStep, resource: FileResource) -> list[Path]:
-        written = _written_keys(edit for edit in self._old_edits if edit.step == step)
+        old_values = _written_values(edit for edit in self._old_edits if edit.step == step)
+        written = {key for key, _ in old_values}
         if not written:
             return [] if self._successor_for(step, resource) else [()]
-        fields = [field for field, _ in leaves(resource.read()) if without_items(field) in written]
-        return self._no_longer_set(fields, resource)
+        values = dict(leaves(resource.read()))
+        fields = [field for field in values if without_items(field) in written]
+        unset = self._no_longer_set(fields, resource)
+        # A script that adds a sidecar only if it is missing never replaces the old one.
+        replaced = old_values - _written_values(self._new_edits)
+        return [
+            field
+            for field in fields
+            if field in unset or (without_items(field), repr(values[field])) in replaced
+        ]
 
     def _no_longer_set(self, fields: Sequence[Path], resource: FileResource) -> list[Path]:
         assigned: list[Path] = []
@@ -181,7 +190,8 @@ class StaleFields:
             if assignments is not None:
                 assigned += (a.field for a in assignments if a.resource == resource.position)
             elif step.selects(resource):
-                by_scripts |= _written_keys(edit for edit in self._new_edits if edit.step == step)
+                edits = (edit for edit in self._new_edits if edit.step == step)
+                by_scripts |= {key for key, _ in _written_values(edits)}
         remaining = (field for field in fields if without_items(field) not in by_scripts)
         return [f for f in remaining if not any(is_same_or_nested(f, other) for other in assigned)]
 
@@ -201,11 +211,12 @@ class StaleFields:
         return assignments_of(step, self._resources, configs, self._mirrors)
 
 
-def _written_keys(edits: Iterable[StepEdit]) -> set[Path]:
-    """Return the fields that got a new value in any resource, in whichever item of a list."""
-    keys = set()
+def _written_values(edits: Iterable[StepEdit]) -> set[tuple[Path, str]]:
+    """Return each new value of any resource with its field, in whichever item of a list."""
+    values = set()
     for edit in edits:
         if edit.before:
             before, after = dict(leaves(edit.before.read())), dict(leaves(edit.after.read()))
-            keys |= {without_items(field) for field in after if after[field] != before.get(field)}
-    return keys
+            changed = (field for field in after if after[field] != before.get(field))
+            values |= {(without_items(field), repr(after[field])) for field in changed}
+    return values

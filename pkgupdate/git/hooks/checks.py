@@ -466,7 +466,7 @@ def package_warnings(root: Path, start: Path, fail: bool | None) -> list[MergeWa
             from pkgupdate.planning.update_options import PackageSettings
 
             mirrors = PackageSettings.from_config(config).function_mirrors
-            pending = unrendered_file_warnings(root, tree, mirrors)
+            pending = unrendered_file_warnings(root, _with_subpackages(root, tree), mirrors)
             warnings += apply_warning_rules(pending, config.policy())
     return located_warnings(warnings, root, directory)
 
@@ -504,15 +504,24 @@ def _packages_at_path(path: Path) -> Iterator[Path]:
         yield from package_roots(full)
 
 
-def _package_own_files(root: Path, start: Path) -> tuple[Tree, str]:
-    """Return a package without subpackages and ignored files, and its relative path."""
-    whole = without_neighbours(DiskTree(root))
+def _with_subpackages(root: Path, own: Tree) -> Tree:
+    """Add the files of the subpackages, on which the package's pipeline runs too."""
+    if not any(path.endswith("/" + KPTFILE) for path in DiskTree(root).entries):
+        return own
+    return _unignored_files(root)
+
+
+def _unignored_files(root: Path) -> Tree:
     ignored: Set[str] = set()
     with suppress(PkgUpdateError):  # without Git, check all files
         ignored = Checkout(root).ignored_files
+    return FilteredTree(without_neighbours(DiskTree(root)), lambda path: path not in ignored)
+
+
+def _package_own_files(root: Path, start: Path) -> tuple[Tree, str]:
+    """Return a package without subpackages and ignored files, and its relative path."""
+    whole = _unignored_files(root)
     inner = [p.rpartition("/")[0] for p in whole.entries if p.endswith("/" + KPTFILE)]
-    tree = FilteredTree(
-        whole, lambda path: path not in ignored and not any(is_below(path, d) for d in inner)
-    )
+    tree = FilteredTree(whole, lambda path: not any(is_below(path, d) for d in inner))
     directory = Path(os.path.relpath(root, start)).as_posix()
     return tree, "" if directory == "." else directory

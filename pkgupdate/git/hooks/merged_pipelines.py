@@ -33,7 +33,7 @@ def pending_render_warnings(
     warnings: list[MergeWarning] = []
     for branch in (sides.upstream, sides.local):
         with suppress(PkgUpdateError):  # an invalid pipeline has a finding of its own
-            if PipelineChange(sides.original, branch):
+            if PipelineChange(sides.original, branch).has_other_settings:
                 warnings += _missing_output(sides.original, branch, merged, mirrors)
                 warnings += _leftover_output(sides.original, branch, merged, mirrors)
     return warnings

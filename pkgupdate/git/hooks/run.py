@@ -261,7 +261,10 @@ def _merge_warnings(
         warnings = merge_warnings(root / package, own, merged)
         has_real_sides = merge is state
         if has_real_sides and any(may_have_mutators(tree.entries, tree.read) for tree in own):
-            warnings += _pipeline_warnings(own, merged, config, warnings)
+            # A pipeline also runs on the subpackages.
+            whole = sides.map(lambda tree: tree.own_files(package, ()))
+            result = merge.index.own_files(package, ())
+            warnings += _pipeline_warnings(whole, result, config, warnings)
         if not (built := check_merged_builds(root, merge, package, config, warnings)):
             return warnings
         if has_real_sides and is_new:

@@ -20,7 +20,8 @@ from typing import Final
 
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.functions.output import PipelineOutput
-from pkgupdate.functions.pipeline_change import PipelineChange
+from pkgupdate.functions.pipeline_change import PipelineChange, local_configs
+from pkgupdate.functions.resources import Resources
 from pkgupdate.functions.stale_output import StaleFields, added_resources
 from pkgupdate.functions.steps import steps_in_order
 from pkgupdate.git.driver.locked_versions import locked_commit
@@ -39,7 +40,7 @@ _MESSAGE: Final = "this package is committed with its pipeline's output, which t
 
 
 def unrendered_file_warnings(root: Path, tree: Tree, mirrors: Sequence[str]) -> list[MergeWarning]:
-    """Return the warnings. tree: the package's own files."""
+    """Return the warnings. tree: the package's files, with its subpackages."""
     checkout = Checkout(root)
     folders = (checkout.top / checkout.site.folder).parents
     if any((folder / KPTFILE).is_file() for folder in folders):
@@ -66,7 +67,7 @@ def incomplete_change_warnings(old: Tree, new: Tree, mirrors: Sequence[str]) -> 
 def _is_local_change(old: Tree, new: Tree) -> bool:
     """An update has reported what its own change of the pipeline leaves to do."""
     is_update = locked_commit(find_kptfile(old)) != locked_commit(find_kptfile(new))
-    return not is_update and bool(PipelineChange(old, new))
+    return not is_update and PipelineChange(old, new).has_other_settings
 
 
 def _remaining_output(old: Tree, new: Tree, mirrors: Sequence[str]) -> list[MergeWarning]:
@@ -93,7 +94,8 @@ def _pipeline_changes(checkout: Checkout, tree: Tree) -> Iterator[tuple[Tree, Tr
 
     The output may have a commit of its own, so the second tree is the last one with that pipeline.
     """
-    configs = filter(None, (step.config_file for step in steps_in_order(tree)))
+    configs = {step.config_file for step in steps_in_order(tree) if step.config_file}
+    configs |= {item.path for item in local_configs(Resources(tree))}
     git = Git(checkout.top)
 
     def package_at(commit: str) -> Tree:
@@ -102,7 +104,7 @@ def _pipeline_changes(checkout: Checkout, tree: Tree) -> Iterator[tuple[Tree, Tr
     if checkout.committed_content("HEAD", KPTFILE) and _is_local_change(package_at("HEAD"), tree):
         yield package_at("HEAD"), tree
     last = "HEAD"
-    for commit in checkout.commits_changing([KPTFILE, *configs])[:_MAX_COMMITS]:
+    for commit in checkout.commits_changing([KPTFILE, *sorted(configs)])[:_MAX_COMMITS]:
         if checkout.committed_content(f"{commit}^", KPTFILE) is None:
             return
         old, new = package_at(f"{commit}^"), package_at(last)

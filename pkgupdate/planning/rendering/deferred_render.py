@@ -22,7 +22,6 @@ from typing import Final
 
 from pkgupdate.errors import ApplyError, PackageError, UpstreamError
 from pkgupdate.functions.pipeline_change import PipelineChange
-from pkgupdate.functions.resources import Resources
 from pkgupdate.functions.stale_output import REMOVE_BY_HAND
 from pkgupdate.functions.steps import steps_in_order
 from pkgupdate.kptfile import KPTFILE, PACKAGE_CONTEXT, is_kptfile
@@ -34,8 +33,6 @@ from pkgupdate.merge.warnings import MergeWarning, apply_warning_rules, rules_en
 from pkgupdate.package.comparison import Difference, diff_changes, diff_trees
 from pkgupdate.package.package_merge import merge_trees
 from pkgupdate.package.tree import Tree
-from pkgupdate.patch.json_values import Map
-from pkgupdate.patch.kubernetes_data import is_local_config
 from pkgupdate.planning.checkout import Checkout
 from pkgupdate.planning.last_update import LastUpdate
 from pkgupdate.planning.package_plan import Plan
@@ -167,7 +164,7 @@ def _deferred_render(
 
     relevant = filter(is_relevant, new_warnings)
     warnings = apply_warning_rules(relevant, policy)
-    has_other_settings = bool(changes) and _have_other_settings(rendered, result)
+    has_other_settings = bool(changes) and PipelineChange(rendered, result).has_other_settings
     return DeferredRender(changes, collisions, warnings, rendered if has_other_settings else None)
 
 
@@ -207,16 +204,6 @@ def _later_versions(checkout: Checkout) -> Iterator[Tree]:
 
     for commit in reversed(list(takewhile(has_lock, checkout.commits_changing([""])))):
         yield changed_tree(checkout.files, checkout.changes_to_restore(commit))
-
-
-def _have_other_settings(one: Tree, other: Tree) -> bool:
-    """A step may read any local-config resource, besides its own config."""
-    return bool(PipelineChange(one, other)) or _local_configs(one) != _local_configs(other)
-
-
-def _local_configs(files: Tree) -> list[Map]:
-    resources = (item.read() for item in Resources(files).items if not is_kptfile(item.path))
-    return list(filter(is_local_config, resources))
 
 
 def _lock(files: Tree) -> LockSection | None:
