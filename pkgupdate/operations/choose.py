@@ -22,6 +22,7 @@ from pkgupdate.operations.next_steps import git_prefix_and_paths
 from pkgupdate.package.changes import FileChange
 from pkgupdate.planning.last_update import LastUpdate
 from pkgupdate.planning.package_plan import Plan
+from pkgupdate.planning.plan import locked_collisions
 from pkgupdate.planning.policy.policies import add_protection_changes
 from pkgupdate.planning.write_file import store_schema
 from pkgupdate.planning.written import Written
@@ -67,12 +68,16 @@ def answers_from_options(
 ) -> dict[DecisionKey, Choice]:
     """Return the answers that options imply, except where the user has typed a value since."""
     encrypted = [d for d in last.plan({}).collisions if not d.is_worth_choosing]
-    staying: dict[DecisionKey, Choice] = {decision.key: "local" for decision in encrypted}
+    locked = locked_collisions(last.plan({}), last.before)
+    staying: dict[DecisionKey, Choice] = {d.key: "local" for d in (*encrypted, *locked)}
     implied = last.answers_from_policy(replace(policy, choices={**policy.choices, **staying}))
     answers = {key: answer for key, answer in implied.items() if key not in staying}
     if encrypted and policy.on_conflict is OnConflict.UPSTREAM:
         files = abbreviate_names(list(dict.fromkeys(decision.file for decision in encrypted)))
         say(printable(f"kept what you encrypted in {files}; repeat upstream's change with sops"))
+    if locked:
+        files = abbreviate_names(list(dict.fromkeys(decision.file for decision in locked)))
+        say(printable(f"kept {files}; unlock this clone to change it, as with `git-crypt unlock`"))
     edited = [collision for key, collision in last.edited_collisions.items() if key in answers]
     if edited:
         files = abbreviate_names(list(dict.fromkeys(c.new_path or c.file for c in edited)))

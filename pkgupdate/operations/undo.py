@@ -19,7 +19,9 @@ from pkgupdate.package.model.ownership import ownership_on_disk, package_address
 from pkgupdate.planning.checkout import Checkout
 from pkgupdate.planning.packages import find_updatable_packages
 from pkgupdate.planning.refusals import check_package
+from pkgupdate.secrets.printable import printable
 from pkgupdate.settings.policy_file import POLICY_FILES
+from pkgupdate.util.listing import abbreviate_names
 from pkgupdate.util.package_site import is_package
 
 _MAX_LATER_COMMITS: Final = 20
@@ -57,6 +59,11 @@ def undo_package(
                 "commit the edits if you have not, then revert all of the update's commit: "
                 f"{git_prefix_and_paths([package])[0]} revert {commit[:12]}"
             )
+        elif error.code == "undo-changed" and (names := _private_files(package, whole_walk)):
+            error.hint = (
+                "save the edits elsewhere, take them back, and run `undo` again. "
+                f"Do not stash: Git must not get {printable(abbreviate_names(names))}"
+            )
         raise
     if walk := load_stopped_walk(package):
         save_walk_progress(package, None if whole_walk else walk._replace(base=""))
@@ -86,6 +93,16 @@ def undo_package(
     elif is_staged == 1:
         look = f"{git_words} diff --cached -- {place}"
         note(f"note: other changes are still staged: {look}")
+
+
+def _private_files(package: Path, whole_walk: bool) -> list[str]:
+    """Return the files that a stash would expose, or that it would not restore."""
+    from pkgupdate.planning.private.uncommitted import files_with_secrets
+
+    checkout = Checkout(package)
+    uncommitted = checkout.git_status_codes.keys() - checkout.ignored_files
+    written = [change.path for change in undo_changes(package, whole_walk=whole_walk)]
+    return sorted({*files_with_secrets(checkout, uncommitted), *checkout.ignored_among(written)})
 
 
 def _commit_of_update(package: Path, whole_walk: bool) -> str | None:

@@ -44,7 +44,7 @@ from pkgupdate.planning.previous_files import UpdateRecord, find_last_update
 from pkgupdate.planning.rendering.unrendered import PENDING_CHECK, RENDER_ONCE
 from pkgupdate.planning.repositories import Repositories
 from pkgupdate.planning.resource_merge import merge_with_settings
-from pkgupdate.planning.trees import changed_tree, may_have_mutators
+from pkgupdate.planning.trees import changed_tree, changes_between, may_have_mutators
 from pkgupdate.planning.update_options import PackageSettings, RunOptions, UpdateRequest
 from pkgupdate.planning.versions.next_version import followed_renames
 from pkgupdate.provenance.lookup import trace_package
@@ -353,10 +353,15 @@ class LastUpdate:
             def describe_work() -> Work:
                 draft = draft_plan(self.before, settings, self._request, repositories)
                 work = draft.work(plan.changes)
+                if not self.commit:
+                    written = changed_tree(self.before, self._record.changes)
+                    return work._replace(later_edits=changes_between(written, self._now))
+                stored = (checkout.committed_content(f"{self.commit}^", c.path) for c in changes)
                 # Git's history lacks the private files from before the update.
-                return work._replace(before=self._now, repeat=None) if self.commit else work
+                return work._replace(before=self._now, repeat=None, earlier=[*filter(None, stored)])
 
-            decide_staging_in_checkout(plan, Checkout(self._root), describe_work)
+            checkout = Checkout(self._root)
+            decide_staging_in_checkout(plan, checkout, describe_work)
 
     def _plan_with_policy(self, policy: Policy) -> Plan:
         """One command needs most plans several times, and each may run the whole pipeline."""

@@ -6,25 +6,30 @@ version then counts as a local edit, and every later update keeps that.
     the ignored file                                             reported in
     is absent, and upstream changes it                           the clone that updates
     has a line of an earlier stored base, or lacks a later key   the clone that has it
+    is from Git, and its last update was reverted                the clone that has it
 
-The second case follows a pull or a revert. Version labels count in neither.
+The second case follows a pull or a revert. Version labels do not count in a stored base.
 """
 
 from __future__ import annotations
 
+import os
 from collections import Counter
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from itertools import islice
+from pathlib import Path
 from typing import Final
 
 from pkgupdate.advice import command
 from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.errors import PkgUpdateError
-from pkgupdate.kptfile import BASE_FILE
+from pkgupdate.journal.journal import undo_changes
+from pkgupdate.kptfile import BASE_FILE, KPTFILE
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.tree import FileState, MemoryTree, read_file_state
 from pkgupdate.planning.checkout import Checkout
+from pkgupdate.planning.previous_files import parse_lock
 from pkgupdate.planning.tracking.version_labels import VERSION_LABEL
 from pkgupdate.planning.versions.signs import CHART_LABELS
 from pkgupdate.secrets.printable import printable
@@ -75,6 +80,33 @@ def stale_file_notes(checkout: Checkout, package: str) -> Iterator[NamedNote]:
             yield NamedNote(Note.IGNORED_FILE_IS_BEHIND, printable(text), subject=name)
         if not differing:
             return
+
+
+def reverted_update_notes(checkout: Checkout, root: Path, target: str) -> Iterator[NamedNote]:
+    """Name the ignored files of this clone's last update, if Git has taken the lock back since.
+
+    target: the commit of the planned update.
+    """
+    try:
+        reverting = {change.path: change for change in undo_changes(root)}
+    except PkgUpdateError:  # there was none
+        return
+    kptfile = reverting.get(KPTFILE)
+    if not (kptfile and kptfile.before and kptfile.after):
+        return
+    updated, earlier = parse_lock(kptfile.before.content), parse_lock(kptfile.after.content)
+    if not updated or updated == earlier or parse_lock(checkout.files.read(KPTFILE)) != earlier:
+        return
+    if updated.commit == target:  # the same update again
+        return
+    diff = command("diff", os.path.relpath(root))
+    for name in sorted(checkout.ignored_files & reverting.keys()):
+        if read_file_state(checkout.files, name) != reverting[name].after:
+            text = (
+                f"{name} may still have the changes of {updated.ref}, which Git cannot revert "
+                f"in an ignored file. Check the fields that `{diff}` lists"
+            )
+            yield NamedNote(Note.IGNORED_FILE_IS_BEHIND, printable(text), subject=name)
 
 
 def _is_behind(name: str, own: FileState, earlier: Base, locked: Base) -> bool:

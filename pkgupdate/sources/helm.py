@@ -258,7 +258,7 @@ class HelmSource:
             )
             apis = _missing_apis(chart, options, trials)
             unused = tuple(unused_values(chart, given, trials))
-            stand_in_renders = self._render_with_stand_ins(archive, options, chart)
+            stand_in_renders = self._render_with_stand_ins(archive, options, chart, first)
             on_upgrade = UpgradeDifferences()
             if chart.distinguishes_upgrades:
                 # Charts that `lookup` their passwords refuse an upgrade without a cluster.
@@ -301,7 +301,7 @@ class HelmSource:
         )
 
     def _render_with_stand_ins(
-        self, archive: Path, options: Mapping[str, Any], chart: Chart
+        self, archive: Path, options: Mapping[str, Any], chart: Chart, files: Files
     ) -> StandInRenders | None:
         private = self.find_private()
         if not private:
@@ -312,7 +312,7 @@ class HelmSource:
             output = replace(self, values=values)._render(archive, options, {}, ())
             return split_render(output, folder=options.get("chartFolder"))[0]
 
-        return render_with_stand_ins(self.values, private, chart, render)
+        return render_with_stand_ins(self.values, private, chart, render, files)
 
     def releases(self, version: str) -> tuple[Release, ...]:
         """Download a chart for its `Chart.yaml`, without rendering it."""

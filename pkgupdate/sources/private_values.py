@@ -1,7 +1,8 @@
 """Find the secrets in a chart's private values files, and render the chart without them.
 
     the values file                        its secrets
-    is untracked or has uncommitted edits  a value under a name such as `password`
+    is untracked or has uncommitted edits  a value under a name such as `password`, there or in
+                                           the render; if it has one, also what looks random
     is ignored, encrypted, outside the     those, a value that looks random, and any value
     repository, or a pipe                  that ends up in a Secret
 
@@ -19,17 +20,19 @@ import yaml
 
 from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.errors import UpstreamError
+from pkgupdate.secrets.credentials import is_credential
 from pkgupdate.secrets.documents import HIDDEN, hide_secrets, secret_spans
 from pkgupdate.secrets.encryption import is_encrypted
+from pkgupdate.sources.fragments import find_credential_fragments
 from pkgupdate.sources.helm_chart import Chart, load_values
 from pkgupdate.sources.known_text import KnownText
 from pkgupdate.sources.private_text import (
-    Privacy,
     PrivateFile,
     is_reference,
     random_words,
     stand_in,
 )
+from pkgupdate.sources.scalars import decode_base64_text
 from pkgupdate.sources.source import Files, StandInRenders
 from pkgupdate.util.regex import regex
 
@@ -41,9 +44,13 @@ _IMAGE_KEYS: Final = ("tag", "digest", "sha", "image")
 
 
 def render_with_stand_ins(
-    values: Mapping[str, bytes], private: Mapping[str, PrivateFile], chart: Chart, render: _Render
+    values: Mapping[str, bytes],
+    private: Mapping[str, PrivateFile],
+    chart: Chart,
+    render: _Render,
+    files: Files,
 ) -> StandInRenders | None:
-    """Return None if the private files have only public values."""
+    """Return None if the private files have only public values. files: the real render."""
     stored = [decode_lenient(content) for name, content in values.items() if name not in private]
     upstream = KnownText([*chart.source_texts, *stored])
     secrets: dict[str, str] = {}
@@ -51,7 +58,13 @@ def render_with_stand_ins(
     for path, (name, privacy) in private.items():
         if is_encrypted(decode_lenient(values[path])):
             continue
-        for value, parts in _strings_with_secrets(values[path], privacy):
+        is_kept_out = not privacy.is_meant_for_git
+        if not is_kept_out:
+            passwords = _passwords(values[path], files)
+            new = {password: name for password in passwords if password not in upstream}
+            secrets |= new
+            is_kept_out = bool(new)  # it is held back, and will be ignored or encrypted
+        for value, parts in _strings_with_secrets(values[path], with_random=is_kept_out):
             secrets |= {part: name for part in parts if part not in upstream}
             is_public = value in upstream or is_reference(value) or value in secrets
             if not privacy.is_meant_for_git and not is_public:
@@ -67,8 +80,8 @@ def render_with_stand_ins(
             return None
 
     def render_without(hidden: Collection[str]) -> Files | None:
-        if files := try_render(hidden):
-            return files
+        if rendered := try_render(hidden):
+            return rendered
         # A chart may validate or parse a value, such as a certificate, but work without it.
         refused = _refused_values(sorted(hidden), try_render, _MAX_HALVINGS)
         return try_render(set(hidden) - set(refused), refused)
@@ -76,6 +89,23 @@ def render_with_stand_ins(
     without_secrets = render_without(secrets) if secrets else None
     without_any = render_without(secrets | others) if others else without_secrets
     return StandInRenders(secrets, others, without_secrets, without_any, upstream.texts)
+
+
+def _passwords(content: bytes, files: Files) -> Iterator[str]:
+    """Yield the values that have a password's name, in a values file or in the render."""
+    rendered = set()
+    for path, state in files.items():
+        for fragment in find_credential_fragments(path, state):
+            key = fragment.steps[-1] if fragment.steps else ""
+            # Many charts put all their settings into a Secret, so that alone shows nothing.
+            is_secret_entry = fragment.steps[:1] in (("data",), ("stringData",))
+            for text in (fragment.text, decode_base64_text(fragment.text)):
+                if not is_secret_entry or is_credential(key, text) or random_words(text):
+                    rendered.add(text)
+    for value, parts in _strings_with_secrets(content):
+        yield from parts
+        if value in rendered and not is_reference(value):
+            yield value
 
 
 def _refused_values(
@@ -90,7 +120,9 @@ def _refused_values(
     return refused or values  # they may fail only together
 
 
-def _strings_with_secrets(content: bytes, privacy: Privacy) -> Iterator[tuple[str, list[str]]]:
+def _strings_with_secrets(
+    content: bytes, *, with_random: bool = False
+) -> Iterator[tuple[str, list[str]]]:
     """Yield each string and numeric password of a values file, with the secrets in it."""
     data, text = load_values(content), decode_lenient(content)
     if not data and _CONTENT.search(text):  # Helm may read what this parser refuses
@@ -105,7 +137,7 @@ def _strings_with_secrets(content: bytes, privacy: Privacy) -> Iterator[tuple[st
             continue
         spans = secret_spans(text)
         parts = [text] if spans is None else [text[start:end] for start, end in spans]
-        if not privacy.is_meant_for_git and key not in _IMAGE_KEYS:
+        if with_random and key not in _IMAGE_KEYS:
             parts += random_words(text)
         yield text, [part for part in parts if not is_reference(part.strip("'\""))]
 
@@ -116,9 +148,6 @@ def _leaves(key: str, value: Any, shown: Any) -> Iterator[tuple[str, Any, Any]]:
         is_open = isinstance(shown, dict) and len(shown) == len(value)
         shown_values = shown.values() if is_open else [HIDDEN] * len(value)
         for (inner_key, inner), inner_shown in zip(value.items(), shown_values, strict=True):
-            if inner_key == "value" and isinstance(inner, str) and inner_shown != HIDDEN:
-                # In `password: {value: …, existingSecret: …}`, the outer key is its name.
-                inner_shown = HIDDEN if hide_secrets({key: inner}) == {key: HIDDEN} else inner_shown
             yield from _leaves(str(inner_key), inner, inner_shown)
     elif isinstance(value, list):
         shown_items = shown if isinstance(shown, list) else [HIDDEN] * len(value)

@@ -34,6 +34,7 @@ from pkgupdate.merge.three_way import Winner
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.model.subpackages import find_kptfile
 from pkgupdate.package.tree import FileState, Tree, read_file_state
+from pkgupdate.planning.private.storage import is_ciphertext_file
 from pkgupdate.planning.repositories import Repositories
 from pkgupdate.planning.tracking.package import LocalPackage
 from pkgupdate.planning.trees import changed_paths, changed_tree
@@ -77,6 +78,18 @@ class TwoUpdates:
         if is_edited_by_hand and locked_commit(find_kptfile(files)) == locked_commit(self.kptfile):
             changes.pop(KPTFILE, None)
         return changes
+
+    def outdated_encrypted_files(self, readings: Sequence[Tree]) -> list[str]:
+        """Return the files that stay at the losing version, since no merge can read them."""
+        _, loser, winner = self.packages
+        _, losing, winning = self.versions
+        outdated = []
+        for name in sorted({*changed_paths(losing, winning)} & {*changed_paths(loser, winner)}):
+            own = read_file_state(loser, name)
+            is_kept = all(read_file_state(reading, name) == own for reading in readings)
+            if own and is_kept and is_ciphertext_file(own.content):
+                outdated.append(name)
+        return outdated
 
     def leftover_changes(self, files: Tree) -> list[FileChange]:
         """Return the changes that remove the losing version's values from a result."""

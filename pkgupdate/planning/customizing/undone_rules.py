@@ -7,18 +7,19 @@ the pipeline   image: quay.io/web:2
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Set
+from collections.abc import Hashable, Iterator, Set
 from typing import Final
 
 from pkgupdate.customize.trees import customized_tree
 from pkgupdate.field_paths import Path
 from pkgupdate.functions.rendering import Rendering
 from pkgupdate.functions.resources import FileResource
-from pkgupdate.functions.step_edits import changed_fields
+from pkgupdate.functions.step_edits import changed_fields, is_same_or_nested
 from pkgupdate.functions.steps import read_items
 from pkgupdate.merge.warnings import MergeWarning
 from pkgupdate.package.tree import Tree
 from pkgupdate.planning.trees import changed_paths
+from pkgupdate.secrets.encryption import leaves
 from pkgupdate.settings.customization import Customization
 
 _HINT: Final = (
@@ -36,15 +37,20 @@ def undone_rule_warnings(
     if not run.edits:
         return
     paths = set(changed_paths(before, after))
-    known = {(item.identity, field) for item, field in _against_rules(before, paths, rules)}
+    known = {_with_value(item, field) for item, field in _against_rules(before, paths, rules)}
     for item, field in _against_rules(after, paths, rules):
         origins = {output.origin for output in run.outputs if output.identity == item.identity}
         edits = (edit for edit in run.edits if edit.after.origin in origins)
-        if (item.identity, field) not in known and any(edit.writes(field) for edit in edits):
+        if _with_value(item, field) not in known and any(edit.writes(field) for edit in edits):
             message = "the pipeline writes a value that does not follow your customize rules"
             yield MergeWarning(
                 "rule-mismatch", item.path, str(item.identity), field, message, _HINT
             )
+
+
+def _with_value(item: FileResource, field: Path) -> Hashable:
+    values = [value for path, value in leaves(item.read()) if is_same_or_nested(path, field)]
+    return item.identity, field, repr(values)
 
 
 def _against_rules(

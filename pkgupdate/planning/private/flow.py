@@ -13,13 +13,14 @@ Usually Git and upstream have every fragment of the result, and nothing is repea
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from typing import NamedTuple
 
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.kptfile import BASE_FILE, is_kptfile
 from pkgupdate.package.tree import FileState
 from pkgupdate.planning.private.inputs import PrivateInputs, Work
+from pkgupdate.settings.policy_file import POLICY_FILES
 from pkgupdate.sources.fragments import Fragment, find_fragments
 from pkgupdate.sources.known_text import KnownText
 from pkgupdate.sources.private_text import PrivateText
@@ -81,10 +82,24 @@ def _unexplained(
     # A file that the repeated work leaves alone has stand-ins too.
     unwritten = (files.keys() & public.local.entries.keys()) - {change.path for change in changes}
     kept = KnownText(public.local.read(name).decode(errors="replace") for name in unwritten)
-    return _Unexplained(_lacking(new, written + kept))
+    return _Unexplained(_lacking(new, written + kept + KnownText(_typed_later(work, hidden))))
+
+
+def _typed_later(work: Work, hidden: Collection[str]) -> Iterator[str]:
+    """No repetition has these edits. As in other uncommitted work, only passwords are private."""
+    for name, written, edited in work.later_edits:
+        if not (written and edited):
+            continue
+        by_update = KnownText.of_files([written])
+        for fragment in find_fragments(name, edited, by_update.lines):
+            is_copy = any(text in fragment.text for text in hidden)
+            if not (is_copy or fragment.is_credential or fragment.text in by_update):
+                yield fragment.text
 
 
 def _new_fragments(name: str, state: FileState, known: KnownText) -> list[Fragment]:
+    if name in POLICY_FILES:  # no function writes it, and it names only fields
+        return []
     fragments = find_fragments(name, state, known.lines)
     if is_kptfile(name):  # its lock is new in every update, and has no value of the package
         return [fragment for fragment in fragments if fragment.steps[:1] == ("pipeline",)]

@@ -61,6 +61,8 @@ class Work(NamedTuple):
     snapshot: those of any other source.
     repeat: without it, a new fragment counts as private unless upstream has it.
     added: the untracked files that the commit takes as they are.
+    earlier: files as an earlier commit stores them, from which the work restores values.
+    later_edits: what the user changed after an update that the work revises.
     """
 
     before: Tree
@@ -69,6 +71,8 @@ class Work(NamedTuple):
     snapshot: Snapshot | None = None
     repeat: Repeat | None = None
     added: Collection[str] = ()
+    earlier: Sequence[bytes] = ()
+    later_edits: Sequence[FileChange] = ()
 
 
 class PublicInputs(NamedTuple):
@@ -118,7 +122,8 @@ class PrivateInputs:
         """What Git has in plain text."""
         snapshot = self._work.snapshot
         values_files = snapshot.values_files if snapshot else ()
-        return self._storage.committed_text(self._work.before, self.files, values_files)
+        current = self._storage.committed_text(self._work.before, self.files, values_files)
+        return current + KnownText(map(decode_lenient, self._work.earlier))
 
     @cached_property
     def public(self) -> KnownText:

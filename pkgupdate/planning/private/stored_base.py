@@ -2,7 +2,7 @@
 
 the rendered resource                                     its private values in the base
 is in a local file that Git stores in plain text          are readable, as in that file
-is new, and goes to such a file                           the same
+is new, and goes to such a file                           the same, unless a hidden file has it
 is encrypted, ignored or deleted, under any file name     are masked
 """
 
@@ -43,15 +43,22 @@ def values_of_hidden_resources(
     in_plain_files = _resources(state for name, state in local.items() if name not in hidden_files)
     known = _resources([*versions.original.values(), *local.values()])
 
-    readable = []
+    plain, new = [], []
     for name, state in versions.upstream.items():
         for part in split_into_documents(state):
-            keys = set(_keys(part))
-            is_new_and_plain = keys.isdisjoint(known) and name not in hidden_files
-            if is_new_and_plain or keys & in_plain_files:
-                readable.append(FileState.whole(FileKind.FILE, part.text.encode()))
-    visible = KnownText.of_files(readable)
-    hidden = [text for text in private if text.text not in visible]
+            keys, document = set(_keys(part)), FileState.whole(FileKind.FILE, part.text.encode())
+            if keys & in_plain_files:
+                plain.append(document)
+            elif keys.isdisjoint(known) and name not in hidden_files:
+                new.append(document)
+    visible, in_new_resources = KnownText.of_files(plain), KnownText.of_files(new)
+    in_hidden_files = KnownText.of_files(local[name] for name in hidden_files & local.keys())
+
+    def is_visible(text: str) -> bool:
+        # A new resource may be a hidden one under a new name.
+        return text in visible or (text in in_new_resources and text not in in_hidden_files)
+
+    hidden = [text for text in private if not is_visible(text.text)]
     if not hidden:
         return []
     names = set()
