@@ -203,6 +203,7 @@ class Policy:
     in_detail: produce a decision per field, even for resources that only upstream changed.
     matching: `exact` turns changes that would follow a heuristic match into collisions.
     merges_branches: the sides are peers, so the winner of a colliding image takes all of it.
+    sees_one_file: a resource that upstream removed may have moved, so any local edit collides.
 
     Strings are accepted for enumerations (`on_conflict="local"`) and for target paths. Raises
     PolicyError `bad-setting` or UsageError `path-syntax` for invalid values.
@@ -225,6 +226,7 @@ class Policy:
     prefer_newer: bool = field(default=False, kw_only=True)
     matching: Literal["heuristic", "exact"] = field(default="heuristic", kw_only=True)
     merges_branches: bool = field(default=False, kw_only=True)
+    sees_one_file: bool = field(default=False, kw_only=True)
 
     def __post_init__(self) -> None:
         """Convert strings to their types and reject invalid values."""

@@ -218,7 +218,7 @@ def _merge_resources(texts: Sides[str], path: str, policy: Policy) -> tuple[str,
         MemoryTree({path: texts.upstream.encode()}),
         MemoryTree({path: texts.local.encode()}),
     )
-    policy = replace(policy, warning_rules=rules_enabling_only(*FILE_CHECKS))
+    policy = replace(policy, warning_rules=rules_enabling_only(*FILE_CHECKS), sees_one_file=True)
     merged = merge_trees(trees, policy=policy, is_root=False)
     for decision in merged.decisions:
         if decision.rule in _BY_LINES or (

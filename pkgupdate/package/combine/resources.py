@@ -323,6 +323,8 @@ class UnitMerger:
         if original is None or is_renamed_file(original, local):
             return None
         parts, setters = (original.part, local.part), self._setters.get(local.path, ())
+        if self._policy.sees_one_file and not is_unchanged(*parts):
+            return None
         if has_same_data(*parts, setters):
             return Rule.DERIVED
         rendered = [partial(self._without_pipeline_edits, local.path)]
