@@ -303,7 +303,10 @@ class UnitMerger:
 
     def _decide_upstream_deletion(self, unit: Unit, local: Resource) -> Merged:
         outcome = resource_outcome(unit)
-        if outcome.rule is Rule.DELETE_EDIT and (
+        original = unit.original
+        if self._policy.sees_one_file and original and not is_unchanged(original.part, local.part):
+            outcome = forced_collision(Rule.DELETE_EDIT, "local")
+        elif outcome.rule is Rule.DELETE_EDIT and (
             own := self._rule_explaining_edits(unit.original, local)
         ):
             outcome = Outcome(Kind.APPLIED, own, "upstream")
@@ -323,8 +326,6 @@ class UnitMerger:
         if original is None or is_renamed_file(original, local):
             return None
         parts, setters = (original.part, local.part), self._setters.get(local.path, ())
-        if self._policy.sees_one_file and not is_unchanged(*parts):
-            return None
         if has_same_data(*parts, setters):
             return Rule.DERIVED
         rendered = [partial(self._without_pipeline_edits, local.path)]
