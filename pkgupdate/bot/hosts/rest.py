@@ -9,6 +9,7 @@ import urllib.request
 from collections.abc import Collection, Iterator, Mapping
 from contextlib import suppress
 from email.utils import parsedate_to_datetime
+from functools import cached_property
 from http import HTTPStatus
 from http.client import HTTPException
 from itertools import count
@@ -45,7 +46,11 @@ class Api:
 
     def __init__(self, url: str, header: str, token: str) -> None:
         self._url, self._header, self._token = url, header, token
-        self._opener = opener_without_redirects()
+
+    @cached_property
+    def _opener(self) -> urllib.request.OpenerDirector:
+        """Loading the system's certificates is slow, so that waits for the first request."""
+        return opener_without_redirects()
 
     def call(
         self,
