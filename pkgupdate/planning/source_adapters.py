@@ -205,16 +205,18 @@ def chart_source(
 def _private_values_files(root: Path, names: Mapping[str, str]) -> dict[str, PrivateFile]:
     """names: the name that the Kptfile records for each path."""
     from pkgupdate.planning.checkout import Checkout
-    from pkgupdate.planning.private.storage import privacy_of_files
-    from pkgupdate.sources.private_text import PrivateFile
+    from pkgupdate.planning.private.storage import content_in_head, privacy_of_files
+    from pkgupdate.sources.private_text import Privacy, PrivateFile
 
     files = {path: Path(path).resolve() for path in names}
-    privacy = privacy_of_files(Checkout(root), files.values())
-    return {
-        path: PrivateFile(names[path], privacy[file])
-        for path, file in files.items()
-        if file in privacy
-    }
+    checkout = Checkout(root)
+    privacy = privacy_of_files(checkout, files.values())
+    private = {}
+    for path, file in files.items():
+        if file in privacy:
+            committed = content_in_head(checkout, file) if privacy[file] is Privacy.EDITED else b""
+            private[path] = PrivateFile(names[path], privacy[file], committed)
+    return private
 
 
 def _read_named_values(name: str, given: SourceInput) -> bytes:

@@ -58,10 +58,14 @@ class Privacy(Enum):
 
 
 class PrivateFile(NamedTuple):
-    """A values file that Git does not store in plain text. name: as the Kptfile records it."""
+    """A values file that Git does not store in plain text.
+
+    name: as the Kptfile records it. committed: HEAD's version, if only edits are private.
+    """
 
     name: str
     privacy: Privacy
+    committed: bytes = b""
 
 
 class PrivateText(NamedTuple):

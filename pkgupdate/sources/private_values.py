@@ -20,7 +20,7 @@ import yaml
 
 from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.errors import UpstreamError
-from pkgupdate.secrets.credentials import is_credential
+from pkgupdate.secrets.credentials import find_passwords, is_credential
 from pkgupdate.secrets.documents import HIDDEN, hide_secrets, secret_spans
 from pkgupdate.secrets.encryption import is_encrypted
 from pkgupdate.sources.fragments import find_credential_fragments
@@ -52,10 +52,11 @@ def render_with_stand_ins(
 ) -> StandInRenders | None:
     """Return None if the private files have only public values. files: the real render."""
     stored = [decode_lenient(content) for name, content in values.items() if name not in private]
+    stored += (decode_lenient(file.committed) for file in private.values())
     upstream = KnownText([*chart.source_texts, *stored])
     secrets: dict[str, str] = {}
     others: dict[str, str] = {}
-    for path, (name, privacy) in private.items():
+    for path, (name, privacy, _) in private.items():
         if is_encrypted(decode_lenient(values[path])):
             continue
         is_kept_out = not privacy.is_meant_for_git
@@ -102,6 +103,7 @@ def _passwords(content: bytes, files: Files) -> Iterator[str]:
             for text in (fragment.text, decode_base64_text(fragment.text)):
                 if not is_secret_entry or is_credential(key, text) or random_words(text):
                     rendered.add(text)
+                rendered.update(find_passwords(text), random_words(text))
     for value, parts in _strings_with_secrets(content):
         yield from parts
         if value in rendered and not is_reference(value):
@@ -148,6 +150,9 @@ def _leaves(key: str, value: Any, shown: Any) -> Iterator[tuple[str, Any, Any]]:
         is_open = isinstance(shown, dict) and len(shown) == len(value)
         shown_values = shown.values() if is_open else [HIDDEN] * len(value)
         for (inner_key, inner), inner_shown in zip(value.items(), shown_values, strict=True):
+            # In `password: {value: …, existingSecret: …}`, the outer key is the value's name.
+            if inner_key == "value" and hide_secrets({key: inner}) == {key: HIDDEN}:
+                inner_shown = HIDDEN
             yield from _leaves(str(inner_key), inner, inner_shown)
     elif isinstance(value, list):
         shown_items = shown if isinstance(shown, list) else [HIDDEN] * len(value)

@@ -466,7 +466,10 @@ def package_warnings(root: Path, start: Path, fail: bool | None) -> list[MergeWa
             from pkgupdate.planning.update_options import PackageSettings
 
             mirrors = PackageSettings.from_config(config).function_mirrors
-            pending = unrendered_file_warnings(root, _with_subpackages(root, tree), mirrors)
+            whole = _with_subpackages(root, tree)
+            pending = unrendered_file_warnings(root, whole, mirrors)
+            if not pending and whole is not tree:  # a subpackage's step may be unable to run
+                pending = unrendered_file_warnings(root, tree, mirrors)
             warnings += apply_warning_rules(pending, config.policy())
     return located_warnings(warnings, root, directory)
 

@@ -135,7 +135,9 @@ def check_staged_merge(root: Path, commits: MergeCommits) -> HookOutcome:
         if not findings and state.sides_of(package) and not commits.may_include_staged_changes:
             warnings += _merge_warnings(root, state, package, inner, outcome.notes)
         outcome.findings += [finding for finding in findings if finding not in outcome.findings]
-        outcome.warnings += [warning for warning in warnings if warning not in outcome.warnings]
+        # A parent reports on its subpackages too, with its own address in the hint.
+        known = {warning._replace(hint="") for warning in outcome.warnings}
+        outcome.warnings += [w for w in warnings if w._replace(hint="") not in known]
     outcome.notes += unrendered_values_warnings(root, state)
     outcome.notes += _rebased_update_warnings(root, commits)
     return outcome

@@ -66,6 +66,7 @@ from pkgupdate.package.load.document_text import (
     apply_local_margins,
     normalize_document_text,
     split_after_metadata,
+    without_disabled_documents,
 )
 from pkgupdate.package.load.headers import local_header_comments
 from pkgupdate.package.load.list_targets import names_with_items
@@ -304,7 +305,7 @@ class UnitMerger:
     def _decide_upstream_deletion(self, unit: Unit, local: Resource) -> Merged:
         outcome = resource_outcome(unit)
         original = unit.original
-        if self._policy.sees_one_file and original and not is_unchanged(original.part, local.part):
+        if self._policy.sees_one_file and original and _has_any_edit(original, local):
             outcome = forced_collision(Rule.DELETE_EDIT, "local")
         elif outcome.rule is Rule.DELETE_EDIT and (
             own := self._rule_explaining_edits(unit.original, local)
@@ -585,6 +586,13 @@ class UnitMerger:
             return apply_decisions(documents, decisions)
         except DocumentError as e:
             raise _not_mergeable_error(unit, Reason.from_error(e, as_text=False)) from e
+
+
+def _has_any_edit(original: Resource, local: Resource) -> bool:
+    """Return whether local changed a resource's data or its own comments."""
+    parts = (resource.part for resource in (original, local))
+    own = (Part(without_disabled_documents(p.text), p.name, p.first_line) for p in parts)
+    return not is_unchanged(*own)
 
 
 def _differs_only_in_fetch_metadata(original: Resource, local: Resource) -> bool:

@@ -17,6 +17,7 @@ _METADATA = regex(
     r"^metadata:[ \t]*(?:#[^\n]*)?\r?\n(?:(?:(?:#[^\n]*|\r?)\n)*+[ \t][^\n]*\n?)*+", re.MULTILINE
 )
 _BLOCK_SCALAR = regex(r"[|>][-+0-9]*[ \t]*(?:#[^\n]*)?(?:\n|\Z)")
+_DISABLED_DOCUMENTS = regex(r"\A(?:(?:#[^\n]*+|(?:---)?\r?)\n)*# ?---\r?\n")
 _TOP = regex(r"(?:\r?\n)*+(?:---[ \t]*\r?\n)?(?:\r?\n)*+")
 
 
@@ -74,6 +75,15 @@ def _has_same_data(text: str, ended: str) -> bool:
         return Document(text).data == Document(ended).data
     except DocumentError:
         return False
+
+
+def without_disabled_documents(text: str) -> str:
+    r"""Strip the documents that were commented out above this one.
+
+    >>> without_disabled_documents("# kind: Job\n# ---\n# ours\nkind: Pod\n")
+    '# ours\nkind: Pod\n'
+    """
+    return _DISABLED_DOCUMENTS.sub("", text)
 
 
 def split_after_metadata(text: str) -> tuple[str, str]:

@@ -20,10 +20,12 @@ from pkgupdate.errors import PkgUpdateError
 from pkgupdate.kptfile import BASE_FILE, is_kptfile
 from pkgupdate.package.tree import FileState
 from pkgupdate.planning.private.inputs import PrivateInputs, Work
+from pkgupdate.secrets.credentials import find_passwords
 from pkgupdate.settings.policy_file import POLICY_FILES
 from pkgupdate.sources.fragments import Fragment, find_fragments
 from pkgupdate.sources.known_text import KnownText
-from pkgupdate.sources.private_text import PrivateText
+from pkgupdate.sources.private_text import PrivateText, random_words
+from pkgupdate.sources.scalars import decode_base64_text
 
 Dependencies = dict[str, list[PrivateText]]
 """The private fragments of each written file that has any."""
@@ -87,12 +89,15 @@ def _unexplained(
 
 def _typed_later(work: Work, hidden: Collection[str]) -> Iterator[str]:
     """No repetition has these edits. As in other uncommitted work, only passwords are private."""
+    decoded = filter(None, map(decode_base64_text, hidden))
+    secrets = {*hidden, *decoded}
+    secrets.update(*map(find_passwords, secrets), *map(random_words, secrets))
     for name, written, edited in work.later_edits:
         if not (written and edited):
             continue
         by_update = KnownText.of_files([written])
         for fragment in find_fragments(name, edited, by_update.lines):
-            is_copy = any(text in fragment.text for text in hidden)
+            is_copy = any(text in fragment.text for text in secrets)
             if not (is_copy or fragment.is_credential or fragment.text in by_update):
                 yield fragment.text
 

@@ -172,8 +172,7 @@ def privacy_of_files(checkout: Checkout, files: Iterable[Path]) -> dict[Path, Pr
     untracked = [file for file in inside if file not in tags]
     private |= dict.fromkeys(untracked, Privacy.UNTRACKED)
     for file, tag in tags.items():
-        stored = f"HEAD:{file.relative_to(checkout.top).as_posix()}"
-        committed, on_disk = checkout.search_output("cat-file", "blob", stored), file.read_bytes()
+        committed, on_disk = content_in_head(checkout, file), file.read_bytes()
         if is_decrypted(committed, on_disk):
             private[file] = Privacy.DECRYPTED
         elif tag == "S" or tag.islower():  # skip-worktree or assume-unchanged
@@ -182,6 +181,12 @@ def privacy_of_files(checkout: Checkout, files: Iterable[Path]) -> dict[Path, Pr
             private[file] = Privacy.EDITED
     private |= dict.fromkeys(_filtered_files(checkout, inside), Privacy.FILTERED)
     return private | dict.fromkeys(_ignored_files(checkout, untracked), Privacy.IGNORED)
+
+
+def content_in_head(checkout: Checkout, file: Path) -> bytes:
+    """Return a file of the repository as HEAD stores it; empty if HEAD lacks it."""
+    name = f"HEAD:{file.relative_to(checkout.top).as_posix()}"
+    return checkout.search_output("cat-file", "blob", name)
 
 
 def is_ciphertext_file(content: bytes) -> bool:
