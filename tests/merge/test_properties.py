@@ -141,9 +141,7 @@ SENTENCES = st.lists(st.sampled_from(["shop", "web", "blue"]), min_size=2, max_s
 SMALL_MAPS = st.dictionaries(st.sampled_from("abc"), st.integers(1, 3), min_size=1)
 COMMANDS = st.lists(st.sampled_from(["run", "sleep", "--tls", "99"]), min_size=1, unique=True)
 BY_RULE: dict[str, st.SearchStrategy[str]] = {
-    "image-parts": IMAGES.filter(lambda image: "/x/" not in image).map(  # a mirror is never there
-        lambda image: text({"image": image})
-    ),
+    "image-parts": IMAGES.map(lambda image: text({"image": image})),
     "free-keys": (st.none() | SMALL_MAPS).map(
         lambda labels: text(
             {"apiVersion": "v1", "kind": "Web"} | ({"labels": labels} if labels else {})

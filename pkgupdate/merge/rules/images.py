@@ -5,6 +5,9 @@ the same side. The rules also cover references split over several fields, as in 
 
 Mirroring an image does not prevent upstream from deleting its container. It does if upstream only
 moved the image, because the new location would bypass the mirror.
+
+`keeps_mirror` says that only the local side can be a mirror. It is false in a merge of two
+branches, where either can be, so names that both changed collide there.
 """
 
 from __future__ import annotations
@@ -43,7 +46,9 @@ _OTHER_REPOSITORY: Final = "check that the local repository has this version"
 _OTHER_ARCHITECTURE: Final = "check that this version exists for your architecture"
 
 
-def combine_images(values: Sides[MaybeValue], on_conflict: OnConflict) -> Combined | None:
+def combine_images(
+    values: Sides[MaybeValue], on_conflict: OnConflict, *, keeps_mirror: bool
+) -> Combined | None:
     """Merge three references to one image by their parts; None if they do not combine.
 
     Colliding names never combine: upstream's tag may not exist under the local name. If only local
@@ -56,7 +61,8 @@ def combine_images(values: Sides[MaybeValue], on_conflict: OnConflict) -> Combin
         drops_version = any(original.version) and not any(one.version)
         if drops_version and other.name != original.name:
             return None  # a kustomization may set the version, keyed by the old name
-    name = _merge_image_name(original.name, upstream.name, local.name)
+    names = Sides(original.name, upstream.name, local.name)
+    name = _merge_image_name(names, keeps_mirror=keeps_mirror)
     if name is None:
         is_one_part_each = original.name == upstream.name and original.version == local.version
         if is_one_part_each and on_conflict is OnConflict.RULES:
@@ -101,13 +107,16 @@ def _with_local_architecture(images: Sides[ImageRef]) -> str:
     return new + own_suffix if is_one_part_each and old != new and old_suffix != own_suffix else ""
 
 
-def combine_qualified_images(values: Sides[MaybeValue], on_conflict: OnConflict) -> Combined | None:
+def combine_qualified_images(
+    values: Sides[MaybeValue], on_conflict: OnConflict, *, keeps_mirror: bool
+) -> Combined | None:
     """Merge strings such as `--image=…` that have the same prefix, a registry and a version."""
     qualified = [split_prefixed_image(value) for value in values if isinstance(value, str)]
     options = {option for option, _ in qualified}
     if len(options) > 1 or not all(image for _, image in qualified) or len(qualified) < len(values):
         return None
-    combined = combine_images(Sides(*(image for _, image in qualified)), on_conflict)
+    images: Sides[MaybeValue] = Sides(*(image for _, image in qualified))
+    combined = combine_images(images, on_conflict, keeps_mirror=keeps_mirror)
     return combined and combined._replace(value=f"{options.pop()}{combined.value}")
 
 
@@ -127,13 +136,15 @@ class ImageFields(NamedTuple):
     proposal: Mapping[Value, Value] | None = None
 
 
-def image_field_groups(maps: Sides[dict[Value, Value]]) -> tuple[ImageFields, ...]:
+def image_field_groups(
+    maps: Sides[dict[Value, Value]], *, keeps_mirror: bool
+) -> tuple[ImageFields, ...]:
     """Return the groups of fields of a split image reference that must come from one side.
 
     Tag and digest form a group. The name joins it if the two sides' names do not combine.
     """
     row = _split_image_row(maps)
-    return _field_groups(maps, row["name"], row["fallback"], row["version"]) if row else ()
+    return _field_groups(maps, row, keeps_mirror=keeps_mirror) if row else ()
 
 
 def _split_image_row(maps: Sides[dict[Value, Value]]) -> Mapping[str, Any] | None:
@@ -170,7 +181,7 @@ def whole_image(maps: Sides[dict[Value, Value]], *, keeps_mirror: bool) -> Whole
     names = _image_names(maps, name, row["fallback"])
     if full_name(names.upstream) == full_name(names.local):
         return None
-    merged = _merge_image_name(*names)
+    merged = _merge_image_name(names, keeps_mirror=keeps_mirror)
     if keeps_mirror and merged in (None, names.local):
         return None
     result: dict[Value, Value] | None = None
@@ -185,12 +196,15 @@ def _image_names(maps: Sides[dict[Value, Value]], name: str, fallback: list[str]
     return given.map(lambda text: text or next(filter(None, given), ""))
 
 
-def merge_function_image(functions: Sides[dict[Value, Value]]) -> ImageFields:
+def merge_function_image(
+    functions: Sides[dict[Value, Value]], *, keeps_mirror: bool
+) -> ImageFields:
     """Merge the name and the version of a pipeline function, whose version may be in `tag`."""
     original, upstream, local = (parse_image(f.get("image")) for f in functions)
     if original is None or upstream is None or local is None:
         return ImageFields()
-    if (name := _merge_image_name(original.name, upstream.name, local.name)) is None:
+    names = Sides(original.name, upstream.name, local.name)
+    if (name := _merge_image_name(names, keeps_mirror=keeps_mirror)) is None:
         return ImageFields()
     versions: Sides[dict[Value, Value]]
     versions = functions.map(lambda f: {key: f[key] for key in f if key == "tag"})
@@ -204,12 +218,13 @@ def merge_function_image(functions: Sides[dict[Value, Value]]) -> ImageFields:
 
 
 def _field_groups(
-    maps: Sides[dict[Value, Value]], name: str, fallback: list[str], version: list[str]
+    maps: Sides[dict[Value, Value]], row: Mapping[str, Any], *, keeps_mirror: bool
 ) -> tuple[ImageFields, ...]:
+    name, fallback, version = row["name"], row["fallback"], row["version"]
     names = _image_names(maps, name, fallback)
     with_registry = maps.map(lambda side: REGISTRY in side)
     fields = frozenset({name, REGISTRY} if any(with_registry) else {name})
-    merged = _merge_image_name(*names)
+    merged = _merge_image_name(names, keeps_mirror=keeps_mirror)
     all_differ = len(set(map(full_name, names))) == len(names)
     about = names.upstream if fallback and name not in maps.local and all_differ else ""
     is_split = len(fields) > 1 or (fallback and len({name in side for side in maps}) > 1)
@@ -336,14 +351,15 @@ def _without_registries(text: str) -> str:
     return text
 
 
-def _merge_image_name(original: str, upstream: str, local: str) -> str | None:
+def _merge_image_name(names: Sides[str], *, keeps_mirror: bool) -> str | None:
     """Merge three names of one image; None for different images or a collision."""
-    names = (original, upstream, local)
     if len({name.rpartition("/")[2] for name in names}) > 1:
         return None
     spellings = {full_name(name): name for name in names}
     merged = _merge_image_part(*map(full_name, names))
-    return _mirrored_name(*names) if merged is None else spellings[merged]
+    if merged is not None:
+        return spellings[merged]
+    return _mirrored_name(*names) if keeps_mirror else None
 
 
 def _mirrored_name(original: str, upstream: str, local: str) -> str | None:

@@ -169,7 +169,8 @@ def _combine_scalars(node: Node) -> Combined | None:
         combine = combine_images if is_image else combine_qualified_images
         newer = newer_side(forced_collision(Rule.IMAGE_PARTS, "upstream"), record.policy, case)
         is_settled = newer is not None and not choice
-        combined = combine(values, OnConflict(str(newer)) if is_settled else winner)
+        tag_winner = OnConflict(str(newer)) if is_settled else winner
+        combined = combine(values, tag_winner, keeps_mirror=not record.policy.merges_branches)
         # The winner's tag may not exist under the other side's name, unless that is its mirror.
         takes_all = winner is OnConflict.LOCAL or record.policy.merges_branches
         if combined and combined.collides and takes_all and not is_settled:

@@ -108,7 +108,7 @@ def merge_exclusive_fields(
     decided: set[Value] = set()
     if not record.policy.refinements.joins_alternatives:
         return decided
-    groups = _field_groups(fields, schema)
+    groups = _field_groups(fields, schema, keeps_mirror=not record.policy.merges_branches)
     if schema.shape != "struct" and schema.type_name != FUNCTION:
         groups = _join_name_to_colliding_version(groups, fields, record.policy, outcome_alone)
     for group in groups:
@@ -138,7 +138,7 @@ def _is_left_to_rules(record: Record, path: Path) -> bool:
     return record.policy.on_conflict is OnConflict.RULES and record.user_choice(path) is None
 
 
-def _field_groups(fields: Fields, schema: Schema) -> tuple[FieldGroup, ...]:
+def _field_groups(fields: Fields, schema: Schema, *, keeps_mirror: bool) -> tuple[FieldGroup, ...]:
     if widened := _widened_rbac_lists(fields.data):
         return (FieldGroup(widened, together=True, about="one rule"),)
     runs_scripts = {has_shell_script([*_command_line(data)]) for data in fields.data[1:]}
@@ -147,15 +147,17 @@ def _field_groups(fields: Fields, schema: Schema) -> tuple[FieldGroup, ...]:
     program = (FieldGroup(command, together=True),) if len(runs_scripts) > 1 else ()
     if schema.type_name == FUNCTION:
         return tuple(
-            _join_tag_to_image(group, fields.data) for group in exclusive_field_groups(FUNCTION)
+            _join_tag_to_image(group, fields.data, keeps_mirror=keeps_mirror)
+            for group in exclusive_field_groups(FUNCTION)
         )
     if schema.shape == "struct":
         return program + exclusive_field_groups(schema.type_name)
+    image_groups = image_field_groups(fields.data, keeps_mirror=keeps_mirror)
     return program + tuple(
         FieldGroup(
             present, together=True, winner=winner, about=about, result=result, proposal=proposal
         )
-        for names, winner, about, result, proposal in image_field_groups(fields.data)
+        for names, winner, about, result, proposal in image_groups
         if (present := names.intersection(fields.keys)) and (len(present) > 1 or winner or about)
     )
 
@@ -188,11 +190,13 @@ def _join_name_to_colliding_version(
     return (*(group for group in groups if not group.fields & keys), whole)
 
 
-def _join_tag_to_image(group: FieldGroup, functions: Sides[dict[Value, Value]]) -> FieldGroup:
+def _join_tag_to_image(
+    group: FieldGroup, functions: Sides[dict[Value, Value]], *, keeps_mirror: bool
+) -> FieldGroup:
     """Join `tag` to `image` if a side changed the version in `image`, which `tag` overrides."""
     versions = {image.version for f in functions if (image := parse_image(f.get("image")))}
     if group.has_field("image") and len(versions) > 1 and any("tag" in f for f in functions):
-        merged = merge_function_image(functions)
+        merged = merge_function_image(functions, keeps_mirror=keeps_mirror)
         return FieldGroup(
             group.fields | {"tag"}, together=True, winner=merged.winner, result=merged.result
         )
