@@ -18,6 +18,7 @@ from pkgupdate.krm.function_config import MERGE, Mode, read_config
 from pkgupdate.krm.hidden_policy import check_policies_are_visible
 from pkgupdate.krm.item_package import ItemPackage
 from pkgupdate.krm.item_trees import ItemTrees
+from pkgupdate.krm.packages_on_disk import PackagesOnDisk
 from pkgupdate.krm.resource_list import (
     NAME,
     ResourceList,
@@ -132,7 +133,8 @@ class _FunctionRun:
         in_sets = {number for numbers in self._sets.values() for number in numbers}
         local = [number for number in range(len(self._items)) if number not in in_sets]
         self._local = ItemPackage(self._items, local)
-        self._item_trees = ItemTrees(self._local)
+        self._on_disk = PackagesOnDisk()
+        self._item_trees = ItemTrees(self._local, self._on_disk)
 
     def process_items(self) -> tuple[list[str], list[Result]]:
         """Return the serialized output items and the results."""
@@ -202,7 +204,7 @@ class _FunctionRun:
         """Load the settings. The function config takes the place of command-line flags."""
         from pkgupdate.settings.config import load_config
 
-        check_policies_are_visible(self._local)
+        check_policies_are_visible(self._local, self._on_disk)
         policies = []
         if name := find_policy_file(self._local.files):
             policies.append(parse_policy(self._local.read(name), name))
@@ -217,6 +219,7 @@ class _FunctionRun:
         dry_run = self._config.mode is not Mode.UPDATE
         if self._config.kind == MERGE:
             return self._merge_supplied_versions(settings, dry_run)
+        from pkgupdate.krm.removed_setters import removed_setter_findings
         from pkgupdate.planning.plan import plan_tree
         from pkgupdate.planning.repositories import Repositories
         from pkgupdate.planning.update_options import PackageSettings, RunOptions, UpdateRequest
@@ -238,7 +241,8 @@ class _FunctionRun:
             review_finding(ReasonName.NOT_APPLIED, "a function cannot update this file", path)
             for path in self._item_trees.deployed
         )
-        plan.found = replace(plan.found, review_reasons=(*plan.review_reasons, *stale))
+        reasons = (*plan.review_reasons, *stale, *removed_setter_findings(plan.changes))
+        plan.found = replace(plan.found, review_reasons=reasons)
         report = report_plan("fn", plan, dry_run=dry_run).readdressed(PKG)  # items have no folder
         return _Merged(report, plan.changes, self._item_trees.left_out)
 

@@ -16,6 +16,7 @@ from pkgupdate.document.stream import Part, Stream
 from pkgupdate.document.template import is_template
 from pkgupdate.document.values import Value
 from pkgupdate.errors import DocumentError
+from pkgupdate.kptfile.kptfile import Kptfile
 from pkgupdate.krm.item_package import ItemPackage
 from pkgupdate.krm.kpt_layout import (
     FetchedText,
@@ -24,6 +25,7 @@ from pkgupdate.krm.kpt_layout import (
     restore_comments,
 )
 from pkgupdate.krm.kustomize_layout import is_build_input, one_resource_per_file
+from pkgupdate.krm.packages_on_disk import PackagesOnDisk
 from pkgupdate.krm.resource_list import plain_documents
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.checks.routine.documents import is_never_deployed
@@ -31,7 +33,9 @@ from pkgupdate.package.model.file_types import Route, file_type
 from pkgupdate.package.model.identity import Identity, document_identity, parse_identity
 from pkgupdate.package.model.krmignore import Ignore
 from pkgupdate.package.model.sources import FilteredTree
+from pkgupdate.package.model.subpackages import find_kptfile
 from pkgupdate.package.tree import Entries, FileEntry, FileKind, Tree, blob_id
+from pkgupdate.util.file_names import MANIFEST_SUFFIXES
 
 _NAMELESS_GROUP = "kustomize.config.k8s.io"
 """kpt accepts resources of this group without a name."""
@@ -47,8 +51,8 @@ class ItemTrees:
     restored: the formatting restored to each item, by index.
     """
 
-    def __init__(self, package: ItemPackage) -> None:
-        self._package = package
+    def __init__(self, package: ItemPackage, on_disk: PackagesOnDisk) -> None:
+        self._package, self._on_disk = package, on_disk
         self.left_out: list[str] = []
         self.deployed: list[str] = []
         self.skipped: dict[str, set[str]] = {}
@@ -71,16 +75,7 @@ class ItemTrees:
                 one_resource_per_file(original, old), one_resource_per_file(upstream, new), local
             )
         self.originals[directory] = original
-        ignore = Ignore(upstream)
-        hidden = {
-            path
-            for path in changed
-            if path not in local.entries
-            and (
-                ignore.is_ignored(path)
-                or not all(_kpt_can_pass_file(t, path) for t in (original, upstream))
-            )
-        }
+        hidden = self._hidden_files(sides, changed)
         self._leave_out(hidden, prefix, sides)
         self.skipped[directory] = hidden
         contents = self._restore_all_formatting(prefix, _split_files(original, changed), local)
@@ -88,6 +83,21 @@ class ItemTrees:
             FilteredTree(tree, lambda path: path not in hidden) for tree in (original, upstream)
         ]
         return Sides(visible[0], visible[1], _RestoredTree(local, contents))
+
+    def _hidden_files(self, sides: Sides[Tree], changed: Iterable[str]) -> set[str]:
+        """Return the changed files that the package may have, although they are not items."""
+        original, upstream, local = sides
+        ignore, kptfile = Ignore(upstream), find_kptfile(local)
+        hidden = set()
+        for path in set(changed).difference(local.entries):
+            can_pass = all(_kpt_can_pass_file(tree, path) for tree in (original, upstream))
+            # Only the disk shows what the local `.krmignore` or kpt's selectors hide.
+            if ignore.is_ignored(path) or not can_pass or self._is_on_disk(kptfile, path):
+                hidden.add(path)
+        return hidden
+
+    def _is_on_disk(self, kptfile: Kptfile | None, path: str) -> bool:
+        return kptfile is not None and self._on_disk.has_file(kptfile, path)
 
     def _leave_out(self, paths: Iterable[str], prefix: str, sides: Sides[Tree]) -> None:
         for path in sorted(paths):
@@ -196,7 +206,7 @@ def _kpt_can_pass_file(tree: Tree, path: str) -> bool:
     entry = tree.entries.get(path)
     if entry is None or entry.kind is FileKind.SUBMODULE or file_type(path) is Route.KPTFILE:
         return True
-    if entry.kind is FileKind.LINK or file_type(path) is Route.PLAIN:
+    if entry.kind is FileKind.LINK or not path.endswith(MANIFEST_SUFFIXES):
         return False
     text = decode(tree.read(path))
     try:

@@ -146,6 +146,11 @@ def substitutable_fields(document: Document, values: Mapping[str, str]) -> Itera
         yield SetterField(reduce(child_slot, positions, root), pattern, path)
 
 
+def paths_with_setters(document: Document) -> list[Path]:
+    """Return the fields that have a `# kpt-set:` comment."""
+    return [path for _, path, _ in _commented_fields(document)]
+
+
 def _commented_fields(document: Document) -> list[_CommentedField]:
     """The merge, the checks and each render ask for these, each with its own syntax tree."""
     root, text = root_slot(document), document.text
