@@ -20,6 +20,7 @@ from pkgupdate.git.hooks.checks import (
     path_for_user,
     unchecked_merge,
 )
+from pkgupdate.git.hooks.filtered_merges import unread_file_warnings
 from pkgupdate.git.hooks.findings import Code, PackageProblem
 from pkgupdate.git.hooks.hook_files import updates_on_merge
 from pkgupdate.git.hooks.merge_builds import check_merged_builds, has_changed_overlay
@@ -47,6 +48,7 @@ from pkgupdate.merge.warnings import MergeWarning, apply_warning_rules, fatal_wa
 from pkgupdate.package.model.sources import ancestors, is_below, path_in
 from pkgupdate.package.model.subpackages import find_kptfile
 from pkgupdate.package.tree import Tree
+from pkgupdate.planning.findings.rebuilt_images import unknown_tags_of_branches
 from pkgupdate.planning.trees import may_have_mutators
 from pkgupdate.settings.config import Config, load_config
 from pkgupdate.settings.policy_file import POLICY_FILES
@@ -267,6 +269,9 @@ def _merge_warnings(
             whole = sides.map(lambda tree: tree.own_files(package, ()))
             result = merge.index.own_files(package, ())
             warnings += _pipeline_warnings(whole, result, config, warnings)
+        if has_real_sides and state.is_changed_on_both_sides(package):
+            warnings += apply_warning_rules(unread_file_warnings(own, merged), policy)
+            notes.extend(package_warning(package, t) for t in unknown_tags_of_branches(own, merged))
         if not (built := check_merged_builds(root, merge, package, config, warnings)):
             return warnings
         if has_real_sides and is_new:

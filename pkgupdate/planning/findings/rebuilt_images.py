@@ -31,7 +31,21 @@ def unknown_tag_notes(trees: Sides[Tree], merged: PackageMerge) -> Iterator[Name
     changes = [change for change in merged.changes if change.path in files]
     before = {change.path: change.before.content for change in changes if change.before}
     after = {change.path: change.after.content for change in changes if change.after}
-    new_images = _added_images(before, after)
+    for text in _describe_unknown_tags(trees, _added_images(before, after)):
+        yield NamedNote(Note.UNKNOWN_IMAGE_TAG, text)
+
+
+def unknown_tags_of_branches(sides: Sides[Tree], merged: Tree) -> Iterator[str]:
+    """Describe each such image that a Git merge composed. Either branch may have the new tag."""
+    paths = set(changed_paths(sides.upstream, merged)) & set(changed_paths(sides.local, merged))
+    result = _contents(merged, paths)
+    theirs, ours = (_added_images(_contents(side, paths), result) for side in sides[1:])
+    reversed_sides = Sides(sides.original, sides.local, sides.upstream)
+    for trees in (sides, reversed_sides):
+        yield from _describe_unknown_tags(trees, theirs & ours)
+
+
+def _describe_unknown_tags(trees: Sides[Tree], new_images: set[ImageRef]) -> Iterator[str]:
     if not new_images:
         return
     paths = changed_paths(trees.original, trees.upstream)
@@ -39,7 +53,7 @@ def unknown_tag_notes(trees: Sides[Tree], merged: PackageMerge) -> Iterator[Name
     for image in sorted(new_images):
         sources = sorted(source.name for source in released if source.version == image.version)
         if sources and not any(is_mirror_of(image.name, source) for source in sources):
-            yield NamedNote(Note.UNKNOWN_IMAGE_TAG, unknown_tag_text(image, sources))
+            yield unknown_tag_text(image, sources)
 
 
 def _may_compose_image(decision: Decision) -> bool:
