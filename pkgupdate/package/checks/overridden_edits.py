@@ -267,16 +267,19 @@ def overriding_copies(ctx: CheckContext) -> Iterator[Finding]:
         local, last = before[-1], after[-1]
         original = versions.counterpart(local, versions.sides.original)
         kept = next((copy for copy in after if copy.file == local.file), after[-2])
-        if original:
-            yield from _overwritten_fields(ctx, original, local, kept, last)
+        yield from _overwritten_fields(ctx, original, local, kept, last)
 
 
 def _overwritten_fields(
-    ctx: CheckContext, original: Manifest, local: Manifest, kept: Manifest, last: Manifest
+    ctx: CheckContext, original: Manifest | None, local: Manifest, kept: Manifest, last: Manifest
 ) -> Iterator[Finding]:
-    """kept: the local copy after the merge. last: the copy that wins."""
-    unedited, before, merged, now = map(_leaves, (original, local, kept, last))
-    secrets = secret_locations(m.data for m in (original, local, last))
+    """kept: the local copy after the merge. last: the copy that wins.
+
+    Without an original, the resource is your own, and each of its fields is an edit.
+    """
+    unedited = _leaves(original) if original else {}
+    before, merged, now = map(_leaves, (local, kept, last))
+    secrets = secret_locations(m.data for m in (original, local, last) if m)
     for path in unedited | before:
         is_edited = unedited.get(path) != before.get(path)
         if not is_edited or now.get(path) in (before.get(path), merged.get(path)):
