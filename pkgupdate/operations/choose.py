@@ -21,8 +21,8 @@ from pkgupdate.operations.add_commands import add_commands
 from pkgupdate.operations.next_steps import git_prefix_and_paths
 from pkgupdate.package.changes import FileChange
 from pkgupdate.planning.last_update import LastUpdate
+from pkgupdate.planning.locked_files import locked_collisions
 from pkgupdate.planning.package_plan import Plan
-from pkgupdate.planning.plan import locked_collisions
 from pkgupdate.planning.policy.policies import add_protection_changes
 from pkgupdate.planning.write_file import store_schema
 from pkgupdate.planning.written import Written

@@ -9,6 +9,7 @@ from typing import Final
 from pkgupdate.advice import command, shell_line
 from pkgupdate.errors import ApplyError
 from pkgupdate.git.repository.commit import undo_update
+from pkgupdate.git.repository.decrypted_files import decrypted_among
 from pkgupdate.git.repository.process import Git
 from pkgupdate.journal.journal import protections_from_last_update, undo_changes
 from pkgupdate.journal.stopped_walk import load_stopped_walk, save_walk_progress
@@ -87,12 +88,26 @@ def undo_package(
         git.run(*differs, of, "--", *paths).status for of in ("HEAD", "--cached")
     )
     place = shell_line(*places.values())
-    if is_changed == is_staged == 1:
+    if is_staged == 1 and (names := _exposed_by_commit(package)):
+        note(
+            f"note: Git would now store {printable(abbreviate_names(names))} in plain text. "
+            "Encrypt it, or restore its entry in .gitattributes, before you commit"
+        )
+    elif is_changed == is_staged == 1:
         message = shell_line(f"Revert the update of {package.resolve().name}")
         note(f"next: {git_words} commit --message {message} -- {place}")
     elif is_staged == 1:
         look = f"{git_words} diff --cached -- {place}"
         note(f"note: other changes are still staged: {look}")
+
+
+def _exposed_by_commit(package: Path) -> list[str]:
+    """`git commit -- PATH` reads the work tree, whose filters may have changed since the update."""
+    checkout = Checkout(package)
+    uncommitted = checkout.git_status_codes.keys() - checkout.ignored_files
+    files = (checkout.path_on_disk(name) for name in uncommitted)
+    paths = {file.relative_to(checkout.top).as_posix() for file in files}
+    return decrypted_among(Git(checkout.top), paths)
 
 
 def _private_files(package: Path, whole_walk: bool) -> list[str]:

@@ -7,6 +7,7 @@ version then counts as a local edit, and every later update keeps that.
     is absent, and upstream changes it                           the clone that updates
     has a line of an earlier stored base, or lacks a later key   the clone that has it
     is from Git, and its last update was reverted                the clone that has it
+    got an update that its tracked or encrypted copy lacks       the clone that has it
 
 The second case follows a pull or a revert. Version labels do not count in a stored base.
 """
@@ -21,17 +22,20 @@ from itertools import islice
 from pathlib import Path
 from typing import Final
 
+from pkgupdate.adoption.features import is_manifest
 from pkgupdate.advice import command
 from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.journal.journal import undo_changes
 from pkgupdate.kptfile import BASE_FILE, KPTFILE
 from pkgupdate.package.changes import FileChange
+from pkgupdate.package.model.manifests import split_manifests
 from pkgupdate.package.tree import FileState, MemoryTree, read_file_state
 from pkgupdate.planning.checkout import Checkout
 from pkgupdate.planning.previous_files import parse_lock
 from pkgupdate.planning.tracking.version_labels import VERSION_LABEL
 from pkgupdate.planning.versions.signs import CHART_LABELS
+from pkgupdate.secrets.encryption import is_ciphertext
 from pkgupdate.secrets.printable import printable
 from pkgupdate.sources.base_file import Base, parse_base
 from pkgupdate.sources.masking import Masker
@@ -39,6 +43,8 @@ from pkgupdate.util.lines import plain_lines
 from pkgupdate.verdict.notes import NamedNote, Note
 
 _MAX_EARLIER_BASES: Final = 50
+_SECRET: Final = "Secret"
+_SEALED_SECRET: Final = "SealedSecret"
 _VERSION_LABELS: Final = (VERSION_LABEL, *CHART_LABELS)
 
 
@@ -109,6 +115,44 @@ def reverted_update_notes(checkout: Checkout, root: Path, target: str) -> Iterat
             yield NamedNote(Note.IGNORED_FILE_IS_BEHIND, printable(text), subject=name)
 
 
+def tracked_copy_notes(checkout: Checkout, changes: Sequence[FileChange]) -> Iterator[NamedNote]:
+    """Name the files that have another copy of a resource which is updated in an ignored file.
+
+    A team ignores `secret.yaml`, and commits `secret.enc.yaml`. The merge changes only the first.
+    """
+    files, ignored = checkout.files, checkout.ignored_files
+    written = {change.path for change in changes}
+    others = sorted(files.entries.keys() - ignored - written)
+    manifests = [name for name in others if is_manifest(name)]
+    defined = {name: _resources(name, read_file_state(files, name)) for name in manifests}
+    for name, before, after in changes:
+        if name not in ignored:
+            continue
+        old, new = _resources(name, before), _resources(name, after)
+        changed = {key for key in old if old[key] != new.get(key)}
+        for other, resources in defined.items():
+            has_hidden_names = any(is_ciphertext(kind) for kind, _ in resources)
+            may_be_hidden = has_hidden_names and any(kind == _SECRET for kind, _ in changed)
+            if changed & resources.keys() or may_be_hidden:
+                text = (
+                    f"the update changed {name}, which Git ignores, but not {other}. "
+                    "If that is a copy of the same resource, repeat the change there"
+                )
+                yield NamedNote(Note.IGNORED_FILE_IS_BEHIND, printable(text), subject=other)
+
+
+def _resources(name: str, state: FileState | None) -> dict[tuple[str, str], Counter[str]]:
+    """Map each kind and name to its lines. A SealedSecret counts as its Secret."""
+    if state is None:
+        return {}
+    resources = {}
+    for manifest in split_manifests(name, decode_lenient(state.content)):
+        if manifest.kind and manifest.name:
+            kind = _SECRET if manifest.kind == _SEALED_SECRET else manifest.kind
+            resources[kind, manifest.name] = _lines_of_text(manifest.text)
+    return resources
+
+
 def _is_behind(name: str, own: FileState, earlier: Base, locked: Base) -> bool:
     """A value that neither base has is a local edit, so it does not count."""
     if name not in earlier.files:
@@ -132,7 +176,11 @@ def _restored(base: Base, name: str, own: FileState) -> Counter[str]:
 
 
 def _lines(state: FileState | None) -> Counter[str]:
-    lines = map(str.strip, plain_lines(decode_lenient(state.content))) if state else ()
+    return _lines_of_text(decode_lenient(state.content) if state else "")
+
+
+def _lines_of_text(text: str) -> Counter[str]:
+    lines = map(str.strip, plain_lines(text))
     return Counter(line for line in lines if line and _key(line) not in _VERSION_LABELS)
 
 

@@ -117,6 +117,11 @@ def random_words(text: str) -> list[str]:
     return [word for pattern in patterns for word in re.findall(pattern, text)]
 
 
+def is_secret_name(name: str) -> bool:
+    """Return whether a private file's value is a secret because of its name."""
+    return any(re.fullmatch(row["regex"], name) for row in profiles.rows("privacy", "secret_name"))
+
+
 def is_checksum(path: Sequence[str], value: str) -> bool:
     """Return whether a field is a label or annotation that has a checksum of other data."""
     return _is_metadata_in("checksum", path, value)

@@ -29,6 +29,7 @@ from pkgupdate.sources.known_text import KnownText
 from pkgupdate.sources.private_text import (
     PrivateFile,
     is_reference,
+    is_secret_name,
     random_words,
     stand_in,
 )
@@ -140,7 +141,7 @@ def _strings_with_secrets(
         spans = secret_spans(text)
         parts = [text] if spans is None else [text[start:end] for start, end in spans]
         if with_random and key not in _IMAGE_KEYS:
-            parts += random_words(text)
+            parts += [text] if is_secret_name(key) else random_words(text)
         yield text, [part for part in parts if not is_reference(part.strip("'\""))]
 
 

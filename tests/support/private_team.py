@@ -58,12 +58,16 @@ class Team:
         """Run a command, and then the `git add` that it advises."""
         done = self.run(*words)
         self.record()
+        self.follow_advice(done)
+        return done
+
+    def follow_advice(self, done):
+        """Run the `git add` that a command advised, if any."""
         if advice := re.search(r"next: (git (?:add|rm) .*?)(?:   #|$)", done.out + done.err, re.M):
             for step in advice[1].split(" && "):
                 if not step.startswith("git diff"):
                     subprocess.run(shlex.split(step), check=True, capture_output=True)
             self.record()
-        return done
 
     def finish(self, done):
         """Keep out of Git each file that a note names as having a secret, and commit the rest."""

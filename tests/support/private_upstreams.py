@@ -75,7 +75,7 @@ spec:
 {env}"""
 
 
-def manifest_releases(random):
+def manifest_releases(random, *, is_secret=False):
     """The file with the team's edit is renamed, joined with another, or overridden."""
     releases, name, neighbours, env = [], "private.yaml", "", ""
     for number in range(len(VERSIONS)):
@@ -87,6 +87,10 @@ def manifest_releases(random):
         if change == "override":
             env = "        env:\n        - {name: PEER, value: none}\n"
         private = config_map("private", PEER="change-me", size="small", release=f"r{number}")
+        if is_secret:
+            private = private.replace("ConfigMap", "Secret").replace(
+                "data:\n  PEER", "stringData:\n  PEER"
+            )
         files = {name: private + neighbours, "web.yaml": web(number, env=env)}
         files[".gitignore"] = "*.tmp\n" if change == "uncover" else "*.tmp\n*.local\n"
         releases.append(files)

@@ -23,10 +23,22 @@ def require_not_decrypted(git: Git, unstaged: Set[str]) -> None:
 
     git: runs at the top of the work tree.
     """
-    files = {path: Path(git.directory or "", path) for path in sorted(unstaged)}
+    if decrypted := decrypted_among(git, unstaged):
+        raise PackageError(
+            "secret-in-commit",
+            "finishing the merge would put secrets into Git",
+            why=f"Git has {abbreviate_names(decrypted)} encrypted, but would now store plain text",
+            hint=f"encrypt the file again, and run `{command('resolve')}`; "
+            "if it has no secret, stage it yourself first",
+        )
+
+
+def decrypted_among(git: Git, paths: Set[str]) -> list[str]:
+    """Name the files that the index has encrypted, and that `git add` would take in plain text."""
+    files = {path: Path(git.directory or "", path) for path in sorted(paths)}
     files = {path: file for path, file in files.items() if file.is_file()}
     if not files:
-        return
+        return []
     from pkgupdate.planning.private.storage import is_decrypted
 
     stored = git.read_blobs(f"{version}:{path}" for path in files for version in _VERSIONS)
@@ -38,14 +50,7 @@ def require_not_decrypted(git: Git, unstaged: Set[str]) -> None:
             continue
         if not has_filter(git, path) and not _is_committed_version(git, path):
             decrypted.append(printable(os.path.relpath(file)))
-    if decrypted:
-        raise PackageError(
-            "secret-in-commit",
-            "finishing the merge would put secrets into Git",
-            why=f"Git has {abbreviate_names(decrypted)} encrypted, but would now store plain text",
-            hint=f"encrypt the file again, and run `{command('resolve')}`; "
-            "if it has no secret, stage it yourself first",
-        )
+    return decrypted
 
 
 def _is_committed_version(git: Git, path: str) -> bool:

@@ -20,6 +20,7 @@ from pkgupdate.git.repository.process import Git
 from pkgupdate.git.repository.replay_check import GitResult
 from pkgupdate.secrets.printable import printable
 from pkgupdate.util.listing import abbreviate_names
+from pkgupdate.util.package_site import is_package
 
 _SAFE_TO_ABORT = {
     Operation.MERGE: "git reset --merge",  # as `git merge --abort`, but also after `--squash`
@@ -63,13 +64,38 @@ def uncommitted_work_error(git: Git, files: Set[str], remedy: str = _MOVE_AWAY) 
     """Name the files whose changes are in the way. remedy: how to keep them out of the merge."""
     paths = [Path(os.path.relpath(Path(git.directory or "", path))) for path in sorted(files)]
     names = abbreviate_names([printable(str(path)) for path in paths])
+    if secret := _files_with_secrets(git, files):
+        hint = (
+            f"Git must not get the secrets in {abbreviate_names(secret)}, so do not stage or stash "
+            f"it. Ignore or encrypt it, and run `{command('resolve')}`"
+        )
+    else:
+        add = shell_line("git", "add", "--", *paths)
+        hint = f"if they belong to the merge: {add} && {command('resolve')}\notherwise, {remedy}"
     return PackageError(
         "uncommitted-work",
         "the merge cannot be finished without files that have your uncommitted changes",
         why=f"Git is not merging your changes to {names}",
-        hint=f"if they belong to the merge: {shell_line('git', 'add', '--', *paths)} && "
-        f"{command('resolve')}\notherwise, {remedy}",
+        hint=hint,
     )
+
+
+def _files_with_secrets(git: Git, files: Set[str]) -> list[str]:
+    """An earlier update may have held these back."""
+    from pkgupdate.planning.checkout import Checkout
+    from pkgupdate.planning.private.uncommitted import files_with_secrets
+
+    top = Path(git.directory or "").resolve()
+    secret = []
+    for path in sorted(files):
+        file = top / path
+        folders = (folder for folder in file.parents if folder.is_relative_to(top))
+        package = next(filter(is_package, folders), None)
+        if package and files_with_secrets(
+            Checkout(package), [file.relative_to(package).as_posix()]
+        ):
+            secret.append(printable(os.path.relpath(file)))
+    return secret
 
 
 def _how_to_set_aside(commits: MergeCommits) -> str:

@@ -226,8 +226,7 @@ class FileMerger:
                 what += f" ({decoding_problem(invalid)[1]})"
             note = (
                 f"the file is {what} and was changed on both sides; the local one stays"
-                f" (upstream's: git show {file.file_case.values.upstream},"
-                " or --on-conflict upstream)"
+                " (for upstream's, pass --on-conflict upstream)"
             )
         verdict = pick_winner(outcome, self._policy, file.file_case)
         about_keys = ""

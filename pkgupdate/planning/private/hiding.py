@@ -86,10 +86,17 @@ class Hiding:
         is_prose = token.isalpha() and token[1:].islower() and not is_quoted
         if is_prose or len(token) < _MIN_LENGTH:
             return match[0]
-        words = [word for word in WORD.findall(token) if word not in self._public.words]
-        is_part = bool(words) and token in self._joined
-        has_private_word = any(word in self._private_words for word in words)
-        return HIDDEN + match[0][len(token) :] if is_part or has_private_word else match[0]
+        # A merge joins a private registry to upstream's path, so that no input has the whole.
+        parts = (token, *token.split("/"))
+        has_private_part = any(map(self._is_part_of_private_text, parts))
+        has_private_word = any(word in self._private_words for word in WORD.findall(token))
+        if has_private_part or has_private_word:
+            return HIDDEN + match[0][len(token) :]
+        return match[0]
+
+    def _is_part_of_private_text(self, part: str) -> bool:
+        is_public = all(word in self._public.words for word in WORD.findall(part))
+        return len(part) >= _MIN_LENGTH and not is_public and part in self._joined
 
     def _decision(self, decision: Decision, directory: str) -> Decision:
         names = filter(None, (decision.file, decision.new_path))

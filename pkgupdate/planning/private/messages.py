@@ -19,13 +19,14 @@ _IF_NO_SECRET: Final = "If it is no secret, commit the file yourself, and you ar
 _IGNORING: Final = "If only this clone updates and deploys, you can add the file to .gitignore"
 _MASKING: Final = (
     "If not, encrypt or ignore the manifest. "
-    "Before you commit, update again with --allow-dirty, which masks the value in the base"
+    "Then update again with --allow-dirty, which masks the value in the base. "
+    "If the update is committed already, first take that commit back, and do not push it"
 )
 _NOT_STORED: Final = "which Git does not store in plain text"
 _LEFT_OUT: Final = {
     Note.IGNORED_FILE_UPDATED: "updated, but left out of Git, which ignores them: {}. "
     "Other clones keep their old copies",
-    Note.IGNORED_SECRETS: "these files have generated secrets or content of an ignored file, "
+    Note.IGNORED_SECRETS: "these files have secrets or content of an ignored file, "
     "and are left out of Git: {}. Store them elsewhere, or other clones will lack them",
     Note.DECRYPTED_VALUES: "left out of Git, which has it encrypted: {}. "
     "Encrypt it again, and commit it if you changed a value",

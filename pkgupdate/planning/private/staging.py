@@ -2,7 +2,7 @@
 
     a changed file                                          is staged
     is ignored, and existed before                          no: you keep it out of Git
-    is ignored and new, and has something private           no, and the update needs a review
+    is ignored and new, with a password or private value    no, and the update needs a review
     is ignored and new otherwise                            yes, or clones would lack it
     is encrypted by a Git filter                            yes
     has a secret, or was decrypted                          no, and nothing commits for the user
@@ -109,9 +109,9 @@ class StagingDecision:
         for name, state in self._candidates.items():
             if self._protected.get(name) is not Privacy.IGNORED:
                 continue
-            # Whoever ignores a chart's Secret in advance means it, whatever its values are.
-            is_generating = self._work.snapshot is not None and self._work.snapshot.is_generating
-            has_credentials = is_generating and any(find_credential_fragments(name, state))
+            # Whoever ignores a Secret in advance means it, whatever its values are. Once Git
+            # tracked it, a pull would overwrite the ignored file that has the real password.
+            has_credentials = any(find_credential_fragments(name, state))
             if has_credentials or name in self._dependencies:
                 names.append(name)
         return sorted(names)

@@ -39,6 +39,7 @@ EVERYDAY = ("update", "commit", "apply", "apply-commit", "choose", "undo")
 HISTORIES = {
     # name: (where the secret is, how the team keeps files out of Git, further commands)
     "ignored-manifest": ("manifest", "ignored", ("bot",)),
+    "secret-ignored-in-advance": ("secret", "ignored", ()),
     "git-crypt-manifest": ("manifest", "git-crypt", ("bot",)),
     "decrypted-manifest": ("manifest", "sops", ()),
     "ignored-setters": ("setters", "ignored", ("bot",)),
@@ -64,13 +65,13 @@ class History:
         self.commands = [*further, *random.sample(EVERYDAY, len(VERSIONS) - 1 - len(further))]
         random.shuffle(self.commands)
         self.adopts = self.source in ("values", "generated") and random.random() < 0.5
-        self.has_chart = self.source not in ("manifest", "setters", "replacement")
+        self.has_chart = self.source not in ("manifest", "secret", "setters", "replacement")
         if self.has_chart:
             generates = self.source in ("generated", "generator")
             self.charts = stack.enter_context(helm_repository(folder))
             self._publish(upstreams.chart_releases(random, generates=generates))
-        elif self.source == "manifest":
-            self._release(upstreams.manifest_releases(random))
+        elif self.source in ("manifest", "secret"):
+            self._release(upstreams.manifest_releases(random, is_secret=self.source == "secret"))
         else:
             uses_setters = self.source == "setters"
             self._release(upstreams.pipeline_releases(random, uses_setters=uses_setters))
@@ -96,7 +97,12 @@ class History:
 
     def _start(self):
         team = self.team
-        if not self.has_chart:
+        if self.source == "secret":  # the advised `git add` runs after the password is set
+            team.keep_out("p/private.yaml")
+            done = team.run("get", f"{self.fork.address}@{VERSIONS[0]}", "p")
+            _replace("p/private.yaml", "change-me", self.secret)
+            team.follow_advice(done)
+        elif not self.has_chart:
             assert team.run("get", f"{self.fork.address}@{VERSIONS[0]}", "p").code == 0
             _replace("p/private.yaml", "change-me", self.secret)
             if self.source == "manifest":  # upstream's .gitignore covers it

@@ -1,0 +1,65 @@
+"""Ask for a review if an update needed a file that this clone has not decrypted.
+
+In a clone that is not unlocked, the merge sees only a binary or unrelated file:
+
+    the locked file                                   what goes wrong
+    is one that upstream changed                      upstream's side would replace the secrets
+    is the config of a function, such as setters      new fields keep upstream's placeholders
+    may hold a resource that counts as deleted        that resource misses upstream's change
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from typing import TYPE_CHECKING, Final
+
+from pkgupdate.kptfile import is_kptfile
+from pkgupdate.merge.decisions import Decision
+from pkgupdate.package.model.file_types import Route, file_type
+from pkgupdate.package.model.subpackages import function_config_paths
+from pkgupdate.package.tree import Tree
+from pkgupdate.secrets.encryption import is_from_filter
+from pkgupdate.secrets.printable import printable
+from pkgupdate.verdict.notes import NamedNote, Note
+
+if TYPE_CHECKING:
+    from pkgupdate.planning.package_plan import Plan
+
+_REMEDY: Final = (
+    "Undo this update, and repeat it in a clone that is unlocked, as with `git-crypt unlock`"
+)
+
+
+def locked_collisions(plan: Plan, files: Tree) -> list[Decision]:
+    """Return the collisions in files that are still encrypted."""
+    return [decision for decision in plan.collisions if _is_locked(files, decision.file)]
+
+
+def locked_file_notes(plan: Plan, files: Tree) -> Iterator[NamedNote]:
+    """files: the package before the update."""
+    problems = {}
+    if any(decision.is_deleted_locally for decision in plan.decisions):
+        for name in files.entries:
+            if file_type(name) is Route.RESOURCES and _is_locked(files, name):
+                problems[name] = "a resource that counts as deleted may be in it"
+    if any(not is_kptfile(change.path) for change in plan.changes):
+        for name in _function_configs(files):
+            if _is_locked(files, name):
+                problems[name] = "new fields do not get its values"
+    for decision in locked_collisions(plan, files):
+        problems[decision.file] = (
+            "it cannot be merged, and upstream's side would replace your secrets"
+        )
+    for name, problem in sorted(problems.items()):
+        text = f"{name} is still encrypted in this clone, so {problem}. {_REMEDY}"
+        yield NamedNote(Note.FILE_IS_LOCKED, printable(text), subject=name)
+
+
+def _function_configs(files: Tree) -> Iterator[str]:
+    for kptfile in filter(is_kptfile, files.entries):
+        yield from function_config_paths(files, kptfile.rpartition("/")[0])
+
+
+def _is_locked(files: Tree, name: str) -> bool:
+    entry = files.entries.get(name)
+    return entry is not None and entry.kind.is_file and is_from_filter(files.read(name))
