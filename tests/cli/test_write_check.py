@@ -211,6 +211,7 @@ WRITERS = {
     "git/driver/run.py": "what a merge of a package gives, which asks check_write",
     "git/repository/commit.py": "Git's index, put back",
     "git/resolve/file_replay.py": "input for `git merge-file`, in a temporary folder",
+    "git/resolve/readings.py": "where Git looks for objects, in a temporary folder",
     "git/repository/rebase_steps.py": "the commits that a rebase left out",
     "git/hooks/hook_files.py": "hooks",
     "git/hooks/enable.py": "attributes and ignored files of Git",

@@ -108,7 +108,7 @@ def test_binary_files_are_not_mixed() -> None:
     assert after(sides[2], merge(*sides))["x.bin"].content == b"\0c"
     [decision] = collisions(merge(*sides))
     assert decision.rule is Rule.BINARY
-    assert "git show" in decision.note
+    assert "--on-conflict upstream" in decision.note
     upstream = merge(*sides, Policy(on_conflict=OnConflict.UPSTREAM))
     assert after(sides[2], upstream)["x.bin"].content == b"\0b"
 
