@@ -219,7 +219,7 @@ class _FunctionRun:
         dry_run = self._config.mode is not Mode.UPDATE
         if self._config.kind == MERGE:
             return self._merge_supplied_versions(settings, dry_run)
-        from pkgupdate.krm.removed_setters import removed_setter_findings
+        from pkgupdate.krm.removed_setters import removed_setter_notes
         from pkgupdate.planning.plan import plan_tree
         from pkgupdate.planning.repositories import Repositories
         from pkgupdate.planning.update_options import PackageSettings, RunOptions, UpdateRequest
@@ -241,8 +241,8 @@ class _FunctionRun:
             review_finding(ReasonName.NOT_APPLIED, "a function cannot update this file", path)
             for path in self._item_trees.deployed
         )
-        reasons = (*plan.review_reasons, *stale, *removed_setter_findings(plan.changes))
-        plan.found = replace(plan.found, review_reasons=reasons)
+        plan.found = replace(plan.found, review_reasons=(*plan.review_reasons, *stale))
+        plan.notes += removed_setter_notes(plan.changes)
         report = report_plan("fn", plan, dry_run=dry_run).readdressed(PKG)  # items have no folder
         return _Merged(report, plan.changes, self._item_trees.left_out)
 

@@ -97,7 +97,7 @@ class ItemTrees:
         return hidden
 
     def _is_on_disk(self, kptfile: Kptfile | None, path: str) -> bool:
-        return kptfile is not None and self._on_disk.has_file(kptfile, path)
+        return kptfile is not None and self._on_disk.hides_file(kptfile, path)
 
     def _leave_out(self, paths: Iterable[str], prefix: str, sides: Sides[Tree]) -> None:
         for path in sorted(paths):

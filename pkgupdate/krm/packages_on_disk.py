@@ -17,6 +17,7 @@ from pkgupdate.errors import PkgUpdateError
 from pkgupdate.git.repository.process import Git
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.kptfile import Kptfile, read_kptfile
+from pkgupdate.package.model import krmignore
 from pkgupdate.util.limits import read_limited
 from pkgupdate.util.locks import open_file
 from pkgupdate.util.repository import find_repository
@@ -35,6 +36,18 @@ class PackagesOnDisk:
         """Return whether the package has a file. Of several equal copies, one suffices."""
         folders = self._folders.get(_package_identity(kptfile), [])
         return any(os.path.lexists(folder / name) for folder in folders)
+
+    def hides_file(self, kptfile: Kptfile, name: str) -> bool:
+        """Return whether the package has a file that is not among its items.
+
+        Staging and production can have equal Kptfiles. If only one has the file, the items are
+        the other's, unless a `.krmignore` explains its absence.
+        """
+        folders = self._folders.get(_package_identity(kptfile), [])
+        with_file = [folder for folder in folders if os.path.lexists(folder / name)]
+        if any((folder / krmignore.NAME).exists() for folder in with_file):
+            return True
+        return bool(folders) and with_file == folders
 
     @cached_property
     def _folders(self) -> dict[Hashable, list[Path]]:

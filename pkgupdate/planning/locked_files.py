@@ -4,22 +4,28 @@ In a clone that is not unlocked, the merge sees only a binary or unrelated file:
 
     the locked file                                   what goes wrong
     is one that upstream changed                      upstream's side would replace the secrets
-    is the config of a function, such as setters      new fields keep upstream's placeholders
-    may hold a resource that counts as deleted        that resource misses upstream's change
+    has setter values, and a field gets a setter      that field keeps upstream's placeholder
+    may hold a Secret that counts as deleted          that Secret misses upstream's change
 """
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Iterator
 from typing import TYPE_CHECKING, Final
 
+from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.kptfile import is_kptfile
 from pkgupdate.merge.decisions import Decision
+from pkgupdate.merge.resource_id import parse_resource_id
+from pkgupdate.merge.rules.setter_patterns import MARK
+from pkgupdate.package.changes import FileChange
 from pkgupdate.package.model.file_types import Route, file_type
 from pkgupdate.package.model.subpackages import function_config_paths
-from pkgupdate.package.tree import Tree
+from pkgupdate.package.tree import FileState, Tree
 from pkgupdate.secrets.encryption import is_from_filter
 from pkgupdate.secrets.printable import printable
+from pkgupdate.util.lines import plain_lines
 from pkgupdate.verdict.notes import NamedNote, Note
 
 if TYPE_CHECKING:
@@ -38,11 +44,11 @@ def locked_collisions(plan: Plan, files: Tree) -> list[Decision]:
 def locked_file_notes(plan: Plan, files: Tree) -> Iterator[NamedNote]:
     """files: the package before the update."""
     problems = {}
-    if any(decision.is_deleted_locally for decision in plan.decisions):
+    if any(map(_is_deleted_secret, plan.decisions)):
         for name in files.entries:
             if file_type(name) is Route.RESOURCES and _is_locked(files, name):
-                problems[name] = "a resource that counts as deleted may be in it"
-    if any(not is_kptfile(change.path) for change in plan.changes):
+                problems[name] = "a Secret that counts as deleted may be in it"
+    if any(map(_writes_field_with_setter, plan.changes)):
         for name in _function_configs(files):
             if _is_locked(files, name):
                 problems[name] = "new fields do not get its values"
@@ -53,6 +59,19 @@ def locked_file_notes(plan: Plan, files: Tree) -> Iterator[NamedNote]:
     for name, problem in sorted(problems.items()):
         text = f"{name} is still encrypted in this clone, so {problem}. {_REMEDY}"
         yield NamedNote(Note.FILE_IS_LOCKED, printable(text), subject=name)
+
+
+def _is_deleted_secret(decision: Decision) -> bool:
+    return decision.is_deleted_locally and parse_resource_id(decision.resource).kind == "Secret"
+
+
+def _writes_field_with_setter(change: FileChange) -> bool:
+    return bool(_lines_with_setters(change.after) - _lines_with_setters(change.before))
+
+
+def _lines_with_setters(state: FileState | None) -> Counter[str]:
+    text = decode_lenient(state.content) if state else ""
+    return Counter(line for line in plain_lines(text) if MARK in line)
 
 
 def _function_configs(files: Tree) -> Iterator[str]:

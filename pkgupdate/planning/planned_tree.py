@@ -18,7 +18,6 @@ from pkgupdate.planning.policy.policy_changes import settle_policy_files
 from pkgupdate.planning.record import Staging
 from pkgupdate.planning.trees import Workspace
 from pkgupdate.planning.update_options import PackageSettings, UpdateRequest
-from pkgupdate.secrets.documents import may_be_redacted
 from pkgupdate.secrets.encryption import ciphertexts, mentions_ciphertext
 from pkgupdate.settings.config import ACCEPT_UPSTREAM, ORIGINAL, MergeOptions
 from pkgupdate.upstream.remote import is_non_git_source
@@ -74,7 +73,7 @@ def decide_staging_in_checkout(plan: Plan, checkout: Checkout, work: Callable[[]
         or any(
             mentions_ciphertext(decode_lenient(c.before.content)) for c in plan.changes if c.before
         )
-        or adds_ignored_secret(plan, checkout)
+        or adds_ignored_file(plan, checkout)
     )
     if not may_have_private_input:  # this spares most updates several modules
         plan.staging = Staging()
@@ -85,11 +84,10 @@ def decide_staging_in_checkout(plan: Plan, checkout: Checkout, work: Callable[[]
     decide_staging(plan, WorkTree(checkout), work())
 
 
-def adds_ignored_secret(plan: Plan, checkout: Checkout) -> bool:
-    """Return whether a plan creates an ignored file that may have a Secret or password."""
-    added = {c.path: c.after.content for c in plan.changes if c.after and not c.before}
-    suspects = [name for name in added if may_be_redacted(decode_lenient(added[name]))]
-    return bool(checkout.ignored_among(suspects))
+def adds_ignored_file(plan: Plan, checkout: Checkout) -> bool:
+    """Return whether a plan creates a file that Git ignores."""
+    added = (change.path for change in plan.changes if change.after and not change.before)
+    return bool(checkout.ignored_among(added))
 
 
 class Draft(NamedTuple):

@@ -35,7 +35,8 @@ from pkgupdate.planning.checkout import Checkout
 from pkgupdate.planning.previous_files import parse_lock
 from pkgupdate.planning.tracking.version_labels import VERSION_LABEL
 from pkgupdate.planning.versions.signs import CHART_LABELS
-from pkgupdate.secrets.encryption import is_ciphertext
+from pkgupdate.references.index import Manifest, ReferenceIndex
+from pkgupdate.secrets.encryption import is_ciphertext, is_encrypted
 from pkgupdate.secrets.printable import printable
 from pkgupdate.sources.base_file import Base, parse_base
 from pkgupdate.sources.masking import Masker
@@ -43,8 +44,6 @@ from pkgupdate.util.lines import plain_lines
 from pkgupdate.verdict.notes import NamedNote, Note
 
 _MAX_EARLIER_BASES: Final = 50
-_SECRET: Final = "Secret"
-_SEALED_SECRET: Final = "SealedSecret"
 _VERSION_LABELS: Final = (VERSION_LABEL, *CHART_LABELS)
 
 
@@ -123,34 +122,48 @@ def tracked_copy_notes(checkout: Checkout, changes: Sequence[FileChange]) -> Ite
     files, ignored = checkout.files, checkout.ignored_files
     written = {change.path for change in changes}
     others = sorted(files.entries.keys() - ignored - written)
-    manifests = [name for name in others if is_manifest(name)]
-    defined = {name: _resources(name, read_file_state(files, name)) for name in manifests}
+    texts = {name: _text(read_file_state(files, name)) for name in others}
+    defined = {name: _defined_resources(name, text) for name, text in texts.items()}
     for name, before, after in changes:
-        if name not in ignored:
+        if name not in ignored or not before or _lines(before) == _lines(after):
             continue
-        old, new = _resources(name, before), _resources(name, after)
+        old, new = _lines_by_resource(name, _text(before)), _lines_by_resource(name, _text(after))
         changed = {key for key in old if old[key] != new.get(key)}
-        for other, resources in defined.items():
-            has_hidden_names = any(is_ciphertext(kind) for kind, _ in resources)
-            may_be_hidden = has_hidden_names and any(kind == _SECRET for kind, _ in changed)
-            if changed & resources.keys() or may_be_hidden:
-                text = (
+        for other, text in texts.items():
+            has_names = any(not is_ciphertext(kind) for kind, _ in defined[other])
+            if changed & defined[other] or (not has_names and _is_encrypted_copy(text, before)):
+                note = (
                     f"the update changed {name}, which Git ignores, but not {other}. "
-                    "If that is a copy of the same resource, repeat the change there"
+                    "If that is a copy of it, repeat the change there"
                 )
-                yield NamedNote(Note.IGNORED_FILE_IS_BEHIND, printable(text), subject=other)
+                yield NamedNote(Note.IGNORED_FILE_IS_BEHIND, printable(note), subject=other)
 
 
-def _resources(name: str, state: FileState | None) -> dict[tuple[str, str], Counter[str]]:
-    """Map each kind and name to its lines. A SealedSecret counts as its Secret."""
-    if state is None:
-        return {}
-    resources = {}
-    for manifest in split_manifests(name, decode_lenient(state.content)):
-        if manifest.kind and manifest.name:
-            kind = _SECRET if manifest.kind == _SEALED_SECRET else manifest.kind
-            resources[kind, manifest.name] = _lines_of_text(manifest.text)
-    return resources
+def _lines_by_resource(name: str, text: str) -> dict[tuple[str, str], Counter[str]]:
+    return {(m.kind, m.name): _lines_of_text(m.text) for m in _resources(name, text)}
+
+
+def _defined_resources(name: str, text: str) -> set[tuple[str, str]]:
+    """Return each kind and name. A SealedSecret also defines its Secret."""
+    resources = _resources(name, text)
+    generated = ReferenceIndex.of(resources).generated_resources
+    return {*generated, *((manifest.kind, manifest.name) for manifest in resources)}
+
+
+def _resources(name: str, text: str) -> list[Manifest]:
+    if not is_manifest(name):
+        return []
+    return [manifest for manifest in split_manifests(name, text) if manifest.kind and manifest.name]
+
+
+def _is_encrypted_copy(text: str, plain: FileState) -> bool:
+    """SOPS may hide a resource's name, and an env file has none, but all keys stay readable."""
+    keys = {key for key in _keys(_lines(plain)) if not key.startswith(("#", "-"))}
+    return bool(keys) and is_encrypted(text) and keys <= _keys(_lines_of_text(text)).keys()
+
+
+def _text(state: FileState | None) -> str:
+    return decode_lenient(state.content) if state else ""
 
 
 def _is_behind(name: str, own: FileState, earlier: Base, locked: Base) -> bool:
@@ -176,7 +189,7 @@ def _restored(base: Base, name: str, own: FileState) -> Counter[str]:
 
 
 def _lines(state: FileState | None) -> Counter[str]:
-    return _lines_of_text(decode_lenient(state.content) if state else "")
+    return _lines_of_text(_text(state))
 
 
 def _lines_of_text(text: str) -> Counter[str]:

@@ -154,7 +154,9 @@ def _leaves(key: str, value: Any, shown: Any) -> Iterator[tuple[str, Any, Any]]:
             # In `password: {value: …, existingSecret: …}`, the outer key is the value's name.
             if inner_key == "value" and hide_secrets({key: inner}) == {key: HIDDEN}:
                 inner_shown = HIDDEN
-            yield from _leaves(str(inner_key), inner, inner_shown)
+            # The value of an environment variable is named by its neighbour.
+            name = value.get("name", inner_key) if inner_key == "value" else inner_key
+            yield from _leaves(str(name), inner, inner_shown)
     elif isinstance(value, list):
         shown_items = shown if isinstance(shown, list) else [HIDDEN] * len(value)
         for item, item_shown in zip(value, shown_items, strict=True):

@@ -14,6 +14,7 @@ from pkgupdate.advice import PKG, command
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.warnings import MergeWarning
+from pkgupdate.package.model.file_types import Route, file_type
 from pkgupdate.package.model.subpackages import function_config_paths
 from pkgupdate.package.tree import Tree
 from pkgupdate.planning.trees import changed_paths
@@ -32,7 +33,11 @@ def unread_file_warnings(sides: Sides[Tree], merged: Tree) -> list[MergeWarning]
     if added and kept:
         hint = "Check that no resource is in both, and that your edits are in the one that stays."
         warnings.append(_warning(added | kept, hint))
-    if configs := (theirs | ours).intersection(function_config_paths(merged, "")):
+    configs: set[str] = set()
+    for changed, other_branch in ((theirs, sides.local), (ours, sides.upstream)):
+        if _changes_resources(sides.original, other_branch):
+            configs |= changed.intersection(function_config_paths(merged, ""))
+    if configs:
         hint = f"Run `{command('render', PKG)}`, in case a new value has not reached every file."
         warnings.append(_warning(configs, hint))
     if lost := {name for name in theirs & ours if _is_from_one_side(sides, merged, name)}:
@@ -45,6 +50,11 @@ def _changed_ciphertext(base: Tree, branch: Tree, merged: Tree) -> set[str]:
     names = set(changed_paths(base, branch)) & branch.entries.keys() & merged.entries.keys()
     files = (name for name in names if merged.entries[name].kind.is_file)
     return {name for name in files if is_from_filter(merged.read(name))}
+
+
+def _changes_resources(base: Tree, branch: Tree) -> bool:
+    names = set(changed_paths(base, branch)) & branch.entries.keys()
+    return any(file_type(name) is Route.RESOURCES for name in names)
 
 
 def _is_from_one_side(sides: Sides[Tree], merged: Tree, name: str) -> bool:

@@ -270,7 +270,8 @@ def _merge_warnings(
             result = merge.index.own_files(package, ())
             warnings += _pipeline_warnings(whole, result, config, warnings)
         if has_real_sides and state.is_changed_on_both_sides(package):
-            warnings += apply_warning_rules(unread_file_warnings(own, merged), policy)
+            unread = apply_warning_rules(unread_file_warnings(own, merged), policy)
+            warnings += (warning._replace(is_fatal=False) for warning in unread)  # no edit ends it
             notes.extend(package_warning(package, t) for t in unknown_tags_of_branches(own, merged))
         if not (built := check_merged_builds(root, merge, package, config, warnings)):
             return warnings

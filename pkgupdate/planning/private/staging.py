@@ -18,8 +18,10 @@ from collections.abc import Mapping
 from functools import cached_property
 from typing import TYPE_CHECKING, Final
 
+from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.kptfile import BASE_FILE
 from pkgupdate.package.changes import FileChange
+from pkgupdate.package.model.manifests import split_manifests
 from pkgupdate.package.tree import FileState, read_file_state
 from pkgupdate.planning.checkout import is_rule_file
 from pkgupdate.planning.private import messages
@@ -28,6 +30,7 @@ from pkgupdate.planning.private.hiding import Hiding
 from pkgupdate.planning.private.inputs import PrivateInputs, Work
 from pkgupdate.planning.private.storage import Storage, is_ciphertext_file
 from pkgupdate.planning.record import Staging
+from pkgupdate.secrets.credentials import has_empty_password
 from pkgupdate.secrets.printable import printable
 from pkgupdate.sources.fragments import find_credential_fragments, find_fragments
 from pkgupdate.sources.known_text import KnownText
@@ -50,6 +53,13 @@ def decide_staging(plan: Plan, storage: Storage, work: Work) -> None:
     plan.staging = decision.staging
 
 
+def _is_place_for_secrets(name: str, state: FileState) -> bool:
+    text = decode_lenient(state.content)
+    if has_empty_password(text) or any(find_credential_fragments(name, state)):
+        return True
+    return any(manifest.kind == "Secret" for manifest in split_manifests(name, text))
+
+
 class StagingDecision:
     """The decision about the files that one command writes to a package."""
 
@@ -59,7 +69,7 @@ class StagingDecision:
         self._changed = {change.path: change.after for change in work.changes}
         self._has_new_rules = any(is_rule_file(name) for name in self._changed)
         names = self._changed.keys() | (self._inputs.files.keys() if self._has_new_rules else set())
-        self._protected = storage.protected_files(names, work.changes)
+        self._protected = storage.protected_files({*names, *work.added}, work.changes)
         self._is_chart = bool(work.snapshot and work.snapshot.tracking.get("helm"))
 
     @cached_property
@@ -111,8 +121,7 @@ class StagingDecision:
                 continue
             # Whoever ignores a Secret in advance means it, whatever its values are. Once Git
             # tracked it, a pull would overwrite the ignored file that has the real password.
-            has_credentials = any(find_credential_fragments(name, state))
-            if has_credentials or name in self._dependencies:
+            if _is_place_for_secrets(name, state) or name in self._dependencies:
                 names.append(name)
         return sorted(names)
 
