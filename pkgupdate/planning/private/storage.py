@@ -17,6 +17,7 @@ from pkgupdate.planning.checkout import IGNORED, RULE_FILES, UNTRACKED, Checkout
 from pkgupdate.secrets.encryption import is_encrypted, is_from_filter
 from pkgupdate.sources.known_text import KnownText
 from pkgupdate.sources.private_text import Privacy
+from pkgupdate.util.lines import plain_lines
 from pkgupdate.util.repository import find_repository
 
 _PUBLIC_COMMITS: Final = ("HEAD", "MERGE_HEAD", "CHERRY_PICK_HEAD", "REBASE_HEAD")
@@ -177,7 +178,7 @@ def privacy_of_files(checkout: Checkout, files: Iterable[Path]) -> dict[Path, Pr
             private[file] = Privacy.DECRYPTED
         elif tag == "S" or tag.islower():  # skip-worktree or assume-unchanged
             private[file] = Privacy.IGNORED
-        elif committed.splitlines() != on_disk.splitlines():
+        elif plain_lines(decode_lenient(committed)) != plain_lines(decode_lenient(on_disk)):
             private[file] = Privacy.EDITED
     private |= dict.fromkeys(_filtered_files(checkout, inside), Privacy.FILTERED)
     return private | dict.fromkeys(_ignored_files(checkout, untracked), Privacy.IGNORED)
