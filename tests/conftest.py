@@ -63,6 +63,7 @@ def pytest_configure(config: pytest.Config) -> None:
         _fork_beside_xdists_thread(config)
         return
     _run_only_the_checkout(config)
+    _leave_out_sample_hooks(config)
     if sys.platform == "linux":
         _start_fork_server(config)
 
@@ -91,6 +92,17 @@ def _run_only_the_checkout(config: pytest.Config) -> None:
     Path(folder.name, "docker").chmod(0o755)
     _prepend("PATH", folder.name)
     _prepend("PYTHONPATH", CHECKOUT)
+
+
+def _leave_out_sample_hooks(config: pytest.Config) -> None:
+    """Tests create, copy and delete thousands of repositories, whose files are mostly samples."""
+    folder = tempfile.TemporaryDirectory(prefix="pkgupdate-")
+    config.add_cleanup(folder.cleanup)
+    Path(folder.name).chmod(0o755)  # a test acts as another user
+    Path(folder.name, "hooks").mkdir()
+    Path(folder.name, "info").mkdir()
+    Path(folder.name, "info/exclude").touch()
+    os.environ["GIT_TEMPLATE_DIR"] = folder.name
 
 
 def _prepend(variable: str, folder: Path | str) -> None:

@@ -2,7 +2,7 @@
 
 from pathlib import Path
 
-from tests.support.example import git
+from tests.support.example import git, last_commit
 
 POLICY = "apiVersion: pkgupdate.dev/v1alpha1\nkind: UpdatePolicy\nmetadata:\n  name: p\n"
 PLAIN_TEXT_WAIVER = "warnings:\n- check: plain-text-secret\n  then: ignore\n"
@@ -54,4 +54,4 @@ def _commit(repository, files, message):
             file.write_bytes(content.encode() if isinstance(content, str) else content)
     git(repository, "add", "-A")
     git(repository, "commit", "--allow-empty", "-qm", message)
-    return git(repository, "rev-parse", "HEAD").strip()
+    return last_commit(repository)

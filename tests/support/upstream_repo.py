@@ -10,6 +10,7 @@ from pkgupdate.planning.get import get_package
 from pkgupdate.planning.plan import Plan, apply_plan, lock_and_recover, plan_tree, plan_update
 from pkgupdate.planning.repositories import Repositories
 from pkgupdate.planning.update_options import PackageSettings, RunOptions, UpdateRequest
+from tests.support.example import last_commit
 
 GIT_ENVIRONMENT = {
     "GIT_CONFIG_GLOBAL": os.devnull,
@@ -53,7 +54,7 @@ class Repo:
         git(self.path, "commit", "-q", "--allow-empty", "-m", "change")
         for tag in tags:
             git(self.path, "tag", "-f", tag)
-        return git(self.path, "rev-parse", "HEAD")
+        return last_commit(self.path)
 
 
 def write_files(root: Path, files: dict[str, str | bytes | None]) -> None:
