@@ -33,7 +33,9 @@ _ALPHABETS: Final = (
 _REPLACEABLE: Final = regex(r"\\(?:[xuU][\da-fA-F]+|.)|\{\{.*?\}\}|-----[A-Z ]+-----|([^\W_])")
 """A letter or digit, outside escapes, template expressions and PEM labels."""
 _SINGLE_WORD: Final = regex(r"[\w-]+")
-_TIME_OR_NUMBER: Final = regex(r"\d+(?:(?:[T :._+-]| [+-])\d+)*Z?(?: [A-Z]{3,5})?(?: m=[\d.+]+)?")
+_TIME_OR_NUMBER: Final = regex(
+    r"\d{1,20}(?:(?:[T :._+-]| [+-])\d+)*Z?(?: [A-Z]{3,5})?(?: m=[\d.+]+)?"
+)
 _MIN_ENCODED: Final = 8
 
 
@@ -136,7 +138,13 @@ def is_restart_annotation(path: Sequence[str], value: str) -> bool:
 
 
 def is_time_or_number(text: str) -> bool:
-    """Recognize `1700000000`, `2026-01-31T08:00:59Z`, and what a bare `now` prints in a chart."""
+    """Recognize `1700000000`, `2026-01-31T08:00:59Z`, and what a bare `now` prints in a chart.
+
+    A number that does not fit into 64 bits may be a password in hexadecimal:
+
+    >>> is_time_or_number("1700000000"), is_time_or_number(b"79eba4b8b984ee1d".hex())
+    (True, False)
+    """
     return bool(_TIME_OR_NUMBER.fullmatch(text))
 
 
