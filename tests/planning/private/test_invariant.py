@@ -240,9 +240,11 @@ class History:
         Path("public.yaml").write_text("extra: true\n")
         team.finish(team.command("update", "p"))
         git(team.folder, "switch", "-q", "main")
-        rules = git(team.folder, "show", "values:.gitignore")
+        # Git leaves the branch's ignored files in the work tree, so `main` needs its rules too.
+        git(team.folder, "restore", "--source=values", ".gitignore")
+        team.commit_own_work()
         self._with_update(version)
-        rules += Path(".gitignore").read_text()
+        rules = Path(".gitignore").read_text()
         subprocess.run(["git", "merge", "--no-commit", "values"], capture_output=True)
         Path(".gitignore").write_text(rules)
         git(team.folder, "add", ".gitignore")
