@@ -41,10 +41,11 @@ class PackagesOnDisk:
         """Return whether the package has a file that is not among its items.
 
         Staging and production can have equal Kptfiles. If only one has the file, the items are
-        the other's, unless a `.krmignore` explains its absence.
+        the other's, unless a `.krmignore` may explain its absence.
         """
         folders = self._folders.get(_package_identity(kptfile), [])
         with_file = [folder for folder in folders if os.path.lexists(folder / name)]
+        # Its patterns are not read, since kpt hides more files than `krmignore.Ignore` matches.
         if any((folder / krmignore.NAME).exists() for folder in with_file):
             return True
         return bool(folders) and with_file == folders

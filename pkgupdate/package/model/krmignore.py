@@ -1,7 +1,9 @@
 """`.krmignore`: files that are merged as plain files instead of as resources.
 
-Patterns follow gitignore(5) and are relative to their file's directory, as in kpt. They may come
-from upstream, so matching must take bounded time. One regular expression per pattern can take
+Patterns follow gitignore(5) and are relative to their file's directory. kpt matches more: it trims
+leading spaces, and its `web/debug.yaml` also matches `a/web/debug.yaml`.
+
+Upstream may write them, so matching must take bounded time. One regular expression each can take
 exponential time (`*a*a*a*b`). Instead, each `*` stops at the first position where the following
 text matches, which suffices within a path segment, and `**` is tracked as a set of states.
 """
