@@ -15,17 +15,18 @@ from collections.abc import Iterator
 from typing import TYPE_CHECKING, Final
 
 from pkgupdate.document.encoding import decode_lenient
-from pkgupdate.kptfile import is_kptfile
+from pkgupdate.document.stream import Stream
+from pkgupdate.document.values import key_text
+from pkgupdate.errors import DocumentError
 from pkgupdate.merge.decisions import Decision
 from pkgupdate.merge.resource_id import parse_resource_id
-from pkgupdate.merge.rules.setter_patterns import MARK
+from pkgupdate.merge.rules.setter_patterns import MARK, fields_with_setters
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.model.file_types import Route, file_type
-from pkgupdate.package.model.subpackages import function_config_paths
+from pkgupdate.package.model.subpackages import all_function_config_paths
 from pkgupdate.package.tree import FileState, Tree
 from pkgupdate.secrets.encryption import is_from_filter
 from pkgupdate.secrets.printable import printable
-from pkgupdate.util.lines import plain_lines
 from pkgupdate.verdict.notes import NamedNote, Note
 
 if TYPE_CHECKING:
@@ -48,10 +49,10 @@ def locked_file_notes(plan: Plan, files: Tree) -> Iterator[NamedNote]:
         for name in files.entries:
             if file_type(name) is Route.RESOURCES and _is_locked(files, name):
                 problems[name] = "a Secret that counts as deleted may be in it"
-    if any(map(_writes_field_with_setter, plan.changes)):
-        for name in _function_configs(files):
-            if _is_locked(files, name):
-                problems[name] = "new fields do not get its values"
+    locked_configs = [name for name in all_function_config_paths(files) if _is_locked(files, name)]
+    if locked_configs and any(map(_writes_field_with_setter, plan.changes)):
+        for name in locked_configs:
+            problems[name] = "new fields do not get its values"
     for decision in locked_collisions(plan, files):
         problems[decision.file] = (
             "it cannot be merged, and upstream's side would replace your secrets"
@@ -66,17 +67,25 @@ def _is_deleted_secret(decision: Decision) -> bool:
 
 
 def _writes_field_with_setter(change: FileChange) -> bool:
-    return bool(_lines_with_setters(change.after) - _lines_with_setters(change.before))
+    if file_type(change.path) not in (Route.RESOURCES, Route.JSON, Route.KPTFILE):
+        return False
+    return bool(_setter_values(change.after) - _setter_values(change.before))
 
 
-def _lines_with_setters(state: FileState | None) -> Counter[str]:
-    text = decode_lenient(state.content) if state else ""
-    return Counter(line for line in plain_lines(text) if MARK in line)
-
-
-def _function_configs(files: Tree) -> Iterator[str]:
-    for kptfile in filter(is_kptfile, files.entries):
-        yield from function_config_paths(files, kptfile.rpartition("/")[0])
+def _setter_values(state: FileState | None) -> Counter[tuple[str, str]]:
+    """Count each setter pattern with its value, wherever it is in the file."""
+    values: Counter[tuple[str, str]] = Counter()
+    if state is None:
+        return values
+    for part in Stream(decode_lenient(state.content)).parts:
+        try:
+            for field in fields_with_setters(part.document):
+                values[field.pattern, key_text(field.slot.node.data)] += 1
+        except DocumentError:
+            # Its fields are unknown, as in a template, so any change may need a setter.
+            if MARK in part.text:
+                values[MARK, part.text] += 1
+    return values
 
 
 def _is_locked(files: Tree, name: str) -> bool:

@@ -141,14 +141,25 @@ def substitutable_fields(document: Document, values: Mapping[str, str]) -> Itera
         is_in_replaced_list = last is not None and path[: len(last)] == last and path != last
         if is_in_replaced_list or values.keys().isdisjoint(setter_names(pattern)):
             continue
-        last, root = path, root_slot(document)
-        assert isinstance(root, Slot)
-        yield SetterField(reduce(child_slot, positions, root), pattern, path)
+        last = path
+        yield SetterField(_slot_at_positions(document, positions), pattern, path)
+
+
+def fields_with_setters(document: Document) -> Iterator[SetterField]:
+    """Yield the fields that use any setter."""
+    for pattern, path, positions in _commented_fields(document):
+        yield SetterField(_slot_at_positions(document, positions), pattern, path)
 
 
 def paths_with_setters(document: Document) -> list[Path]:
     """Return the fields that have a `# kpt-set:` comment."""
     return [path for _, path, _ in _commented_fields(document)]
+
+
+def _slot_at_positions(document: Document, positions: tuple[int, ...]) -> Slot:
+    root = root_slot(document)
+    assert isinstance(root, Slot)
+    return reduce(child_slot, positions, root)
 
 
 def _commented_fields(document: Document) -> list[_CommentedField]:

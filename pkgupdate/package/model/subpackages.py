@@ -62,3 +62,11 @@ def function_config_paths(tree: Tree, directory: str) -> Iterator[str]:
             path = function.data.get("configPath") if isinstance(function.data, dict) else None
             if isinstance(path, str):
                 yield posixpath.normpath(posixpath.join(directory, path))
+
+
+def all_function_config_paths(tree: Tree) -> set[str]:
+    """Return the `configPath` of each function of a package and its subpackages."""
+    paths: set[str] = set()
+    for directory in ("", *kptfile_dirs(tree.entries)):
+        paths.update(function_config_paths(tree, directory))
+    return paths

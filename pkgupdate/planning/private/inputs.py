@@ -27,7 +27,7 @@ from pkgupdate.merge.sides import Sides
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.model.local_config import says_local_config
 from pkgupdate.package.model.sources import path_in
-from pkgupdate.package.model.subpackages import function_config_paths
+from pkgupdate.package.model.subpackages import all_function_config_paths
 from pkgupdate.package.tree import FileState, MemoryTree, Overlay, Tree, read_file_state
 from pkgupdate.planning.private.storage import Storage, is_ciphertext_file
 from pkgupdate.planning.trees import changed_paths, may_have_mutators
@@ -268,9 +268,7 @@ class PrivateInputs:
 
     @cached_property
     def _function_configs(self) -> set[str]:
-        before = self._work.before
-        directories = (name.rpartition("/")[0] for name in before.entries if is_kptfile(name))
-        return {path for folder in directories for path in function_config_paths(before, folder)}
+        return all_function_config_paths(self._work.before)
 
 
 def _is_needed_by_every_clone(name: str) -> bool:

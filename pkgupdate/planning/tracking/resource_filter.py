@@ -31,7 +31,7 @@ from pkgupdate.package.model.identity import parse_identity
 from pkgupdate.package.model.krmignore import Ignore
 from pkgupdate.package.model.local_config import is_local_config
 from pkgupdate.package.model.subpackages import (
-    function_config_paths,
+    all_function_config_paths,
     package_dirs,
     without_directories,
 )
@@ -142,9 +142,7 @@ class _ResourceFilter:
 def _files_to_filter(tree: Tree) -> Iterator[str]:
     """Yield the files to filter. Independent subpackages are updated without this filter."""
     packages = package_dirs(tree)
-    configs = {
-        path for directory in ("", *packages) for path in function_config_paths(tree, directory)
-    }
+    configs = all_function_config_paths(tree)
     ignore = Ignore(tree)
     for path in without_directories(
         tree, [d for d, independent in packages.items() if independent]
