@@ -230,7 +230,8 @@ def finished_rebase(git: Git) -> MergeCommits | None:
         return None
     onto = moves[start].commit
     old_head = _head_before_rebase(git, onto) or moves[start + 1].commit
-    last_picks = [*takewhile("pick".__eq__, dropwhile("finish".__eq__, steps))]
+    before_finish = dropwhile(lambda step: step == "finish", steps)
+    last_picks = [*takewhile(lambda step: step == "pick", before_finish)]
     commits = _last_picks(git, Operation.REBASE, onto, len(last_picks), [old_head])
     if not (base := git.run("merge-base", onto, old_head).text):
         return commits
