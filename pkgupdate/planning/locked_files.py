@@ -78,13 +78,14 @@ def _setter_values(state: FileState | None) -> Counter[tuple[str, str]]:
     if state is None:
         return values
     for part in Stream(decode_lenient(state.content)).parts:
+        if MARK not in part.text:  # spares the parse, as of a large CRD
+            continue
         try:
             for field in fields_with_setters(part.document):
                 values[field.pattern, key_text(field.slot.node.data)] += 1
         except DocumentError:
             # Its fields are unknown, as in a template, so any change may need a setter.
-            if MARK in part.text:
-                values[MARK, part.text] += 1
+            values[MARK, part.text] += 1
     return values
 
 

@@ -38,6 +38,7 @@ def report_of_update(fork, changed_files):
     [
         pytest.param({"web.yaml": config_map(host=HOST, peer=HOST)}, id="new-field"),
         pytest.param({"db.yaml": config_map("db", host=HOST)}, id="new-file"),
+        pytest.param({"db.json": config_map("db", host=HOST)}, id="yaml-in-json-file"),
         pytest.param(
             {"db.yaml": config_map("db", host=HOST) + "{{ if .x }}\n  z: 1\n{{ end }}\n"},
             id="new-template",
