@@ -203,9 +203,10 @@ TABLE: dict[tuple[str, str], tuple[tuple[str, str], ...]] = {
     ("operations/protect.py", "tests/settings/test_settings.py"): (
         ("if policy is None or target not in protected:", "if policy is None:"),
     ),
-    ("planning/policy/protected_positions.py", "tests/planning/test_protected_positions.py"): (
-        ("(now is not None or key in new)", "now is not None"),
-    ),
+    (
+        "planning/policy/protected_positions.py",
+        "tests/planning/policy/test_protected_positions.py",
+    ): (("(now is not None or key in new)", "now is not None"),),
     ("secrets/documents.py", "tests/security/test_secrets.py"): (
         ("_MAX_NESTING:\n                return self._label(text)", "_MAX_NESTING: return text"),
         ('step == "encryptedData"', "False"),

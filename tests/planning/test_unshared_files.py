@@ -5,12 +5,13 @@ from pathlib import Path
 
 import pytest
 
+from tests.support.command_fixtures import fork, isolated_home, run
 from tests.support.example import git
 from tests.support.forks import config_map
 from tests.support.helm_repository import helm_repository
 from tests.support.registry_fixtures import programs
 
-__all__ = ["programs"]
+__all__ = ["fork", "isolated_home", "programs", "run"]
 pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("programs")]
 
 SECRET = """\

@@ -7,9 +7,12 @@ import subprocess
 import pytest
 import yaml
 
+from tests.support.command_fixtures import fork, isolated_home, run
 from tests.support.example import git
 from tests.support.forks import config_map
 from tests.support.upstream_repo import write_files
+
+__all__ = ["fork", "isolated_home", "run"]
 
 BASE = ".pkgupdate-base"
 kinds = pytest.mark.parametrize("kind", ["git", "generator"])

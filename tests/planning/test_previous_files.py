@@ -2,8 +2,11 @@
 
 import pytest
 
+from tests.support.command_fixtures import fork, isolated_home, run
 from tests.support.example import git
 from tests.support.forks import config_map
+
+__all__ = ["fork", "isolated_home", "run"]
 
 
 @pytest.fixture

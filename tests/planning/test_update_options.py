@@ -10,7 +10,10 @@ from pkgupdate.planning.update_options import PackageSettings, RunOptions, Updat
 from pkgupdate.settings.config import load_config
 from pkgupdate.settings.table import SETTINGS
 from pkgupdate.util.limits import Limits
+from tests.support.command_fixtures import isolated_home, run
 from tests.support.upstream_repo import config_map, git, write_files
+
+__all__ = ["isolated_home", "run"]
 
 OF_THE_PROCESS = {limit.name for limit in fields(Limits)}
 CHOOSES_THE_OPERATION = {"walk"}

@@ -1,0 +1,1 @@
+from tests.support.command_fixtures import fork, isolated_home, run  # noqa: F401

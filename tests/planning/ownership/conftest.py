@@ -1,2 +1,0 @@
-from tests.support.command_fixtures import isolated_home, run  # noqa: F401
-from tests.support.copies import copies, source  # noqa: F401
