@@ -1,4 +1,4 @@
-"""Every case of testdata/cases/more through the command line; see the README there."""
+"""The cases of testdata/cases/merges whose ID has a small letter; see the README there."""
 
 import json
 import os
@@ -10,8 +10,9 @@ import pytest
 
 from tests.support.program import Outcome, Run
 
-CASES = Path(__file__).parents[2] / "testdata" / "cases" / "more"
-NAMES = sorted(path.name for path in CASES.iterdir() if path.is_dir())
+MERGES = Path(__file__).parents[2] / "testdata" / "cases" / "merges"
+CASES = {path.name: path for path in MERGES.glob("*/[a-z]*")}
+NAMES = sorted(CASES)
 SIDES = ("original", "upstream", "local")
 
 
@@ -43,7 +44,7 @@ def difference(output: Path, expected: Path) -> str:
 
 @pytest.mark.parametrize("name", NAMES)
 def test_recorded_case_gives_the_expected_output(name: str, run: Run, tmp_path: Path) -> None:
-    folder = CASES / name
+    folder = CASES[name]
     end = end_of(folder)
     case = json.loads((folder / "case.json").read_text())
     output, expected = tmp_path / f"out{end}", folder / f"expected{end}"
@@ -63,7 +64,7 @@ def test_unchanged_upstream_and_repeated_merge_change_nothing(
     name: str, run: Run, tmp_path: Path
 ) -> None:
     """Nothing new upstream, and a second merge of the same version, change nothing."""
-    folder = CASES / name
+    folder = CASES[name]
     end = end_of(folder)
     original, upstream, local = (folder / (side + end) for side in SIDES)
     expected = folder / f"expected{end}"
@@ -77,7 +78,7 @@ def test_unchanged_upstream_and_repeated_merge_change_nothing(
 @pytest.mark.parametrize("name", NAMES)
 def test_unchanged_local_package_becomes_upstream(name: str, run: Run, tmp_path: Path) -> None:
     """But for layout: merging that result with upstream as the original finds nothing local."""
-    folder = CASES / name
+    folder = CASES[name]
     end = end_of(folder)
     original, upstream = folder / f"original{end}", folder / f"upstream{end}"
     output, again = tmp_path / f"out{end}", tmp_path / f"again{end}"

@@ -1,4 +1,4 @@
-"""Run testdata/cases/bugs and spelling through the command line; see the README in bugs."""
+"""Bug reports and spelling cases through the command line; see testdata/cases/merges/README.md."""
 
 import json
 import os
@@ -18,8 +18,8 @@ from tests.support.program import Outcome, Run, run_alone
 
 CASES = {
     path.name: path
-    for group in ("bugs", "spelling")
-    for path in sorted((Path(__file__).parents[2] / "testdata" / "cases" / group).iterdir())
+    for pattern in ("merges/*/[A-Z]*", "git-updates/*", "spelling/*")
+    for path in sorted((Path(__file__).parents[2] / "testdata" / "cases").glob(pattern))
     if path.is_dir()
 }
 GIT = [name for name in CASES if name.startswith("G")]

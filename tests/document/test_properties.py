@@ -46,7 +46,7 @@ TESTDATA = Path(__file__).parents[2] / "testdata"
 @cache
 def documents() -> tuple[str, ...]:
     """The text of every document in the test data that parses."""
-    paths = [*TESTDATA.glob("manifests/*"), *TESTDATA.glob("cases/bugs/*/*.yaml")]
+    paths = [*TESTDATA.glob("manifests/*"), *TESTDATA.glob("cases/merges/*/[A-Z]*/*.yaml")]
     texts: dict[str, None] = {}
     for path in sorted(paths):
         content = decode(path.read_bytes())

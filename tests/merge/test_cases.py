@@ -1,4 +1,4 @@
-"""Cases from public bug reports, and the pipeline examples: see testdata/cases/README.md."""
+"""Cases from public bug reports, and the pipeline examples: see testdata/README.md."""
 
 from __future__ import annotations
 
@@ -67,7 +67,7 @@ def run(case: Case) -> tuple[str, list[Merged]]:
     return "---\n".join(m.text for m in merged), merged
 
 
-@pytest.mark.parametrize("case", cases("bugs/[CFTLK]*"))
+@pytest.mark.parametrize("case", cases("merges/*/[CFTLK]*"))
 def test_bug_report_case_gives_the_expected_result(case: Case) -> None:
     text, merged = run(case)
     expected = case.expected()
@@ -112,7 +112,7 @@ def test_pipeline_example_gives_the_expected_result(case: Case) -> None:
     assert Document(text).data == Document(case.expected()[0]).data
 
 
-@pytest.mark.parametrize("case", cases("bugs/[CFTLK]*") + cases("pipeline/*/"))
+@pytest.mark.parametrize("case", cases("merges/*/[CFTLK]*") + cases("pipeline/*/"))
 def test_second_merge_changes_nothing(case: Case) -> None:
     text, _ = run(case)
     upstream = documents_of(case.read("upstream"))

@@ -13,7 +13,7 @@ from pkgupdate.package.tree import DiskTree, FileKind, FileState, MemoryTree
 
 Files = dict[str, "str | bytes | FileState"]
 
-CASES = Path(__file__).parents[2] / "testdata" / "cases" / "bugs"
+CASES = Path(__file__).parents[2] / "testdata" / "cases"
 
 
 def link(target: str) -> FileState:

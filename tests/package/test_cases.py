@@ -29,7 +29,9 @@ def load(folder: Path) -> MemoryTree:
     return MemoryTree(files)
 
 
-@pytest.mark.parametrize("folder", sorted(CASES.glob("P*")), ids=lambda folder: folder.name)
+@pytest.mark.parametrize(
+    "folder", sorted(CASES.glob("merges/packages/P*")), ids=lambda folder: folder.name
+)
 def test_bug_report_package_gives_the_expected_result(folder: Path) -> None:
     case = json.loads((folder / "case.json").read_text())
     sides = Sides(*(load(folder / side) for side in ("original", "upstream", "local")))

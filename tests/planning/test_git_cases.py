@@ -1,4 +1,4 @@
-"""The cases of the group `git` in testdata: built, updated and checked by their own scripts."""
+"""The cases in testdata/cases/git-updates: built, updated and checked by their own scripts."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from tests.support.upstream_repo import (
 )
 from tests.support.upstream_servers import wait_for_port
 
-CASES = Path(__file__).parents[2] / "testdata" / "cases" / "bugs"
+CASES = Path(__file__).parents[2] / "testdata" / "cases" / "git-updates"
 
 
 class Case:

@@ -39,9 +39,7 @@ def test_every_check_has_a_hint():
     assert all(HINTS.values())
 
 
-@pytest.mark.parametrize(
-    "case", sorted((CASES.parent / "warnings").iterdir()), ids=lambda p: p.name
-)
+@pytest.mark.parametrize("case", sorted((CASES / "warnings").iterdir()), ids=lambda p: p.name)
 def test_recorded_case_gives_its_warning(case):
     if (case / "local").is_dir():
         result = merge_package(*(case / side for side in SIDES))

@@ -199,9 +199,7 @@ def read(path: Path) -> Files:
     )
 
 
-@pytest.mark.parametrize(
-    "case", sorted((CASES.parent / "matching").iterdir()), ids=lambda p: p.name
-)
+@pytest.mark.parametrize("case", sorted((CASES / "matching").iterdir()), ids=lambda p: p.name)
 def test_matching_case_gives_the_expected_result(case: Path) -> None:
     settings = json.loads((case / "case.json").read_text())
     sides = [read(next(case.glob(f"{side}*"))) for side in ("original", "upstream", "local")]
