@@ -10,7 +10,7 @@ import pytest
 
 from tests.support import conda_programs
 
-CASES = Path(__file__).parents[2] / "testdata" / "cases"
+CASES = Path(__file__).parents[1] / "testdata" / "cases"
 SCRIPTS = sorted(CASES.glob("*/*.sh"))
 # Each takes five to ten times as long as most scripts.
 LONG = {
