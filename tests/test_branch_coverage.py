@@ -7,7 +7,8 @@ from pathlib import Path
 
 import pytest
 
-from tests.support.branch_coverage import TABLE, Table, compile_with_probes
+from tests.support import branch_coverage, coverage_parts
+from tests.support.branch_coverage import ROOT, TABLE, Table, compile_with_probes
 
 pytestmark = pytest.mark.usefixtures("processes")
 
@@ -73,3 +74,21 @@ def test_a_run_below_the_floor_fails_with_the_figure_of_its_workers():
     (figure,) = (line for line in done.stdout.splitlines() if "the floor is" in line)
     assert 0 < float(figure.partition("%")[0]) < 50
     assert done.returncode == 1 and " failed" not in done.stdout
+
+
+@pytest.mark.slow
+def test_a_part_below_the_floor_passes_and_writes_what_its_workers_ran(tmp_path):
+    options = ["-p", "tests.support.branch_coverage", f"--coverage-parts={tmp_path}", "-n", "1"]
+    selection = ["-m", "not integration", "--splits=2", "--group=2", "tests/util/test_lines.py"]
+    subprocess.run([sys.executable, "-m", "pytest", *options, *selection], cwd=ROOT, check=True)
+    part = coverage_parts.Part(**json.loads((tmp_path / "2-of-2.json").read_text()))
+    assert set() < set(part.ran) < set(part.collected)
+    assert any(part.reached[key] for key in part.reached if key.startswith("pkgupdate/util/lines"))
+
+
+@pytest.mark.parametrize(("has_run", "exit_code"), [(True, 0), (False, 1)])
+def test_the_floor_applies_to_the_joined_parts(tmp_path, monkeypatch, has_run, exit_code):
+    monkeypatch.setattr(coverage_parts, "digest_sources", lambda root: "now")
+    for number, table in enumerate([{"a": True, "b": False}, {"a": False, "b": has_run}], 1):
+        coverage_parts.write_part(tmp_path, coverage_parts.Part(number, 2, "now", [], [], table))
+    assert branch_coverage.main(tmp_path) == exit_code

@@ -1,10 +1,12 @@
 """The stages of `.ci/run`, and its rule that no test is skipped."""
 
+import os
 import re
 import shutil
 import subprocess
 import sys
 import sysconfig
+from itertools import chain
 from pathlib import Path
 
 import pytest
@@ -12,18 +14,26 @@ import pytest
 ROOT = Path(__file__).parents[1]
 SCRIPT = (ROOT / ".ci/run").read_text()
 STAGES = re.search(r"(?m)^STAGES=\((.*)\)", SCRIPT)[1].split()
+WORKFLOW = (ROOT / ".github/workflows/checks.yml").read_text()
 
 
 def test_every_stage_is_described_and_the_fast_checks_come_first():
     assert re.findall(r"(?m)^# {5}([a-z-]+) +\d+ (?:s|min) ", SCRIPT) == STAGES
-    assert re.findall(r"(?m)^stage_([a-z-]+)\(\)", SCRIPT) == STAGES
+    assert set(re.findall(r"(?m)^stage_([a-z-]+)\(\)", SCRIPT)) == {*STAGES, "coverage"}
     assert STAGES[:2] == ["lint", "types"]
 
 
 def test_the_workflow_runs_every_stage():
-    workflow = (ROOT / ".github/workflows/checks.yml").read_text()
-    jobs = re.search(r"stages: \[(.*)\]", workflow)[1]
-    assert jobs.replace(",", "").split() == STAGES
+    stages = " ".join(re.findall(r"{stages: ([a-z -]+)", WORKFLOW)).split()
+    assert list(dict.fromkeys(stages)) == STAGES
+
+
+def test_the_workflow_runs_every_part_and_applies_the_floor():
+    count = int(re.search(r"(?m)^PARTS=(\d+)", SCRIPT)[1])
+    parts = re.findall(r"{stages: tests, part: (\d+)}", WORKFLOW)
+    assert list(map(int, parts)) == list(range(1, count + 1))
+    assert f"format('--shard {{0}}/{count}', matrix.part)" in WORKFLOW
+    assert "run: .ci/run coverage" in WORKFLOW
 
 
 @pytest.mark.usefixtures("processes")
@@ -169,22 +179,114 @@ def test_a_matrix_runs_each_value_once_and_a_sweep_some_cases(tmp_path):
 
 
 def test_a_weekly_workflow_runs_all_seeds():
-    workflow = (ROOT / ".github/workflows/checks.yml").read_text()
-    assert re.search(r'schedule: \[{cron: "\d+ \d+ \* \* \d"}\]', workflow)
-    assert re.search(r"FULL: .*event_name == 'schedule'.* && 'full'", workflow)
-    assert ".ci/run $FULL $STAGES" in workflow
+    assert re.search(r'schedule: \[{cron: "\d+ \d+ \* \* \d"}\]', WORKFLOW)
+    assert re.search(r"FULL: .*event_name == 'schedule'.* && 'full'", WORKFLOW)
+    assert ".ci/run $FULL $SHARD $STAGES" in WORKFLOW
 
 
-@pytest.mark.usefixtures("processes")
-@pytest.mark.parametrize("mode", [[], ["full"]])
-def test_only_a_full_run_passes_the_option_to_each_test_stage(tmp_path, mode):
-    programs = {"scripts/test": 'echo "pytest $*"', ".venv/bin/python": "echo true"}
-    for path, body in {**programs, "scripts/environment": "prepare() { :; }"}.items():
+STAND_INS = {
+    "scripts/environment": "prepare() { :; }",
+    "scripts/test": 'echo "pytest $VENV $*"; case "$*" in *--group=$FAILING_PART\\ *) exit 1; esac',
+    ".venv/bin/python": 'case "$*" in *branch_coverage*) echo floor; exit $FLOOR; esac; echo true',
+}
+
+
+@pytest.fixture
+def ci_run(processes, tmp_path):
+    """Run the script with programs that only print their arguments."""
+    for path, body in STAND_INS.items():
         (tmp_path / path).parent.mkdir(parents=True, exist_ok=True)
         (tmp_path / path).write_text(f"#!/bin/sh\n{body}\n")
         (tmp_path / path).chmod(0o755)
     shutil.copytree(ROOT / ".ci", tmp_path / ".ci")
-    stages = [stage for stage in STAGES if stage.endswith("tests")]
-    printed = subprocess.check_output([tmp_path / ".ci/run", *mode, *stages], text=True)
-    runs = [line.split() for line in printed.splitlines() if line.startswith("pytest ")]
-    assert ["--full" in run for run in runs] == [bool(mode)] * 2
+
+    def run(*words, **variables):
+        environment = {"PATH": os.environ["PATH"], **variables}
+        command = [tmp_path / ".ci/run", *words]
+        return subprocess.run(command, env=environment, capture_output=True, text=True)
+
+    return run
+
+
+def pytest_runs(done):
+    return [line.split() for line in done.stdout.splitlines() if line.startswith("pytest ")]
+
+
+@pytest.mark.parametrize("mode", [[], ["full"]])
+def test_only_a_full_run_passes_the_option_to_each_test_stage(ci_run, mode):
+    runs = pytest_runs(ci_run(*mode, "tests", "newer-tests"))
+    assert ["--full" in run for run in runs] == [bool(mode)] * 4
+
+
+def test_a_plain_run_is_the_parts_of_the_workflow_and_then_the_floor(ci_run):
+    done = ci_run("tests")
+    parts = [pytest_runs(ci_run("--shard", f"{part}/3", "tests"))[0] for part in (1, 2, 3)]
+    assert (done.returncode, pytest_runs(done)) == (0, parts)
+    assert re.search(r"(part \d/3 passed in \d+ s\n){3}floor\n", done.stdout)
+
+
+def test_a_run_below_the_floor_fails(ci_run):
+    assert ci_run("tests", FLOOR="1").returncode == 1
+    assert ci_run("coverage", FLOOR="1").returncode == 1
+
+
+def test_the_other_parts_run_after_one_failed_and_then_the_stage_fails(ci_run):
+    done = ci_run("tests", "newer-tests", FAILING_PART="1")
+    assert (done.returncode, len(pytest_runs(done))) == (1, 3)
+    assert re.findall(r"part \d/3 (\w+)", done.stdout) == ["failed", "passed", "passed"]
+    assert "floor" not in done.stdout
+
+
+def test_a_shard_selects_its_part_of_both_test_stages(ci_run):
+    done = ci_run("full", "--shard", "2/5", "tests", "newer-tests")
+    tests, newer_tests = pytest_runs(done)
+    assert {"--full", "--group=2", "--splits=5"} <= set(tests) & set(newer_tests)
+    assert "floor" not in done.stdout
+
+
+@pytest.mark.parametrize("words", [[], ["tests"], ["0/3"], ["4/3"], ["1/0"], ["1"], ["1/3/5"]])
+def test_a_shard_that_does_not_exist_is_refused(ci_run, words):
+    done = ci_run("--shard", *words)
+    assert (done.returncode, done.stdout) == (2, "")
+    assert "such as 1/3" in done.stderr
+
+
+@pytest.mark.parametrize(("chosen", "used"), [("", "python3.13"), ("python3.14", "python3.14")])
+def test_the_newer_python_can_be_chosen(ci_run, chosen, used):
+    (run,) = pytest_runs(ci_run("newer-tests", NEWER_PYTHON=chosen))
+    assert run[1] == f".venv-{used}"
+    assert f"python: {used}" in WORKFLOW
+
+
+UNSELECTED = """
+def test_integration(processes): ...
+
+@pytest.mark.slow
+@pytest.mark.parametrize("case", range(4))
+def test_slow(case): ...
+"""
+
+
+@pytest.mark.integration
+@pytest.mark.parametrize("mode", [[], ["--full"]], ids=["default", "full"])
+def test_the_parts_share_the_selected_tests_evenly_and_run_each_once(ci_run, tmp_path, mode):
+    folder = tmp_path / "sample"
+    folder.mkdir()
+    (folder / "conftest.py").write_text(
+        'pytest_plugins = ["tests.support.integration", "tests.support.seeds"]'
+    )
+    for name in ("first", "second"):
+        (folder / f"test_{name}.py").write_text(SWEEP + MARKED + UNSELECTED)
+
+    def collect(*options):
+        plugins = ["--disable-plugin-autoload", "-p", "pytest_split.plugin"]
+        selection = [*mode, "-m", "not slow", "--integration-in=other"]
+        command = [sys.executable, "-m", "pytest", *plugins, *selection, "--co", "-q", *options]
+        listed = subprocess.check_output(command, cwd=folder, text=True)
+        return re.findall(r"(?m)^test_\w+\.py::.*\]$", listed)
+
+    parts = []
+    for run in pytest_runs(ci_run("tests")):
+        parts.append(collect(*(word for word in run if word.startswith(("--split", "--group")))))
+    assert sorted(chain(*parts)) == sorted(collect())
+    assert sorted(map(len, parts)) == ([14, 14, 14] if mode else [4, 5, 5])

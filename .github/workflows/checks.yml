@@ -17,7 +17,13 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        stages: [lint types workflows docs package, tests, newer-tests]
+        include:
+          - {stages: lint types workflows docs package}
+          - {stages: tests, part: 1}
+          - {stages: tests, part: 2}
+          - {stages: tests, part: 3}
+          - {stages: newer-tests, python: python3.13}
+          - {stages: newer-tests, python: python3.14}
     steps:
       - uses: actions/checkout@11bd71901bbe5b1630ceea73d27597364c9af683 # v4.2.2
         with:
@@ -35,7 +41,37 @@ jobs:
           sudo install "$RUNNER_TEMP/kpt" "$RUNNER_TEMP/micromamba" /usr/local/bin
         env:
           GH_TOKEN: ${{ github.token }}
-      - run: .ci/run $FULL $STAGES
+      - run: .ci/run $FULL $SHARD $STAGES
         env:
           FULL: ${{ (github.event_name == 'schedule' || github.ref_type == 'tag') && 'full' || '' }}
+          SHARD: ${{ matrix.part && format('--shard {0}/3', matrix.part) || '' }}
           STAGES: ${{ matrix.stages }}
+          NEWER_PYTHON: ${{ matrix.python }}
+      - uses: actions/upload-artifact@ea165f8d65b6e75b540449e92b4886f43607fa02 # v4.6.2
+        if: matrix.part
+        with:
+          name: coverage-part-${{ matrix.part }}
+          path: coverage-parts
+          if-no-files-found: error
+          overwrite: true # a job may be run again
+
+  coverage:
+    needs: check
+    if: ${{ !cancelled() }} # a skipped job would satisfy a branch's required checks
+    runs-on: ubuntu-latest
+    timeout-minutes: 15
+    permissions:
+      contents: read
+    steps:
+      - uses: actions/checkout@11bd71901bbe5b1630ceea73d27597364c9af683 # v4.2.2
+        with:
+          persist-credentials: false
+      - uses: actions/setup-python@a26af69be951a213d495a4c3e4e4022e16d87065 # v5.6.0
+        with:
+          python-version: "3.11"
+      - uses: actions/download-artifact@d3f86a106a0bac45b974a628896c90dbdf5c8093 # v4.3.0
+        with:
+          pattern: coverage-part-*
+          merge-multiple: true
+          path: coverage-parts
+      - run: .ci/run coverage

@@ -8,6 +8,11 @@ three times as slow. Here a module gets one assignment for each statement and br
 compiled. That is no function call, so the tests that count calls see no difference.
 
 Like `--cov`, it does not see other processes. Use `--cov` to find out what is missing.
+
+A part of the tests cannot reach the floor. With `--coverage-parts FOLDER` and pytest-split's
+options, a part that passes writes its table there instead. This joins them, and applies the floor:
+
+    python -m tests.support.branch_coverage FOLDER
 """
 
 import ast
@@ -20,9 +25,12 @@ from pathlib import Path
 
 import pytest
 
+from tests.support import coverage_parts
+
 ROOT = Path(__file__).resolve().parents[2]
 PACKAGE = "pkgupdate"
 TABLE = "__reached__"
+_COLLECTED = "tests of all parts"
 _HAS_DOCSTRING = ast.Module | ast.ClassDef | ast.FunctionDef | ast.AsyncFunctionDef
 
 
@@ -159,25 +167,98 @@ def pytest_testnodedown(node):
         reached.has_run[reached.index(key)] |= has_run
 
 
-def _percent_and_floor():
+class _PartRecorder:
+    """Write the table of one part, with what shows that it belongs to the others."""
+
+    def __init__(self, config, folder):
+        self._folder = folder
+        self._number, self._count = config.option.group, config.option.splits
+        self._sources = coverage_parts.digest_sources(ROOT)
+        self._ran = []
+        self.collected = []
+        coverage_parts.part_file(folder, self._number, self._count).unlink(missing_ok=True)
+
+    @pytest.hookimpl(optionalhook=True)
+    def pytest_testnodedown(self, node):
+        self.collected = getattr(node, "workeroutput", {}).get(_COLLECTED, self.collected)
+
+    def pytest_runtest_logfinish(self, nodeid):
+        self._ran.append(nodeid)
+
+    def pytest_sessionfinish(self, session):
+        if session.exitstatus != pytest.ExitCode.OK:
+            return
+        table = {key.removeprefix(f"{ROOT}/"): has_run for key, has_run in reached.by_key().items()}
+        part = coverage_parts.Part(
+            self._number, self._count, self._sources, self.collected, self._ran, table
+        )
+        coverage_parts.write_part(self._folder, part)
+
+
+def pytest_addoption(parser):
+    parser.addoption(
+        "--coverage-parts",
+        type=Path,
+        metavar="FOLDER",
+        help="write this part's coverage there, instead of applying the floor",
+    )
+
+
+def pytest_configure(config):
+    folder = config.option.coverage_parts
+    if not folder or hasattr(config, "workerinput"):
+        return
+    if not config.getoption("splits", None):
+        raise pytest.UsageError("--coverage-parts needs --splits and --group")
+    config.pluginmanager.register(_PartRecorder(config, folder.resolve()), "part-recorder")
+
+
+@pytest.hookimpl(trylast=True)  # after `-m` selects; pytest-split registers later, so it follows
+def pytest_collection_modifyitems(config, items):
+    collected = [item.nodeid for item in items]
+    if hasattr(config, "workeroutput"):
+        config.workeroutput[_COLLECTED] = collected
+    elif recorder := config.pluginmanager.get_plugin("part-recorder"):
+        recorder.collected = collected
+
+
+def _judge(has_run):
+    """Return whether enough has run, and a sentence with the figures."""
     settings = tomllib.loads((ROOT / "pyproject.toml").read_text())["tool"]["coverage"]["report"]
-    percent = 100 * sum(reached.has_run) / max(len(reached.has_run), 1)
-    return round(percent, settings["precision"]), settings["fail_under"]
+    percent = round(100 * sum(has_run) / max(len(has_run), 1), settings["precision"])
+    floor = settings["fail_under"]
+    figures = f"{percent}% of {len(has_run)} statements and branches ran; the floor is {floor}%"
+    return percent >= floor, figures
 
 
 def pytest_sessionfinish(session):
     if hasattr(session.config, "workeroutput"):
         session.config.workeroutput[TABLE] = reached.by_key()
         return
-    percent, floor = _percent_and_floor()
-    if percent < floor and session.exitstatus == pytest.ExitCode.OK:
+    if session.config.option.coverage_parts:
+        return
+    is_enough, _ = _judge(reached.has_run)
+    if not is_enough and session.exitstatus == pytest.ExitCode.OK:
         session.exitstatus = pytest.ExitCode.TESTS_FAILED
 
 
-def pytest_terminal_summary(terminalreporter):
-    percent, floor = _percent_and_floor()
+def pytest_terminal_summary(terminalreporter, config):
+    if config.option.coverage_parts:
+        return
+    is_enough, figures = _judge(reached.has_run)
     terminalreporter.section("coverage")
-    terminalreporter.line(
-        f"{percent}% of {len(reached.has_run)} statements and branches ran; the floor is {floor}%",
-        red=percent < floor,
-    )
+    terminalreporter.line(figures, red=not is_enough)
+
+
+def main(folder):
+    try:
+        table = coverage_parts.join_parts(Path(folder), coverage_parts.digest_sources(ROOT))
+    except coverage_parts.NotOneRunError as error:
+        sys.exit(f"error: {folder}: {error}")
+    is_enough, figures = _judge(table.values())
+    print(figures)
+    return 0 if is_enough else 1
+
+
+if __name__ == "__main__":
+    sys.exit(main(*sys.argv[1:]))

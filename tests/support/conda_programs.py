@@ -1,7 +1,7 @@
 """Third-party programs from conda-forge that tests run.
 
 `python tests/support/conda_programs.py` installs them into the user's cache with micromamba.
-With a program's name, it prints that program's path instead.
+With a program's name, it installs only that program, and prints its path.
 Tests never install them: they skip if a program is missing.
 """
 
@@ -30,8 +30,10 @@ PACKAGES = {
     "kubectl": "kubernetes-client=1.34",
     "python3.11": "python=3.11",
     "python3.13": "python=3.13",
+    "python3.14": "python=3.14",
 }
 """The conda-forge package of each program."""
+_ONLY_BY_NAME = {"python3.14"}
 _FILE_NAMES = {"git2.31": "git"}
 CACHE = user_cache_path("pkgupdate-tests") / "conda"
 
@@ -47,25 +49,25 @@ def program(name: str) -> str:
     return str(_prefix(name) / "bin" / _FILE_NAMES.get(name, name))
 
 
-def install() -> None:
-    """Install the programs that are missing."""
+def install(names: list[str]) -> None:
+    """Install those of the programs that are missing."""
     if not shutil.which("micromamba"):
-        sys.exit(f"error: micromamba is needed to install {', '.join(PACKAGES)}")
+        sys.exit(f"error: micromamba is needed to install {', '.join(names)}")
     CACHE.mkdir(parents=True, exist_ok=True)
     with locked_file(CACHE / "lock", seconds=600):
-        for name, package in PACKAGES.items():
+        for name in names:
             prefix = _prefix(name)
             if not (prefix / ".complete").exists():
                 shutil.rmtree(prefix, ignore_errors=True)
                 options = ["--quiet", "--yes", "--override-channels", "--channel=conda-forge"]
-                subprocess.run(
-                    ["micromamba", "create", *options, f"--prefix={prefix}", package], check=True
-                )
+                command = ["micromamba", "create", *options, f"--prefix={prefix}", PACKAGES[name]]
+                subprocess.run(command, stdout=sys.stderr, check=True)
                 (prefix / ".complete").touch()
 
 
 if __name__ == "__main__":
     if sys.argv[1:]:
+        install([sys.argv[1]])
         print(program(sys.argv[1]))
     else:
-        install()
+        install([name for name in PACKAGES if name not in _ONLY_BY_NAME])
