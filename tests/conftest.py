@@ -49,7 +49,12 @@ os.environ.pop("PKGUPDATE_VERDICT", None)
 if signal.getsignal(signal.SIGINT) is signal.SIG_IGN:
     signal.signal(signal.SIGINT, signal.default_int_handler)
 
-pytest_plugins = ["tests.support.fail_on_skip", "tests.support.integration", "tests.support.seeds"]
+pytest_plugins = [
+    "tests.support.crashes",
+    "tests.support.fail_on_skip",
+    "tests.support.integration",
+    "tests.support.seeds",
+]
 
 CHECKOUT = Path(__file__).parents[1]
 FORK_SERVER = Path(__file__).with_name("fork_server")
@@ -64,6 +69,7 @@ def pytest_configure(config: pytest.Config) -> None:
         return
     _run_only_the_checkout(config)
     _leave_out_sample_hooks(config)
+    _prepend("PYTHONPATH", FORK_SERVER)  # for its sitecustomize.py
     if sys.platform == "linux":
         _start_fork_server(config)
 
@@ -115,7 +121,6 @@ def _start_fork_server(config: pytest.Config) -> None:
     listener = socket.socket(socket.AF_UNIX)
     listener.bind(f"{folder.name}/socket")
     listener.listen(64)
-    _prepend("PYTHONPATH", FORK_SERVER)
     server = subprocess.Popen(
         [sys.executable, FORK_SERVER / "server.py", str(listener.fileno())],
         stdin=subprocess.PIPE,

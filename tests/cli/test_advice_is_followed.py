@@ -693,7 +693,9 @@ def lone_kustomization(team):
 @pytest.mark.parametrize(
     ("code", "advised", "scenario"), SCENARIOS, ids=[row[2].__name__ for row in SCENARIOS]
 )
-def test_the_advice_works(team, code, advised, scenario):
+def test_the_advice_works(team, code, advised, scenario, request):
+    if code in ("write-check", "worker-fault"):
+        request.applymarker("expects_crash")
     with ExitStack() as team.cleanup:
         output = scenario(team)
         assert code in output

@@ -234,6 +234,7 @@ def test_os_error_is_not_reported_as_a_crash(capsys: pytest.CaptureFixture[str])
     assert "  at: web.yaml\n  why: Permission denied\n" in err
 
 
+@pytest.mark.expects_crash
 def test_crash_writes_a_log_that_is_safe_to_share(capsys: pytest.CaptureFixture[str]) -> None:
     assert raised(ValueError("bad pearl at https://u:pearl@example.com")) == 4
     err = capsys.readouterr().err

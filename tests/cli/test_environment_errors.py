@@ -9,6 +9,7 @@ from pathlib import Path
 
 import pytest
 
+from tests.support.crashes import watching_variables
 from tests.support.example import git
 from tests.support.program import Run, run_alone
 from tests.support.terminal import at_a_terminal
@@ -36,7 +37,7 @@ def test_missing_home_directory_is_an_error(tmp_path: Path, command: str) -> Non
     done = subprocess.run(
         [sys.executable, "-c", NOBODY, *command.split()],
         cwd=tmp_path,
-        env={"PATH": os.environ["PATH"]},
+        env={"PATH": os.environ["PATH"], **watching_variables()},
         capture_output=True,
         text=True,
         check=False,

@@ -72,6 +72,7 @@ def sides(tmp_path: Path) -> Path:
 
 
 @pytest.mark.parametrize("command", ["update", "plan"])
+@pytest.mark.expects_crash
 def test_corrupt_output_blocks_update_and_plan(
     command: str, shop: Path, run: Run, broken: Callable[[], None]
 ) -> None:
@@ -81,6 +82,7 @@ def test_corrupt_output_blocks_update_and_plan(
     assert content(shop.parent) == before
 
 
+@pytest.mark.expects_crash
 def test_corrupt_output_blocks_get(
     upstream: str, tmp_path: Path, run: Run, broken: Callable[[], None]
 ) -> None:
@@ -90,6 +92,7 @@ def test_corrupt_output_blocks_get(
 
 
 @pytest.mark.parametrize("file", ["", "m.yaml"])
+@pytest.mark.expects_crash
 def test_corrupt_output_blocks_merge_and_patch(
     file: str, sides: Path, run: Run, broken: Callable[[], None]
 ) -> None:
@@ -104,6 +107,7 @@ def test_corrupt_output_blocks_merge_and_patch(
     assert content(sides) == before
 
 
+@pytest.mark.expects_crash
 def test_corrupt_output_blocks_render(sides: Path, run: Run, broken: Callable[[], None]) -> None:
     function = "{image: gcr.io/kpt-fn/set-labels:v0.2.0, configMap: {a: b}}"
     (sides / "local" / "Kptfile").write_text(f"{KPTFILE}pipeline:\n  mutators:\n  - {function}\n")
@@ -152,6 +156,7 @@ def merging(processes, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     return root
 
 
+@pytest.mark.expects_crash
 def test_corrupt_output_blocks_the_hook_fix(
     merging: Path, run: Run, broken: Callable[[], None]
 ) -> None:
@@ -165,6 +170,7 @@ def test_corrupt_output_blocks_the_hook_fix(
     assert content(merging) == before
 
 
+@pytest.mark.expects_crash
 def test_corrupt_output_makes_the_driver_keep_the_git_merge(
     sides: Path, broken: Callable[[], None]
 ) -> None:

@@ -457,6 +457,7 @@ def test_terminal_shows_fleet_progress(fleet: Fleet) -> None:
     assert "0 of 3 repositories" in shown and "6 of 6 packages" in shown
 
 
+@pytest.mark.expects_crash
 def test_file_that_fails_verification_is_not_pushed(
     fleet: Fleet, run: Run, monkeypatch: pytest.MonkeyPatch
 ) -> None:

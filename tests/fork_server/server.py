@@ -6,8 +6,8 @@ starts this server, which imports it once. When anything below a test (Git, kpt 
 working directory and open files to the server. The fork that runs the command joins the same
 process group, gets the same signals and exits with the same status.
 
-A command that needs its own session (a terminal), another locale or other Python settings runs
-in an ordinary process. `test_fork_server.py` compares the two.
+A command that needs its own session (a terminal), its own network, another locale or other Python
+settings runs in an ordinary process. `test_fork_server.py` compares the two.
 """
 
 from __future__ import annotations
@@ -24,11 +24,12 @@ import signal
 import socket
 import sys
 import time
-import traceback
 from array import array
 from collections.abc import Mapping
 from contextlib import redirect_stdout, suppress
 from importlib import import_module
+
+from sitecustomize import shared_with_forks
 
 _LATER = ("typer._adapters", "git", "yaml", "ruamel.yaml", "platformdirs", "nodesemver", "mmap")
 _SYS_PIDFD_OPEN = 434
@@ -125,7 +126,7 @@ def start(connection: socket.socket, own: dict[str, str]) -> int:
         if len(head) < 4 or len(request) < int.from_bytes(head, sys.byteorder):
             return 0  # who asked was killed
         asker, words, environment, folder, umask, group, texts, wanted = marshal.loads(request)
-        if asker != (sys.prefix, os.getsid(0)) or settings_of_python(environment) != own:
+        if asker != shared_with_forks() or settings_of_python(environment) != own:
             return 0
         child = os.fork()
         if not child:
@@ -140,7 +141,7 @@ def start(connection: socket.socket, own: dict[str, str]) -> int:
                 open_streams(wanted, *texts)
                 run(words)
             except BaseException:
-                traceback.print_exc()
+                sys.excepthook(*sys.exc_info())
             finally:
                 os._exit(1)
         with suppress(OSError):  # who asked was killed meanwhile; `serve` will see

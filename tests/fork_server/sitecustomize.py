@@ -1,10 +1,19 @@
 """Forward a test's start of pkgupdate to the fork server. Python loads this at start-up.
 
-See `server.py` for the reason and the details. Other Python processes are not affected.
+See `server.py` for the reason and the details. Any other Python process runs as usual, but records
+the crashes of pkgupdate; see `crash_watch.py`.
 """
 
 import os
 import sys
+
+import crash_watch
+
+
+def shared_with_forks() -> tuple[str, int, str]:
+    """Return the installation, session and network of this process, which its forks keep."""
+    network = os.path.realpath("/proc/self/ns/net").rpartition("/")[2]
+    return sys.prefix, os.getsid(0), network
 
 
 def _forward_to_server(server: str) -> None:  # noqa: C901
@@ -36,7 +45,7 @@ def _forward_to_server(server: str) -> None:  # noqa: C901
     os.umask(umask)
     texts = (sys.stdout.encoding, sys.stdout.errors) if sys.stdout else ("utf-8", "strict")
     process = (dict(os.environ), os.getcwd(), umask, os.getpgrp())  # noqa: PTH109
-    request = marshal.dumps(((sys.prefix, os.getsid(0)), words, *process, texts, descriptors))
+    request = marshal.dumps((shared_with_forks(), words, *process, texts, descriptors))
     connection = _socket.socket(_socket.AF_UNIX, _socket.SOCK_STREAM)
     try:
         connection.connect(server)
@@ -56,10 +65,14 @@ def _forward_to_server(server: str) -> None:  # noqa: C901
         os.close(number)
     status = int.from_bytes(connection.recv(4), sys.byteorder)
     if os.WIFSIGNALED(status):
-        signal.signal(os.WTERMSIG(status), signal.SIG_DFL)
-        os.kill(os.getpid(), os.WTERMSIG(status))
+        ending = os.WTERMSIG(status)
+        if ending in (signal.SIGSEGV, signal.SIGBUS, signal.SIGABRT, signal.SIGILL, signal.SIGFPE):
+            crash_watch.record(f"`pkgupdate {' '.join(words)}` died of signal {ending}")
+        signal.signal(ending, signal.SIG_DFL)
+        os.kill(os.getpid(), ending)
     os._exit(os.waitstatus_to_exitcode(status))
 
 
 if "TESTS_FORK_SERVER" in os.environ:
     _forward_to_server(os.environ["TESTS_FORK_SERVER"])
+crash_watch.watch()

@@ -214,6 +214,7 @@ def test_timeout_falls_back_to_a_line_merge(
     assert "timed out after" in capfd.readouterr().err
 
 
+@pytest.mark.expects_crash
 def test_driver_crash_falls_back_to_a_line_merge(
     repository: Repository, monkeypatch: pytest.MonkeyPatch, capfd: pytest.CaptureFixture[str]
 ) -> None:
