@@ -150,13 +150,12 @@ class Planter:
         for fault in self._chosen:
             affected = [trace for trace in traces if fault in trace.reached]
             jobs.append(partial(self._survives, fault, affected))
-        survivors = []
+        noticed = 0
         for position, survives in in_forks(jobs, self._processes):
             if survives:
-                survivors.append(self._switches.faults[self._chosen[position]])
-        for survivor in sorted(survivors):
-            print(survivor, file=self._out)
-        noticed = len(self._chosen) - len(survivors)
+                print(self._switches.faults[self._chosen[position]], file=self._out, flush=True)
+            else:
+                noticed += 1
         print(f"{noticed} of {len(self._chosen)} faults noticed", file=self._out)
 
     def _survives(self, fault: int, affected: list[Trace]) -> bool:
