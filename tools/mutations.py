@@ -95,7 +95,7 @@ TABLE: dict[tuple[str, str], tuple[tuple[str, str], ...]] = {
         ("if len(a[value] + b[value]) > 2", "if False"),
         ("old <= new or old >= new", "old <= new"),
     ),
-    ("merge/match/same_item.py", f"{MERGE} tests/merge/match/test_renamed_keys.py"): (
+    ("merge/match/same_item.py", f"{MERGE} tests/merge/rules/test_renamed_keys.py"): (
         ("return {} if is_pair else rest", "return rest"),
         ("not is_edited\n", "True\n"),
     ),
