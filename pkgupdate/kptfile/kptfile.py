@@ -195,7 +195,7 @@ class Kptfile:
         """The package's upstream, if any."""
         self.check_version()
         section = self._nonempty_map(self._root, "upstream")
-        if section is None and self.source_type:
+        if self.source_type:
             repo, directory, ref, _ = self._lock_from_annotations()
             return UpstreamSection(repo, directory, ref)
         if section is None:

@@ -248,10 +248,8 @@ def match_functions(strategy: PipelineStrategy, sides: SlotSides, policy: Policy
         return join_matching_rows(by_image, items, passes)
     if strategy is PipelineStrategy.BY_POSITION:
         return _match_by_position(items)
-    if refinements.pairs_items and policy.pipeline_fallback != "align":
-        shared = _without_local_variant_functions(items)
-        return align_functions(items, programs_identified_by_config(shared))
-    return align_functions(items, set())
+    shared = _without_local_variant_functions(items)
+    return align_functions(items, programs_identified_by_config(shared))
 
 
 def match_mutators(before: Document, after: Document) -> dict[int, int]:
