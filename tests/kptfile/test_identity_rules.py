@@ -101,3 +101,39 @@ def test_a_deletion_reaches_a_replacing_step_only_as_a_guess():
 def test_a_removed_pipeline_is_not_refilled_beside_aliases(extra, gaps):
     texts = "pipeline: {mutators: [a]}\n", "pipeline: {mutators: [a, b]}\n", "kind: Kptfile\n"
     assert len(absent_local_lists(Sides(*(Document(text + extra) for text in texts)))) == gaps
+
+
+@pytest.mark.parametrize(
+    "step",
+    [{"image": ""}, {"image": ["a"]}, {"exec": ""}, {"exec": ["a"]}],
+    ids=["an empty image", "a list as image", "an empty command", "a list as command"],
+)
+def test_a_step_has_no_key_with(step):
+    assert key_by_image(step) is None
+
+
+NAME, TEAM = {"name": "labels"}, {"configMap": {"team": "a"}}
+REPLACEMENTS = {
+    "it gets a name": (TEAM, TEAM | NAME, [], False),
+    "it loses its name": (TEAM | NAME, TEAM, [], False),
+    "its inline config moves to a file": (TEAM, {"configPath": "a.yaml"}, [], False),
+    "its config file is inlined": ({"configPath": "a.yaml"}, TEAM, [], False),
+    "one of two gets another file": (
+        {"configPath": "a.yaml"},
+        {"configPath": "b.yaml"},
+        [TEAM],
+        True,
+    ),
+}
+
+
+@pytest.mark.parametrize("name", REPLACEMENTS)
+def test_whether_a_step_may_be_a_new_one_if(name):
+    old, new, others, is_new = REPLACEMENTS[name]
+    original = [LABELS | fields for fields in (old, *others)]
+    assert may_be_replacement(LABELS | old, LABELS | new, original) is is_new
+
+
+def test_a_step_stays_similar_if_it_loses_its_name_or_gets_its_missing_image():
+    assert function_similarity(LABELS | NAME, LABELS) >= SIMILAR_ITEM
+    assert function_similarity(TEAM, LABELS | TEAM) > 0

@@ -132,3 +132,22 @@ def test_missing_upstream_section_is_an_error() -> None:
     with pytest.raises(PackageError, match="has no upstream") as caught:
         read_kptfile(b"kind: Kptfile\n").require_upstream()
     assert caught.value.code == "upstream-missing"
+
+
+@pytest.mark.parametrize(("written", "ref"), [("null", ""), ("'null'", "null")])
+def test_only_an_unquoted_null_is_no_ref(written: str, ref: str) -> None:
+    kptfile = read_kptfile(f"upstream: {{git: {{repo: r, ref: {written}}}}}".encode())
+    assert kptfile.upstream == UpstreamSection("r", "/", ref)
+
+
+def test_a_null_section_is_an_absent_one() -> None:
+    kptfile = read_kptfile(b"upstream:\nupstreamLock: null\n")
+    assert (kptfile.upstream, kptfile.lock) == (None, None)
+
+
+def test_a_pasted_no_break_space_is_named_instead_of_the_field_that_it_hides() -> None:
+    text = "upstream:\n  git:\n    ref: v1\n    \u00a0repo: r\n"
+    with pytest.raises(PackageError) as caught:
+        read_kptfile(text.encode()).validate()
+    assert caught.value.where.line == 4
+    assert "no-break space" in caught.value.why.lower()

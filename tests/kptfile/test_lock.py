@@ -3,11 +3,13 @@
 import pytest
 
 from pkgupdate.document.document import Document
+from pkgupdate.document.values import MISSING
 from pkgupdate.kptfile.lock import (
     copy_pinned_upstream,
     copy_upstream_status,
     lock_line_ranges,
     pinned_upstream,
+    side_with_new_version,
     side_with_newer_lock,
 )
 from pkgupdate.merge.sides import Sides
@@ -99,3 +101,40 @@ def test_a_pin_is_not_copied_into_a_file_that_is_no_map():
 def test_a_status_is_copied_only_if_the_other_branch_alone_changed_it(theirs, ours, result):
     sides = Sides("a", theirs, ours).map(lambda x: Document(f"{HEAD}status: {{x: {x}}}\n"))
     assert copy_upstream_status(sides).local.data["status"] == {"x": result}
+
+
+def test_a_branch_that_removed_the_lock_conflicts_with_an_update():
+    assert side_with_newer_lock(Sides(OLD, THEIRS, HEAD).map(Document), lambda *_: True) is None
+
+
+def with_options(version, options):
+    rendered = chart(version).replace("base-", f"base-{options}-")
+    return Document(f"{rendered}    pkgupdate.dev/helm: {options}\n")
+
+
+CHARTS = {
+    "a rollback wins over new values": (("2.0.0", "a"), ("1.0.0", "a"), ("2.0.0", "b"), "upstream"),
+    "two different options conflict": (("1.0.0", "a"), ("3.0.0", "b"), ("2.0.0", "c"), None),
+}
+
+
+@pytest.mark.parametrize("name", CHARTS)
+def test_between_two_renders_of_a_chart(name):
+    *versions, winner = CHARTS[name]
+    sides = Sides(*(with_options(*version) for version in versions))
+    assert side_with_newer_lock(sides, lambda *_: False) == winner
+
+
+def test_no_side_wins_if_both_changed_only_their_values():
+    assert side_with_new_version(Sides("1.0.0", "1.0.0", "1.0.0")) is None
+
+
+def test_a_kptfile_without_a_source_has_no_pin():
+    assert pinned_upstream(Document(HEAD)) is MISSING
+    assert lock_line_ranges(Document("upstream\n")) == []
+
+
+def test_a_malformed_annotation_does_not_keep_a_git_pin_from_being_copied():
+    malformed = f"{HEAD}  annotations: {{pkgupdate.dev/where: [a]}}\n"
+    target, expected = (text.replace(HEAD, malformed) for text in (OLD, THEIRS))
+    assert copy_pinned_upstream(Document(target), Document(THEIRS)) == expected

@@ -65,3 +65,12 @@ def test_a_large_file_is_refused_before_it_is_decoded(monkeypatch):
 def test_what_has_no_own_fields_stays_as_it_is():
     assert without_fields(["status"]) == ["status"]
     assert without_render_status(read(HEAD)) == HEAD.encode()
+
+
+def test_a_chart_has_its_own_upstream():
+    assert read(chart("1.0.0")).has_own_upstream
+    assert not read(HEAD).has_own_upstream
+
+
+def test_a_generator_without_an_address_is_shown_as_such():
+    assert format_upstream(LockSection("generator::", "/", "1.0", "base")) == "generator@1.0"

@@ -7,9 +7,12 @@ import pytest
 import yaml
 
 from pkgupdate import Policy, merge_package
+from pkgupdate.document.document import Document
 from pkgupdate.document.values import to_plain
-from pkgupdate.kptfile.pipeline import PipelineStrategy
+from pkgupdate.kptfile.function_identity import choose_function_merge_key
+from pkgupdate.kptfile.pipeline import PipelineStrategy, choose_strategy, match_mutators
 from pkgupdate.merge.decisions import Kind
+from pkgupdate.merge.sides import Sides
 from tests.merge.helpers import merge_kptfile
 from tests.support.pipelines import (
     CONFIG,
@@ -228,3 +231,180 @@ def test_every_local_function_and_edit_is_kept_or_collides():
 def test_kpt_accepts_merged_pipelines_with_repeated_images(tmp_path):
     merges = (merge(*(package(*side) for side in random_versions(seed))) for seed in range(200))
     assert kpt_accepts(package(*(f for mutators, _, _ in merges for f in mutators)), tmp_path)
+
+
+VARIANT = {"name": "PackageVariant.edge.0", "image": "set-labels:v1"}
+ONE, TWO, EDITED = replace_step("a", "1"), replace_step("b", "2"), replace_step("b", "3")
+TEAM, TIER = labels(team="a", owner="b"), labels(tier="web", zone="north")
+COMPATIBLE = Policy(kpt_compat=True)
+
+
+def named(name, step):
+    return step | {"name": name}
+
+
+STRATEGIES = {
+    "only Porch names a step": ([TEAM], [TIER], [VARIANT, TEAM], Policy(), "image"),
+    "Porch and a person name one": (
+        [TEAM],
+        [TIER],
+        [VARIANT, TEAM, named("own", NAMESPACE)],
+        Policy(),
+        "align",
+    ),
+    "kpt counts Porch's name": ([TEAM], [TIER], [VARIANT, NAMESPACE, TEAM], COMPATIBLE, "replace"),
+    "kpt needs no replacement for one side": (
+        [ONE, TWO],
+        [ONE, EDITED],
+        [ONE, TWO],
+        COMPATIBLE,
+        "align",
+    ),
+    "both sides made the same change": (
+        [ONE, TWO],
+        [ONE, EDITED, TEAM],
+        [ONE, EDITED, TEAM],
+        Policy(),
+        "align",
+    ),
+    "two repeated steps are edited, each in its place": (
+        [TEAM, TIER],
+        [labels(team="x", owner="b"), labels(tier="x", zone="north")],
+        [TEAM | SERVICES, TIER],
+        Policy(),
+        "position",
+    ),
+    "steps of two programs are renamed": (
+        [named("a", TEAM), named("b", NAMESPACE), ONE],
+        [named("c", TEAM), named("d", NAMESPACE), ONE],
+        [named("a", TEAM), named("b", NAMESPACE), TWO],
+        Policy(),
+        "position",
+    ),
+}
+
+
+@pytest.mark.parametrize("name", STRATEGIES)
+def test_the_strategy_if(name):
+    *lists, policy, expected = STRATEGIES[name]
+    kptfiles = Sides(*({"pipeline": {"mutators": steps}} for steps in lists))
+    key = choose_function_merge_key(kptfiles, knows_variants=not policy.kpt_compat)
+    assert choose_strategy(key, Sides(*lists), policy, must_align=False) == expected
+
+
+def test_upstreams_edit_follows_a_step_that_local_swapped():
+    sides = package(ONE, TWO), package(ONE, TWO | SERVICES), package(TWO, ONE)
+    assert merge(*sides)[:2] == ([TWO | SERVICES, ONE], [])
+
+
+def test_a_name_beside_unnamed_steps_keeps_an_edit_with_a_new_image():
+    old, new = named("n", TEAM), named("n", TEAM | {"image": "set-annotations:v1"})
+    sides = package(old, NAMESPACE), package(new, NAMESPACE), package(old | SERVICES, NAMESPACE)
+    assert merge(*sides)[:2] == ([new | SERVICES, NAMESPACE], [])
+
+
+def test_an_unnamed_validator_makes_named_mutators_merge_by_position():
+    def version(fields):
+        return functions(f"name: n, image: f:1{fields}") + "  validators:\n  - {image: v:1}\n"
+
+    merged = merge_kptfile(version(""), version(", a: b"), version(", c: d"))
+    assert {decision.path[:3] for decision in merged.decisions} == {("pipeline", "mutators", 0)}
+
+
+@pytest.mark.parametrize("fallback", ["replace", "align"])
+def test_an_edit_follows_its_config_file_under_either_fallback(fallback):
+    def step(file, kind):
+        selectors = [{"kind": kind, "name": kind.lower()}]
+        return {"image": "set-labels:v1", "configPath": file, "selectors": selectors}
+
+    own = {"exclude": [{"name": "db"}]}
+    lists = (
+        [step("a.yaml", "Pod"), step("b.yaml", "Job")],
+        [step("b.yaml", "Pod"), step("a.yaml", "Job")],
+        [step("a.yaml", "Pod") | own, step("b.yaml", "Job")],
+    )
+    sides = [package(*steps, a=CONFIG, b=CONFIG.replace("values", "b")) for steps in lists]
+    merged = merge_package(*sides, policy=Policy(pipeline_fallback=fallback))
+    assert mutators_after(sides, merged) == [step("b.yaml", "Pod"), step("a.yaml", "Job") | own]
+
+
+def test_without_guesses_an_unnamed_replacement_stays_a_step_of_its_own():
+    sides = [package(step, NAMESPACE) for step in (TEAM, TIER, TEAM | SERVICES)]
+    merged = merge_package(*sides, policy=Policy(matching="exact"))
+    assert [step for step in mutators_after(sides, merged) if step != NAMESPACE] in (
+        [TEAM | SERVICES, TIER],
+        [TIER, TEAM | SERVICES],
+    )
+
+
+def test_a_step_that_both_sides_added_is_no_guess():
+    sides = package(NAMESPACE), package(NAMESPACE, labels(a="1")), package(NAMESPACE, labels(b="2"))
+    merged = merge_package(*sides, policy=Policy(matching="exact"))
+    assert mutators_after(sides, merged) == [NAMESPACE, labels(a="1", b="2")]
+
+
+@pytest.mark.parametrize(
+    ("old", "new"),
+    [
+        ({"exec": "./a/run"}, {"exec": "./b/run"}),
+        ({"image": "a.io/"}, {"image": "b.io/", "configMap": {"a": "b"}}),
+    ],
+    ids=["a command in another folder", "an image without a name"],
+)
+def test_only_a_named_image_is_followed_to_another_place(old, new):
+    mutators, [collision], _ = merge(package(old), package(new), package(old | SERVICES))
+    assert old | SERVICES in mutators and new in mutators
+    assert collision.rule == "delete-edit"
+
+
+def test_a_replacement_keeps_one_copy_of_a_variants_step_that_upstream_has_too():
+    lists = [VARIANT, ONE, TWO], [VARIANT, ONE, EDITED], [VARIANT, ONE, TWO, NAMESPACE]
+    assert merge(*(package(*steps) for steps in lists))[0] == lists[1]
+
+
+def test_a_replacement_does_not_report_a_step_that_both_sides_deleted():
+    lists = [ONE, TWO, TEAM], [ONE, EDITED], [ONE, TWO, NAMESPACE]
+    mutators, collisions, _ = merge(*(package(*steps) for steps in lists))
+    assert (mutators, [d.function for d in collisions]) == ([ONE, EDITED], ["set-namespace"])
+
+
+def test_choosing_upstreams_list_settles_each_lost_step():
+    sides = package(ONE, TWO), package(ONE, EDITED), package(ONE, TWO, NAMESPACE)
+    _, [whole_list], _ = merge(*sides, on_conflict="local")
+    merged = merge_package(*sides, policy=Policy(choices={whole_list.key: "upstream"}))
+    assert mutators_after(sides, merged) == [ONE, EDITED]
+    assert [decision.path for decision in merged.decisions] == [("pipeline", "mutators")]
+
+
+def test_kpt_compat_reports_no_lost_order():
+    sides = package(ONE, TWO, TEAM), package(ONE, EDITED, TEAM), package(TEAM, ONE, TWO)
+    merged = merge_package(*sides, policy=COMPATIBLE)
+    assert mutators_after(sides, merged) == [ONE, EDITED, TEAM]
+    assert Kind.COLLISION not in {decision.kind for decision in merged.decisions}
+
+
+def test_only_the_mutators_of_both_versions_have_a_new_position():
+    before, after = functions("image: a:1", "image: b:1"), functions("image: b:2", "image: c:1")
+    assert match_mutators(Document(before), Document(after)) == {1: 0}
+
+
+@pytest.mark.parametrize(
+    "added",
+    [
+        ("configMap: {a: b}", "configPath: c.yaml"),
+        ("image: '', configMap: {a: b}, tag: v1", "image: '', configPath: c.yaml, when: x"),
+    ],
+    ids=["no image", "an empty image"],
+)
+def test_two_added_steps_without_a_program_are_not_called_duplicates(added):
+    first, last = added
+    step = "image: f:1"
+    merged = merge_kptfile(functions(step), functions(first, step), functions(step, last))
+    assert merged.text == functions(first, step, last)
+    assert not any(decision.note for decision in merged.decisions)
+
+
+def test_an_image_in_place_of_a_step_merges_as_a_string():
+    original = HEAD + "  - image-policy:v1\n"
+    upstream, local = (f"{original}  - {{image: {name}}}\n" for name in "ab")
+    assert len(merge_kptfile(original, upstream, local).data["pipeline"]["mutators"]) == 3

@@ -29,7 +29,11 @@ def test_a_revision_that_only_porch_has_is_no_lock(lock):
 
 @pytest.mark.parametrize(
     ("directory", "ref", "completed"),
-    [("base", "infra/base/v1", "/infra/base"), ("/base", "infra//base/v1", "/base")],
+    [
+        ("base", "infra/base/v1", "/infra/base"),
+        ("/base", "infra//base/v1", "/base"),
+        ("base", "infra/other/v1", "base"),
+    ],
 )
 def test_only_a_relative_directory_is_completed(directory, ref, completed):
     assert complete_porch_directory(directory, ref) == completed
