@@ -1,4 +1,4 @@
-"""Whole sequences of commands, as shell scripts. Each script states what it expects."""
+"""Run the shell scripts in testdata/cases. Each states what it expects; see testdata/README.md."""
 
 import os
 import shlex
@@ -12,6 +12,7 @@ from tests.support import conda_programs
 
 CASES = Path(__file__).parents[1] / "testdata" / "cases"
 SCRIPTS = sorted(CASES.glob("*/*.sh"))
+PRELUDE = '. "$(dirname "$0")/../prelude.sh" || exit 2'
 # Each takes five to ten times as long as most scripts.
 LONG = {
     "background-maintenance-fails-job",
@@ -21,20 +22,27 @@ LONG = {
 }
 
 
+def as_parameter(script):
+    marks = [pytest.mark.full] if script.stem in LONG else []
+    return pytest.param(script, id=f"{script.parent.name}/{script.stem}", marks=marks)
+
+
 @pytest.mark.slow
-@pytest.mark.parametrize(
-    "script",
-    [pytest.param(s, id=s.stem, marks=[pytest.mark.full] * (s.stem in LONG)) for s in SCRIPTS],
-)
+@pytest.mark.parametrize("script", [as_parameter(script) for script in SCRIPTS])
 def test_the_user_gets_what_the_script_expects(script, tmp_path, processes):
     program = tmp_path / "pkgupdate"
     program.write_text(f'#!/bin/sh\nexec {shlex.quote(sys.executable)} -m pkgupdate "$@"\n')
     program.chmod(0o755)
-    variables = {k: v for k, v in os.environ.items() if not k.startswith(("PKGUPDATE_", "GIT_"))}
-    variables |= {"PKG": str(program), "PKGUPDATE_LOOK_UP_RELEASES": "false"}
+    variables = os.environ | {"PKG": str(program), "CONTROL": ""}
     # A version manager's `python3` is a shell script, which starts slowly.
     variables["PATH"] = f"{Path(sys.executable).parent}{os.pathsep}{variables['PATH']}"
     for name in ("gitea", "helm", "kustomize", "sops"):
         variables["PATH"] += f"{os.pathsep}{Path(conda_programs.program(name)).parent}"
     done = subprocess.run(["bash", script], env=variables, capture_output=True, text=True)
     assert done.returncode == 0, done.stdout + done.stderr
+
+
+def test_every_script_reads_the_prelude():
+    """Without it, a script would commit to the repository in which it is started."""
+    assert SCRIPTS
+    assert [script.name for script in SCRIPTS if PRELUDE not in script.read_text()] == []

@@ -1,19 +1,11 @@
 #!/bin/bash
 # A user expects: a patch of a chart is clean if a flag only restates its appVersion.
-set -u
-: "${PKG:?set PKG to the command}"
-W=$(mktemp -d) || exit 2; S=; trap '[ -z "$S" ] || kill $S; rm -rf "$W"' EXIT; cd "$W" || exit 2
-export HOME=$W/home XDG_CACHE_HOME=$W/cache KPT_CACHE_DIR=$W/cache GIT_CONFIG_GLOBAL=$W/gitconfig GIT_CONFIG_NOSYSTEM=1 no_proxy=127.0.0.1 PKGUPDATE_LOOK_UP_RELEASES=false; mkdir home
-printf '[user]\nname=Team\nemail=team@example.org\n[init]\ndefaultBranch=main\n[uploadpack]\nallowFilter=true\nallowAnySHA1InWant=true\n[url "file://%s/"]\ninsteadOf=https://git.example.com/acme/\n' "$W" > gitconfig
+. "$(dirname "$0")/../prelude.sh" || exit 2
 export GIT_AUTHOR_DATE='2024-01-01T12:00:00Z' GIT_COMMITTER_DATE='2024-01-01T12:00:00Z'
-die() { echo "set-up failed: $*"; exit 2; }
-fault() { echo "FAULT: $*"; exit 1; }
-save() { git add -A && git commit -q --allow-empty -m "$1" || die "commit $1"; }
 team() { git init -q team && cd team || die init; printf 'apiVersion: pkgupdate.dev/v1alpha1\nkind: UpdatePolicy\nverdict: strict\npreferNewer: true\n' > pkgupdate.policy; }
 dep() { printf 'apiVersion: apps/v1\nkind: Deployment\nmetadata:\n  name: %s\n  namespace: infra\nspec:\n  replicas: 1\n  selector:\n    matchLabels: {app: %s}\n  template:\n    metadata:\n      labels: {app: %s}\n    spec:\n      containers:\n      - name: main\n        image: registry.example.com/acme/%s:%s\n        args:\n        - --port=80\n' $1 $1 $1 $1 $2; shift 2; for a; do echo "        - $a"; done; }
-serve() { python3 -u -m http.server 0 --bind 127.0.0.1 --directory "$W/www" > "$W/http" 2>&1 & S=$!
-  for _ in $(seq 300); do H=$(grep -o 'http://127.0.0.1:[0-9]*' "$W/http") && return; sleep 0.1; done; die server; }
-command -v helm >/dev/null || die "needs helm"; mkdir -p www app/templates; serve
+serve() { serve_folder "$W/www"; H=http://127.0.0.1:$PORT; }
+need helm; mkdir -p www app/templates; serve
 for v in 0 1; do
   printf 'apiVersion: v2\nname: app\nversion: 4.0.%s\nappVersion: v1.2.%s\n' $v $v > app/Chart.yaml
   { dep app v1.2.$v; echo "        - --agent=app-1.2.$v"; } > app/templates/app.yaml

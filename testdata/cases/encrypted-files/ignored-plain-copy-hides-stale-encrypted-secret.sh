@@ -1,20 +1,8 @@
 #!/bin/bash
 # A user expects: a review if the committed SOPS Secret lacks a newly required key, also if its plain source is ignored beside it.
 # SEALED=1 uses a SealedSecret. CONTROL=1 deletes the ignored file, as in any other clone.
-set -u
-: "${PKG:?set PKG to the command}"
-W=$(mktemp -d) || exit 2; S=; trap '[ -z "$S" ] || kill $S 2>/dev/null; rm -rf "$W"' EXIT; cd "$W" || exit 2
-export HOME=$W/home XDG_CACHE_HOME=$W/cache GIT_CONFIG_GLOBAL=$W/gitconfig GIT_CONFIG_NOSYSTEM=1 no_proxy=127.0.0.1 PKGUPDATE_LOOK_UP_RELEASES=false PKGUPDATE_PAGER=cat PAGER=cat NO_COLOR=1 BROWSER=true; mkdir home
-printf '[user]\nname=Team\nemail=team@example.org\n[init]\ndefaultBranch=main\n[uploadpack]\nallowFilter=true\nallowAnySHA1InWant=true\n[url "file://%s/"]\ninsteadOf=https://git.example.com/acme/\n' "$W" > gitconfig
-die() { echo "set-up failed: $*"; exit 2; }
-fault() { cat "$W/out" 2>/dev/null; echo "FAULT: $*"; exit 1; }
-save() { git add -A && git commit -q --allow-empty -m "$1" || die "commit $1"; }
-team() { git init -q team && cd team || die init; }
-run() { $PKG "$@" > "$W/out" 2>&1; }
-must() { run "$@" || { cat "$W/out"; die "$*"; }; }
-clean() { grep -q 'Verdict: clean' "$W/out"; }
-git init -q app && mkdir app/deploy && ln -s app app.git || die init
-release() { git -C app add -A && git -C app commit -qm "$1" && git -C app tag "$1" || die "release $1"; }
+. "$(dirname "$0")/../prelude.sh" || exit 2
+upstream
 U=https://git.example.com/acme/app.git/deploy
 export SOPS_DISABLE_VERSION_CHECK=1; export SOPS_AGE_RECIPIENTS=age1zvkyg2lqzraa2lnjvqej32nkuu0ues2s82hzrye869xeexvn73equnujwj
 export SOPS_AGE_KEY=AGE-SECRET-KEY-1GFPYYSJZGFPYYSJZGFPYYSJZGFPYYSJZGFPYYSJZGFPYYSJZGFPQ4EGAEX # 32 times 0x42; it protects nothing

@@ -1,22 +1,8 @@
 #!/bin/bash
 # A user expects: `render-pending` if one branch changed a replacement's source, and the other added a target.
-# CONTROL=1 leaves out the trigger.
-set -u
-: "${PKG:?set PKG to the command}"
-W=$(mktemp -d) || exit 2; S=; trap '[ -z "$S" ] || kill $S 2>/dev/null; rm -rf "$W"' EXIT; cd "$W" || exit 2
-export HOME=$W/home XDG_CACHE_HOME=$W/cache GIT_CONFIG_GLOBAL=$W/gitconfig GIT_CONFIG_NOSYSTEM=1 no_proxy=127.0.0.1 PKGUPDATE_LOOK_UP_RELEASES=false PKGUPDATE_PAGER=cat PAGER=cat NO_COLOR=1 BROWSER=true; mkdir home
-printf '[user]\nname=Team\nemail=team@example.org\n[init]\ndefaultBranch=main\n[uploadpack]\nallowFilter=true\nallowAnySHA1InWant=true\n[url "file://%s/"]\ninsteadOf=https://git.example.com/acme/\n' "$W" > gitconfig
-die() { echo "set-up failed: $*"; exit 2; }
-fault() { cat "$W/out" 2>/dev/null; echo "FAULT: $*"; exit 1; }
-trigger() { [ -z "${CONTROL:-}" ]; }
-save() { git add -A && git commit -q --allow-empty -m "$1" || die "commit $1"; }
-team() { git init -q team && cd team || die init; }
-run() { $PKG "$@" > "$W/out" 2>&1; }
-must() { run "$@" || { cat "$W/out"; die "$*"; }; }
-clean() { grep -q 'Verdict: clean' "$W/out"; }
-export GIT_EDITOR=true; U=https://git.example.com/acme/app.git/deploy
-git init -q app && mkdir app/deploy && ln -s app app.git || die init
-release() { git -C app add -A && git -C app commit -qm "$1" && git -C app tag "$1" || die "release $1"; }
+. "$(dirname "$0")/../prelude.sh" || exit 2
+U=https://git.example.com/acme/app.git/deploy
+upstream
 printf 'apiVersion: kpt.dev/v1\nkind: Kptfile\nmetadata:\n  name: app\npipeline:\n  mutators:\n  - image: gcr.io/kpt-fn/apply-replacements:v0.1.1\n    configPath: replace.yaml\n' > app/deploy/Kptfile
 L='  annotations:\n    config.kubernetes.io/local-config: "true"\n'
 printf "apiVersion: fn.kpt.dev/v1alpha1\nkind: ApplyReplacements\nmetadata:\n  name: replace\n${L}replacements:\n- source: {kind: ConfigMap, name: input, fieldPath: data.target}\n  targets:\n  - select: {kind: Run}\n    fieldPaths: [spec.target]\n" > app/deploy/replace.yaml

@@ -3,18 +3,7 @@
 # also after the advised `--original`; an update brings the new image, or asks for a review, and writes no Helm template text.
 # CONTROL=1 leaves out the trigger (a chart below the manifest's folder, with a template of the same file name).
 # SAME_TEMPLATE= (empty) leaves the template unchanged in the release.
-set -u
-: "${PKG:?set PKG to the command}"
-W=$(mktemp -d) || exit 2; S=; trap '[ -z "$S" ] || kill $S 2>/dev/null; rm -rf "$W"' EXIT; cd "$W" || exit 2
-export HOME=$W/home XDG_CACHE_HOME=$W/cache GIT_CONFIG_GLOBAL=$W/gitconfig GIT_CONFIG_NOSYSTEM=1 no_proxy=127.0.0.1 PKGUPDATE_LOOK_UP_RELEASES=false PKGUPDATE_PAGER=cat PAGER=cat NO_COLOR=1 BROWSER=true; mkdir home stub
-printf '#!/bin/sh\nexit 127\n' > stub/docker; chmod +x stub/docker; export PATH=$W/stub:$PATH KPT_FN_RUNTIME=docker
-printf '[user]\nname=Team\nemail=team@example.org\n[init]\ndefaultBranch=main\n[uploadpack]\nallowFilter=true\nallowAnySHA1InWant=true\n[url "file://%s/"]\ninsteadOf=https://git.example.com/acme/\n' "$W" > gitconfig
-U=https://git.example.com/acme
-die() { echo "set-up failed: $*"; exit 2; }
-fault() { echo "FAULT: $*"; exit 1; }
-trigger() { [ -z "${CONTROL:-}" ]; }
-save() { git add -A && git commit -q --allow-empty -m "$1" || die "commit $1"; }
-team() { git init -q team && cd team || die init; }
+. "$(dirname "$0")/../prelude.sh" || exit 2
 git init -q disk.git && cd disk.git && mkdir -p deploy/chart/templates || die init
 rbac() { printf 'apiVersion: v1\nkind: ServiceAccount\nmetadata:\n  name: disk\n  namespace: disk\n---\napiVersion: rbac.authorization.k8s.io/v1\nkind: ClusterRole\nmetadata:\n  name: disk\nrules:\n- apiGroups: [""]\n  resources: [nodes]\n  verbs: [get, list]\n'; }
 deployment() { printf 'apiVersion: apps/v1\nkind: Deployment\nmetadata:\n  name: %s\n  namespace: disk\nspec:\n  replicas: 1\n  selector:\n    matchLabels:\n      app: %s\n  template:\n    metadata:\n      labels:\n        app: %s\n    spec:\n      serviceAccountName: disk\n%b      containers:\n      - name: disk\n        image: %s\n        args:\n        - start\n' "$1" "$1" "$1" "${3:-}" "$2"; }

@@ -1,22 +1,10 @@
 #!/bin/bash
 # A user expects: an ignored Secret stays out of Git, also if its placeholders are empty (git.md: "a file with a Secret or password, even a placeholder").
-set -u
-: "${PKG:?set PKG to the command}"
-W=$(mktemp -d) || exit 2; S=; trap '[ -z "$S" ] || kill $S 2>/dev/null; rm -rf "$W"' EXIT; cd "$W" || exit 2
-export HOME=$W/home XDG_CACHE_HOME=$W/cache GIT_CONFIG_GLOBAL=$W/gitconfig GIT_CONFIG_NOSYSTEM=1 no_proxy=127.0.0.1 PKGUPDATE_LOOK_UP_RELEASES=false PKGUPDATE_PAGER=cat PAGER=cat NO_COLOR=1 BROWSER=true; mkdir home
-printf '[user]\nname=Team\nemail=team@example.org\n[init]\ndefaultBranch=main\n[uploadpack]\nallowFilter=true\nallowAnySHA1InWant=true\n[url "file://%s/"]\ninsteadOf=https://git.example.com/acme/\n' "$W" > gitconfig
-die() { echo "set-up failed: $*"; exit 2; }
-fault() { cat "$W/out" 2>/dev/null; echo "FAULT: $*"; exit 1; }
-save() { git add -A && git commit -q --allow-empty -m "$1" || die "commit $1"; }
-team() { git init -q team && cd team || die init; }
-run() { $PKG "$@" > "$W/out" 2>&1; }
-must() { run "$@" || { cat "$W/out"; die "$*"; }; }
-git init -q app && mkdir app/deploy && ln -s app app.git || die init
-release() { git -C app add -A && git -C app commit -qm "$1" && git -C app tag "$1" || die "release $1"; }
-U=https://git.example.com/acme/app.git/deploy; export GIT_EDITOR=true
+. "$(dirname "$0")/../prelude.sh" || exit 2
+upstream
+U=https://git.example.com/acme/app.git/deploy
 secret() { printf 'apiVersion: v1\nkind: Secret\nmetadata:\n  name: %s\nstringData:\n' "$1"; shift; printf '  %s\n' "$@"; }
-cm() { printf 'apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: %s\ndata:\n' "$1"; shift; printf '  %s\n' "$@"; }
-cm web 'a: b' > app/deploy/web.yaml; secret db "password: ${VALUE:-\"\"}" > app/deploy/secret.yaml; release v1.0.0
+map web 'a: b' > app/deploy/web.yaml; secret db "password: ${VALUE:-\"\"}" > app/deploy/secret.yaml; release v1.0.0
 team; echo /blog/secret.yaml > .gitignore; save ignore
 must get $U@v1.0.0 blog; secret db 'password: Xk29fjq7Lm3ZpR8vT4wQ' > blog/secret.yaml
 advice=$(sed -n 's/^next: \(git add.*\)/\1/p' "$W/out"); bash -c "$advice" >/dev/null || die advice

@@ -1,0 +1,130 @@
+# The set-up and helpers of every case script; see ../README.md. A script begins with
+#
+#     . "$(dirname "$0")/../prelude.sh" || exit 2
+#
+# and continues in the empty temporary folder $W, with its own home and Git settings.
+# It exits with 0 if the user gets what they expect, 1 if not, and 2 if its set-up failed.
+set -u
+exec < /dev/null
+
+CHECKOUT=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd) || exit 2
+if [ -z "${PKG:-}" ]; then  # run by hand; Git's hooks look for the program on PATH
+  PKG=$CHECKOUT/.venv/bin/pkgupdate
+  PATH=$CHECKOUT/.venv/bin:$PATH
+fi
+CONTROL=${CONTROL:-}
+U=https://git.example.com/acme  # Git fetches $U/NAME from $W/NAME
+S=                              # the process IDs of servers, which end with the script
+W=$(mktemp -d) || exit 2
+clean_up() {
+  [ -z "$S" ] || kill $S 2> /dev/null
+  if [ -n "${KEEP:-}" ]; then echo "kept $W"; else rm -rf "$W"; fi
+}
+trap clean_up EXIT
+cd "$W" && mkdir home stub || exit 2
+
+# Nothing depends on the user's settings, and nothing reaches their accounts or containers.
+unset "${!GIT_@}" "${!PKGUPDATE_@}" "${!XDG_@}" KPT_CACHE_DIR
+unset GH_TOKEN GITHUB_TOKEN GH_ENTERPRISE_TOKEN GITLAB_TOKEN GITEA_TOKEN
+export HOME=$W/home XDG_CACHE_HOME=$W/cache GIT_CONFIG_GLOBAL=$W/gitconfig GIT_CONFIG_NOSYSTEM=1
+export GIT_EDITOR=true BROWSER=true PAGER=cat PKGUPDATE_PAGER=cat NO_COLOR=1
+export PKGUPDATE_LOOK_UP_RELEASES=false no_proxy=127.0.0.1
+export PATH=$W/stub:$PATH KPT_FN_RUNTIME=docker
+printf '#!/bin/sh\nexit 127\n' > stub/docker
+chmod +x stub/docker
+cat > gitconfig <<END
+[user]
+name=Team
+email=team@example.org
+[init]
+defaultBranch=main
+[uploadpack]
+allowFilter=true
+allowAnySHA1InWant=true
+[url "file://$W/"]
+insteadOf=$U/
+END
+
+# Results
+
+die() { echo "set-up failed: $*"; exit 2; }
+fault() { cat "$W/out" 2> /dev/null; echo "FAULT: $*"; exit 1; }
+# `trigger && STEP` marks the step that provokes the bug. CONTROL=1 leaves it out.
+trigger() { [ -z "$CONTROL" ]; }
+# A mistyped helper or a missing program must not pass for "nothing found".
+command_not_found_handle() { echo "set-up failed: $1 is not on PATH" >&2; kill -USR1 $$; return 127; }
+trap 'exit 2' USR1
+need() {
+  local program
+  for program; do command -v "$program" > /dev/null || die "$program is not on PATH"; done
+}
+
+# Commands. `run`, `must` and `quietly` take the arguments of pkgupdate.
+
+# Replace $W/out with the output. The command may fail.
+run() { $PKG "$@" > "$W/out" 2>&1; }
+# The same, but the command must succeed.
+must() { run "$@" || { cat "$W/out"; die "$*"; }; }
+# The command must succeed. Its output goes to $W/log, so $W/out stays as it is.
+quietly() { $PKG "$@" > "$W/log" 2>&1 || { cat "$W/log"; die "$*"; }; }
+# Run any program, such as Git with its hooks, and append the output to $W/out.
+record() { "$@" >> "$W/out" 2>&1 < /dev/null; }
+
+# Checks
+
+clean() { grep -q 'Verdict: clean' "$W/out"; }
+# says PATTERN: the output in $W/out must match.
+says() { grep -qE -- "$1" "$W/out" || fault "the output lacks: $1"; }
+# has FILE PATTERN: the file must match.
+has() { grep -qE -- "$2" "$1" || fault "$1 lacks: $2"; }
+# committed FILE [PATTERN]: the last commit must have the file, and it must match there.
+committed() { git grep -qE -e "${2:-}" HEAD -- "$1" || fault "the commit lacks $*"; }
+# staged FILE [PATTERN]: the same for the index.
+staged() { git grep -qE --cached -e "${2:-}" -- "$1" || fault "the index lacks $*"; }
+# locked PACKAGE VERSION: the package's Kptfile must name this ref or chart version.
+locked() { has "$1/Kptfile" "(ref|version): \"?${2//./\\.}\"?\$"; }
+
+# Repositories
+
+save() { git add -A && git commit -q --allow-empty -m "$1" || die "commit $1"; }
+# Create the upstream $U/app.git, whose package is the folder app/deploy.
+upstream() { git init -q app && mkdir app/deploy && ln -s app app.git || die init; }
+# release TAG: commit and tag the upstream.
+release() { (cd "$W/app" && save "$1" && git tag "$1") || die "release $1"; }
+# Create the user's repository, and change to it.
+team() { git init -q team && cd team || die init; }
+# The same, with the merge driver and the hooks.
+team_with_driver() { team; quietly git enable; }
+# get TAG: create the user's repository, with the upstream's package committed as `app`.
+get() { team; get_app "$1"; }
+get_with_driver() { team_with_driver; get_app "$1"; }
+get_app() { quietly get "https://git.example.com/acme/app.git/deploy@$1" app; save get; }
+
+# Servers
+
+# serve_folder FOLDER: serve it over HTTP at 127.0.0.1:$PORT.
+serve_folder() {
+  python3 -u -m http.server 0 --bind 127.0.0.1 -d "$(cd "$1" && pwd)" > "$W/server.log" 2>&1 &
+  S="$S $!"
+  for _ in $(seq 400); do
+    PORT=$(sed -n 's/.* port \([0-9]*\) .*/\1/p' "$W/server.log" 2> /dev/null)
+    [ -z "$PORT" ] || return 0
+    sleep 0.05
+  done
+  die server
+}
+# Serve the packaged charts in $W/repo as the Helm repository $REPO.
+serve_charts() {
+  serve_folder "$W/repo"
+  REPO=http://127.0.0.1:$PORT
+  helm repo index "$W/repo" --url "$REPO" || die index
+}
+
+# Manifests
+
+# map NAME ENTRY...: print a ConfigMap.
+map() {
+  printf 'apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: %s\ndata:\n' "$1"
+  shift
+  printf '  %s\n' "$@"
+}
