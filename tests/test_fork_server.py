@@ -20,6 +20,7 @@ COMMANDS = {
     "environment and folder": f"mkdir d; cd d; HOME=$PWD {PROGRAM} config show",
     "no streams": f"{PROGRAM} status nowhere <&- >&- 2>&-",
     "umask": f"umask 077; {PROGRAM} merge --original=x --upstream=x --local=x -o y; stat -c %a y",
+    "file size": f"ulimit -f 0; {PROGRAM} merge --original=x --upstream=x --local=x -o y 2>&-",
     "a script": f"{Path(sys.executable).with_name('pkgupdate')} nonsense",
 }
 

@@ -6,7 +6,7 @@ starts this server, which imports it once. When anything below a test (Git, kpt 
 working directory and open files to the server. The fork that runs the command joins the same
 process group, gets the same signals and exits with the same status.
 
-A command that needs its own session (a terminal), its own network, another locale or other Python
+A command that needs its own session (a terminal), network or limits, another locale or other Python
 settings runs in an ordinary process. `test_fork_server.py` compares the two.
 """
 

@@ -10,10 +10,13 @@ import sys
 import crash_watch
 
 
-def shared_with_forks() -> tuple[str, int, str]:
-    """Return the installation, session and network of this process, which its forks keep."""
+def shared_with_forks() -> tuple[object, ...]:
+    """Return the installation, session, network and limits of this process, which forks keep."""
+    from resource import RLIMIT_AS, RLIMIT_CPU, RLIMIT_FSIZE, getrlimit
+
+    limits = [getrlimit(limit) for limit in (RLIMIT_AS, RLIMIT_CPU, RLIMIT_FSIZE)]
     network = os.path.realpath("/proc/self/ns/net").rpartition("/")[2]
-    return sys.prefix, os.getsid(0), network
+    return sys.prefix, os.getsid(0), network, limits
 
 
 def _forward_to_server(server: str) -> None:  # noqa: C901
