@@ -81,8 +81,14 @@ has() { grep -qE -- "$2" "$1" || fault "$1 lacks: $2"; }
 committed() { git grep -qE -e "${2:-}" HEAD -- "$1" || fault "the commit lacks $*"; }
 # staged FILE [PATTERN]: the same for the index.
 staged() { git grep -qE --cached -e "${2:-}" -- "$1" || fault "the index lacks $*"; }
-# locked PACKAGE VERSION: the package's Kptfile must name this ref or chart version.
-locked() { has "$1/Kptfile" "(ref|version): \"?${2//./\\.}\"?\$"; }
+# updated PACKAGE VERSION: the package's Kptfile must name this ref or chart version.
+updated() { has "$1/Kptfile" "(ref|version): $2\$"; }
+# update_committed PACKAGE VERSION: the same for the last commit.
+update_committed() { committed "$1/Kptfile" "(ref|version): $2\$"; }
+# refused CODE: unless the trigger is left out, $W/out must have this error.
+refused() { ! trigger || says "^error\[$1\]"; }
+# needs_review REASON: the same for a verdict with this reason.
+needs_review() { ! trigger || says "Verdict: review \(.*$1"; }
 
 # Repositories
 

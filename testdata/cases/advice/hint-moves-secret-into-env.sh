@@ -15,3 +15,4 @@ cd "$W"; team; $PKG get $U/up.git/app@v1.0.0 app -qq || die get
 sed -i s/change-me/Real-Passw0rd/ app/secret.yaml; echo app/secret.yaml > .gitignore; save fetch
 $PKG update app@v1.0.1 > "$W/out" 2>&1 || { cat "$W/out"; die update; }
 ! grep -q 'Repeat your edit in `env`' "$W/out" || fault "the secret still takes effect through the mount, but the hint says to write it into the tracked Deployment"
+updated app v1.0.1

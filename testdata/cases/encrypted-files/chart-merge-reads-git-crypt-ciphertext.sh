@@ -22,7 +22,7 @@ echo 'size: small' > values.yaml; echo 'password: correct-horse-1' > secrets.yam
 must get --chart $REPO/gate@1.0.0 g --values values.yaml --values secrets.yaml; must git enable; save get
 git switch -qc ben; must update g@1.0.1; save update; git switch -q main
 sed -i s/small/large/ values.yaml; must update g; save size; sed -i s/horse-1/horse-2/ secrets.yaml; save rotate
-git merge ben >/dev/null 2>&1; echo l | script -qec "$PKG resolve" /dev/null > "$W/out"; git commit -q --no-edit >> "$W/out" 2>&1 || exit 0; $PKG update g -q >> "$W/out" 2>&1
+git merge ben >/dev/null 2>&1; echo l | script -qec "$PKG resolve" /dev/null > "$W/out"; git commit -q --no-edit >> "$W/out" 2>&1 || fault "the merge is not finished"; $PKG update g -q >> "$W/out" 2>&1
 problems=; grep -q horse-2 g/secret.yaml || problems="the old password stays, and update has nothing to do. "
 trigger && git cat-file --batch-all-objects --batch | grep -aq correct-horse && problems+="Git's objects hold the password in plain text."
 [ -z "$problems" ] || fault "$problems"

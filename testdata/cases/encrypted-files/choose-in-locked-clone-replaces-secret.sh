@@ -13,3 +13,4 @@ git clone -q . ../other; cd ../other; trigger || git-crypt unlock ../team/.git/g
 $PKG choose app 2>&1 | tee ../out
 grep -q '^next:.*--on-conflict upstream' ../out && $PKG choose app --on-conflict upstream
 ! grep -q change-me app/secret.yaml || fault "the advised command replaced the encrypted Secret"
+says 'a.yaml|ConfigMap a'; has app/a.yaml 'size: v1.0.1'

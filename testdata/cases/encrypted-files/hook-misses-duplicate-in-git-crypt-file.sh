@@ -12,7 +12,8 @@ trigger && { git-crypt init >/dev/null 2>&1; echo '*secret*.yaml filter=git-cryp
 sed -i s/change-me/correct-horse-1/ app/secret.yaml; save get
 git switch -qc update; must update app@v1.1.0 --commit; git switch -q main
 sed -i s/horse-1/horse-2/ app/secret.yaml; save rotate
-git merge update > "$W/out" 2>&1 || { echo l | script -qec "$PKG resolve" /dev/null >> "$W/out"; git commit --no-edit >> "$W/out" 2>&1 || exit 0; }
+git merge update > "$W/out" 2>&1 || { echo l | script -qec "$PKG resolve" /dev/null >> "$W/out"; git commit --no-edit >> "$W/out" 2>&1 || fault "the merge is not finished"; }
+update_committed app v1.1.0
 grep -qi 'warning' "$W/out" && exit 0
 grep -rq horse-1 app && fault "the merge commits the Secret twice, once with the old password, and the hook says nothing"
 exit 0

@@ -10,6 +10,6 @@ trigger && { git-crypt init >/dev/null 2>&1; echo 'secret.yaml filter=git-crypt 
 git switch -qc ben; sed -i 's/token: .*/token: horse-1/' app/secret.yaml; save ben
 git switch -q main; sed -i 's/password: .*/password: horse-2/' app/secret.yaml; save anna
 git merge ben > "$W/out" 2>&1
-git add app/secret.yaml; git commit --no-edit >> "$W/out" 2>&1 || exit 0
+git add app/secret.yaml; git commit --no-edit >> "$W/out" 2>&1 || { says 'conflict marker|unchecked-merge'; exit 0; }
 grep -q unchecked-merge "$W/out" || grep -q horse-1 app/secret.yaml || fault "git add dropped Ben's token, and the hook says nothing"
 exit 0

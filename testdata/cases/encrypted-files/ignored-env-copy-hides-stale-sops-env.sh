@@ -11,4 +11,4 @@ sops -e app/db.env > app/db.enc.env || die sops; sed -i s/db.env/db.enc.env/ app
 [ -z "${CONTROL:-}" ] || rm app/db.env
 must update app@v1.0.1 --commit
 clean && fault "clean, but the committed and deployed db.enc.env lacks upstream's change"
-exit 0
+update_committed app v1.0.1; needs_review not-applied

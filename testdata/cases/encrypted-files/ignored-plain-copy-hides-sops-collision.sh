@@ -16,4 +16,4 @@ sops --encrypt --encrypted-regex '^(data|stringData)$' db/secret.yaml > db/secre
 sed -i s/secret.yaml/secret.enc.yaml/ db/kustomization.yaml; save get
 must update db@v1.0.1 --commit
 clean && ! grep -q salt db/secret.enc.yaml && fault "clean, but the committed and deployed secret.enc.yaml lacks upstream's change"
-exit 0
+update_committed db v1.0.1; needs_review not-applied

@@ -20,4 +20,4 @@ save get; [ -z "${CONTROL:-}" ] || rm app/secret.yaml
 must update app@v1.0.1 --commit
 git grep -q 'key: salt' HEAD -- app/web.yaml || die "no new key"
 clean && ! git grep -q 'salt:' HEAD -- app/secret.enc.yaml && fault "clean, but the committed Deployment needs a key that the committed Secret lacks"
-exit 0
+update_committed app v1.0.1; needs_review not-applied

@@ -13,4 +13,4 @@ deployment web web:1 > app/deploy/web.yaml
 team; must get --from ../app/deploy app@v1.0.0; trigger && encrypt; save get
 deployment web web:2 > ../app/deploy/web.yaml; must update app@v1.0.1 --from ../app/deploy
 trigger && grep -q 'kubectl apply.*-f app ' "$W/out" && ! grep -qiE 'sops|decrypt' "$W/out" && fault "the advice applies ciphertext"
-exit 0
+says 'kubectl apply.*-f app '

@@ -17,4 +17,4 @@ show=$(grep -o 'git show [0-9a-f]\{12\}' <<< "$report" | head -1)
 git-crypt unlock ../key || die unlock; must update app@v1.0.1
 grep -q salt app/secret.yaml || grep -qi 'undo[^#]*unlock' <<< "$report" || problems+="after unlocking, the update is 'up to date' without upstream's key"
 [ -z "$problems" ] || fault "$problems"
-exit 0
+update_committed app v1.0.1

@@ -13,4 +13,4 @@ must get $U@v1.0.0 web; sed -i s/example.com/corp.net/ web/setters.yaml; must re
 git clone -q . ../locked && cd ../locked || die clone
 run update web@v1.0.1 --commit
 clean && grep -q 'url: https://example.com' web/config.yaml && fault "clean, but the new field has upstream's placeholder instead of the team's host"
-exit 0
+update_committed web v1.0.1; needs_review not-applied

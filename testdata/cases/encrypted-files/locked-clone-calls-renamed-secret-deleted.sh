@@ -12,4 +12,4 @@ must get $U@v1.0.0 web; mv web/secret.yaml web/db.secret.yaml; sed -i s/change-m
 git clone -q . ../locked && cd ../locked || die clone
 run update web@v1.0.1 --commit
 clean && fault "clean: the encrypted Secret counts as deleted, and never gets upstream's change"
-exit 0
+update_committed web v1.0.1; needs_review not-applied

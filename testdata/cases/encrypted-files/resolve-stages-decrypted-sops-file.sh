@@ -13,4 +13,4 @@ sops set app/secret.yaml '["stringData"]["password"]' '"correct-horse-7"'; save 
 git merge ben >/dev/null 2>&1; git checkout -q --ours app/secret.yaml; sops -d -i app/secret.yaml; echo '    token: battery-staple-9' >> app/secret.yaml; trigger || encrypt
 run resolve; git commit --no-edit >> "$W/out" 2>&1
 git grep -q correct-horse HEAD && fault "resolve staged the decrypted file, and the advised commit has the password"
-exit 0
+refused secret-in-commit

@@ -16,4 +16,4 @@ if trigger; then sops -e -i --encrypted-regex '^(data|stringData)$' app/secret.y
 sed -i s/db.old/db.new/ app/Kptfile; save 'move the database'
 must update app@v1.0.1 --render
 { sops -d app/secret.yaml 2>/dev/null || cat app/secret.yaml; } | grep -q db.old && clean && fault "the Secret has the old host, and the update is clean"
-exit 0
+updated app v1.0.1; needs_review warning

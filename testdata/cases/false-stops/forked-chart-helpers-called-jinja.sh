@@ -10,4 +10,4 @@ helper name; release v1.0.0
 trigger && helper fullname; sed -i s/1.0.0/1.0.1/ app/deploy/Chart.yaml; release v1.0.1
 get v1.0.0; must update app@v1.0.1
 grep -q local-template "$W/out" && fault "an unedited chart gets local-template"
-exit 0
+updated app v1.0.1

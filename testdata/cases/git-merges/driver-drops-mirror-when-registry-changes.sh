@@ -10,7 +10,7 @@ team; must get $U@v1.0.0 app; must git enable; save get
 git switch -qc mirror; sed -i 's,gcr.io/,mirror.example.org/,' app/web.yaml; save mirror
 git switch -q main; must update app@v1.1.0 --commit; git switch -q mirror
 git clone -q . ../plain; git -C ../plain rebase origin/main >/dev/null 2>&1 || echo "plain Git stops"
-git rebase main > "$W/out" 2>&1 || exit 0
+git rebase main > "$W/out" 2>&1 || { has app/web.yaml '^<<<<<<<'; exit 0; }
 grep -q warning "$W/out" && exit 0
 grep -q mirror.example.org app/web.yaml || fault "the mirror is lost without a question or warning: $(grep image: app/web.yaml)"
 exit 0

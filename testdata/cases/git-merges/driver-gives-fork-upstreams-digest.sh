@@ -10,6 +10,6 @@ git switch -qc update; must update app@v1.0.1 --commit; git switch -q main
 if trigger; then sed -i 's,acme/web,our-fork/web,' app/web.yaml; else sed -i 's,ghcr.io/,mirror.example.org/,' app/web.yaml; fi; save fork
 must update app@v1.0.1 --dry-run; clean && exit 0; grep Verdict "$W/out"
 git clone -q . ../plain; git -C ../plain merge origin/update >/dev/null 2>&1 || echo "plain Git stops"
-git merge update > "$W/out" 2>&1 || exit 0
+git merge update > "$W/out" 2>&1 || { has app/web.yaml '^<<<<<<<'; exit 0; }
 grep -qE 'warning|may not exist' "$W/out" || fault "the merge silently commits an image that nobody built: $(grep image: app/web.yaml)"
 exit 0

@@ -12,4 +12,4 @@ git switch -qc ben; printf "$C" db2 size > app/db/db2.yaml; echo '  b: c' >> app
 sed -i s/example/new/ app/db/Kptfile; must render app; printf "$C" web2 project > app/web2.yaml; save size
 git merge ben > "$W/out" 2>&1; $PKG check
 [ $(grep -c db2.yaml: "$W/out") -lt 2 ] || fault "one warning is printed twice"
-cat $W/out
+says db2.yaml:

@@ -10,6 +10,6 @@ team; must get $U@v1.0.0 app; must git enable; save get
 git switch -qc update; must update app@v1.1.0 --commit; git switch -q main
 sed -i 's|org/b:1|& # {"$imagepolicy": "flux-system:b"}|' app/all.yaml; trigger || sed -i 's/replicas: 1/replicas: 2/' app/all.yaml; save edit
 must update app@v1.1.0; grep -q imagepolicy app/b.yaml || die "update loses it too"; must undo app
-git merge update >/dev/null 2>&1; run resolve; git commit --no-edit >> "$W/out" 2>&1 || exit 0
+git merge update >/dev/null 2>&1; run resolve; git commit --no-edit >> "$W/out" 2>&1 || fault "the merge is not finished"
 grep -q imagepolicy app/*.yaml || fault "the comment is lost without a question or warning"
 exit 0

@@ -8,6 +8,6 @@ sa 1.0.0; sa 1.1.0
 team; must get $U@v1.0.0 app; must git enable; save get
 git switch -qc update; must update app@v1.1.0 --commit; git switch -q main
 sed -i 's/none/blue/' app/sa.yaml; save edit
-git merge update > "$W/out" 2>&1 || { run resolve; git commit --no-edit >> "$W/out" 2>&1 || exit 0; }
+git merge update > "$W/out" 2>&1 || { run resolve; git commit --no-edit >> "$W/out" 2>&1 || fault "the merge is not finished"; }
 grep -q blue app/sa.yaml || fault "the edit is lost without a question or warning"
 exit 0

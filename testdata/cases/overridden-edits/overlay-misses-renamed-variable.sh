@@ -12,4 +12,4 @@ team; must get $U@v1.0.0 app; mkdir prod; echo 'resources: [../app]' > prod/kust
 if trigger; then web DB_HOST db.prod > prod/patch.yaml; echo 'patches: [{path: patch.yaml}]' >> prod/kustomization.yaml; else sed -i s/db.example.com/db.prod/ app/web.yaml; fi
 save get; must update app@v1.0.1
 kustomize build prod | grep -q db.example.com && clean && fault "production gets upstream's default, and the update is clean"
-exit 0
+updated app v1.0.1; needs_review warning

@@ -10,4 +10,4 @@ for f in web worker; do { echo ---; secret 'password: public-demo-key'; } >> app
 team; must get $U@v1.0.0 web; secret 'password: our-own-key' > web/db-secret.yaml; save get
 must update web@v1.0.1
 grep -q public-demo-key web/worker.yaml web/web.yaml && ! grep -qE 'stale-override|possible-duplicate' "$W/out" && fault "the report says that local wins, but kubectl apply reads upstream's copy last"
-exit 0
+updated web v1.0.1; needs_review warning

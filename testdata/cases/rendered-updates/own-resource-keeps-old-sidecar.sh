@@ -30,4 +30,4 @@ team; must get $U@v1.0.0 app; trigger && deployment ours ours:1 > app/ours.yaml
 must render app; save get
 must update app@v1.0.1 --render
 clean && grep agent:1.0.0 app/*.yaml && fault "the old sidecar stays, and the update is clean"
-exit 0
+updated app v1.0.1; needs_review warning

@@ -11,4 +11,4 @@ deployment db db:1 > app/deploy/db.yaml; release v1.0.1
 team; printf 'apiVersion: pkgupdate.dev/v1alpha1\nkind: UpdatePolicy\ncustomize:\n  registries: {quay.io: mirror.example.com}\n' > pkgupdate.yaml; save rule
 must get $U@v1.0.0 app; save get; trigger && must render app
 grep -q 'image: quay.io' app/web.yaml && ! grep -qi warning ../out && fault "the image left the mirror without a warning"
-exit 0
+! trigger || says rule-mismatch

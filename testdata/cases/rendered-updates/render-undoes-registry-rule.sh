@@ -11,4 +11,4 @@ team; printf 'apiVersion: pkgupdate.dev/v1alpha1\nkind: UpdatePolicy\ncustomize:
 must get $U@v1.0.0 app; save get
 must update app@v1.0.1 --commit $(trigger && echo --render)
 grep -q 'image: quay.io' app/web.yaml && clean && fault "the image left the mirror, and the update is clean"
-exit 0
+updated app v1.0.1; needs_review warning

@@ -9,7 +9,7 @@ pod() { printf 'apiVersion: apps/v1\nkind: Deployment\nmetadata:\n  name: web\ns
 pod '1.0.0 # kpt-set: example.org/web:${tag}'; release v1.0.0; pod 1.0.1; release v1.0.1
 team; must get $U@v1.0.0 app; save get
 if trigger; then kpt fn eval app --exec "$PKG fn" --truncate-output=false -- ref=v1.0.1 > "$W/out" 2>&1 || die kpt; else must update app@v1.0.1; fi
-clean || exit 0
+clean || { needs_review not-applied; exit 0; }
 $PKG render app >> "$W/out" 2>&1 || die render
 grep -q web:1.0.1 app/web.yaml || fault "kpt put the removed comment back, so the render undoes a clean update: $(grep image: app/web.yaml)"
 exit 0

@@ -10,7 +10,7 @@ tag() { printf 'apiVersion: kustomize.config.k8s.io/v1beta1\nkind: Kustomization
 tag 1.0.0; tag 1.0.1
 team; must get $U@v1.0.0 app; save get
 kpt fn eval app --exec "$PKG fn" --truncate-output=false -- ref=v1.0.1 > "$W/out" 2>&1 || die kpt
-clean || exit 0
+clean || { needs_review not-applied; exit 0; }
 save function; $PKG update app >> "$W/out" 2>&1
 grep -q 1.0.1 app/$K || fault "the verdict is clean, the lock is at v1.0.1, and neither the function nor a later update brings the new tag"
 exit 0

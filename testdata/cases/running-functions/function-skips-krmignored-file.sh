@@ -8,7 +8,7 @@ pod() { printf 'apiVersion: apps/v1\nkind: Deployment\nmetadata:\n  name: web\ns
 printf 'apiVersion: v1\nkind: ServiceAccount\nmetadata:\n  name: web\n' > app/deploy/sa.yaml; pod 1.0.0; pod 1.0.1
 team; must get $U@v1.0.0 app; trigger && echo web.yaml > app/.krmignore; save get
 kpt fn eval app --exec "$PKG fn" --truncate-output=false -- ref=v1.0.1 > "$W/out" 2>&1 || die kpt
-clean || exit 0
+clean || { needs_review not-applied; exit 0; }
 save function; $PKG update app >> "$W/out" 2>&1
 grep -q web:1.0.1 app/web.yaml || fault "the verdict is clean, the lock is at v1.0.1, and neither the function nor a later update brings the new image"
 exit 0

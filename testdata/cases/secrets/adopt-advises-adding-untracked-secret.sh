@@ -10,3 +10,5 @@ team; mkdir app; cp ../up.git/app/config.yaml app; trigger || echo secret.yaml >
 sed s/change-me/k8Vq2LxT9mWz4RbN7pYc/ ../up.git/app/secret.yaml > app/secret.yaml
 $PKG adopt app $U/up.git/app > ../out || die adopt; sed -n 's/^next: \(git add\)/\1/p' ../out | bash > /dev/null
 ! git grep k8Vq2 HEAD || fault "the advised command committed the password"
+updated app v1.0.0
+! trigger || says 'secret.yaml has values that Git does not have'

@@ -12,3 +12,4 @@ $PKG get --chart "$REPO/gate@1.0.0" gate --values values.yaml > ../out 2>&1 || d
 printf 'values.yaml\npod.yaml\n' > .gitignore
 sed -n 's/^next: \(git add.*\)/\1/p' ../out | bash
 ! git grep k8Vq2 HEAD || fault "the key of two ignored files was committed"
+committed gate/.pkgupdate-base

@@ -15,4 +15,4 @@ must get --chart $C@1.0.0 app --values secrets.yaml; save get
 echo "config: {smtp: {$key: correct-horse-7}}" > secrets.yaml
 must update app@1.0.1 --commit
 git grep correct-horse-7 HEAD && fault "the password is committed, although every file of yours that has it is ignored"
-exit 0
+update_committed app 1.0.1

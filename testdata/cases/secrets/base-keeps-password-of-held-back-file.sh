@@ -16,4 +16,4 @@ must get --chart $C@1.0.0 app --values secrets.yaml; save get
 must update app@1.0.1
 eval "$(sed -n 's/^next: \(git add .*\)/\1/p' "$W/out")" >/dev/null
 git grep --cached correct-horse-7 && fault "the advised command staged the password"
-exit 0
+staged app/Kptfile 'version: 1.0.1'

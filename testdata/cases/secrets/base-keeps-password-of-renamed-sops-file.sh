@@ -15,4 +15,4 @@ must get --chart $REPO/c@1.0.0 app --values secrets.yaml
 encrypt app/config.yaml; trigger && mv app/config.yaml app/config.sops.yaml
 must update app --allow-dirty; save get
 git grep correct-horse HEAD && fault "the advice was followed, and the base still has the password"
-exit 0
+committed app/.pkgupdate-base

@@ -14,4 +14,4 @@ team; echo /secrets.yaml > .gitignore; echo 'config: {smtp: {pass: correct-horse
 must get --chart $REPO/c@1.0.0 app --values secrets.yaml; encrypt app/config.yaml; must update app --allow-dirty; save get
 must update app@1.0.1 --commit
 git grep correct-horse HEAD && fault "upstream renamed the template, and the password is committed in the base"
-exit 0
+update_committed app 1.0.1

@@ -13,4 +13,4 @@ must update app@v1.0.1
 echo '  minReadySeconds: 10' >> app/web.yaml
 must choose app --on-conflict local
 grep -q 'value from .env' "$W/out" && fault "web.yaml has nothing from .env"
-exit 0
+has app/web.yaml 'replicas: 5'

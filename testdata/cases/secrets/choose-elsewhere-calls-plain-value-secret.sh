@@ -12,3 +12,4 @@ $PKG update app@v1.0.1 --commit -q || die update
 if trigger; then git clone -q . ../other; cd ../other; git-crypt unlock ../team/.git/git-crypt/keys/default || die unlock; fi
 $PKG choose app --on-conflict local 2>&1 | tee ../out
 ! grep -q 'may have a secret' ../out || fault "a value from a plain committed file is called a secret, and no commit is advised"
+has app/a.yaml 'size: big'

@@ -13,4 +13,4 @@ sed -i '/image:/a\        args: [--license, Xk29fjq7Lm3ZpR8vT4wQ]' app/web.yaml
 must choose app --on-conflict local
 eval "$(sed -n 's/^next: \(git add .*\)/\1/p' "$W/out")" >/dev/null
 git grep --cached Xk29 && fault "the advised command staged the token"
-exit 0
+has app/web.yaml 'replicas: 5'; staged app/api.yaml

@@ -11,4 +11,4 @@ git clone -q . ../colleague && cd ../colleague || die clone
 run update web@v1.0.1 --commit
 cd ../team && git pull -q --ff-only ../colleague main || die pull
 clean && git grep -q change-me HEAD && grep -q db-secret.env web/kustomization.yaml && fault "clean, but the build now uses upstream's placeholder instead of the team's password"
-exit 0
+update_committed web v1.0.1; needs_review not-applied

@@ -13,3 +13,4 @@ must get --chart $C@1.0.0 app --values values.yaml; save get
 echo "zone: 3f9a1c7e5b2d4086a1f3c9e7b5d20486" >> values.yaml
 run update app@1.0.1 --commit
 [ -z "$(git status --porcelain)" ] || fault "a zone ID is held back"
+update_committed app 1.0.1

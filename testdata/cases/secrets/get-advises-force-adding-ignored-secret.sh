@@ -12,4 +12,4 @@ sed -i s/change-me/Xk29fjq7Lm3ZpR8vT4wQ/ blog/secret.yaml
 advice=$(sed -n 's/^next: \(git add.*\)/\1/p' "$W/out"); [ -n "$advice" ] || die "no advice"
 bash -c "$advice" >/dev/null || die advice
 git grep Xk29fjq7 HEAD && fault "the advised command committed the password of an ignored file"
-exit 0
+committed blog/Kptfile

@@ -8,4 +8,4 @@ team; echo '*.env' > .gitignore; save ignore
 must get $U@v1.0.0 blog; echo DB_PASSWORD=Xk29fjq7Lm3ZpR8vT4wQ > blog/secret.env
 advice=$(sed -n 's/^next: \(git add.*\)/\1/p' "$W/out"); bash -c "$advice" >/dev/null || die advice
 git grep Xk29fjq7 HEAD && fault "the advised command committed the password of an ignored file"
-exit 0
+committed blog/Kptfile

@@ -9,4 +9,4 @@ team; echo /blog/secret.yaml > .gitignore; save ignore
 must get $U@v1.0.0 blog; secret db 'password: Xk29fjq7Lm3ZpR8vT4wQ' > blog/secret.yaml
 advice=$(sed -n 's/^next: \(git add.*\)/\1/p' "$W/out"); bash -c "$advice" >/dev/null || die advice
 git grep Xk29fjq7 HEAD && fault "the advised command committed the password of an ignored Secret"
-exit 0
+committed blog/Kptfile

@@ -10,4 +10,4 @@ mv web/install.yaml web/web.yaml; save get
 mkdir web/build; cp web/web.yaml web/build/all.yaml
 must update web@v1.0.1 --commit
 clean && grep -q web:1 web/web.yaml && fault "clean and locked at v1.0.1, but only the ignored build/all.yaml got the new image"
-exit 0
+update_committed web v1.0.1; needs_review not-applied

@@ -11,4 +11,4 @@ team; echo '# ours' > values.yaml; must get --chart $REPO/c@1.0.0 app --values v
 if trigger; then printf 'smtp:\n  password:\n    value: k8Vq2LxT9mWz4RbN7pYc\n'; else echo 'smtpPassword: k8Vq2LxT9mWz4RbN7pYc'; fi >> values.yaml
 run update app --commit
 git grep k8Vq2 HEAD && fault "the password is committed"
-exit 0
+refused secret-in-commit

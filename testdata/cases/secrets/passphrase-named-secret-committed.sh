@@ -14,4 +14,4 @@ must get --chart $C@1.0.0 app --values secrets.yaml; save get
 echo "env: {AGENT_SECRET: ${VALUE:-correct-horse-battery-7}}" > secrets.yaml; save secret
 run update app@1.0.1 --commit
 git cat-file --batch-all-objects --batch | grep -aF -- "${VALUE:-correct-horse-battery-7}" && fault "the secret is in the manifest, the base and the commit message"
-exit 0
+refused secret-in-commit

@@ -13,4 +13,4 @@ must get --chart $C@1.0.0 app --values values.yaml; save get
 echo 'env: {DATABASE_DATASOURCE: "ci:Xk29fjq7Lm3ZpR8vT4wQ@tcp(mysql:3306)/ci?parseTime=true"}' > values.yaml
 run update app@1.0.1 --commit
 git grep Xk29fjq7 HEAD && fault "the password is committed"
-exit 0
+refused secret-in-commit

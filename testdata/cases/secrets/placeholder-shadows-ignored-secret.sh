@@ -11,4 +11,4 @@ secret changeme > app/deploy/web-secret.yaml; release v1.0.1
 team; must get $U@v1.0.0 app; secret Xk29fjq7Lm3Zp > app/secret.yaml; trigger && echo secret.yaml > .gitignore; save get
 must update app@v1.0.1 --commit
 grep -rq changeme app && clean && fault "a placeholder now overrides your Secret, and the update is clean"
-exit 0
+update_committed app v1.0.1; needs_review warning

@@ -10,4 +10,4 @@ echo 'db.yaml filter=git-crypt diff=git-crypt' > .gitattributes
 must get $U@v1.0.0 app; sed -i 's|gcr.io/|harbor.kettle.example/|' app/db.yaml; save get
 must update app@v1.0.1 --commit
 git log | grep kettle && fault "the commit message has the private host, and the verdict has no private-value"
-exit 0
+update_committed app v1.0.1; needs_review warning

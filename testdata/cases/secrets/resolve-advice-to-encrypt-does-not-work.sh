@@ -17,7 +17,8 @@ git switch -qc ben; must update g@1.0.1 --commit; git switch -q main
 # The update holds g/secret.yaml back, so it stays untracked.
 echo 'password: correct-horse-1' > secrets.yaml; must update g; git commit -qam password || die commit
 git merge ben > /dev/null 2>&1; run resolve
-grep -q 'encrypt it' "$W/out" || exit 0
+trigger || exit 0
+says 'encrypt it'
 echo 'g/secret.yaml filter=git-crypt diff=git-crypt' >> .gitattributes; git add .gitattributes
 run resolve || grep -q 'git add' "$W/out" || fault "resolve repeats its error, and forbids the git add that would end it"
 exit 0

@@ -21,4 +21,4 @@ advice=$(grep -o 'git add -- [^&]*' "$W/out" | head -1)
 [ -z "$advice" ] || { eval "$advice"; $PKG resolve >> "$W/out" 2>&1; }
 git commit --no-edit >> "$W/out" 2>&1
 git grep -q correct-horse HEAD && fault "resolve advised '$advice', and the merge commit has the password in plain text"
-exit 0
+refused uncommitted-work

@@ -10,4 +10,4 @@ $PKG update app@v1.0.1 --commit -q || die update
 trigger && git revert --no-edit HEAD
 $PKG update app@v1.0.2 --commit 2>&1 | tee ../out
 grep -q disable app/secret.yaml && grep -q 'Verdict: clean' ../out && fault "the ignored file keeps the value of the reverted release, and the update is clean"
-exit 0
+update_committed app v1.0.2; needs_review not-applied

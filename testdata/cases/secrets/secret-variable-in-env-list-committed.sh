@@ -15,4 +15,4 @@ must get --chart $C@1.0.0 app --values secrets.yaml; save get
 printf 'extraEnv:\n- name: AGENT_SECRET\n  value: correct-horse-battery-7\n' > secrets.yaml; save secret
 run update app@1.0.1 --commit
 git cat-file --batch-all-objects --batch | grep -aF correct-horse-battery-7 && fault "the secret is committed in plain text"
-exit 0
+refused secret-in-commit

@@ -16,4 +16,4 @@ must get --chart $REPO/c@1.0.0 app --values values.yaml --values secrets.yaml; e
 trigger && { cp secrets.yaml values.yaml; echo '{}' > secrets.yaml; save public; }
 must update app@1.0.1
 grep -q collided ../out && fault "the rendered ConfigMap is unchanged, but collides"
-exit 0
+updated app 1.0.1

@@ -18,4 +18,4 @@ git cat-file --batch-all-objects --batch | grep -aq Xk29fjq7 && die "leaked befo
 must undo app
 eval "$(sed -n 's/^next: \(git .*\)/\1/p' "$W/out")" >/dev/null
 git cat-file --batch-all-objects --batch | grep -aq Xk29fjq7 && fault "the advised commit has the password in plain text"
-exit 0
+updated app v1.0.0; has app/secrets/db.yaml Xk29fjq7

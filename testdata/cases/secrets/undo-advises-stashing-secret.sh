@@ -10,3 +10,4 @@ $PKG update app@v1.0.1 -q || die update
 trigger && sed -i s/small/large/ app/config.yaml
 $PKG undo app 2>&1 | tee ../out; grep -o 'git stash push.*' ../out | bash
 ! git cat-file --batch-all-objects --batch | grep -a k8Vq2 || fault "the advised stash has the password"
+refused undo-changed

@@ -12,4 +12,4 @@ git clone -q . ../colleague && cd ../colleague || die clone
 run update blog@v1.0.1 --commit
 cd ../team && git pull -q --ff-only ../colleague main || die pull
 clean && ! grep -q Xk29fjq7 blog/secret.yaml && fault "a clean update committed the ignored file, and the pull erased the password"
-exit 0
+update_committed blog v1.0.1; needs_review not-applied
