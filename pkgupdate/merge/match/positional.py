@@ -63,12 +63,16 @@ class SideMatcher(Matcher[int]):
 
     @cached_property
     def pairs_by_inferred_key(self) -> dict[int, int]:
-        """The changed items that the inferred key links."""
-        return (
-            self.inferred_key.match_items_by_key({*self.removed_items()}, {*self.added_items()})
-            if self.inferred_key
-            else {}
-        )
+        """The changed items that the inferred key links, if they are still the same things."""
+        key = self.inferred_key
+        if key is None:
+            return {}
+        linked = key.match_items_by_key({*self.removed_items()}, {*self.added_items()})
+        return {
+            x: y
+            for x, y in linked.items()
+            if is_still_same_item(self.before[x], self.after[y], has_key=key.is_name_like(x))
+        }
 
     def score_pair(self, x: int, y: int, *, in_place: bool = False) -> float:
         """Score a pair, or return 0 if they are different things. `in_place` is less strict."""
@@ -141,19 +145,12 @@ def _match_by_name(m: SideMatcher) -> Pairs[int]:
 
 
 def _match_by_inferred_key(m: SideMatcher) -> Pairs[int]:
-    for x, y in m.pairs_by_inferred_key.items():
-        if m.inferred_key and is_still_same_item(
-            m.before[x], m.after[y], has_key=m.inferred_key.is_name_like(x)
-        ):
-            yield x, y
+    return m.pairs_by_inferred_key.items()
 
 
 def _match_by_profile_field(m: SideMatcher) -> Pairs[int]:
-    return (
-        pair
-        for pair in _match_by_inferred_key(m)
-        if m.inferred_key and m.inferred_key.shares_profile_field(*pair)
-    )
+    if key := m.inferred_key:
+        yield from (pair for pair in _match_by_inferred_key(m) if key.shares_profile_field(*pair))
 
 
 def _match_by_similarity(m: SideMatcher) -> Pairs[int]:
@@ -164,12 +161,17 @@ def _match_by_similarity(m: SideMatcher) -> Pairs[int]:
         for x, y in found.items():
             is_scalar = not isinstance(m.before[x], dict | list)  # two edits of it always collide
             rivals = chain(((x, new) for new in news), ((old, y) for old in olds))
-            distance = 0 if is_scalar else thresholds.RIVAL_DISTANCE * (1 - m.score_pair(x, y))
-            if is_scalar or all(1 - m.score_pair(*rival) >= distance for rival in rivals):
+            if is_scalar or _beats_rivals(m, (x, y), rivals):
                 yield x, y
             else:
                 m.replaced[x] = y
         m.replaced |= _align_items_in_gap(m, olds, news, partial(m.score_pair, in_place=True))
+
+
+def _beats_rivals(m: SideMatcher, pair: tuple[int, int], rivals: Pairs[int]) -> bool:
+    """Return whether the items of every rival pair differ much more than those of `pair`."""
+    distance = thresholds.RIVAL_DISTANCE * (1 - m.score_pair(*pair))
+    return all(1 - m.score_pair(*rival) >= distance for rival in rivals)
 
 
 def _align_items_in_gap(

@@ -95,7 +95,8 @@ class ListMatching(NamedTuple):
     def insertion_index(self, row: Row, index: int) -> int:
         """Adjust the local position that a new item follows, to keep flags and values adjacent."""
         for flag, value, _ in self.respelled:
-            if row == value and flag.local is not None:
+            assert flag.local is not None  # only the value's row can lack a side
+            if row == value:
                 return flag.local
             if index == flag.local and value.local is not None:
                 index = value.local

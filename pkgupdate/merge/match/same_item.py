@@ -104,8 +104,8 @@ def scalar_leaves(value: Value, depth: int = 0, name: str = "") -> Iterator[Leaf
         yield depth, name, image_name(value)
         yield depth, _WITH_VERSION, value
     elif name not in profile("image_version"):
-        is_tagged = isinstance(value, Typed) and isinstance(value.value, dict | list)
-        yield depth, name, Typed("tagged", to_hashable(value)) if is_tagged else value
+        # A value with a custom tag may hold a map or list, which is not hashable.
+        yield depth, name, value if isinstance(value, str) else Typed("leaf", to_hashable(value))
 
 
 def is_edit_of_same_value(old: Value, new: Value) -> bool:
@@ -221,7 +221,7 @@ def _flatten_scalars(value: Value) -> list[Hashable]:
 
 
 def _is_mostly_kept(old: Set[Hashable], new: Set[Hashable]) -> bool:
-    if old <= new or new <= old:
+    if old == new:
         return True
     if len(old) == len(new) == 1:
         strings = [part for part in (*old, *new) if isinstance(part, str)]

@@ -54,15 +54,15 @@ def find_joined_items(
                 break
 
 
-def _extra_entries(joined: Value, part: Value) -> Value | None:
+def _extra_entries(joined: Value, part: Value) -> Value:
     """Return the entries that `joined` adds to the lists of `part`, if it contains those lists."""
     if isinstance(joined, list) and isinstance(part, list):
-        rest = [item for item in joined if item not in part]
-        return rest if rest and all(item in joined for item in part) else None
+        contains_part = all(item in joined for item in part)
+        return [item for item in joined if item not in part] if contains_part else []
     if not isinstance(joined, dict) or not isinstance(part, dict):
-        return None
+        return []
     found = {key: _extra_entries(joined[key], part[key]) for key in joined.keys() & part.keys()}
-    return {key: value for key, value in found.items() if value is not None} or None
+    return {key: value for key, value in found.items() if value}
 
 
 def _has_entry_from_original(rest: Value, old: Value) -> bool:
@@ -103,6 +103,8 @@ class MovedEntries:
             if not deleted:
                 continue
             for segment, row in rows.items():
+                if (place := row[side]) is None:
+                    continue
                 for held, entries in _nested_lists(items, row, side):
                     restored = entries & frozenset().union(
                         *(deleted.get(each, ()) for each in held)
@@ -110,7 +112,7 @@ class MovedEntries:
                     if row.count(None) < 2:
                         self._found[*path, segment, *held[0].field] |= restored
                     elif restored == entries:
-                        self._found[path] |= {to_hashable(items[side][row[side] or 0])}
+                        self._found[path] |= {to_hashable(items[side][place])}
                     elif restored:
                         who = "was deleted locally" if side == UPSTREAM else "upstream deleted"
                         yield (*path, segment), f"the new item holds something that {who}"

@@ -37,8 +37,6 @@ def match_plain_positions(
     old: Sequence[Any], new: Sequence[Any], rule: ListRule | None = None
 ) -> dict[int, int]:
     """Like `match_positions`, for plain Python data."""
-    if not old or not new:
-        return {}
     return match_positions(list(map(from_plain, old)), list(map(from_plain, new)), rule)
 
 
