@@ -7,6 +7,8 @@ from random import Random
 import pytest
 import yaml
 
+from pkgupdate.document.document import Document
+from pkgupdate.merge.match.split_join import find_joined_items
 from tests.merge.helpers import merge
 
 Rules = list[tuple[str, list[str]]]
@@ -77,3 +79,133 @@ def test_a_restored_entry_is_reported() -> None:
     assert "the new item holds something that was deleted locally" in [
         d.note for d in merged.decisions
     ]
+
+
+MOVED_PATHS = {
+    "upstream splits off a path that local deleted": (
+        [("web", ["a", "b"])],
+        [("web", ["a"]), ("web", ["b"])],
+        [("web", ["a"])],
+        [("web", ["a"])],
+    ),
+    "upstream copies a path from a rule that local deleted": (
+        [("web", ["a"]), ("web", ["c"])],
+        [("web", ["a"]), ("web", ["c", "a"])],
+        [("web", ["c"])],
+        [("web", ["c", "a"])],
+    ),
+    "each side moves a path to a different rule": (
+        [("web", ["a", "b"]), ("web", ["c"]), ("web", ["d"])],
+        [("web", ["a"]), ("web", ["c", "b"]), ("web", ["d"])],
+        [("web", ["a"]), ("web", ["c"]), ("web", ["d", "b"])],
+        [("web", ["a"]), ("web", ["c"]), ("web", ["d", "b"])],
+    ),
+}
+
+
+@pytest.mark.parametrize("name", MOVED_PATHS)
+def test_a_moved_entry_is_not_an_addition_but_a_copied_one_is(name: str) -> None:
+    original, upstream, local, expected = map(written, MOVED_PATHS[name])
+    assert merge(original, upstream, local).text == expected
+
+
+def test_deleting_an_entry_that_did_not_move_needs_no_guess() -> None:
+    original = written([("web", ["a", "b"]), ("api", ["c"])])
+    upstream = written([("web", ["a", "b"]), ("api", ["c", "d"])])
+    merged = merge(original, upstream, written([("web", ["a"]), ("api", ["c"])]))
+    assert merged.text == written([("web", ["a"]), ("api", ["c", "d"])])
+    assert not any(decision.matched_by for decision in merged.decisions)
+
+
+@pytest.mark.parametrize(
+    ("old", "new"),
+    [
+        pytest.param("{host: shop}", "[shop]", id="a map becomes a list"),
+        pytest.param("false", "{hosts: [shop]}", id="a scalar becomes a map with a list"),
+    ],
+)
+def test_a_deletion_merges_with_a_new_list_in_a_different_item(old: str, new: str) -> None:
+    def rules(paths: str, tls: str) -> str:
+        return f"rules:\n- {{host: web, paths: [{paths}]}}\n- {{host: api, tls: {tls}}}\n"
+
+    merged = merge(rules("a, b", old), rules("a, b", new), rules("a", old))
+    assert merged.text == rules("a", new)
+    assert not merged.collisions
+
+
+HTTP, DNS = "{port: 80, protocol: TCP}", "{port: 53, protocol: UDP}"
+
+# The fields of the item that the other side deleted, of the one that it kept, and of the new one.
+JOINS = {
+    "both lists": ("hosts: [web]", "hosts: [api]", "hosts: [web, api]"),
+    "a part of the kept list": ("hosts: [web]", "hosts: [api, db]", "hosts: [web, api]"),
+    "a second list gains a new entry": (
+        "hosts: [web], methods: [GET]",
+        "hosts: [api], methods: [GET]",
+        "hosts: [web, api], methods: [GET, PUT]",
+    ),
+    "a number in the entry changes": (
+        f"ports: [{HTTP}]",
+        f"ports: [{DNS}]",
+        f"ports: [{HTTP}, {{port: 5353, protocol: UDP}}]",
+    ),
+    "a map in the entry becomes a number": (
+        f"ports: [{HTTP}]",
+        "ports: [{port: {number: 53}, protocol: UDP}]",
+        f"ports: [{HTTP}, {DNS}]",
+    ),
+}
+NO_JOINS = {
+    "the extra entry is new": ("hosts: [web]", "hosts: [api]", "hosts: [web, db]"),
+    "a part of the deleted list": ("hosts: [web, db]", "hosts: [api]", "hosts: [web, api]"),
+    "a string in the entry changes": (
+        f"ports: [{HTTP}]",
+        f"ports: [{DNS}]",
+        f"ports: [{HTTP}, {{port: 53, protocol: SCTP}}]",
+    ),
+    "a word in the kept list, and a map in the new one": (
+        f"ports: [{HTTP}]",
+        "ports: [dns]",
+        f"ports: [{HTTP}, {DNS}]",
+    ),
+    "the new item has a word for the list": (f"ports: [{HTTP}]", f"ports: [{DNS}]", "ports: all"),
+    "the deleted item has a map for the list": ("hosts: {}", "hosts: [api]", "hosts: [api]"),
+    "the kept item has null for the list": ("hosts: [web]", "hosts: null", "hosts: [web, api]"),
+    "the kept item has a map for the list": (
+        "hosts: [web]",
+        "hosts: {api: 1}",
+        "hosts: [web, api]",
+    ),
+    "the new item has a word for the map": (
+        "tls: {hosts: [web]}",
+        "tls: {hosts: [api]}",
+        "tls: auto",
+    ),
+    "the deleted item has a word for the map": (
+        "tls: auto",
+        "tls: {hosts: [api]}",
+        "tls: {hosts: [web, api]}",
+    ),
+    "the kept item has a list for the map": (
+        "match: {hosts: [web]}",
+        "match: [hosts]",
+        "match: {hosts: [web, api]}",
+    ),
+}
+
+
+def rules_for_one_backend(fields: tuple[str, str, str]) -> list:
+    return [Document(f"{{backend: shop, {own}}}").data for own in fields]
+
+
+@pytest.mark.parametrize("name", JOINS | NO_JOINS)
+def test_a_joined_item_has_all_of_one_list_and_an_entry_of_the_other(name: str) -> None:
+    deleted, kept, new = rules_for_one_backend((JOINS | NO_JOINS)[name])
+    joins = find_joined_items([deleted, kept], [new], own={}, other={1: 0})
+    assert list(joins) == ([(0, 1, 0)] if name in JOINS else [])
+
+
+def test_a_join_is_not_searched_among_over_fifty_removed_and_added_items() -> None:
+    deleted, kept, new = rules_for_one_backend(JOINS["both lists"])
+    removed, added = ([f"{word}-{n}" for n in range(50)] for word in ("old", "new"))
+    assert not list(find_joined_items([deleted, kept, *removed], [new, *added], {}, {1: 0}))
