@@ -97,8 +97,8 @@ def flags_with_values(items: Items) -> set[Value]:
 
     A word is a positional argument instead if some version has it without the flag.
     """
-    bare = [(s, i) for s in items for i, item in enumerate(s) if is_flag(item) and "=" not in item]
-    if not bare:
+    flags = [(side, i) for side in items for i, item in enumerate(side) if is_flag(item)]
+    if not flags:
         return set()
     positional = []
     for version in items:
@@ -111,7 +111,7 @@ def flags_with_values(items: Items) -> set[Value]:
             for other, words in positional
         )
 
-    return {side[i] for side, i in bare} - {side[i] for side, i in bare if not has_value(side, i)}
+    return {side[i] for side, i in flags} - {side[i] for side, i in flags if not has_value(side, i)}
 
 
 def join_flags_with_values(flags: set[Value], items: list[Value]) -> dict[tuple[int, ...], Value]:

@@ -19,7 +19,7 @@ from pkgupdate.merge.match.item_names import (
     profile,
     scalar_fields_key,
 )
-from pkgupdate.merge.match.rows import LOCAL, UPSTREAM, Items, ListMatching, Row
+from pkgupdate.merge.match.rows import LOCAL, ORIGINAL, UPSTREAM, Items, ListMatching, Row
 from pkgupdate.merge.match.similarity import similarity
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.slots import to_hashable
@@ -47,8 +47,8 @@ class HeuristicMatches(NamedTuple):
                 continue
             if _is_same_function(guessed, items, row, path):
                 continue
-            old = items.original[row.original or 0]
-            new = {side: items[side][row[side] or 0] for side in guessed}
+            new = _item_by_side(items, row)
+            old = new.pop(ORIGINAL)
             refused = [
                 s
                 for s in guessed
@@ -112,6 +112,11 @@ class HeuristicMatches(NamedTuple):
         return decision
 
 
+def _item_by_side(items: Items, row: Row) -> dict[int, Value]:
+    """Return a row's item in each version that has it."""
+    return {side: items[side][index] for side, index in enumerate(row) if index is not None}
+
+
 def _is_same_function(guessed: dict[int, Evidence], items: Items, row: Row, path: Path) -> bool:
     """Return whether a pipeline's function is identified by its program, in whichever registry.
 
@@ -119,15 +124,16 @@ def _is_same_function(guessed: dict[int, Evidence], items: Items, row: Row, path
     """
     if path[-2:] not in _PIPELINES or any(e.name == "function-replaced" for e in guessed.values()):
         return False
+    function = _item_by_side(items, row)
+    old = function[ORIGINAL]
 
     def is_only_match(key: Callable[[Value], Hashable], side: int) -> bool:
-        wanted = key(items.original[row.original or 0])
+        wanted = key(old)
         counts = ([*map(key, version)].count(wanted) for version in (items.original, items[side]))
-        return key(items[side][row[side] or 0]) == wanted and {*counts} == {1}
+        return key(function[side]) == wanted and {*counts} == {1}
 
     for side in guessed:
-        old, new = items.original[row.original or 0], items[side][row[side] or 0]
-        if not _program(old) or key_by_name(old) != key_by_name(new):
+        if not _program(old) or key_by_name(old) != key_by_name(function[side]):
             return False
         if not (is_only_match(_program, side) or is_only_match(_program_and_config, side)):
             return False
@@ -153,7 +159,10 @@ def _lists_differing_in_additions(matching: ListMatching, items: Items, row: Row
     evidence = matching.evidence.get((UPSTREAM, row.upstream))
     if not evidence or evidence.name != "item-extended":
         return []
-    ours, theirs = items.local[row.local or 0], items.upstream[row.upstream or 0]
+    if row.local is None:  # a pipeline separated the two again, since they do different jobs
+        return []
+    added = _item_by_side(items, row)
+    ours, theirs = added[LOCAL], added[UPSTREAM]
     assert isinstance(ours, dict) and isinstance(theirs, dict)
     return [key_text(key) for key in ours if ours[key] != theirs[key] and "verbs" not in ours]
 
@@ -168,7 +177,7 @@ def heuristic_matches_of_row(matching: ListMatching, items: Items, row: Row) -> 
         for side in (UPSTREAM, LOCAL)
         if (evidence := matching.evidence.get((side, row[side]))) and evidence.basis == "heuristic"
     }
-    if not found or row.original is None:
+    if not found:
         return {}
     old, upstream, local = (MISSING if i is None else s[i] for s, i in zip(items, row, strict=True))
     has_parts = isinstance(old, dict | list) or (isinstance(old, str) and "\n" in old)

@@ -86,12 +86,10 @@ def keys_of_all_items(items: Sequence[Value], key_of: KeyOf) -> list[Keyed] | No
 def item_path_segments(items: list[Value], schema: Schema) -> Sequence[Segment]:
     """Return the path segments of a list's items: unique keys if possible, else positions."""
     rule = schema.list_rule
-    keyed = (rule is not None and rule.kind == "map") or not schema.is_known
-    keys = (
-        keys_of_all_items(items, key_by_name if rule is None else key_by_merge_keys(rule))
-        if keyed
-        else None
-    )
+    if rule is None and schema.is_known:
+        return range(len(items))
+    # A set or an atomic list has a rule without merge keys, so none of its items gets a key.
+    keys = keys_of_all_items(items, key_by_name if rule is None else key_by_merge_keys(rule))
     return keys if keys is not None and len(set(keys)) == len(keys) else range(len(items))
 
 

@@ -72,12 +72,14 @@ class RowMatcher(Matcher[Row]):
         self, rows: Iterable[Row], items: Items, keys: Collection[str], old: int, new: int
     ):
         rows = [row for row in rows if old == ORIGINAL or row.original is None]
-        self.item = {
-            row: items[side][index]
-            for row, (side, other) in product(rows, ((old, new), (new, old)))
-            if (index := row[side]) is not None and row[other] is None
-        }
-        super().__init__(*([row for row in self.item if row[side] is None] for side in (new, old)))
+
+        def items_only_in(side: int, other: int) -> dict[Row, Value]:
+            unmatched = (row for row in rows if row[other] is None)
+            return {row: items[side][i] for row in unmatched if (i := row[side]) is not None}
+
+        removed, added = items_only_in(old, new), items_only_in(new, old)
+        super().__init__(removed, added)
+        self.item = removed | added
         self.items, self.keys = items, keys
 
     def match_by_item_key(self, key: Callable[[Value], Hashable]) -> Pairs[Row]:
@@ -168,13 +170,16 @@ def _match_deleted_by_similarity(m: RowMatcher) -> Pairs[Row]:
 
 
 def _match_single_port(m: RowMatcher) -> Pairs[Row]:
+    """Propose the only port of each version, if it keeps its name or stays without one."""
     is_lone = all(len(side) == 1 for side in m.items)
-    return m.match_by_item_key(lambda item: key_by_name(item) or ()) if is_lone else ()
+    return m.match_by_item_key(lambda port: (key_by_name(port),)) if is_lone else ()
 
 
 def _match_by_renamed_namespace(m: RowMatcher) -> Pairs[Row]:
     def identity_fields(item: Value) -> dict[str, str]:
-        return {"namespace": "", **dict((key_by_identity(item) or Keyed(())).pairs)}
+        identity = key_by_identity(item)
+        assert identity is not None  # the rows were matched by it
+        return {"namespace": "", **dict(identity.pairs)}
 
     def former_identity(item: Value) -> Hashable:
         namespace, *rest = identity_fields(item).values()
@@ -276,7 +281,8 @@ def _follow_changed_keys(
 def follow_names_and_ports(matching: ListMatching, items: Items, rule: ListRule) -> ListMatching:
     """Follow items whose merge key changed: those that keep their name, and a list's only port."""
     matching = join_matching_rows(matching, items, [NAME])
-    if any(key in rule.keys for key in profile("port_key")):
+    holds_ports = not set(rule.keys).isdisjoint(profile("port_key"))
+    if holds_ports:
         matching = join_matching_rows(matching, items, [LONE_PORT])
         matching = join_matching_rows(matching, items, [NAME], _ADDED)
     return matching

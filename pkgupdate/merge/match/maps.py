@@ -87,7 +87,8 @@ class Fields:
     def _anchor_dependencies(self, key: Value) -> Iterator[Value]:
         """Yield the upstream keys that define anchors for this entry, and so must precede it."""
         upstream = self.sides.upstream
-        if not isinstance(upstream, Slot) or not upstream.document.tree.aliases:
+        assert isinstance(upstream, Slot)  # it has the key
+        if not upstream.document.tree.aliases:
             return
         entries, positions = slot_collection(upstream).entries, self._positions.upstream
         value = entries[positions[key]].value
@@ -96,7 +97,7 @@ class Fields:
             return
         for other, position in positions.items():
             around = entries[position].value
-            if around is not value and any(around.start <= at < around.end for at in anchored):
+            if any(around.start <= at < around.end for at in anchored):
                 yield other
 
     @cached_property
@@ -155,7 +156,7 @@ def _requoted_keys(data: Sides[dict[Value, Value]]) -> dict[Value, Value]:
                 continue
             for twin in new:
                 if key_text(twin) == key_text(key):
-                    found |= {twin: key} if side is upstream and key in local else {key: twin}
+                    found |= {twin: key} if key in local else {key: twin}
     return found
 
 

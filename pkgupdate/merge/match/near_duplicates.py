@@ -35,11 +35,10 @@ def is_near_duplicate(one: Value, other: Value) -> bool:
         for row in profiles.rows("matching", "key")
     )
     return (
-        bool(fewer)
-        and fewer <= more & equal
+        fewer <= more & equal
         and len(equal) >= MAJORITY * min(len(a), len(b))
         and not any(x and y and x != y for x, y in keys)
-        and not all(path[-1] in profile("category") for path in fewer)
+        and any(path[-1] not in profile("category") for path in fewer)
     )
 
 
