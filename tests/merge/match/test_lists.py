@@ -10,12 +10,17 @@ import yaml
 from pkgupdate.document.document import Document
 from pkgupdate.document.values import Value, from_plain
 from pkgupdate.field_paths import format_path
+from pkgupdate.merge.match.item_names import key_by_name
+from pkgupdate.merge.match.lists import combine_setter_matchings, match_by_key, match_list_items
 from pkgupdate.merge.match.positional import match_items
+from pkgupdate.merge.match.rows import ListMatching, Row
 from pkgupdate.merge.match.similarity import similarity
+from pkgupdate.merge.policy import Refinements
 from pkgupdate.merge.sides import Sides
+from pkgupdate.merge.slots import slot_at_keys
 from pkgupdate.schema import ListRule, Schema
 from pkgupdate.schema.schema import Children
-from tests.merge.helpers import merge
+from tests.merge.helpers import SCHEMAS, merge
 from tests.support.merge_settings import ATOMIC
 from tests.support.seeds import rounds
 
@@ -360,6 +365,46 @@ CASES = {
         "[[1, 2, 5], [3, 4]]",
         "[[1, 2], [0, 3, 4]]",
         "[[1, 2, 5], [0, 3, 4]]",
+        0,
+    ),
+    "names that only end alike, outside image overrides": (
+        None,
+        "[{name: shop.io/tier, value: web}]",
+        "[{name: corp.io/tier, value: web}]",
+        "[{name: shop.io/tier, value: api}]",
+        "[{name: corp.io/tier, value: web}, {name: shop.io/tier, value: api}]",
+        1,
+    ),
+    "renamed upstream to a name that local has too": (
+        None,
+        "[{name: build, run: make all}]",
+        "[{name: compile, run: make all}]",
+        "[{name: build, run: make -j4 all}, {name: compile, run: make all}]",
+        "[{name: build, run: make -j4 all}, {name: compile, run: make all}]",
+        1,
+    ),
+    "renamed upstream, while local deletes an equal item": (
+        None,
+        "[{name: build, run: make all}, {name: verify, run: make all}]",
+        "[{name: compile, run: make all}, {name: verify, run: make all}]",
+        "[{name: build, run: make -j4 all}]",
+        "[{name: compile, run: make -j4 all}]",
+        0,
+    ),
+    "moved and edited with its subject, and deleted locally": (
+        None,
+        "[{role: pod, port: 80}, {scheme: https}, {timeout: 5s}, {limit: 9}, {proxy: none}]",
+        "[{scheme: https}, {timeout: 5s}, {limit: 9}, {proxy: none}, {role: pod, port: 80, v: 2}]",
+        "[{scheme: https}, {timeout: 5s}, {limit: 9}, {proxy: none}]",
+        "[{scheme: https}, {timeout: 5s}, {limit: 9}, {proxy: none}]",
+        1,
+    ),
+    "a new item elsewhere that resembles a deleted one, but has its own title": (
+        None,
+        "[{title: CPU, unit: cores, type: graph, w: 8, h: 4, min: 0, fill: 1}, row, text]",
+        "[row, text, {title: Memory, unit: bytes, type: graph, w: 8, h: 4, min: 0, fill: 1}]",
+        "[row, text]",
+        "[row, text, {title: Memory, unit: bytes, type: graph, w: 8, h: 4, min: 0, fill: 1}]",
         0,
     ),
 }
@@ -997,3 +1042,226 @@ def test_a_new_reference_prevents_a_rename(added: str, *, follows: bool) -> None
     )
     swapped = merge(original, mine, upstream)
     assert [str(d.rule) for d in swapped.collisions] == ([] if follows else ["edit-delete"])
+
+
+def service(ports: str) -> str:
+    return f"apiVersion: v1\nkind: Service\nspec:\n  ports: [{ports}]\n"
+
+
+OTHER_PORTS = {
+    "one of several ports": (
+        "{port: 80}, {port: 443}",
+        "{port: 443}, {port: 9090}",
+        "{port: 80, nodePort: 30080}",
+        "{port: 9090}, {port: 80, nodePort: 30080}",
+    ),
+    "the only port, with a different name": (
+        "{port: 80, name: http}",
+        "{port: 9090, name: metrics}",
+        "{port: 80, name: http, nodePort: 30080}",
+        "{port: 9090, name: metrics}, {port: 80, name: http, nodePort: 30080}",
+    ),
+}
+
+
+@pytest.mark.parametrize("name", OTHER_PORTS)
+def test_node_port_does_not_move_to_a_different_port(name: str) -> None:
+    *versions, expected = map(service, OTHER_PORTS[name])
+    merged = merge(*versions)
+    assert merged.data == Document(expected).data
+    assert [d.rule for d in merged.collisions] == ["delete-edit"]
+
+
+def test_repeated_merge_keys_make_a_list_atomic_under_kpt_compat() -> None:
+    original = "{port: 53, name: dns}, {port: 53, name: dns-tcp}"
+    upstream = service(f"{original}, {{port: 9153}}")
+    merged = merge(
+        service(original), upstream, service(f"{original}, {{port: 80}}"), kpt_compat=True
+    )
+    assert merged.text == upstream
+
+
+def test_missing_merge_key_is_not_reported_as_a_repeated_one() -> None:
+    versions = "{port: 80}", "{port: 80}, {port: 443}", "{name: admin}, {port: 80}"
+    assert merge(*map(service, versions)).summaries == [
+        "kept local-only spec.ports[0]",
+        "applied upstream-only spec.ports[+1]",
+    ]
+
+
+def test_items_of_a_set_are_addressed_by_position() -> None:
+    merged = merge("l: [backup]\n", "l: [backup, cleanup]\n", "l: [backup]\n", schema=SET)
+    assert merged.summaries == ["applied upstream-only l[+1]"]
+
+
+def test_new_alias_of_an_existing_chart_keeps_the_match_by_name() -> None:
+    charts = "version: 1", "version: 2", "version: 1, alias: cache"
+    merged = merge(*(f"dependencies:\n- {{name: redis, {fields}}}\n" for fields in charts))
+    assert merged.summaries == [
+        "applied upstream-only dependencies[name=redis].version",
+        "kept local-only dependencies[name=redis].alias",
+    ]
+
+
+@pytest.mark.parametrize(("count", "collisions"), [(50, 1), (51, 0)])
+def test_moved_item_is_recognized_among_at_most_fifty(count: int, collisions: int) -> None:
+    old, new = ([f"{{{key}: {i}}}" for i in range(count - 1)] for key in ("old", "new"))
+    kept = ["lint", "test"]
+    versions = ["make all -j1", *old, *kept], [*kept, "make all -j16", *new], kept
+    merged = merge(*(f"[{', '.join(items)}]" for items in versions))
+    assert len(merged.collisions) == collisions
+
+
+def test_unchanged_part_of_a_merge_key_is_not_a_reference() -> None:
+    def spread(key: str, skew: int, app: str = "web") -> str:
+        rest = f"maxSkew: {skew}, labelSelector: {{matchLabels: {{app: {app}}}}}"
+        return f"topologyKey: {key}, whenUnsatisfiable: DoNotSchedule, {rest}"
+
+    added = spread("rack", 1, "db")
+    versions = [spread("zone", 1)], [spread("region", 1)], [spread("zone", 2), added]
+    merged = merge(*(pod("topologySpreadConstraints", *items) for items in versions))
+    assert merged.text == pod("topologySpreadConstraints", spread("region", 2), added)
+
+
+def test_side_that_renames_a_volume_may_reuse_its_name() -> None:
+    def volumes(name: str, more: str = "") -> str:
+        volume = f"{{name: {name}, configMap: {{name: seed-files{more}}}}}"
+        head = "apiVersion: apps/v1\nkind: StatefulSet\nspec:\n  template:\n    spec:\n"
+        return f"{head}      volumes:\n      - {volume}\n      containers:\n      - name: db\n"
+
+    claim = (
+        "        volumeMounts: [{name: data, mountPath: /data}]\n"
+        "  volumeClaimTemplates:\n  - metadata: {name: data}\n"
+    )
+    merged = merge(volumes("data"), volumes("seed") + claim, volumes("data", ", optional: true"))
+    assert merged.text == volumes("seed", ", optional: true") + claim
+
+
+def test_placeholder_among_claim_templates_is_kept() -> None:
+    head = "apiVersion: apps/v1\nkind: StatefulSet\nspec:\n  volumeClaimTemplates:\n"
+    original = f"{head}  - metadata: {{name: data}}\n    spec: {{storageClassName: slow}}\n"
+    upstream, placeholder = original.replace("slow", "fast"), "  - ${EXTRA_CLAIM}\n"
+    assert merge(original, upstream, original + placeholder).text == upstream + placeholder
+
+
+def test_unused_anchor_does_not_separate_flags_from_their_values() -> None:
+    added = "", ", --tls, 'true'", ", --audit, 'true'"
+    merged = merge(*(f"args: [&command serve{words}]\n" for words in added))
+    assert merged.text == "args: [&command serve, --audit, 'true', --tls, 'true']\n"
+
+
+def test_deleted_item_stays_deleted_if_only_its_anchor_changes() -> None:
+    def metrics(main: str, first: str) -> str:
+        return f"main: &metric {main}\nmetrics:\n{first}- resource: {{name: storage}}\n"
+
+    aliased = "- resource: {name: *metric}\n"
+    merged = merge(metrics("cpu", aliased), metrics("memory", aliased), metrics("cpu", ""))
+    assert merged.text == metrics("memory", "")
+    assert not merged.collisions
+
+
+def test_new_nested_list_is_not_taken_for_a_deleted_one_that_moved() -> None:
+    upstream = "groupBy: [[team], [zone], [app, version]]\n"
+    merged = merge("groupBy: [[app], [team], [zone]]\n", upstream, "groupBy: [[team], [zone]]\n")
+    assert merged.text == upstream
+    assert not merged.collisions
+
+
+def matched_rows(
+    texts: Iterable[str], schema: Schema | None = None, **refinements: bool
+) -> list[Row]:
+    """Return the rows of the list `l` that link the original to a side."""
+    sides = Sides(*(slot_at_keys(Document(text), "l") for text in texts))
+    matching = match_list_items(sides, schema or Schema(is_known=False), Refinements(**refinements))
+    return [row for row in matching.rows if row.original is not None and row.count(None) < 2]
+
+
+def test_alias_is_matched_by_name_if_local_moved_its_anchor() -> None:
+    original = "stable: &image web-1\ncanary: web-2\nl: [*image]\n"
+    local = "stable: &old web-1\ncanary: &image web-2\nl: [*old, *image]\n"
+    assert matched_rows([original, original, local]) == [(0, 0, 1)]
+
+
+def test_aliases_are_matched_without_a_local_list() -> None:
+    texts = ["main: &image web\n" + rest for rest in ("l: [*image]", "l: [proxy, *image]", "")]
+    assert matched_rows(texts) == [(0, 1, None)]
+
+
+CLAIMS = SCHEMAS.for_resource("apps/v1", "StatefulSet").field("spec").field("volumeClaimTemplates")
+CLAIM = "{metadata: {name: %s}, spec: {storageClassName: %s}}"
+
+# The refinement that finds the first item upstream, the schema, and the two versions of the list.
+REFINED = {
+    "a renamed claim that moved": (
+        "follows_contents",
+        CLAIMS,
+        f"{CLAIM % ('data', 'ssd')}, {{metadata: {{name: logs}}}}, {{metadata: {{name: tmp}}}}",
+        f"{{metadata: {{name: logs}}}}, {{metadata: {{name: tmp}}}}, {CLAIM % ('disk', 'ssd')}",
+    ),
+    "a single-entry map that moved": (
+        "follows_names",
+        None,
+        "{build-web: {retries: 1}}, {lint-yaml: {}}, {test-web: {}}",
+        "{lint-yaml: {}}, {test-web: {}}, {build-web: {cache: true}}",
+    ),
+    "an edited command that moved": (
+        "follows_names",
+        None,
+        "make all -j1, lint, test",
+        "lint, test, make all -j16",
+    ),
+}
+
+
+@pytest.mark.parametrize("name", REFINED)
+def test_each_refinement_can_be_disabled_alone(name: str) -> None:
+    refinement, schema, original, upstream = REFINED[name]
+    texts = f"l: [{original}]", f"l: [{upstream}]", "l: []"
+    assert (0, 2, None) in matched_rows(texts, schema)
+    assert (0, 2, None) not in matched_rows(texts, schema, **{refinement: False})
+
+
+def by_name(*versions: str) -> ListMatching:
+    """Match three lists, each given as the names of its items."""
+    items = Sides(*([{"name": name} for name in names.split()] for names in versions))
+    return match_by_key(items, key_by_name)
+
+
+UNCHANGED = by_name("web", "web", "web")
+REPLACED_UPSTREAM = by_name("web", "api", "web")
+ADDED_UPSTREAM = by_name("web", "web api", "web")
+DELETED_UPSTREAM = by_name("web api", "api", "web api")
+
+# The matchings of the values as written, with the merged setters, and with blank setters.
+UNHELPFUL_SETTERS = {
+    "the substituted lists are atomic": (REPLACED_UPSTREAM, None, None),
+    "the substituted lists lose their keys": (
+        REPLACED_UPSTREAM,
+        UNCHANGED.addressed_by_position(),
+        None,
+    ),
+    "the merged setters match fewer items": (UNCHANGED, by_name("dev", "test", "prod"), None),
+    "blank setters give a matched item a new successor": (
+        ADDED_UPSTREAM,
+        ADDED_UPSTREAM,
+        by_name("x", "y x", "x"),
+    ),
+    "blank setters give a matched item a deleted origin": (
+        DELETED_UPSTREAM,
+        DELETED_UPSTREAM,
+        by_name("x y", "x", "x y"),
+    ),
+    "only the values as written look replaced": (
+        REPLACED_UPSTREAM._replace(is_replaced=True),
+        REPLACED_UPSTREAM,
+        None,
+    ),
+}
+
+
+@pytest.mark.parametrize("name", UNHELPFUL_SETTERS)
+def test_setters_change_no_rows_unless_they_match_more_items(name: str) -> None:
+    written, merged, blank = UNHELPFUL_SETTERS[name]
+    combined = combine_setter_matchings(written, merged, blank)
+    assert combined.rows_by_segment() == written.rows_by_segment()
+    assert not combined.is_replaced
