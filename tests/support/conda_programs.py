@@ -19,6 +19,7 @@ PACKAGES = {
     "etcd": "etcd=3.4",
     "gh": "gh=2.102",
     "gitea": "gitea=1.25",
+    "go": "go-nocgo=1.26",
     "sshd": "openssh=10",
     "helm": "kubernetes-helm=4",
     "sops": "go-sops=3.13",
@@ -33,7 +34,7 @@ PACKAGES = {
     "python3.14": "python=3.14",
 }
 """The conda-forge package of each program."""
-_ONLY_BY_NAME = {"python3.14"}
+_ONLY_BY_NAME = {"python3.14", "go"}
 _FILE_NAMES = {"git2.31": "git"}
 CACHE = user_cache_path("pkgupdate-tests") / "conda"
 
