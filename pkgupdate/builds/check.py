@@ -27,6 +27,7 @@ from pkgupdate.builds.resources import (
 )
 from pkgupdate.builds.review_reasons import (
     held_images,
+    resources_outside_artifact,
     strict_reasons,
     undeployed_resources,
     unknown_tags,
@@ -301,6 +302,10 @@ class _BuildCheck:
             deployers = partial(self._deployments.of_build, target.folder)
             crds = self._changed_crds
             warnings += comparison.resource_warnings(base, crds, self._policy, deployers)
+        if target.after.deployer.post_build:
+            from pkgupdate.builds.substitution import substitution_warnings
+
+            warnings += substitution_warnings(target, comparison, self._update.is_in_package)
         if comparison.changed_resource_count:
             self.outputs.append(BuiltOutput(target.after, after.built))
         self._findings.add_about_build(warnings, target)
@@ -323,6 +328,7 @@ class _BuildCheck:
         yield from privileges
         patch_targets = cache(lambda: local_patch_targets(target.before, self._update))
         yield from undeployed_resources(comparison, patch_targets)
+        yield from resources_outside_artifact(target, comparison, self._update.after)
         if self._is_strict:
             yield from strict_reasons(comparison, privileges, self._steps)
 
@@ -332,7 +338,9 @@ class _BuildCheck:
             is_changed = target.before.files[path] != target.after.files[path]
             # A generated kustomization also changes with the files of the package.
             if source := target.after.files[path].generated_from:
-                is_changed = self._update.before(source) != self._update.after(source)
+                sources = (source, *target.after.files[path].deployer.edited_by)
+                outside = (p for p in sources if not self._update.is_in_package(p))
+                is_changed = any(self._update.before(p) != self._update.after(p) for p in outside)
             if is_changed and not self._update.is_in_package(path):
                 return True
         return False
@@ -437,7 +445,7 @@ def _unlisted_new_files(update: RepositoryUpdate, targets: Targets) -> Iterator[
     for target in targets.all:
         if not target.is_outside:
             continue
-        reached |= target.after.named
+        reached.update(target.after.named, target.after.deployer.left_out)
         if not any(map(update.is_in_package, target.before.folders)):
             listed |= {relative_path(path, update.package) for path in target.before.resources}
     if not listed:

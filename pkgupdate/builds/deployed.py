@@ -195,7 +195,9 @@ class Deployment:
     @cached_property
     def inputs(self) -> set[str]:
         """The files outside the package that decide what it deploys, also the missing ones."""
-        paths = {*self.deployer_files, *(f for d in self._deployers for f in d.source_files)}
+        paths = set(self.deployer_files)
+        for deployer in self._deployers:
+            paths.update(deployer.source_files, deployer.edited_by)
         # A new or edited kustomization above a deployer may stop listing it.
         folders = {folder for file in self.deployer_files for folder in (*ancestors(file), "")}
         paths.update(path for folder in folders for path in kustomization_paths(folder))

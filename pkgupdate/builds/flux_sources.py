@@ -10,6 +10,7 @@ import posixpath
 from collections.abc import Iterator, Sequence
 from typing import Any, Final, NamedTuple
 
+from pkgupdate.builds.gitops_deployer import nearest_to
 from pkgupdate.package.model.sources import is_below
 from pkgupdate.references.fields import field_values, value_at_path
 from pkgupdate.references.index import Manifest
@@ -23,15 +24,14 @@ _WHOLE_FOLDER: Final = regex(rf"{_FOLDER}\*\*")
 class GitFolder(NamedTuple):
     """A folder of the repository at `url`, which is empty if unknown.
 
-    ignore: the GitRepository's patterns of files to leave out.
-    pause: why it does not fetch the branch's new commits. files: those that may define it.
+    pause: why it does not fetch the branch's new commits.
+    sources: the GitRepositories that it may be; none if that is not in this repository.
     """
 
     url: str
     path: str
-    ignore: str = ""
     pause: str = ""
-    files: tuple[str, ...] = ()
+    sources: Sequence[Manifest] = ()
 
 
 class FluxSources:
@@ -75,15 +75,14 @@ class FluxSources:
     def _in_git(self, user: Manifest, source: Any, path: str) -> GitFolder | None:
         if value_at_path(source, "kind") != "GitRepository":
             return None
-        nearest = _nearest(self._git_sources.get(str(value_at_path(source, "name")), []), user)
+        named = self._git_sources.get(str(value_at_path(source, "name")), [])
+        nearest = nearest_to(user.file, named, lambda repository: repository.file)
         if not nearest:
             return GitFolder("", path)
-        spec = value_at_path(nearest[-1].data, "spec")
-        url, ignore = (str(value_at_path(spec, key) or "") for key in ("url", "ignore"))
+        url = str(value_at_path(nearest[-1].data, "spec.url") or "")
         # If the user may belong to any of several clusters, only production may be pinned.
         pauses = [_pause(repository) for repository in nearest]
-        files = tuple(repository.file for repository in nearest)
-        return GitFolder(url, path, ignore, pauses[0] if all(pauses) else "", files)
+        return GitFolder(url, path, pauses[0] if all(pauses) else "", nearest)
 
     def _artifacts(self, name: object) -> Iterator[tuple[Manifest, Any]]:
         for generator in self._generators:
@@ -112,16 +111,6 @@ class FluxSources:
             if value_at_path(source, "alias") == alias:
                 return self._in_git(generator, source, folder)
         return None
-
-
-def _nearest(sources: Sequence[Manifest], user: Manifest) -> list[Manifest]:
-    """Every cluster's folder has its own GitRepository with the name `flux-system`."""
-
-    def shared_length(source: Manifest) -> int:
-        return len(posixpath.commonpath([source.file, user.file]))
-
-    longest = max(map(shared_length, sources), default=0)
-    return [source for source in sources if shared_length(source) == longest]
 
 
 def _pause(repository: Manifest) -> str:

@@ -15,15 +15,16 @@ from pkgupdate.builds.gitops_deployer import (
     Deployer,
     Listing,
     Repository,
-    existing_components,
     folder_in_repository,
     known_url,
     unbuilt_deployer,
 )
+from pkgupdate.package.model.kustomization import Kustomization
 from pkgupdate.package.model.manifests import split_manifests
 from pkgupdate.package.model.sources import path_in
 from pkgupdate.references.fields import field_values, value_at_path
-from pkgupdate.references.index import Manifest
+from pkgupdate.references.files import join_path
+from pkgupdate.references.index import Manifest, labels_at_path
 from pkgupdate.util.file_names import MANIFEST_SUFFIXES
 from pkgupdate.util.regex import regex
 
@@ -111,7 +112,40 @@ def _by_source_type(deployer: Deployer, source: dict[str, Any], repository: Repo
         return deployer._replace(scan=scan, is_recursive=bool(value_at_path(options, "recurse")))
     if not has_kustomization:
         return _refusing(deployer, f"{deployer.path or '.'} has no kustomization for Argo CD")
+    if refusal := _repeated_key(source["kustomize"], repository.kustomization(deployer.path)):
+        return _refusing(deployer, refusal)
     return deployer._replace(edits=_edits(source["kustomize"], deployer.path, repository))
+
+
+def _repeated_key(options: Any, kustomization: Kustomization | None) -> str:
+    """`kustomize edit add` refuses a label or annotation that the kustomization has already."""
+    data = kustomization.data if kustomization else None
+    for field, existing in (
+        ("commonLabels", _labels_in_place_of(options, data)),
+        ("commonAnnotations", _keys(data, "commonAnnotations")),
+    ):
+        force = f"force{field[0].upper()}{field[1:]}"
+        repeated = _keys(options, field) & existing
+        if repeated and not value_at_path(options, force):
+            return f"the kustomization sets `{min(repeated)}` too, so Argo CD needs `{force}`"
+    return ""
+
+
+def _labels_in_place_of(options: Any, kustomization: Any) -> set[str]:
+    """Return the labels in the field or entry to which Argo CD adds its own."""
+    if not value_at_path(options, "labelWithoutSelector"):
+        return _keys(kustomization, "commonLabels")
+    wanted = False, bool(value_at_path(options, "labelIncludeTemplates"))
+    keys = set()
+    for entry in field_values(kustomization, "labels.*"):
+        scope = (value_at_path(entry, key) for key in ("includeSelectors", "includeTemplates"))
+        if tuple(map(bool, scope)) == wanted:
+            keys |= _keys(entry, "pairs")
+    return keys
+
+
+def _keys(data: Any, path: str) -> set[str]:
+    return {key for key, _ in labels_at_path(data, path)}
 
 
 def _is_set(options: Any) -> bool:
@@ -129,7 +163,10 @@ def _edits(options: Any, folder: str, repository: Repository) -> dict[str, Any]:
         edits["replicas"] = list(map(_with_integer_count, field_values(options, "replicas.*")))
     if options.get("ignoreMissingComponents") and "components" in edits:
         names = field_values(edits, "components.*")
-        edits["components"] = existing_components(names, folder, repository)
+        # A folder that has lost only its kustomization is not missing, and fails the build.
+        edits["components"] = [
+            n for n in names if repository.files_below(join_path(folder, str(n)))
+        ]
     if pairs := options.get("commonLabels"):
         if options.get("labelWithoutSelector"):
             in_templates = bool(options.get("labelIncludeTemplates"))

@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
+import posixpath
 from collections.abc import Callable, Iterable, Sequence
-from typing import Any, Final, NamedTuple
+from typing import TYPE_CHECKING, Any, Final, NamedTuple, TypeVar
 
 from pkgupdate.builds.usage import Reader
 from pkgupdate.document.encoding import decode_lenient
@@ -16,10 +17,17 @@ from pkgupdate.references.files import join_path
 from pkgupdate.references.index import Manifest
 from pkgupdate.util.regex import regex
 
+if TYPE_CHECKING:
+    from pkgupdate.builds.flux_artifact import Artifact
+    from pkgupdate.builds.post_build import PostBuild
+
+_T = TypeVar("_T")
+
 ANY_TEXT: Final = "*"
 """In a deployer's path, stands for what a variable or template fills in."""
 _VARIABLE: Final = regex(r"\$\{[^}]*\}|\{\{.*?\}\}|\{%.*?%\}")
 _KEEP: Final = "*"
+_IMAGE_VERSION: Final = ("newTag", "digest")
 
 
 class Repository(NamedTuple):
@@ -52,11 +60,17 @@ class Repository(NamedTuple):
 
 
 class Listing(NamedTuple):
-    """The files and folders that a tool deploys, or why it refuses to, or why we cannot know."""
+    """The files and folders that a tool deploys, or why it refuses to, or why we cannot know.
+
+    is_empty_folder: the folder exists, and has nothing to deploy.
+    left_out: the manifests in the folder that Flux's artifact lacks.
+    """
 
     paths: Sequence[str] = ()
     refusal: str = ""
     obstacle: str = ""
+    is_empty_folder: bool = False
+    left_out: tuple[str, ...] = ()
 
 
 class Deployer(NamedTuple):
@@ -67,6 +81,8 @@ class Deployer(NamedTuple):
     is_recursive: the scan includes subfolders. obstacle: why it cannot be built here.
     is_forced: Flux recreates what it cannot change in place.
     pause: why it does not apply the branch's new commits. source_files: those of its Flux source.
+    edited_by: the files of the overlays and parents that can change it.
+    artifact: the files that Flux can read. merges_images: see `edited_kustomization`.
     """
 
     file: str
@@ -81,6 +97,22 @@ class Deployer(NamedTuple):
     is_forced: bool = False
     pause: str = ""
     source_files: tuple[str, ...] = ()
+    edited_by: tuple[str, ...] = ()
+    artifact: Artifact | None = None
+    merges_images: bool = False
+    post_build: PostBuild | None = None
+
+    @property
+    def build_key(self) -> str:
+        """Equal for two deployers of one resource if they deploy the same, in the same way."""
+        variables = self.post_build and (
+            sorted(self.post_build.own_names),
+            self.post_build.references,
+        )
+        scan = self.scan and getattr(self.scan, "args", ())[:2]
+        return repr(self._replace(scan=None, post_build=None, edited_by=())) + repr(
+            (variables, scan)
+        )
 
     @property
     def folder(self) -> str:
@@ -101,18 +133,27 @@ def folder_in_repository(path: object) -> str | None:
     return None if folder.split("/")[0] == ".." else folder
 
 
+def nearest_to(file: str, items: Iterable[_T], file_of: Callable[[_T], str]) -> list[_T]:
+    """Return the items that share the most folders with a file.
+
+    Every cluster's folder has its own objects of one name, such as the GitRepository `flux-system`.
+    """
+    shared = [(len(posixpath.commonpath([file_of(item), file])), item) for item in items]
+    longest = max((length for length, _ in shared), default=0)
+    return [item for length, item in shared if length == longest]
+
+
 def known_url(url: object) -> str:
     """Return a repository's address; empty if a variable is a part of it."""
     return "" if not url or _VARIABLE.search(str(url)) else str(url)
 
 
-def existing_components(names: Iterable[Any], folder: str, repository: Repository) -> list[Any]:
-    """Apply `ignoreMissingComponents`."""
-    return [name for name in names if repository.has_kustomization(join_path(folder, str(name)))]
-
-
-def edited_kustomization(data: dict[str, Any], edits: dict[str, Any]) -> dict[str, Any]:
+def edited_kustomization(
+    data: dict[str, Any], edits: dict[str, Any], *, merges_images: bool = False
+) -> dict[str, Any]:
     """Edit a kustomization as both tools do.
+
+    merges_images: an entry of `images` keeps the fields that the edit lacks, as in newer Flux.
 
     Flux: `Generator.WriteFile` in kustomize/kustomize_generator.go of fluxcd/pkg.
     Argo CD: `kustomize.Build` in util/kustomize/kustomize.go, which runs `kustomize edit`.
@@ -122,7 +163,8 @@ def edited_kustomization(data: dict[str, Any], edits: dict[str, Any]) -> dict[st
         key = next((k for k in data if str(k).casefold() == field.casefold()), field)
         own = data.get(key)
         if field in ("images", "replicas"):
-            edited[key] = _with_entries_replaced(field_values(own, "*"), field_values(value, "*"))
+            combine = _merged_image if field == "images" and merges_images else _replacing_entry
+            edited[key] = _with_entries(field_values(own, "*"), field_values(value, "*"), combine)
         elif isinstance(own, list) and isinstance(value, list):
             edited[key] = own + value
         elif isinstance(own, dict) and isinstance(value, dict):
@@ -132,15 +174,29 @@ def edited_kustomization(data: dict[str, Any], edits: dict[str, Any]) -> dict[st
     return edited
 
 
-def _with_entries_replaced(own: list[Any], entries: list[Any]) -> list[Any]:
-    """Replace whole entries by name. In `kustomize edit set image`, `*` keeps a field's value."""
+def _with_entries(
+    own: list[Any], entries: list[Any], combine: Callable[[Any, dict[str, Any]], Any]
+) -> list[Any]:
+    """Combine each entry with the one of its name, or append it."""
     merged = list(own)
     for entry in entries:
         names = [value_at_path(other, "name") for other in merged]
         name = value_at_path(entry, "name")
         index = names.index(name) if name in names else len(merged)
         old = merged[index] if name in names else {}
-        if isinstance(entry, dict):
-            entry = {k: value_at_path(old, k) if v == _KEEP else v for k, v in entry.items()}
-        merged[index : index + 1] = [entry]
+        merged[index : index + 1] = [combine(old, entry) if isinstance(entry, dict) else entry]
     return merged
+
+
+def _replacing_entry(old: Any, entry: dict[str, Any]) -> dict[str, Any]:
+    """In `kustomize edit set image`, `*` keeps a field's value."""
+    return {k: value_at_path(old, k) if v == _KEEP else v for k, v in entry.items()}
+
+
+def _merged_image(old: Any, entry: dict[str, Any]) -> dict[str, Any]:
+    """The tag and the digest are one version, so setting either drops both."""
+    given = {key: value for key, value in entry.items() if value}
+    kept = dict(old) if isinstance(old, dict) else {}
+    if not given.keys().isdisjoint(_IMAGE_VERSION):
+        kept = {key: value for key, value in kept.items() if key not in _IMAGE_VERSION}
+    return kept | given

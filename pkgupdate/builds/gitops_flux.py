@@ -3,88 +3,156 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Iterator
-from functools import partial
+import posixpath
+from collections.abc import Callable, Iterator, Set
+from functools import cache, cached_property, partial
 from typing import Any, Final
 
-from pkgupdate import profiles
-from pkgupdate.builds.flux_sources import FluxSources
+from pkgupdate.builds.flux_artifact import IGNORE_FILE, Artifact, artifact_of
+from pkgupdate.builds.flux_kustomization import merges_images
+from pkgupdate.builds.flux_sources import FluxSources, GitFolder
 from pkgupdate.builds.gitops_deployer import (
     ANY_TEXT,
     Deployer,
     Listing,
     Repository,
-    existing_components,
     folder_in_repository,
     known_url,
+    nearest_to,
     unbuilt_deployer,
 )
+from pkgupdate.builds.gitops_overlay import possible_folders
+from pkgupdate.builds.post_build import Reference, read_post_build
 from pkgupdate.package.checks.deployers import FLUX
-from pkgupdate.package.model.krmignore import Rules
-from pkgupdate.package.model.sources import ancestors, is_below, path_in
+from pkgupdate.package.model.file_types import is_kustomization
+from pkgupdate.package.model.sources import ancestors, is_below
 from pkgupdate.references.fields import field_values, value_at_path
+from pkgupdate.references.files import join_path
 from pkgupdate.references.index import Manifest
 from pkgupdate.util.file_names import YAML_SUFFIXES
-from pkgupdate.util.lines import plain_lines
 
 _FIELDS: Final = ("namePrefix", "nameSuffix", "patches", "images", "components")
-_IGNORE_FILE: Final = ".sourceignore"
 
 
-def flux_deployers(
-    resource: Manifest, sources: FluxSources, repository: Repository
-) -> Iterator[Deployer]:
-    """Yield the deployer of a Flux Kustomization whose files come from Git."""
-    if (resource.group, resource.kind) != ("kustomize.toolkit.fluxcd.io", "Kustomization"):
-        return
-    spec = value_at_path(resource.data, "spec")
-    path_in_source = folder_in_repository(value_at_path(spec, "path"))
-    if not isinstance(spec, dict) or path_in_source is None:
-        return
-    edits = _edits(spec)
-    location = sources.locate(resource, path_in_source)
-    if not location:
-        obstacle = "its artifact is not a copy of one folder"
-        if edits:
-            for origin in sources.possible_origins(resource):
-                yield unbuilt_deployer(resource, known_url(origin.url), origin.path, obstacle)
-        return
-    path, url = folder_in_repository(location.path), known_url(location.url)
-    if path is None:
-        return
-    if ANY_TEXT in path:
-        if edits:
+class FluxReader:
+    """Reads the Flux Kustomizations of one version of a repository."""
+
+    def __init__(
+        self,
+        repository: Repository,
+        sources: FluxSources,
+        find_keys: Callable[[Reference, str], Set[str] | None],
+    ) -> None:
+        self._repository, self._sources, self._find_keys = repository, sources, find_keys
+        self._artifact = cache(lambda ignore: artifact_of(self._ignore_files, ignore))
+        self._merges_images = cache(partial(merges_images, repository))
+
+    @cached_property
+    def _ignore_files(self) -> dict[str, str]:
+        texts = {}
+        for path in self._repository.paths:
+            folder, name = posixpath.split(path)
+            file = self._repository.read(path) if name == IGNORE_FILE else None
+            if file:  # to Flux, a byte order mark is a part of the first pattern
+                texts[folder] = file.content.decode(errors="replace")
+        return texts
+
+    def deployers(
+        self,
+        resource: Manifest,
+        written: Manifest,
+        cluster: str,
+        deployed_source: Callable[[Manifest], Manifest],
+    ) -> Iterator[Deployer]:
+        """Yield the deployer of a Flux Kustomization whose files come from Git.
+
+        written: the resource before a parent changed it. cluster: see `Route`.
+        """
+        if (resource.group, resource.kind) != ("kustomize.toolkit.fluxcd.io", "Kustomization"):
+            return
+        spec = value_at_path(resource.data, "spec")
+        path_in_source = folder_in_repository(value_at_path(spec, "path"))
+        if not isinstance(spec, dict) or path_in_source is None:
+            return
+        # A parent often patches all its children, which must not make each update `not-checked`.
+        has_own_edits = bool(_edits(value_at_path(written.data, "spec")))
+        location = self._sources.locate(resource, path_in_source)
+        if not location:
+            if has_own_edits:
+                yield from self._of_unknown_artifact(resource)
+            return
+        path = folder_in_repository(location.path)
+        if path is None:
+            return
+        if ANY_TEXT in path and has_own_edits:
+            url = known_url(location.url)
             yield unbuilt_deployer(resource, url, path, "its path has a variable")
-        return
-    if spec.get("ignoreMissingComponents") and "components" in edits:
-        names = field_values(edits, "components.*")
-        edits["components"] = existing_components(names, path, repository)
-    # `generateKustomization` writes one only if the folder has none.
-    scan = None
-    if not repository.has_kustomization(path):
-        scan = partial(_scan, path, location.ignore, repository)
-    pause = location.pause
-    if spec.get("suspend") is True:
-        pause = f"Kustomization `{resource.name}` is suspended"
-    yield Deployer(
-        resource.file,
-        resource.name,
-        url,
-        path,
-        edits,
-        scan,
-        is_recursive=bool(scan),
-        tool=FLUX,
-        is_forced=spec.get("force") is True,
-        pause=pause,
-        source_files=location.files,
-    )
+            return
+        sources = nearest_to(cluster, location.sources, lambda source: source.file)
+        source = deployed_source(sources[-1]) if sources else None
+        deployer = self._deployer(resource, location, source, cluster)
+        if ANY_TEXT not in path:
+            yield self._at_path(deployer, path, spec)
+        elif deployer.edits or deployer.post_build:
+            for folder in self._likely_folders(path):
+                name = f"{deployer.name}@{folder}"
+                yield self._at_path(deployer._replace(name=name), folder, spec)
+
+    def _of_unknown_artifact(self, resource: Manifest) -> Iterator[Deployer]:
+        obstacle = "its artifact is not a copy of one folder"
+        for origin in self._sources.possible_origins(resource):
+            yield unbuilt_deployer(resource, known_url(origin.url), origin.path, obstacle)
+
+    def _likely_folders(self, pattern: str) -> list[str]:
+        """Return the folders for which a path's variables each stand for a part of one name."""
+        folders = possible_folders(pattern, self._repository.paths)
+        return [folder for folder in folders if folder and folder.count("/") == pattern.count("/")]
+
+    def _deployer(
+        self, resource: Manifest, location: GitFolder, source: Manifest | None, cluster: str
+    ) -> Deployer:
+        spec = resource.data["spec"]
+        ignore = str(value_at_path(source.data, "spec.ignore") or "") if source else None
+        edits = _edits(spec)
+        pause = location.pause
+        if spec.get("suspend") is True:
+            pause = f"Kustomization `{resource.name}` is suspended"
+        return Deployer(
+            resource.file,
+            resource.name,
+            known_url(location.url),
+            "",
+            edits,
+            tool=FLUX,
+            is_forced=spec.get("force") is True,
+            pause=pause,
+            source_files=tuple(source.file for source in location.sources),
+            artifact=self._artifact(ignore),
+            merges_images="images" in edits and self._merges_images(cluster),
+            post_build=read_post_build(resource, cluster, self._find_keys),
+        )
+
+    def _at_path(self, deployer: Deployer, path: str, spec: dict[str, Any]) -> Deployer:
+        artifact, edits = deployer.artifact, deployer.edits
+        assert artifact is not None
+        repository = self._repository
+        if spec.get("ignoreMissingComponents") and "components" in edits:
+            names = field_values(edits, "components.*")
+            existing = [
+                n for n in names if _has_folder(artifact, join_path(path, str(n)), repository)
+            ]
+            edits = edits | {"components": existing}
+        # `findOrGenerateKustomization` writes one only if the folder has none.
+        scan = None
+        if not repository._replace(read=artifact.reader(repository.read)).has_kustomization(path):
+            scan = partial(_scan, path, artifact, repository)
+        return deployer._replace(path=path, edits=edits, scan=scan, is_recursive=bool(scan))
 
 
-def _edits(spec: dict[str, Any]) -> dict[str, Any]:
+def _edits(spec: Any) -> dict[str, Any]:
     """Follow `Generator.WriteFile`."""
-    edits = {field: spec[field] for field in _FIELDS if spec.get(field)}
-    if spec.get("targetNamespace"):
+    edits = {field: spec[field] for field in _FIELDS if value_at_path(spec, field)}
+    if value_at_path(spec, "targetNamespace"):
         edits["namespace"] = spec["targetNamespace"]
     # These two fields ended with Flux 2.0.
     for patch in field_values(spec, "patchesStrategicMerge.*"):
@@ -96,44 +164,37 @@ def _edits(spec: dict[str, Any]) -> dict[str, Any]:
     return edits
 
 
-def _scan(folder: str, ignore: str, repository: Repository) -> Listing:
+def _scan(folder: str, artifact: Artifact, repository: Repository) -> Listing:
     """Follow `scanManifests`. It fails on YAML that is no resource, and so does our build."""
-    ignored = _ignore_rules(ignore, repository)
+    unpacked = repository._replace(read=artifact.reader(repository.read))
     listed: dict[str, None] = {}
+    left_out = []
     for path in repository.paths:
         if not is_below(path, folder) or not listed.keys().isdisjoint(ancestors(path)):
             continue
-        if ignored.is_ignored(path) or not repository.read(path):
+        if not (path.endswith(YAML_SUFFIXES) or is_kustomization(path)):
             continue
         subfolders = sorted(f for f in ancestors(path) if is_below(f, folder))
         # The outermost subfolder with a kustomization is included instead of its files.
-        if nested := next(filter(repository.has_kustomization, subfolders), None):
+        if nested := next(filter(unpacked.has_kustomization, subfolders), None):
             listed[nested] = None
-        elif path.endswith(YAML_SUFFIXES):
+        elif unpacked.read(path):
             listed[path] = None
-    return Listing(list(listed))
+        elif repository.read(path):
+            left_out.append(path)
+    is_empty = not listed and _has_folder(artifact, folder, repository)
+    return Listing(list(listed), is_empty_folder=is_empty, left_out=tuple(left_out))
 
 
-def _ignore_rules(ignore: str, repository: Repository) -> Rules:
-    """Follow `LoadIgnorePatterns`, and `SourceIgnoreFilter` in fluxcd/source-controller."""
-    lines: list[str] = []
-    files = [path for path in repository.paths if path.rpartition("/")[2] == _IGNORE_FILE]
-    for path in sorted(files, key=len):
-        folder = path.rpartition("/")[0]
-        lines += (_from_top(line, folder) for line in _patterns(repository.text(path)))
-    lines += _patterns(ignore)
-    # Any pattern replaces the defaults.
-    return Rules(lines or profiles.names("deployment", "flux_ignored"))
-
-
-def _patterns(text: str) -> list[str]:
-    return [line for line in plain_lines(text) if line.strip() and not line.startswith("#")]
-
-
-def _from_top(pattern: str, folder: str) -> str:
-    """Rewrite a pattern of a folder's ignore file for the top of the repository."""
-    negation = "!" if pattern.startswith("!") else ""
-    pattern = pattern.removeprefix("!")
-    is_anchored = "/" in pattern.rstrip().rstrip("/")
-    inner = pattern.removeprefix("/") if is_anchored else f"**/{pattern}"
-    return f"{negation}/{path_in(folder, inner)}"
+def _has_folder(artifact: Artifact, folder: str, repository: Repository) -> bool:
+    """The artifact has a folder if it has the folder's own entry, or anything in it."""
+    files = repository.files_below(folder)
+    if files and not artifact.ignores(folder, is_folder=True):
+        return True
+    for path in files:
+        subfolders = (f for f in ancestors(path) if is_below(f, folder))
+        if any(not artifact.ignores(subfolder, is_folder=True) for subfolder in subfolders):
+            return True
+        if not artifact.why_missing(path, repository.read):
+            return True
+    return False

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import os
 from collections.abc import Callable, Iterable, Sequence
-from functools import cache
+from functools import cache, partial
 from typing import TYPE_CHECKING, Final, NamedTuple
 
 from pkgupdate.builds.usage import Reader
@@ -75,21 +75,30 @@ def with_gitops_users(
     owner: Ownership,
     paths: Iterable[str],
     run_git: Callable[..., bytes],
+    *,
+    may_build: bool,
 ) -> Users:
     """Add the Flux and Argo CD resources outside the package that may deploy it.
 
     paths: all files of both versions. run_git: returns the output of a command, even if it fails.
+    may_build: see `GitOpsOverlays`.
     """
     paths = list(paths)
     if not any(path.endswith(YAML_SUFFIXES) and not owner.owns_path(path) for path in paths):
         return users
-    matches = os.fsdecode(run_git(*_SEARCH)).split("\0")
+    matches, remotes = find_gitops_files(run_git), partial(remote_urls, run_git)
+    return with_gitops_files(users, owner, paths, matches, remotes, may_build=may_build)
 
-    def remote_urls() -> list[str]:
-        settings = os.fsdecode(run_git("config", "--get-regexp", r"^remote\..*\.url$"))
-        return [line.partition(" ")[2] for line in plain_lines(settings)]
 
-    return with_gitops_files(users, owner, paths, matches, remote_urls)
+def find_gitops_files(run_git: Callable[..., bytes]) -> list[str]:
+    """Return the files of a work tree that may have Flux or Argo CD resources."""
+    return list(filter(None, os.fsdecode(run_git(*_SEARCH)).split("\0")))
+
+
+def remote_urls(run_git: Callable[..., bytes]) -> list[str]:
+    """Return the addresses of a repository's remotes."""
+    settings = os.fsdecode(run_git("config", "--get-regexp", r"^remote\..*\.url$"))
+    return [line.partition(" ")[2] for line in plain_lines(settings)]
 
 
 def may_have_gitops_resources(content: bytes) -> bool:
@@ -102,10 +111,12 @@ def with_gitops_files(
     owner: Ownership,
     paths: list[str],
     matches: Iterable[str],
-    remote_urls: Callable[[], list[str]],
+    remotes: Callable[[], list[str]],
+    *,
+    may_build: bool,
 ) -> Users:
     """Like `with_gitops_users`, given the files that may have such resources."""
-    all_files = tuple(filter(None, matches))
+    all_files = tuple(matches)
     if not all_files:
         return users
 
@@ -113,16 +124,17 @@ def with_gitops_files(
     def overlays_in(files: tuple[str, ...]) -> GitOpsOverlays:
         from pkgupdate.builds.gitops import GitOpsOverlays
 
-        return GitOpsOverlays(owner.site.folder, files, paths, remote_urls)
+        package, folders = owner.site.folder, users.folders
+        return GitOpsOverlays(package, files, paths, remotes, users=folders, may_build=may_build)
 
     @cache
     def deployers() -> list[tuple[Deployer, BuildInputs]]:
         """An Application often lies in the folder that it deploys, so all files count here."""
-        return overlays_in(all_files).deployers_using(users.folders, users.after)
+        return overlays_in(all_files).deployers(users.after)
 
     outside = tuple(path for path in all_files if not owner.owns_path(path))
     if not outside:
         return users._replace(deployers=deployers)
     overlays = overlays_in(outside)
-    folders = users.folders + overlays.folders_using(users.folders, users.after)
+    folders = users.folders + overlays.folders(users.before, users.after)
     return Users(folders, overlays.reader(users.before), overlays.reader(users.after), deployers)

@@ -47,6 +47,8 @@ class BuildInputs:
     has_old_syntax: a kustomization needs kustomize 4 or earlier.
     is_unrestricted: a kustomization reads a file outside its folder, as Flux allows.
     changes_resources: a kustomization does more than list files and bases.
+    missing: why Flux's artifact lacks each referenced file that the repository has.
+    doubtful: the files that it lacks unless its source, which is elsewhere, has ignore rules.
     """
 
     folder: str
@@ -65,6 +67,8 @@ class BuildInputs:
     kustomization: str = ""
     changes_resources: bool = False
     deployer: DeployerBuild = field(default_factory=DeployerBuild)
+    missing: dict[str, str] = field(default_factory=dict)
+    doubtful: set[str] = field(default_factory=set)
 
     @property
     def non_resource_files(self) -> set[str]:
@@ -83,12 +87,33 @@ class BuildInputs:
 
 def find_build_inputs(folder: str, read: Reader) -> BuildInputs:
     """Follow the references of the kustomization in a folder."""
-    collector = _InputCollector(BuildInputs(folder), read)
-    collector.add_folder(folder, None)
-    if generated := collector.inputs.files.get(f"{folder}/kustomization.yaml"):
-        collector.inputs.deployer = generated.deployer
-        collector.inputs.obstacle = generated.deployer.obstacle or collector.inputs.obstacle
-    return collector.inputs
+    inputs = BuildInputs(folder)
+    if "#" in folder and (generated := read(f"{folder}/kustomization.yaml")):
+        inputs.deployer = generated.deployer
+    _InputCollector(inputs, _reader_of_deployer(inputs, read)).add_folder(folder, None)
+    inputs.obstacle = inputs.deployer.obstacle or inputs.obstacle
+    return inputs
+
+
+def _reader_of_deployer(inputs: BuildInputs, read: Reader) -> Reader:
+    """Restrict a Flux build to its artifact, and record what that hides from it."""
+    artifact = inputs.deployer.artifact
+    if artifact is None:
+        return read
+    certain = artifact.without_unknown_defaults()
+
+    def read_from_artifact(path: str) -> RepositoryFile | None:
+        file = read(path)
+        if file is None or file.generated_from:
+            return file
+        if reason := certain.why_missing(path, read):
+            inputs.missing[path] = reason
+            return None
+        if artifact.has_unknown_defaults and artifact.ignores(path):
+            inputs.doubtful.add(path)
+        return file
+
+    return read_from_artifact
 
 
 def without_old_syntax(path: str, file: RepositoryFile) -> RepositoryFile:

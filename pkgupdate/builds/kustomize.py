@@ -125,7 +125,14 @@ class Builder:
             raise BuildSkipped(f"cannot be run: {error.strerror}") from error
         if _DENIED.search(output.error):
             raise BuildSkipped(REMOTE)
+        if output.error and inputs.missing:  # kustomize would only say that a file does not exist
+            return BuildOutput(error=printable(lack_in_artifact(min(inputs.missing.values()))))
         return BuildOutput(error=_error_message(output.error, inputs)) if output.error else output
+
+
+def lack_in_artifact(reason: str) -> str:
+    """Return the error of a Flux build that needs a file which `Artifact.why_missing` explains."""
+    return f"Flux's artifact lacks a listed file, since {reason}"
 
 
 def _folder_and_files(inputs: BuildInputs) -> tuple[str, Sequence[tuple[str, RepositoryFile]]]:
@@ -137,7 +144,8 @@ def _folder_and_files(inputs: BuildInputs) -> tuple[str, Sequence[tuple[str, Rep
         # kustomize sees a cycle if a base contains its overlay, as `flux-system` does.
         folder = "/".join("#" for _ in folder.split("/"))
         files[f"{folder}/kustomization.yaml"] = files.pop(path)
-    return folder, tuple(files.items())
+    # Without what is known about a deployer, equal builds of two versions run only once.
+    return folder, tuple((p, RepositoryFile(f.content, f.is_link)) for p, f in files.items())
 
 
 @lru_cache(maxsize=128)  # prompts, reviews and walks plan the same files repeatedly

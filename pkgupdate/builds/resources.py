@@ -2,14 +2,16 @@
 
 from __future__ import annotations
 
+import json
 import posixpath
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Sequence
 from functools import lru_cache
 from typing import Final
 
-from pkgupdate.builds.inputs import BuildInputs
+from pkgupdate.builds.inputs import BuildInputs, find_build_inputs
 from pkgupdate.builds.kustomize import BuildOutput, origin_path
+from pkgupdate.builds.usage import Reader, RepositoryFile
 from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.document.stream import Part
 from pkgupdate.matching.engine import Key, Matcher, Pairs, Pass
@@ -83,6 +85,14 @@ def source_resources(inputs: BuildInputs) -> list[Manifest]:
 def deployable_resources(path: str, content: bytes) -> list[Manifest]:
     """Return the resources in a file that are meant for a cluster."""
     return list(filter(is_deployed, split_manifests(path, decode_lenient(content))))
+
+
+def resources_behind_links(path: str, read: Reader) -> list[Manifest]:
+    """Return the resources of a file, or of the file or kustomization that a symlink leads to."""
+    overlay = RepositoryFile(json.dumps({"resources": [f"../{path}"]}).encode())
+    return source_resources(
+        find_build_inputs("#", lambda p: overlay if p == "#/kustomization.yaml" else read(p))
+    )
 
 
 def name_without_hash(resource: Manifest) -> str:

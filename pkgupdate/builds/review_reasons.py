@@ -7,7 +7,13 @@ from typing import Any, NamedTuple
 
 from pkgupdate.builds.comparison import BuildComparison
 from pkgupdate.builds.local_patches import selects
-from pkgupdate.builds.resources import match_previous_resources, name_without_hash
+from pkgupdate.builds.resources import (
+    match_previous_resources,
+    name_without_hash,
+    resources_behind_links,
+)
+from pkgupdate.builds.targets import Target
+from pkgupdate.builds.usage import Reader
 from pkgupdate.field_paths import Path
 from pkgupdate.merge.warnings import MergeWarning
 from pkgupdate.package.model.images import unknown_tag_text
@@ -43,6 +49,24 @@ def undeployed_resources(
         if any(selects(target, version) for target in patch_targets() for version in versions):
             message = f"a local patch changes it, and the build of {build.name} no longer has it"
             yield review_finding(ReasonName.UNDEPLOYED, message, local.file, local.id)
+
+
+def resources_outside_artifact(
+    target: Target, build: BuildComparison, read: Reader
+) -> Iterator[MergeWarning]:
+    """Report resources that Flux would prune, only because its artifact lacks their file."""
+    artifact, left_out = target.after.deployer.artifact, target.after.deployer.left_out
+    removed = _removed_resources(build)
+    if artifact is None or not removed:
+        return
+    for path in left_out:
+        hidden = {(m.kind, m.name) for m in resources_behind_links(path, read)}
+        for old in removed:
+            local = build.before.files.find_source_resource(old)
+            if local and (local.kind, local.name) in hidden:
+                why = artifact.why_missing(path, read)
+                message = f"Flux's artifact lacks it, since {why}, so {build.name} would prune it"
+                yield review_finding(ReasonName.UNDEPLOYED, message, local.file, local.id)
 
 
 def held_images(build: BuildComparison) -> Iterator[MergeWarning]:

@@ -8,8 +8,9 @@ from functools import cache
 from typing import Final, NamedTuple
 
 from pkgupdate.builds.inputs import BuildInputs, find_build_inputs
+from pkgupdate.builds.kustomize import lack_in_artifact
 from pkgupdate.builds.remote_parts import add_stand_ins
-from pkgupdate.builds.usage import Reader
+from pkgupdate.builds.usage import DeployerBuild, Reader
 from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.document.merge_comment import is_fetched_copy
 from pkgupdate.merge.decisions import Subject
@@ -88,6 +89,15 @@ class Target:
         return self.before.files != self.after.files
 
 
+def _refuse_newly_doubtful_files(target: Target) -> None:
+    """A file that was listed before shows by that alone that it reaches Flux."""
+    after = target.after
+    new = after.doubtful - target.before.doubtful
+    if new and not target.is_new:
+        refusal = lack_in_artifact(f"its default ignore rules exclude {min(new)}")
+        after.deployer = after.deployer._replace(refusal=refusal)
+
+
 class Selection(NamedTuple):
     """The builds that nothing else includes: those that are deployed, and those left out."""
 
@@ -107,8 +117,20 @@ class Targets:
             target = Target(before, after, is_outside=not update.is_in_package(folder))
             if self._uses_package(target):
                 add_stand_ins(before, after, update.is_in_package)
+                _refuse_newly_doubtful_files(target)
                 self.all.append(target)
+        self._drop_keys_as_flux_does()
         self._is_edited = cache(self._has_local_edits)
+
+    def _drop_keys_as_flux_does(self) -> None:
+        """A folder that Flux deploys is not broken by a key that only kustomize rejects."""
+        before, after = [t.before for t in self.all], [t.after for t in self.all]
+        for version in (before, after):
+            builds = (inputs.deployer for inputs in version if inputs.deployer.known_content)
+            known = {build.edited_path: build.known_content for build in builds}
+            for inputs in version:
+                if content := known.get(inputs.kustomization):
+                    inputs.deployer = DeployerBuild("", "", inputs.kustomization, content)
 
     def _uses_package(self, target: Target) -> bool:
         if not target.after.folders or target.after.is_component:

@@ -10,7 +10,7 @@ import posixpath
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from functools import cache
 from pathlib import Path
-from typing import Final, NamedTuple
+from typing import TYPE_CHECKING, Final, NamedTuple
 
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.package.model.file_types import is_kustomization
@@ -19,6 +19,10 @@ from pkgupdate.package.tree import DiskTree, FileKind, Tree
 from pkgupdate.references.files import join_path
 from pkgupdate.util.regex import regex
 from pkgupdate.util.repository import listed_paths_with
+
+if TYPE_CHECKING:
+    from pkgupdate.builds.flux_artifact import Artifact
+    from pkgupdate.builds.post_build import PostBuild
 
 _LINK: Final = regex(r"\x00. 120000 \w+ \d\t([^\x00]+)")
 _KUSTOMIZATION: Final = regex(r"ustomization(?:\.ya?ml)?\x00")
@@ -31,12 +35,19 @@ class DeployerBuild(NamedTuple):
 
     refusal: why the tool would fail. obstacle: why we cannot build it.
     edited_path, edited_content: the kustomization that it edits, and builds instead.
+    known_content: that kustomization without the unknown keys that Flux drops, if it has any.
+    The other fields are those of `Deployer` and `Listing`.
     """
 
     refusal: str = ""
     obstacle: str = ""
     edited_path: str = ""
     edited_content: bytes = b""
+    known_content: bytes = b""
+    artifact: Artifact | None = None
+    left_out: tuple[str, ...] = ()
+    post_build: PostBuild | None = None
+    edited_by: tuple[str, ...] = ()
 
 
 class RepositoryFile(NamedTuple):

@@ -56,7 +56,14 @@ def check_builds_at_commit(
             if file and may_have_gitops_resources(file.content):
                 matches.append(path)
         all_paths = [*entries, *in_package]
-        return with_gitops_files(users, owner, all_paths, matches, lambda: [batch.member.name])
+        return with_gitops_files(
+            users,
+            owner,
+            all_paths,
+            matches,
+            lambda: [batch.member.name],
+            may_build=bool(settings.build),
+        )
 
     files = RepositoryFiles(read_from_commit, paths, add_gitops_users)
     return check_in_repository(owner, files, planned, settings)

@@ -50,6 +50,7 @@ from pkgupdate.package.model.file_types import KUSTOMIZATIONS
 from pkgupdate.package.model.sources import is_below
 from pkgupdate.package.tree import FileKind, FileState
 from pkgupdate.planning.checkout import IGNORED, read_status_entry
+from pkgupdate.planning.findings.deployment import notes_on_stopped_builds
 from pkgupdate.planning.update_options import RunOptions
 from pkgupdate.planning.written import Written
 from pkgupdate.secrets.printable import escape_ci_commands, printable
@@ -180,6 +181,8 @@ def set_up(options: SetupOptions) -> SetupResult:
     if (jobs.texts or jobs.printed) and requirement != EXAMPLE_REQUIREMENT:
         notes += requirement_notes(requirement)
     notes += rendering_notes(packages, jobs_text)
+    if load_config(_TOP)["build"]:
+        notes += notes_on_stopped_builds(writer.changes)
     if jobs.texts and host != GITHUB.name:
         notes.append(
             f"store a github.com token without permissions as the CI secret {GITHUB_COM_TOKEN}; "

@@ -29,6 +29,7 @@ PLAIN_WORDS: Final[dict[str, str]] = {
     Note.MOVE_GUESSED.label: "a file that upstream moved",
     # A warning goes by the name of its check, if that is here.
     "build-failed": "a kustomization that no longer builds",
+    "flux-substitution": "text that Flux would substitute",
     "immutable-field": "a resource that cannot be changed in place",
     "destructive-removal": "a removal that can delete data",
     "invalid-combination": "a resource that Kubernetes refuses",

@@ -135,6 +135,7 @@ class Note(Enum):
     STRATEGY_NOT_SAVED = "strategy-not-saved", _INFORMATION
     CREDENTIALS_NOT_STORED = "credentials-not-stored", _INFORMATION
     OUTSIDE_REFERENCES = "outside-references", _INFORMATION
+    STOPS_BUILD = "stops-build", _INFORMATION
     DESTINATION = "destination", _INFORMATION
     MISSING_SIDE = "missing-side", _INFORMATION
     RECOVERED = "recovered", _INFORMATION

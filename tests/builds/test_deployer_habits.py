@@ -77,7 +77,7 @@ def test_git_hook_knows_the_deployer(site, annotations, deployer, is_reported):
 
 def test_deployers_are_not_looked_up_without_a_job_or_an_annotation(site, monkeypatch):
     lookups = []
-    monkeypatch.setattr(GitOpsOverlays, "deployers_using", lambda *call: lookups.append(call))
+    monkeypatch.setattr(GitOpsOverlays, "deployers", lambda *call: lookups.append(call))
     site.prepare(BASE, NEW_TAG, flux())
     assert builds(site)
     assert not lookups

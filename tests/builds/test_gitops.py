@@ -365,3 +365,86 @@ def test_deployer_that_may_use_the_package_but_is_not_built_needs_a_review(site,
 def test_deployer_that_cannot_change_the_package_is_no_reason(site, local):
     site.prepare(BASE, NEW_TAG, local)
     assert builds(site) == {"base": "changed"}
+
+
+def tagged(tag):
+    images = [{"name": "example.com/web", "newTag": tag}]
+    return {"kustomization.yaml": json.dumps({"resources": ["web.yaml"], "images": images})}
+
+
+def flux_components(version):
+    labels = f"  labels:\n    app.kubernetes.io/version: {version}\n"
+    namespace = f"---\napiVersion: v1\nkind: Namespace\nmetadata:\n  name: flux-system\n{labels}"
+    return {"prod/flux-system/gotk-components.yaml": f"# Do not edit.\n{namespace}"}
+
+
+MIRROR = flux(images=[{"name": "example.com/web", "newName": "mirror.example.org/web"}])
+
+
+@pytest.mark.parametrize(
+    ("local", "is_held"),
+    [
+        (MIRROR, False),
+        (MIRROR | flux_components("v2.9.3"), False),
+        (MIRROR | flux_components("v2.9.2"), True),
+        (argo(images=["example.com/web=mirror.example.org/web"]), True),
+    ],
+    ids=["unknown Flux", "newer Flux", "older Flux", "Argo CD"],
+)
+def test_only_newer_flux_keeps_the_kustomizations_tag_beside_a_mirror(site, local, is_held):
+    site.prepare(PLAIN | tagged("1.0.0"), tagged("1.0.1"), local)
+    assert ("held-image" in reasons(site)) is is_held
+
+
+def with_pictures(*names):
+    generator = [{"name": "pictures", "files": list(names)}]
+    listing = json.dumps({"resources": ["web.yaml"], "configMapGenerator": generator})
+    return dict.fromkeys(names, "picture") | {"kustomization.yaml": listing}
+
+
+@pytest.mark.parametrize(
+    ("upstream", "status"), [(NEW_TAG, "changed"), (with_pictures("a.png", "b.png"), "failed")]
+)
+def test_the_defaults_of_a_source_elsewhere_exclude_only_newly_listed_files(site, upstream, status):
+    site.prepare(PLAIN | with_pictures("a.png"), upstream, flux())
+    assert builds(site) == {"prod/app.yaml#app": status}
+
+
+@pytest.mark.parametrize("deployer", [flux, argo])
+def test_a_component_that_loses_only_its_kustomization_is_not_missing(site, deployer):
+    component = {"part/kustomization.yaml": "kind: Component\n", "part/README.md": "Optional\n"}
+    component["part/kustomization.yaml"] += "namePrefix: a-\n"
+    local = deployer(components=["part"], ignoreMissingComponents=True)
+    site.prepare(BASE | component, {"part/kustomization.yaml": None}, local)
+    assert builds(site) == {"prod/app.yaml#app": "failed"}
+
+
+PAIR = {"team": "a"}
+WITHOUT_SELECTOR = {"commonLabels": PAIR, "labelWithoutSelector": True}
+
+
+@pytest.mark.parametrize(
+    ("added", "options", "command"),
+    [
+        ({"commonLabels": PAIR}, {"commonLabels": PAIR}, "label"),
+        (
+            {"commonLabels": PAIR},
+            {"commonLabels": PAIR, "forceCommonLabels": True},
+            "label --force",
+        ),
+        ({"commonLabels": PAIR}, WITHOUT_SELECTOR, "label --without-selector"),
+        ({"labels": [{"pairs": PAIR}]}, WITHOUT_SELECTOR, "label --without-selector"),
+        (
+            {"labels": [{"pairs": PAIR, "includeTemplates": True}]},
+            WITHOUT_SELECTOR,
+            "label --without-selector",
+        ),
+        ({"commonAnnotations": PAIR}, {"commonAnnotations": PAIR}, "annotation"),
+    ],
+)
+def test_argo_fails_where_kustomize_edit_refuses_a_repeated_key(site, added, options, command):
+    upstream = {"kustomization.yaml": json.dumps({"resources": ["web.yaml"]} | added)}
+    site.prepare(BASE, upstream, argo(**options))
+    edit = [program("kustomize"), "edit", "add", *command.split(), "team:a"]
+    is_refused = subprocess.run(edit, cwd=site.up.path, capture_output=True).returncode != 0
+    assert (builds(site)["prod/app.yaml#app"] == "failed") is is_refused

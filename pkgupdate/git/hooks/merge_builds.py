@@ -36,7 +36,7 @@ if TYPE_CHECKING:
 
 def has_changed_overlay(root: Path, state: MergeState, package: str, paths: Set[str]) -> bool:
     """Return whether one of these files belongs to a kustomization that uses the package."""
-    users, _ = _find_users(root, state, package)
+    users, _ = _find_users(root, state, package, may_build=False)
     inputs: set[str] = set()
     pending = list(users.folders)
     while pending:
@@ -52,7 +52,9 @@ def has_changed_overlay(root: Path, state: MergeState, package: str, paths: Set[
     return not inputs.isdisjoint(paths) or (bool(users.folders) and has_deployer)
 
 
-def _find_users(root: Path, state: MergeState, package: str) -> tuple[Users, Ownership]:
+def _find_users(
+    root: Path, state: MergeState, package: str, *, may_build: bool
+) -> tuple[Users, Ownership]:
     disk = disk_reader(root)
     entries = {**state.ours.entries, **state.index.entries}
     site = site_among(package, entries)
@@ -80,7 +82,11 @@ def _find_users(root: Path, state: MergeState, package: str) -> tuple[Users, Own
     )
     users = Users(kustomizations_using_package(package, paths, (before, after)), before, after)
     users = with_gitops_users(
-        users, owner, entries, lambda *arguments: Git(root).run(*arguments).stdout
+        users,
+        owner,
+        entries,
+        lambda *arguments: Git(root).run(*arguments).stdout,
+        may_build=may_build,
     )
     return users, owner
 
@@ -89,7 +95,7 @@ def check_merged_builds(
     root: Path, state: MergeState, package: str, config: Config, known: list[MergeWarning]
 ) -> BuildReport | None:
     """Compare the builds of ours and of the index. Return None if nothing uses the package."""
-    users, owner = _find_users(root, state, package)
+    users, owner = _find_users(root, state, package, may_build=config["build"])
     site = owner.site
     package = site.folder
     files = state.ours.subtree(package)

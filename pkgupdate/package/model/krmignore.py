@@ -123,7 +123,7 @@ def parse_rule(line: str) -> IgnorePattern | None:
     if "/" not in text:
         parts.insert(0, "**")
     try:
-        segments = tuple(_ANY_DEPTH if part == "**" else _compile_segment(part) for part in parts)
+        segments = tuple(_ANY_DEPTH if part == "**" else compile_segment(part) for part in parts)
     except re.error:
         return None
     if not all(parts):
@@ -144,7 +144,7 @@ def _skip_double_stars(
     return found
 
 
-def _compile_segment(glob: str) -> re.Pattern[str]:
+def compile_segment(glob: str) -> re.Pattern[str]:
     """Compile one path segment into a regular expression that does not backtrack over `*`."""
     chunks = [""]
     position = 0

@@ -3,10 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Mapping, Sequence
+from functools import cache, partial
 from pathlib import Path
 from typing import TYPE_CHECKING, NamedTuple, TypeAlias
 
-from pkgupdate.builds.gitops_search import Users, with_gitops_users
+from pkgupdate.builds.gitops_search import Users, find_gitops_files, remote_urls, with_gitops_users
 from pkgupdate.builds.usage import (
     Reader,
     all_listed_paths,
@@ -22,7 +23,9 @@ from pkgupdate.package.model.ownership import Ownership
 from pkgupdate.package.model.sources import path_in
 from pkgupdate.package.model.subpackages import find_kptfile
 from pkgupdate.package.tree import DiskTree, translated_tree
+from pkgupdate.planning.checkout import Checkout
 from pkgupdate.planning.trees import changed_tree
+from pkgupdate.util.file_names import MANIFEST_SUFFIXES
 from pkgupdate.util.package_site import PackageSite
 from pkgupdate.util.repository import find_repository, site_in_repository
 from pkgupdate.verdict.versions import VersionStep
@@ -31,7 +34,6 @@ if TYPE_CHECKING:
     from pkgupdate.builds.check import BuildReport
     from pkgupdate.package.changes import FileChange
     from pkgupdate.package.tree import Tree
-    from pkgupdate.planning.checkout import Checkout
     from pkgupdate.planning.update_options import PackageSettings
 
 
@@ -96,7 +98,9 @@ def check_deployment(
 
     def add_gitops_users(users: Users, in_package: list[str]) -> Users:
         all_paths = (*all_listed_paths(listing), *in_package)
-        return with_gitops_users(users, owner, all_paths, checkout.search_output)
+        return with_gitops_users(
+            users, owner, all_paths, checkout.search_output, may_build=bool(settings.build)
+        )
 
     addresses = [site_in_repository(other).address for other in pending]
     files = RepositoryFiles(disk, paths, add_gitops_users, addresses)
@@ -139,3 +143,24 @@ def check_in_repository(
         pending=files.pending,
         progress=planned.progress,
     )
+
+
+def notes_on_stopped_builds(written: Mapping[Path, Sequence[FileChange]]) -> list[str]:
+    """Describe the Flux and Argo CD builds that new files stop. written: by package or folder."""
+    changes: dict[str, FileChange] = {}
+    for root, in_package in written.items():
+        site = Checkout(root).site
+        changes |= {path_in(site.folder, site.stored_name(c.path)): c for c in in_package}
+    if not any(path.endswith(MANIFEST_SUFFIXES) for path in changes):
+        return []
+    checkout = Checkout(next(iter(written)), lists_all=True)
+    matches = find_gitops_files(checkout.search_output) if checkout.repository else []
+    deployer_files = [path for path in matches if path not in changes]
+    if not deployer_files:
+        return []
+    from pkgupdate.builds.gitops_deployer import Repository
+    from pkgupdate.builds.new_files import stopped_build_notes
+
+    repository = Repository(all_listed_paths(checkout.ls_files_output), disk_reader(checkout.top))
+    remotes = cache(partial(remote_urls, checkout.search_output))
+    return list(stopped_build_notes(repository, changes, deployer_files, remotes))

@@ -147,14 +147,14 @@ class CommitFiles:
         tree = MemoryTree(names)
         return Ownership.of(find_kptfile(tree) if KPTFILE in names else None, site, tree)
 
-    def deployment(self, owner: Ownership) -> Deployment:
-        """Find the kustomizations and deployers that use a package. Nothing is built yet."""
+    def deployment(self, owner: Ownership, *, may_build: bool = False) -> Deployment:
+        """Find what uses a package. may_build: a deployer's parent may be built for that."""
         from pkgupdate.builds.deployed import Deployment
 
         read, paths = self._read, list(self._entries)
         folders = kustomizations_using_package(owner.site.folder, self._kustomizations, [read])
         users = Users(folders, read, read)
         remotes = self._repository.remote_urls
-        return Deployment(
-            owner, paths, with_gitops_files(users, owner, paths, self._deployer_files, remotes)
-        )
+        files = self._deployer_files
+        users = with_gitops_files(users, owner, paths, files, remotes, may_build=may_build)
+        return Deployment(owner, paths, users)

@@ -158,7 +158,7 @@ class Period:
                 continue
             files = self._history.files(commit.id)
             owner = files.ownership(site)
-            deployment = files.deployment(owner)
+            deployment = files.deployment(owner, may_build=builds.is_on)
             inputs = final_inputs | deployment.inputs
             if not states:
                 usual_use = max(usual_use, deployment.use)

@@ -152,7 +152,7 @@ class Stages:
         # The job installs kustomize, whether or not this machine has it.
         if not (self.head and builds.is_on and builder.command):
             return None
-        deployment = self._history.files(self.head).deployment(package.ownership)
+        deployment = self._history.files(self.head).deployment(package.ownership, may_build=True)
         return deployment.deployed(builds, builder).problem
 
     def is_followed(self, site: PackageSite) -> bool:

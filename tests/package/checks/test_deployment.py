@@ -35,7 +35,7 @@ def test_every_check_has_a_hint():
         "guessed-image",
         "unchecked-merge",
     ]
-    assert ["build-failed", *CHECKS, *outside_the_merge] == list(HINTS)
+    assert ["build-failed", "flux-substitution", *CHECKS, *outside_the_merge] == list(HINTS)
     assert all(HINTS.values())
 
 

@@ -1,0 +1,96 @@
+"""Find the Flux and Argo CD builds that the files of `get` or `setup` stop.
+
+Nothing lists those files yet, so only a deployer that reads a whole folder can meet them.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator, Mapping, Sequence
+
+from pkgupdate.builds.gitops import is_own_url
+from pkgupdate.builds.gitops_deployer import Deployer, Repository
+from pkgupdate.builds.gitops_overlay import inputs_of, may_reach
+from pkgupdate.builds.gitops_reading import DeployerReader
+from pkgupdate.builds.inputs import BuildInputs
+from pkgupdate.builds.kustomize import Builder, BuildSkipped
+from pkgupdate.builds.remote_parts import add_stand_ins
+from pkgupdate.builds.resources import deployable_resources
+from pkgupdate.builds.usage import Reader, RepositoryFile
+from pkgupdate.package.changes import FileChange
+from pkgupdate.package.checks.deployers import FLUX
+from pkgupdate.package.tree import FileKind, FileState
+from pkgupdate.secrets.printable import printable
+from pkgupdate.util.listing import abbreviate_names
+
+
+def stopped_build_notes(
+    repository: Repository,
+    changes: Mapping[str, FileChange],
+    deployer_files: Sequence[str],
+    remotes: Callable[[], Sequence[str]],
+) -> Iterator[str]:
+    """Describe each build that works without the changes, and fails with them.
+
+    changes: by their paths from the top. They may be written already, or not.
+    """
+    builder = Builder()
+    if not builder.command:
+        return
+    paths = sorted({*repository.paths, *changes})
+    before = Repository(paths, _with({p: c.before for p, c in changes.items()}, repository.read))
+    after = Repository(paths, _with({p: c.after for p, c in changes.items()}, repository.read))
+
+    def may_read_changes(deployer: Deployer) -> bool:
+        return not deployer.obstacle and any(may_reach(deployer, p, (), paths) for p in changes)
+
+    def deployers(version: Repository) -> dict[str, Deployer]:
+        reader = DeployerReader(version, deployer_files, lambda u: is_own_url(u, remotes), builder)
+        return reader.deployers(may_read_changes)
+
+    later = deployers(after)
+    for folder, earlier in deployers(before).items():
+        if folder not in later:
+            continue
+        old, new = inputs_of(earlier, before), inputs_of(later[folder], after)
+        if old.files == new.files:
+            continue
+        add_stand_ins(old, new, changes.__contains__)
+        if error := _new_error(earlier, old, new, builder):
+            yield printable(f"{_problem(earlier, error)}; {_remedy(earlier, old, new)}")
+
+
+def _with(states: Mapping[str, FileState | None], read: Reader) -> Reader:
+    def read_changed(path: str) -> RepositoryFile | None:
+        if path not in states:
+            return read(path)
+        state = states[path]
+        return RepositoryFile(state.content, state.kind is FileKind.LINK) if state else None
+
+    return read_changed
+
+
+def _new_error(deployer: Deployer, old: BuildInputs, new: BuildInputs, builder: Builder) -> str:
+    if deployer.tool != FLUX:  # it reads a folder without kustomize, and accepts duplicates
+        return "" if old.deployer.refusal else new.deployer.refusal
+    # The listed files are outside the generated kustomization's folder.
+    try:
+        output = builder.build(new, is_unrestricted=True, allows_old_syntax=old.has_old_syntax)
+        if not output.error or output.needs_plugins:
+            return ""
+        earlier = builder.build(old, is_unrestricted=True, allows_old_syntax=old.has_old_syntax)
+    except BuildSkipped:
+        return ""
+    return "" if earlier.error else output.error
+
+
+def _problem(deployer: Deployer, error: str) -> str:
+    return f"with the new files, {deployer.tool} can no longer build {deployer.folder}: {error}"
+
+
+def _remedy(deployer: Deployer, old: BuildInputs, new: BuildInputs) -> str:
+    added = sorted(new.resources - old.resources)
+    others = [path for path in added if not deployable_resources(path, new.files[path].content)]
+    names = abbreviate_names(others) if others else "the file"
+    place = "`.sourceignore`" if deployer.tool == FLUX else "`directory.exclude`"
+    folder = deployer.path or "the root"
+    return f"exclude {names} in {place}, or give {folder} a kustomization"

@@ -1,0 +1,109 @@
+"""Where the names of `postBuild` are defined, and what a warning about them may show."""
+
+import pytest
+
+from tests.support.deployers import kustomization
+from tests.support.flux_repositories import config, deployer, document
+
+CIPHERTEXT = "ENC[AES256_GCM,data:YQ==,iv:YQ==,tag:YQ==,type:str]"
+OTHER_APP = {"apps/other.yaml": config("other", url="${REGION}")}
+APPS = kustomization("apps", resources=["../base", "other.yaml"]) | OTHER_APP
+PACKAGE = kustomization("", resources=["conf.yaml"]) | {"conf.yaml": config()}
+
+
+def using(kind, path="base"):
+    post_build = {"substituteFrom": [{"kind": kind, "name": "vars"}]}
+    return {"clusters/prod/web.yaml": deployer(path=path, postBuild=post_build)}
+
+
+def generated(field, **entry):
+    return kustomization("clusters/prod/vars", **{field: [{"name": "vars", **entry}]})
+
+
+def messages(site, local, text="${REGION}"):
+    site.prepare(PACKAGE, {"conf.yaml": config(size="s", added=text)}, local)
+    return [message for check, *_, message in site.warnings() if check == "flux-substitution"]
+
+
+UNDEFINED, SECRET = "does not define it", "a Secret's value"
+DEFINITIONS = {
+    "a generator's literal": (
+        using("ConfigMap") | generated("configMapGenerator", literals=["REGION=a"]),
+        None,
+    ),
+    "a generator's env file": (
+        using("Secret")
+        | generated("secretGenerator", envs=["a.env"])
+        | {"clusters/prod/vars/a.env": f"REGION={CIPHERTEXT}\n"},
+        SECRET,
+    ),
+    "a Secret that SOPS encrypted": (
+        using("Secret")
+        | {"vars.yaml": document("v1", "Secret", "vars", stringData={"REGION": CIPHERTEXT})},
+        SECRET,
+    ),
+    "a SealedSecret": (
+        using("Secret")
+        | {
+            "vars.yaml": document(
+                "bitnami.com/v1alpha1",
+                "SealedSecret",
+                "vars",
+                spec={"encryptedData": {"REGION": "a"}},
+            )
+        },
+        SECRET,
+    ),
+    "a patch of the cluster's overlay": (
+        using("ConfigMap")
+        | {
+            "vars/vars.yaml": config("vars"),
+            "clusters/prod/vars/a.yaml": config("vars", REGION="a"),
+        }
+        | kustomization(
+            "clusters/prod/vars",
+            resources=["../../../vars/vars.yaml"],
+            patches=[{"path": "a.yaml"}],
+        ),
+        None,
+    ),
+    "only another cluster's ConfigMap": (
+        using("ConfigMap")
+        | {
+            "clusters/prod/v.yaml": config("vars"),
+            "clusters/dev/v.yaml": config("vars", REGION="a"),
+        },
+        UNDEFINED,
+    ),
+    "a ConfigMap elsewhere, and no earlier use": (using("ConfigMap"), UNDEFINED),
+    "a ConfigMap elsewhere, and a neighbour's use": (using("ConfigMap", "apps") | APPS, None),
+    "a Secret elsewhere, and a neighbour's use": (using("Secret", "apps") | APPS, SECRET),
+}
+
+
+@pytest.mark.parametrize("name", DEFINITIONS)
+def test_a_new_use_of_a_name_that_is_in(site, name):
+    local, words = DEFINITIONS[name]
+    assert [words in message for message in messages(site, local)] == ([True] if words else [])
+
+
+def test_upstream_removing_a_definition_makes_the_older_uses_undefined(site):
+    package = {"conf.yaml": config(url="${REGION}"), "vars.yaml": config("vars", REGION="a")}
+    site.prepare(package, {"vars.yaml": config("vars")}, using("ConfigMap"))
+    assert [w[:3] for w in site.warnings()] == [("flux-substitution", "conf.yaml", "data.url")]
+
+
+def test_one_warning_names_the_field_and_all_its_names_and_shows_the_escape(site):
+    site.prepare(PACKAGE, {"conf.yaml": config(size="s", run="${A} ${B}")}, using("ConfigMap"))
+    (warning,) = site.report()["warnings"]
+    assert (warning["file"], warning["path"]) == ("conf.yaml", "data.run")
+    assert "`${A}`" in warning["message"] and "`${B}`" in warning["message"]
+    assert "$${NAME}" in warning["hint"] and "substitute: disabled" in warning["hint"]
+
+
+def test_no_part_of_a_password_is_quoted(site):
+    secret = document("v1", "Secret", "login", stringData={"password": "a${Kettle47}${Blue.9}"})
+    site.prepare({"conf.yaml": config()}, {"login.yaml": secret}, using("ConfigMap"))
+    report = site.report()
+    assert "flux-substitution" in [warning["check"] for warning in report["warnings"]]
+    assert "Kettle47" not in str(report) and "Blue.9" not in str(report)
