@@ -14,7 +14,9 @@ def test_secret_in_nested_strings_is_hidden_at_any_depth(depth):
     text = SECRET
     for _ in range(depth):
         text = f"embedded: |\n{indent(text, '  ')}"
-    assert "pearl" not in Mask().mask_text(text)
+    masked = Mask().mask_text(text)
+    assert "pearl" not in masked
+    assert masked.startswith("embedded:" if depth else "kind: Secret")
 
 
 def test_encrypted_data_of_a_sealed_secret_is_hidden():
@@ -25,7 +27,9 @@ def test_encrypted_data_of_a_sealed_secret_is_hidden():
 @pytest.mark.parametrize("merged", ["*base", "[*base]"])
 def test_secret_that_inherits_its_kind_from_an_anchor_is_hidden(merged):
     text = f"base: &base {{kind: Secret}}\nitem:\n  <<: {merged}\n  data: {{a: pearl}}\n"
-    assert "pearl" not in Mask().mask_text(text)
+    masked = Mask().mask_text(text)
+    assert "pearl" not in masked
+    assert "item:" in masked
 
 
 @pytest.mark.parametrize("password", [48151623, 4815.1623])

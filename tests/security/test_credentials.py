@@ -45,10 +45,14 @@ def test_credentials_are_used_but_not_stored(
             ["update", "dest@v2", "-v", "-v"],
             ["status", "dest"],
             ["log", "dest"],
-            ["update", "dest@nowhere"],
         ):
-            shown += run(*arguments).shown
+            outcome = run(*arguments)
+            assert outcome.code == 0, outcome.shown
+            shown += outcome.shown
+        shown += run("update", "dest@nowhere").shown
     shown += run("update", "dest@v1").shown  # the server is gone
+    assert "error[ref-unknown]" in shown
+    assert "error[repo-unreachable]" in shown
     assert "two" in (work / "dest/web.yaml").read_text()
     lock = kptfile.read_text().partition("upstreamLock:")[2]
     assert not [text for text in TEXTS if text in shown + lock]

@@ -64,8 +64,8 @@ RUNS: dict[str, tuple[tuple[str, ...], ...]] = {
     "plan": (("dest@v2", "-o", "plan.json"),),
     "plan show": (("plan.json",),),
     "apply": (("plan.json", "--dry-run"),),
-    "protect": (("new", "*/ConfigMap/*:data"),),
-    "unprotect": (("new", "*/ConfigMap/*:data"),),
+    "protect": (("--package", "new", "Secret/kind-plain"),),
+    "unprotect": (("--package", "new", "Secret/kind-plain"),),
     "recover": (("dest",),),
 }
 """`{n}` is another number each time. Runs after the second one look like the first in any form, and
@@ -150,7 +150,12 @@ def test_no_command_prints_secrets_or_control_characters(
                 filled = [word.format(places, n=number) for word in words]
                 outcome = run(*command.split(), *form, *filled)
                 is_refused = "error[usage]" in outcome.err
-                assert not is_refused or "3way" in words, (form, words)
+                if command == "render":  # it stops at a broken file, whose lines have secrets
+                    assert "error[yaml-syntax]" in outcome.err, (form, words)
+                elif is_refused:
+                    assert "3way" in words, (form, words)
+                else:
+                    assert outcome.code == (1 if command == "check" else 0), outcome.shown
                 if command == "diff" and not is_refused:
                     assert "kind-plain" in outcome.shown, (form, words)
                 assert leaks(outcome.shown) == [], (form, words)

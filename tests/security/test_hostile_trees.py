@@ -200,8 +200,8 @@ def test_git_config_inside_a_package_runs_no_programs(
     (dest / "config").write_text(settings)
     subprocess.run(["git", "-C", work, "add", "-A"], check=True)
     subprocess.run(["git", "-C", work, "commit", "-qm", "get"], check=True)
-    run("status", "dest")
-    run("update", "dest@v2", "--commit")
+    assert "error[unsafe-path]" in run("status", "dest").shown
+    assert "error[git-failed]" in run("update", "dest@v2", "--commit").shown
     assert not marker.exists()
 
 

@@ -126,6 +126,7 @@ def test_patch_of_a_secret_is_hidden_by_its_target(fork, tmp_path):
     fork.edit(kustomization("Z9ours"))
     for form in FORMATS:
         assert not leaks(fork.ok("update", "p@2", "--from=../2", "--dry-run", "--format", form))
+    assert "1 collided" in fork.ok("update", "p@2", "--from=../2", "--dry-run")
     assert not leaks(fork.read(".pkgupdate-base"))
 
 
@@ -177,9 +178,11 @@ def test_a_changed_probe_or_argument_of_a_workload_is_hidden(fork, form):
     fork.release(workload("new"), "v2")
     fork.get("v1", {})
     update = ("update", "p@v2", "--dry-run", "-v", "--format", form)
-    assert not leaks(fork.ok(*update))
+    applied = fork.ok(*update)
     fork.edit(workload("ours"))
-    assert not leaks(fork.ok(*update))
+    collided = fork.ok(*update)
+    assert "Probe" in collided or form == "sarif"  # which has only warnings
+    assert not leaks(applied + collided)
 
 
 @pytest.mark.integration

@@ -99,9 +99,10 @@ def test_masking_handles_expensive_inputs() -> None:
 def test_update_options_show_no_secrets(dest: Path, run: Run) -> None:
     """Those without are in test_every_command.py."""
     for arguments in (("--on-conflict", "upstream", "--format", "diff"), ("--protect", "*")):
-        shown = run("update", f"{dest}@v2", "--dry-run", *arguments).shown
-        assert len(shown) > 1000
-        assert not leaks(shown), arguments
+        outcome = run("update", f"{dest}@v2", "--dry-run", *arguments)
+        assert outcome.code == 0
+        assert len(outcome.shown) > 1000
+        assert not leaks(outcome.shown), arguments
 
 
 @pytest.mark.slow
@@ -121,7 +122,9 @@ def test_plans_and_commits_show_no_secrets(dest: Path, run: Run) -> None:
     kept = [path for path in (dest.parent / ".git/pkgupdate").rglob("*") if path.is_file()]
     assert any(b"pearl" in path.read_bytes() for path in kept)  # what `undo` needs
     assert not [path for path in kept if path.stat().st_mode & 0o077]
-    assert not leaks(run("undo", dest).shown)
+    undone = run("undo", dest)
+    assert undone.code == 0
+    assert not leaks(undone.shown)
 
 
 def test_match_shows_no_secrets(dest: Path, run: Run) -> None:
@@ -155,7 +158,10 @@ def test_merges_and_prompts_show_no_secrets(run: Run, work: Path) -> None:
             (work / side / path).write_text(text)
     sides = [part for side in PEARLS for part in (f"--{side}", side)]
     for form in FORMS:
-        assert not leaks(run("merge", *sides, "--format", form).shown), form
+        merged = run("merge", *sides, "--format", form)
+        assert merged.code == 0, form
+        assert len(merged.out) > 1000, form
+        assert not leaks(merged.shown), form
     trees = (MemoryTree({p: t.encode() for p, t in package(side).items()}) for side in PEARLS)
     merge = merge_trees(Sides(*trees), policy=Policy())
     shown: list[str] = []
@@ -234,4 +240,7 @@ def test_crash_logs_contain_no_secrets() -> None:
         fails(value)
     except ValueError as error:
         arguments = ["update", f"https://u:{value}@example.com/x", f"--ref={value}"]
-        assert not leaks(crash_text(error, arguments))
+        text = crash_text(error, arguments)
+    assert "ValueError" in text
+    assert "--ref" in text
+    assert not leaks(text)

@@ -59,14 +59,16 @@ def test_every_report_escapes_upstream_text(dest: Path, run: Run) -> None:
         ("check", dest),
         ("outdated", dest),
         ("match", "--desired", dest / "##[command]x.yaml", "--live", dest / "secret.yaml"),
-        ("protect", dest, "::error::x"),
+        ("protect", "--package", dest, "::error::x"),
         ("tree", dest),
         ("status", dest),
         ("log", f"{dest}@v2"),
         ("log", f"{dest}@v2", "--format", "json"),
         ("log", f"{dest}@v2", "--format", "markdown"),
     ):
-        assert "hunter2" not in run(*arguments).shown
+        outcome = run(*arguments)
+        assert outcome.code == {"check": 1, "protect": 2}.get(arguments[0], 0), outcome.shown
+        assert "hunter2" not in outcome.shown
 
 
 def test_commit_message_escapes_upstream_text(dest: Path, run: Run) -> None:
