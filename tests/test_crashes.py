@@ -1,5 +1,6 @@
 """A crash of pkgupdate fails the test, wherever the command runs and whoever reads its output."""
 
+import asyncio
 import os
 import shutil
 import signal
@@ -46,6 +47,20 @@ def test_a_bug_in_one_package_of_a_batch_is_recorded():
     assert crashes() == ""
     error_without_message(KeyError("name"))
     assert "KeyError: 'name'" in crashes()
+
+
+def test_a_traceback_in_a_web_page_is_recorded():
+    errors = pytest.importorskip("starlette.middleware.errors")
+
+    async def page(scope, receive, send):
+        main(7)
+
+    async def discard(message):
+        pass
+
+    with pytest.raises(TypeError):
+        asyncio.run(errors.ServerErrorMiddleware(page)({"type": "http"}, None, discard))
+    assert "pkgupdate printed a traceback" in crashes()
 
 
 @pytest.mark.usefixtures("processes")
