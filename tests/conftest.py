@@ -45,6 +45,8 @@ os.environ["PKGUPDATE_BUILD"] = "false"
 os.environ["PKGUPDATE_LOOK_UP_RELEASES"] = "false"
 # The verdicts that tests expect are those of the default mode.
 os.environ.pop("PKGUPDATE_VERDICT", None)
+# Bare function images are those of the catalog.
+os.environ.pop("KPT_IMAGE_PREFIX", None)
 # A shell ignores SIGINT in background jobs, and the tests of interrupts would inherit that.
 if signal.getsignal(signal.SIGINT) is signal.SIG_IGN:
     signal.signal(signal.SIGINT, signal.default_int_handler)

@@ -84,13 +84,15 @@ class Command(_WithShared, TyperCommand):
         try:
             return super().parse_args(ctx, words + args[end:])
         except Exception as error:  # Typer does not export the class for an unknown option
-            from pkgupdate.cli.habits import explain_version_option
+            from pkgupdate.cli.habits import explain_kpt_option, explain_version_option
             from pkgupdate.cli.source_options import explain_helm_flag
 
             unknown = getattr(error, "option_name", "")
             if any(parameter.name == "kube_version" for parameter in self.params):
                 explain_helm_flag(unknown)
-            explain_version_option(ctx.command_path.partition(" ")[2], unknown)
+            command = ctx.command_path.partition(" ")[2]
+            explain_version_option(command, unknown)
+            explain_kpt_option(command, unknown)
             raise
 
     def invoke(self, ctx: Any) -> Any:

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import os
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace
 from functools import cache
@@ -28,6 +29,7 @@ from pkgupdate.references.image_ref import parse_image
 from pkgupdate.upstream.versions import parse_constraint, parse_version
 from pkgupdate.util.text_cache import TextCache
 
+IMAGE_PREFIX: Final = "KPT_IMAGE_PREFIX"
 _FROZEN_REGISTRY: Final = "gcr.io/kpt-fn"
 _ON_DATA: Final[Mapping[str, Callable[[Sequence[Map], Map], None]]] = {
     "annotations": labels.set_annotations,
@@ -44,6 +46,16 @@ _LATEST: Final = "latest"
 _MAX_PATCH: Final = 100
 _RESULTS: Final[TextCache[list[Document]]] = TextCache(capacity=4_000_000)
 """The functions are pure, so none runs twice on the same input."""
+
+
+def with_image_prefix(entry: Map) -> Map:
+    """Complete a bare image name with the user's `KPT_IMAGE_PREFIX`, as kpt does.
+
+    This selects the program to run. It must not reach a Kptfile, or the matching of steps.
+    """
+    prefix, image = os.environ.get(IMAGE_PREFIX, "").rstrip("/"), entry.get("image")
+    is_bare = isinstance(image, str) and bool(image) and "/" not in image
+    return entry | {"image": f"{prefix}/{image}"} if prefix and is_bare else entry
 
 
 def supported_version(entry: Map, mirrors: Sequence[str]) -> profiles.Row:

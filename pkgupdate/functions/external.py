@@ -8,7 +8,8 @@ from typing import TypeAlias
 from pkgupdate.functions.resources import Resources, keep_original_formatting, replace_files
 from pkgupdate.functions.selection import map_at_path
 from pkgupdate.functions.steps import PipelineStep, read_items
-from pkgupdate.kptfile import KPTFILE, PACKAGE_CONTEXT, RENDERED
+from pkgupdate.kptfile import KPTFILE, PACKAGE_CONTEXT
+from pkgupdate.kptfile.render_record import without_render_record
 from pkgupdate.package.model.file_types import Route, file_type
 from pkgupdate.package.model.sources import path_in
 from pkgupdate.package.tree import Tree
@@ -62,18 +63,10 @@ def _restore_pipeline(old: Map, new: Map, step: PipelineStep | None) -> Map:
         map_at_path(new, "pipeline").get("mutators", [])[step.position : step.position + 1] = (
             returned
         )
-    before, after = (_without_render_status(map_at_path(data, "status")) for data in (old, new))
+    before, after = (without_render_record(map_at_path(data, "status")) for data in (old, new))
     new.pop("status", None)
     if before != after:
         new["status"] = after
     elif "status" in old:
         new["status"] = old["status"]
     return new
-
-
-def _without_render_status(status: Map) -> Map:
-    conditions = [
-        c for c in status.get("conditions") or () if map_at_path(c).get("type") != RENDERED
-    ]
-    rest = status | {"conditions": conditions, "renderStatus": None}
-    return {key: value for key, value in rest.items() if value}

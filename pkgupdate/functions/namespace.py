@@ -16,12 +16,13 @@ from pkgupdate.functions.selection import (
 from pkgupdate.kptfile import PACKAGE_CONTEXT_NAME
 from pkgupdate.patch.json_values import Map
 from pkgupdate.patch.kubernetes_data import is_local_config
+from pkgupdate.profiles import kpt_writes
 from pkgupdate.schema import SchemaSet
 from pkgupdate.util.regex import regex
 
 _DEPENDS_ON: Final = "config.kubernetes.io/depends-on"
 _DEPENDENCY: Final = regex(r"([\w.-]*)/namespaces/([\w.-]*)/([\w.-]*)/([\w.-]*)")
-_ORIGIN: Final = "internal.kpt.dev/upstream-identifier"
+_ORIGIN: Final = kpt_writes.IDENTIFIER.text
 _SCHEMAS: Final = SchemaSet()
 
 

@@ -21,11 +21,11 @@ from pkgupdate.functions.rendering import Rendering, render
 from pkgupdate.functions.resources import Resources, written_over
 from pkgupdate.functions.selection import map_at_path
 from pkgupdate.functions.steps import PipelineStep, read_items, steps_in_order
-from pkgupdate.kptfile import KPTFILE, PACKAGE_CONTEXT, RENDERED, is_kptfile
+from pkgupdate.kptfile import KPTFILE, PACKAGE_CONTEXT, is_kptfile
+from pkgupdate.kptfile.render_record import has_render_condition
 from pkgupdate.package.model.file_types import Route, file_type
 from pkgupdate.package.model.sources import FilteredTree, path_in
 from pkgupdate.package.tree import MemoryTree, Tree
-from pkgupdate.references.fields import evaluate_condition
 
 
 class PipelineOutput:
@@ -140,9 +140,8 @@ class PipelineOutput:
         contexts = read_items(self.files, PACKAGE_CONTEXT)
         if any("package-path" in map_at_path(item.document.data, "data") for item in contexts):
             return True
-        condition = f"status.conditions.*.type={RENDERED}"
         kptfiles = read_items(self.files, KPTFILE)
-        return any(evaluate_condition(k.document.data, condition) for k in kptfiles)
+        return any(has_render_condition(k.document.data) for k in kptfiles)
 
     @cached_property
     def run_on_files(self) -> Rendering:

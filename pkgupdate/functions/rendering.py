@@ -13,12 +13,14 @@ from typing import Final
 
 from pkgupdate.errors import Location, PackageError
 from pkgupdate.functions.catalog import (
+    IMAGE_PREFIX,
     BuiltInCall,
     requested_version,
     require_known_config,
     run_built_in,
     substitute_version,
     supported_version,
+    with_image_prefix,
 )
 from pkgupdate.functions.encrypted_files import (
     SkippedEdit,
@@ -54,6 +56,7 @@ from pkgupdate.verdict.notes import NamedNote, Note
 SKIP_ADVICE: Final = (
     "skip the function with `update --render=best-effort` or `render --best-effort`"
 )
+_MIRROR_HINT: Final = f"list {IMAGE_PREFIX} in `functionMirrors` if it mirrors the catalog; else "
 _CANNOT_RUN: Final = ("function-unknown", "render-failed")
 """Error codes for functions that never started."""
 _RUNTIME_ANNOTATION: Final = regex(r"config\\*\.kubernetes\\*\.io/(?:path|index|package-path)\b")
@@ -285,19 +288,23 @@ class _StepRunner:
             return self._run_built_in(step, resources)
         except Unsupported as error:
             reason = str(error)
+        # Older versions of kpt ignore the variable, and would run the catalog's image.
+        prefixed = step._replace(entry=with_image_prefix(step.entry))
+        mirror_hint = _MIRROR_HINT if prefixed.entry != step.entry else ""
         if self.external is None:
             raise PackageError(
                 "function-unknown",
                 f"cannot run the function {step.name}",
                 where=Location(step.kptfile),
                 why=f"{reason}, and kpt is not available",
-                hint=f"install kpt, or {SKIP_ADVICE}",
+                hint=f"{mirror_hint}install kpt, or {SKIP_ADVICE}",
             )
         try:
-            after = run_externally(self.external, step, resources, self.configs or resources)
+            after = run_externally(self.external, prefixed, resources, self.configs or resources)
         except PackageError as error:
             if error.code in _CANNOT_RUN:
                 error.why = f"kpt is needed because {reason}\n{error.why}"
+                error.hint = mirror_hint + error.hint
             raise
         self._check_config_is_readable(step, resources)
         return after
@@ -317,7 +324,7 @@ class _StepRunner:
         condition = scalar_text(step.entry.get("when"))
         if condition and not evaluate_when_condition(condition, [item.read() for item in items]):
             return None
-        version = supported_version(step.entry, self.mirrors)
+        version = supported_version(with_image_prefix(step.entry), self.mirrors)
         if fields := fields_not_built_in(step.entry):
             raise Unsupported(f"its field `{fields[0]}` is not built in")
         configs = self.configs or resources

@@ -7,7 +7,7 @@ from collections.abc import Sequence
 from importlib.util import find_spec
 
 from pkgupdate.errors import PackageError, install_hint
-from pkgupdate.functions.catalog import substitute_version, supported_version
+from pkgupdate.functions.catalog import substitute_version, supported_version, with_image_prefix
 from pkgupdate.functions.failures import Unsupported
 from pkgupdate.functions.steps import PipelineStep, steps_in_order
 from pkgupdate.package.tree import Tree
@@ -28,7 +28,7 @@ def requirement_of(step: PipelineStep, mirrors: Sequence[str] = ()) -> str:
     substitute = substitute_version(step.entry)
     try:
         entry = step.entry | {"tag": substitute} if substitute else step.entry
-        version = supported_version(entry, mirrors)
+        version = supported_version(with_image_prefix(entry), mirrors)
     except Unsupported:
         return "kpt and a container runtime"
     return missing_starlark() if version["runs"] == "starlark" else ""

@@ -22,7 +22,11 @@ from pkgupdate.errors import DocumentError
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.kptfile import OWN_FIELDS
 from pkgupdate.kptfile.rewrite import copy_fields
-from pkgupdate.package.load.normalize import FETCH_ANNOTATIONS, has_fetch_metadata
+from pkgupdate.package.load.normalize import (
+    FETCH_ANNOTATIONS,
+    has_fetch_metadata,
+    kptfile_with_quotes_of,
+)
 from pkgupdate.package.model.file_types import Route, file_type
 from pkgupdate.package.model.subpackages import find_kptfile
 from pkgupdate.package.tree import FileKind, FileState, MemoryTree, Overlay, Tree
@@ -53,6 +57,7 @@ def _with_fetch_metadata(tree: Tree, local: Tree) -> Tree:
             if kptfile is None or own is None:
                 continue
             content = copy_fields(kptfile.document, own.document, OWN_FIELDS).encode()
+            content = kptfile_with_quotes_of(local.read(path), content)
         elif file_type(path) is Route.RESOURCES:
             is_link = local_entry is not None and local_entry.kind is FileKind.LINK
             marked = b"" if local_entry is None or is_link else local.read(path)

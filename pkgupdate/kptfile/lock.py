@@ -16,12 +16,12 @@ so the field merge leaves it alone.
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Container
 
 from pkgupdate.document.document import Document
 from pkgupdate.document.nodes import Mapping
 from pkgupdate.document.values import MISSING, MaybeValue, Value
-from pkgupdate.errors import PackageError, UpstreamError
+from pkgupdate.errors import DocumentError, PackageError, UpstreamError
 from pkgupdate.kptfile.kptfile import (
     FOLLOWED,
     SECTIONS,
@@ -34,9 +34,10 @@ from pkgupdate.kptfile.kptfile import (
     read_kptfile,
 )
 from pkgupdate.kptfile.rewrite import copy_fields, set_tracking
-from pkgupdate.merge.decisions import Kind
+from pkgupdate.merge.decisions import Kind, Rule
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.three_way import Winner, decide_three_way
+from pkgupdate.util.lines import lines_of
 
 _NOT_PINNED = ("updateStrategy", "preserveExplicitNull", "preserveNulls")
 """Fields of `upstream` that are not part of the pin."""
@@ -126,22 +127,49 @@ def _source_annotations(document: Document) -> dict[str, str]:
 
 
 def copy_upstream_status(sides: Sides[Document]) -> Sides[Document]:
-    """Copy `status` to the local side if only upstream changed it; the merge skips that field."""
+    """Give the local side the other branch's changes of `status`; the merge skips that field.
+
+    If both changed it, it merges by line, as Git would. If that conflicts, ours stays.
+    """
     status = sides.map(lambda document: kptfile_status(document.data))
     outcome = decide_three_way(*status)
-    if outcome is None or outcome.kind is not Kind.APPLIED:
+    source = None
+    if outcome and outcome.kind is Kind.APPLIED:
+        source = sides.upstream
+    elif outcome and outcome.rule is Rule.EDIT_EDIT:
+        source = _status_merged_by_line(sides)
+    if source is None:
         return sides
-    local = Document(copy_fields(sides.local, sides.upstream, [STATUS]), name=sides.local.name)
+    local = Document(copy_fields(sides.local, source, [STATUS]), name=sides.local.name)
     return sides._replace(local=local)
+
+
+def _status_merged_by_line(sides: Sides[Document]) -> Document | None:
+    from pkgupdate.merge.text.diff3 import merge_lines
+
+    def status_lines(document: Document) -> str:
+        lines = lines_of(document.text)
+        return "".join("".join(lines[start:end]) for start, end in _line_ranges(document, STATUS))
+
+    merged = merge_lines(*sides.map(status_lines))
+    try:
+        document = Document(merged.text)
+    except DocumentError:
+        return None
+    return None if merged.collisions or document.duplicate_keys else document
 
 
 def lock_line_ranges(document: Document) -> list[tuple[int, int]]:
     """Return the 0-based line ranges of the pin, joining adjacent sections."""
+    sections = ("metadata", *SECTIONS) if _source_annotations(document) else SECTIONS
+    return _line_ranges(document, sections)
+
+
+def _line_ranges(document: Document, sections: Container[object]) -> list[tuple[int, int]]:
     spans: list[tuple[int, int]] = []
     root = document.root
     if not isinstance(root, Mapping):
         return spans
-    sections = ("metadata", *SECTIONS) if _source_annotations(document) else SECTIONS
     for entry in root.entries:
         if entry.key is None or entry.key.data not in sections:
             continue

@@ -18,8 +18,8 @@ from typing import TYPE_CHECKING, Final
 
 from pkgupdate.document.values import MISSING, MaybeValue, Missing, Value, key_text
 from pkgupdate.field_paths import Keyed, Path
-from pkgupdate.kptfile import RENDERED
 from pkgupdate.kptfile.absent_lists import absent_local_lists, merge_absent_lists
+from pkgupdate.kptfile.config_quotes import without_requoting
 from pkgupdate.kptfile.function_identity import choose_function_merge_key
 from pkgupdate.kptfile.functions import CONFIG_FIELDS, FUNCTION_LISTS, SECTIONS
 from pkgupdate.kptfile.kptfile import (
@@ -30,6 +30,7 @@ from pkgupdate.kptfile.kptfile import (
     kptfile_status,
 )
 from pkgupdate.kptfile.pipeline import FUNCTIONS, merge_function_list
+from pkgupdate.kptfile.render_record import has_render_condition
 from pkgupdate.merge.decisions import Decision, Place, Rule
 from pkgupdate.merge.judge import Case, Restriction, Verdict, pick_winner
 from pkgupdate.merge.match.item_names import KeyOf
@@ -37,6 +38,7 @@ from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.three_way import decide_three_way
 from pkgupdate.merge.walk import DocumentMerge
+from pkgupdate.profiles.kpt_writes import RENDERED
 from pkgupdate.schema import ListRule, Schema
 from pkgupdate.schema.schema import Children
 
@@ -72,6 +74,7 @@ def kptfile_merge_decisions(
     moved: the original function whose config upstream moved between the Kptfile and a file. Local
         edits of that config are merged in its new location.
     """
+    sides = without_requoting(sides)
     data = sides.map(lambda document: MISSING if document is None else document.data)
     key_of = choose_function_merge_key(data, knows_variants=policy.refinements.pairs_items)
     diverged = None if is_root else _kept_upstream_ref(data, place, policy)
@@ -163,7 +166,7 @@ def _ignored_paths(
 def _known_status_paths(kptfiles: Sides[MaybeValue]) -> set[Path]:
     """Return the paths of all status fields and conditions, except upstream's new conditions."""
     conditions = kptfiles.map(_status_conditions)
-    known = {RENDERED} | _condition_types(conditions.original) | _condition_types(conditions.local)
+    known = {RENDERED.text} | _condition_types([*conditions.original, *conditions.local])
     fields = {
         key_text(key)
         for status in kptfiles.map(kptfile_status)
@@ -180,8 +183,7 @@ def _upstream_adds_first_conditions(kptfiles: Sides[MaybeValue]) -> bool:
     is_new = original is MISSING and local is MISSING
     has_only_conditions = isinstance(upstream, dict) and list(upstream) == ["conditions"]
     # `Rendered` is about upstream's own copy, and would be false of this one.
-    records_a_render = RENDERED in _condition_types(_status_conditions(kptfiles.upstream))
-    return is_new and has_only_conditions and not records_a_render
+    return is_new and has_only_conditions and not has_render_condition(kptfiles.upstream)
 
 
 def _condition_types(conditions: list[Value]) -> set[str]:

@@ -28,7 +28,6 @@ from pkgupdate.document.nodes import Mapping as MappingNode
 from pkgupdate.document.nodes import Sequence as SequenceNode
 from pkgupdate.document.values import Value
 from pkgupdate.field_paths import Path
-from pkgupdate.kptfile import RENDERED
 from pkgupdate.kptfile.kptfile import (
     STATUS,
     TRACKING_KEYS,
@@ -39,6 +38,8 @@ from pkgupdate.kptfile.kptfile import (
     complete_porch_directory,
     git_section_fields,
 )
+from pkgupdate.kptfile.render_record import is_render_condition
+from pkgupdate.profiles.kpt_writes import RENDER_STATUS
 
 if TYPE_CHECKING:
     from pkgupdate.document.write.edits import Edit
@@ -145,13 +146,13 @@ def without_render_status(kptfile: Kptfile) -> bytes:
     if root is None or status is None:
         return _edited_content(document, edits)
     stale = []  # the indexes of the fields of `status` that go
-    if status.get("renderStatus") is not None:
-        stale.append(status.index("renderStatus"))
+    if status.get(RENDER_STATUS.text) is not None:
+        stale.append(status.index(RENDER_STATUS.text))
     if isinstance(conditions := status.get("conditions"), SequenceNode):
         rendered = [
             index
             for index, entry in enumerate(conditions.entries)
-            if isinstance(entry.value.data, dict) and entry.value.data.get("type") == RENDERED
+            if is_render_condition(entry.value.data)
         ]
         if rendered and len(rendered) == len(conditions.entries):
             stale.append(status.index("conditions"))

@@ -33,6 +33,7 @@ from pkgupdate.kptfile.functions import (
     given_fields,
     pipeline_functions,
 )
+from pkgupdate.profiles.kpt_writes import RENDER_STATUS
 from pkgupdate.references.fields import value_at_path
 from pkgupdate.references.image_ref import parse_image
 
@@ -57,7 +58,7 @@ _OUTSIDE_PIPELINE: Final = {
     "inventory": {**_NAMED, "inventoryID": str},
     "status": {
         "conditions": [dict.fromkeys(("type", "status", "reason", "message"), str)],
-        "renderStatus": None,
+        RENDER_STATUS.text: None,
     },
 }
 _UNRELEASED: Final = {("upstream", "ref"): dict, ("upstream", "preserveNulls"): object}

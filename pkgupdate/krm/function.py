@@ -226,7 +226,8 @@ class _FunctionRun:
 
         # A function cannot see parent folders; the Kptfile records the rules that came from them.
         own = PackageSettings.from_config(settings)._replace(customize=None)
-        request = UpdateRequest(self._config.ref)
+        # kpt stores the results in the Kptfile, which a new tag must not change.
+        request = UpdateRequest(self._config.ref, looks_for_newer=False)
         with Repositories(RunOptions.load(self._config.settings)) as repositories:
             plan = plan_tree(self._local, own, request, repositories, self._item_trees)
             if plan.packages[0].record.version_step:

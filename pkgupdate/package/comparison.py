@@ -23,6 +23,7 @@ from pkgupdate.package.load.links import without_uncreated_links
 from pkgupdate.package.load.normalize import (
     IDENTIFIER,
     drop_comments_lost_by_kpt,
+    kptfile_with_quotes_of,
     strip_fetch_annotations,
 )
 from pkgupdate.package.model.file_types import Route, file_type
@@ -111,7 +112,7 @@ def _brings_change(decision: Decision) -> bool:
 
 
 class _AsFetched:
-    """The earlier version, without the comments that kpt dropped when it wrote the later one."""
+    """The earlier version, with the comments and quotes that kpt left when it wrote the later."""
 
     def __init__(self, before: Tree, after: Tree) -> None:
         self._before = before
@@ -121,6 +122,8 @@ class _AsFetched:
     def read(self, path: str) -> bytes:
         """Return a file's content or a link's target."""
         content = self._before.read(path)
+        if file_type(path) is Route.KPTFILE and path in self._after.entries:
+            return kptfile_with_quotes_of(self._after.read(path), content)
         if not self.is_written_by_kpt(path):
             return content
         return drop_comments_lost_by_kpt(decode_lenient(content)).encode()

@@ -5,8 +5,8 @@
     force-delete-replace   everything becomes upstream's, whatever was changed locally
     copy-merge             upstream's files replace local ones, other local files stay
 
-The root Kptfile is merged, but stays local with force-delete-replace, as in kpt. The whole-file
-strategies are imported on first use.
+Each merges the root Kptfile, as kpt does since 1.0.0-beta.60.1. The whole-file strategies are
+imported on first use.
 """
 
 from __future__ import annotations

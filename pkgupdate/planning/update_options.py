@@ -203,6 +203,7 @@ class UpdateRequest(NamedTuple):
     deferred: is applied first, if the package stays at its version.
     snapshot: replaces the download and the stored base, to repeat an update without its secrets.
     is_intermediate: the caller merges the result further, and refuses unusable values only then.
+    looks_for_newer: an up-to-date package's report names upstream's later versions.
     """
 
     ref: str | None = None
@@ -228,6 +229,7 @@ class UpdateRequest(NamedTuple):
     deferred: DeferredRender | None = None
     snapshot: Snapshot | None = None
     is_intermediate: bool = False
+    looks_for_newer: bool = True
 
 
 def _render_settings(config: Config) -> RenderSettings | None:

@@ -1,6 +1,6 @@
 """The whole-file strategies: fast-forward, force-delete-replace and copy-merge.
 
-Every overwritten local change and skipped Kptfile change is reported under the rule `strategy`.
+Every overwritten local change is reported under the rule `strategy`.
 """
 
 from __future__ import annotations
@@ -17,9 +17,7 @@ from pkgupdate.kptfile.rewrite import set_tracking, without_render_status
 from pkgupdate.merge.decisions import Decision, Kind, Place, Rule, Subject
 from pkgupdate.merge.judge import (
     UNRESTRICTED,
-    Allowed,
     Case,
-    Restriction,
     pick_winner,
     restriction_at,
 )
@@ -88,12 +86,10 @@ def _with_render_status_cleared(
 
 
 def force_delete_replace(sides: Sides[Tree], settings: MergeSettings) -> PackageMerge:
-    """Replace all files with upstream's, keeping the root Kptfile and local policy files."""
+    """Replace all files with upstream's, except local policy files. The root Kptfile is merged."""
     policies = {path for path in sides.local.entries if is_policy_file(path)}
-    paths = {*sides.upstream.entries, *(sides.local.entries.keys() - policies)} - {KPTFILE}
-    merge = _replace_except_subpackages(_kptfile_only_subpackages(sides), sides, paths, settings)
-    merge.decisions += _kept_kptfile_decisions(sides)
-    return merge
+    paths = {*sides.upstream.entries, *(sides.local.entries.keys() - policies)}
+    return _replace_except_kptfiles(sides, paths, settings)
 
 
 def copy_merge(sides: Sides[Tree], settings: MergeSettings) -> PackageMerge:
@@ -102,9 +98,7 @@ def copy_merge(sides: Sides[Tree], settings: MergeSettings) -> PackageMerge:
     The root Kptfile is merged.
     """
     paths = {*sides.upstream.entries, *sides.original.entries}
-    return _replace_except_subpackages(
-        [*_kptfile_only_subpackages(sides), ""], sides, paths, settings
-    )
+    return _replace_except_kptfiles(sides, paths, settings)
 
 
 def _kptfile_only_subpackages(sides: Sides[Tree]) -> list[str]:
@@ -117,13 +111,14 @@ def _kptfile_only_subpackages(sides: Sides[Tree]) -> list[str]:
     return [d for d in independent if contents[d] == {f"{d}/{KPTFILE}"}]
 
 
-def _replace_except_subpackages(
-    packages: list[str], sides: Sides[Tree], paths: set[str], settings: MergeSettings
+def _replace_except_kptfiles(
+    sides: Sides[Tree], paths: set[str], settings: MergeSettings
 ) -> PackageMerge:
-    """Replace files outside the given subpackages, and merge the given packages' Kptfiles.
+    """Replace files, but merge the root Kptfile and those of `_kptfile_only_subpackages`.
 
     In a file that the policy restricts, only the unrestricted parts are replaced.
     """
+    packages = [*_kptfile_only_subpackages(sides), ""]
     kptfiles = {path_in(directory, KPTFILE) for directory in packages}
     left_out = frozenset(packages)
     wanted = {path for path in paths - kptfiles if left_out.isdisjoint(ancestors(path))}
@@ -134,13 +129,12 @@ def _replace_except_subpackages(
         merge = PackageMerge(
             merge.changes + parts.changes, merge.decisions + parts.decisions, merge.stats
         )
-    if kptfiles:
-        kptfile = resource_merge(
-            sides.map(lambda tree: FilteredTree(tree, kptfiles.__contains__)), settings
-        )
-        merge = PackageMerge(
-            merge.changes + kptfile.changes, kptfile.decisions + merge.decisions, kptfile.stats
-        )
+    kptfile = resource_merge(
+        sides.map(lambda tree: FilteredTree(tree, kptfiles.__contains__)), settings
+    )
+    merge = PackageMerge(
+        merge.changes + kptfile.changes, kptfile.decisions + merge.decisions, kptfile.stats
+    )
     merge.warnings = check_result(sides, changed_tree(sides.local, merge.changes), settings.policy)
     return merge
 
@@ -227,20 +221,6 @@ def _replace_with_upstream(sides: Sides[Tree], paths: Iterable[str]) -> PackageM
                 pick_winner(is_applied, Policy(), _whole_file_case(path, states)).decision()
             )
     return PackageMerge(deletions + writes, decisions + report_outside_links(writes), stats)
-
-
-def _kept_kptfile_decisions(sides: Sides[Tree]) -> list[Decision]:
-    states = _file_states(sides, KPTFILE)
-    if states.original == states.upstream:
-        return []
-    note = "this strategy changes only the ref and lock of the root Kptfile"
-    outcome = forced_collision(Rule.STRATEGY, "upstream")
-    restriction = Restriction(Allowed.NOTHING, Rule.STRATEGY)
-    return [
-        pick_winner(outcome, Policy(), _whole_file_case(KPTFILE, states), restriction).decision(
-            note=note
-        )
-    ]
 
 
 def _file_states(sides: Sides[Tree], path: str) -> Sides[FileState | None]:

@@ -14,10 +14,11 @@ from pkgupdate.merge.protection_targets import protection_target
 from pkgupdate.report.report import Report
 from pkgupdate.report.verdict import decide_verdict
 from pkgupdate.secrets.printable import redact
+from pkgupdate.settings.policy_file import POLICY_METADATA
 from pkgupdate.verdict.decide import Reason
 from pkgupdate.verdict.reasons import REASONS, WAIVABLE, ReasonName
 
-_HEADER: Final = ("apiVersion: pkgupdate.dev/v1alpha1", "kind: UpdatePolicy")
+_HEADER: Final = ("apiVersion: pkgupdate.dev/v1alpha1", "kind: UpdatePolicy", POLICY_METADATA)
 _FOR_WHOLE_PACKAGE: Final = (ReasonName.COLLISION, ReasonName.WARNING)
 
 

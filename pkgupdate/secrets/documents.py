@@ -6,6 +6,7 @@
 - The names and patterns of `secrets/credentials.py` are hidden everywhere.
 - The last-applied annotations of kubectl and pkgupdate are redacted too.
 - So is the value of a JSON patch operation on such a field.
+- kpt's record of a render shows its steps and places, but neither messages nor values.
 - Invalid YAML is hidden entirely if it appears to contain a Secret, else by `secrets/lines.py`.
 """
 
@@ -26,6 +27,7 @@ from pkgupdate.document.stream import Part, Stream
 from pkgupdate.document.values import NULL, Missing, Typed, Value
 from pkgupdate.errors import DocumentError
 from pkgupdate.field_paths import Keyed, Path
+from pkgupdate.profiles.kpt_writes import RENDER_STATUS, RENDER_STATUS_STRUCTURE, RENDERED
 from pkgupdate.secrets.credentials import (
     find_credentials,
     has_joined_password,
@@ -79,6 +81,7 @@ class _Context(Enum):
     """A field of a Secret that may be shown."""
     CLIENT_ARGUMENTS = auto()
     """The `args` of a container whose `command` takes a password as in `mysql -pSECRET`."""
+    RENDER_STATUS = auto()
     HIDDEN = auto()
 
 
@@ -107,12 +110,10 @@ def hide_secrets(value: Any, path: Path = (), places: Places = _NOWHERE) -> Any:
     if isinstance(value, Missing):
         return value
     part, steps = _context_at_path(path, places)
-    name = (
-        _value_name(path[-1], _merge_key_fields(path[-2]) if len(path) > 1 else {})
-        if path
-        else None
-    )
-    if _is_password(name, value) or (places and _flag_location(steps, value) in places):
+    item_key = _merge_key_fields(path[-2]) if len(path) > 1 else {}
+    name = _value_name(path[-1], item_key) if path else None
+    is_hidden_by_name = _is_password(name, value) or _is_render_message(name, item_key)
+    if is_hidden_by_name or (places and _flag_location(steps, value) in places):
         part = _Context.HIDDEN
     return _Redactor(lambda _: HIDDEN).redact_value(value, part, steps, places)
 
@@ -188,6 +189,7 @@ def _may_have_secret_key(text: str) -> bool:
     """Check cheaply for values that only their place in the structure reveals as secret."""
     return (
         _mentions_secret_kind(text)
+        or _mentions_render(text)
         or STRING_DATA_POINTER in text
         or may_name_credential(text)
         or may_have_password_flag(text)
@@ -587,6 +589,10 @@ def _child_context(part: _Context, step: object) -> _Context:
         return _Context.SECRET
     if part is _Context.GENERATOR and step == "encryptedData":
         return _Context.HIDDEN
+    if part is _Context.ORDINARY and step == RENDER_STATUS.text:
+        return _Context.RENDER_STATUS
+    if part is _Context.RENDER_STATUS and isinstance(step, str):
+        return part if step in RENDER_STATUS_STRUCTURE else _Context.HIDDEN
     if part is _Context.ORDINARY and step == GENERATOR:
         return _Context.SECRETS
     if part is _Context.SHOWN and isinstance(step, str) and _COPY in step:
@@ -597,10 +603,15 @@ def _child_context(part: _Context, step: object) -> _Context:
 def _map_value_context(part: _Context, key: Any, data: Mapping[Any, Any]) -> _Context:
     """Return the context of a map's value, also considering password-like names."""
     is_password = _is_password(_value_name(key, data), data[key], data)
-    if is_password or _patches_secret(key, data):
+    if is_password or _patches_secret(key, data) or _is_render_message(key, data):
         return _Context.HIDDEN
     below = _child_context(part, key)
     return _arguments_context(key, data) if below is _Context.ORDINARY else below
+
+
+def _is_render_message(key: Any, condition: Mapping[Any, Any]) -> bool:
+    """After a failure, kpt's condition repeats the function's error."""
+    return bool(key == "message" and condition.get("type") == RENDERED.text)
 
 
 def _patches_secret(key: Any, data: Mapping[Any, Any]) -> bool:
@@ -645,3 +656,7 @@ def _is_same_object_pair(one: tuple[Value, Value], other: tuple[Value, Value]) -
 
 def _mentions_secret_kind(text: str) -> bool:
     return ("Secret" in text and "kind" in text) or GENERATOR in text
+
+
+def _mentions_render(text: str) -> bool:
+    return RENDER_STATUS.text in text or f"type: {RENDERED.text}" in text

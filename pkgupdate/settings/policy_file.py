@@ -55,6 +55,10 @@ metadata:
   annotations:
     config.kubernetes.io/local-config: "true"
 """
+POLICY_METADATA: Final = (
+    'metadata: {name: update-policy, annotations: {config.kubernetes.io/local-config: "true"}}'
+)
+"""That of `NEW_POLICY` on one line. kpt rejects a resource without a name."""
 _HEADER = ("apiVersion", "kind", "metadata")
 _ROW_TABLES = ("references", "unions", "immutable")
 _LISTS = ("protect", "scope", "rules", "schema", "branches", "warnings", *_ROW_TABLES)

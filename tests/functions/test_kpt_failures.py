@@ -4,6 +4,7 @@ import pytest
 
 from pkgupdate.errors import PackageError
 from pkgupdate.functions.kpt_render import RenderSettings, run_pipelines
+from pkgupdate.functions.rendering import render
 from tests.support.function_runs import (
     LABEL_STEP,
     kptfile_with,
@@ -63,3 +64,30 @@ def test_a_built_in_version_that_declines_a_step_is_not_tried_again_as_a_substit
     error = render_error({"Kptfile": kptfile_with(LABEL_STEP | {"timeout": "5s"})})
     assert "unknown field 'timeout'" in error.why
     assert "cannot replace it" not in error.why
+
+
+MIRROR = "registry.example.com/functions"
+BARE = {
+    "Kptfile": kptfile_with(LABEL_STEP | {"image": "set-labels:v0.2.0"}),
+    "a.yaml": krm_resource("a"),
+}
+
+
+def test_an_image_prefix_selects_the_teams_image_unless_it_is_a_mirror(kpt, monkeypatch):
+    monkeypatch.setenv("KPT_IMAGE_PREFIX", f"{MIRROR}/")
+    with pytest.raises(PackageError) as caught:
+        run_pipelines(tree_of(BARE), RenderSettings())
+    assert "KPT_IMAGE_PREFIX in `functionMirrors`" in caught.value.hint
+    assert run_pipelines(tree_of(BARE), RenderSettings(mirrors=(MIRROR,))).changes
+
+
+def test_kpt_gets_the_prefixed_image_and_the_kptfile_keeps_the_bare_one(monkeypatch):
+    monkeypatch.setenv("KPT_IMAGE_PREFIX", MIRROR)
+    seen = []
+
+    def external(tree, name):
+        seen.append(tree.read("Kptfile").decode())
+        return {"Kptfile": tree.read("Kptfile") + b"status: {renderStatus: {a: b}}\n"}
+
+    assert render(tree_of(BARE), external=external).changes == []
+    assert f"{MIRROR}/set-labels:v0.2.0" in seen[0]

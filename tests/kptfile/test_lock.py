@@ -138,3 +138,25 @@ def test_a_malformed_annotation_does_not_keep_a_git_pin_from_being_copied():
     malformed = f"{HEAD}  annotations: {{pkgupdate.dev/where: [a]}}\n"
     target, expected = (text.replace(HEAD, malformed) for text in (OLD, THEIRS))
     assert copy_pinned_upstream(Document(target), Document(THEIRS)) == expected
+
+
+def status_of(first, last):
+    return Document(f"{HEAD}status:\n  a: {first}\n  b: same\n  c: same\n  d: {last}\n{TAIL}")
+
+
+THREE_KEYS = "status:\n  a: 1\n  b: 1\n  c: 1\n"
+STATUS_EDITS = {
+    "different lines": (status_of(1, 1), status_of(2, 1), status_of(1, 2), status_of(2, 2)),
+    "one line, and another": (status_of(1, 1), status_of(2, 2), status_of(1, 3), status_of(1, 3)),
+    "one new key in two places": (
+        Document(THREE_KEYS),
+        Document(THREE_KEYS.replace("  a", "  x: 1\n  a")),
+        *[Document(f"{THREE_KEYS}  x: 2\n")] * 2,
+    ),
+}
+
+
+@pytest.mark.parametrize("name", STATUS_EDITS)
+def test_two_statuses_merge_by_line_or_else_ours_stays(name):
+    *sides, expected = STATUS_EDITS[name]
+    assert copy_upstream_status(Sides(*sides)).local.text == expected.text

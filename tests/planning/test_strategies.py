@@ -153,7 +153,7 @@ def test_force_delete_replace_reports_everything_lost(root: Path) -> None:
     assert (root / "same.yaml").read_text() == config_map("same", A="1")
     assert not (root / "mine.yaml").exists()
     text = (root / "Kptfile").read_text()
-    assert "set-labels:v1" in text and text.count("ref: v2") == 2
+    assert "set-labels:v2" in text and text.count("ref: v2") == 2
 
 
 @pytest.mark.parametrize("strategy", ["force-delete-replace", "copy-merge"])

@@ -51,7 +51,7 @@ def check(
     from pkgupdate.git.hooks.checks import (
         check_packages,
         find_packages,
-        new_field_notes,
+        kpt_notes,
         package_warnings,
     )
     from pkgupdate.git.repository.process import Git
@@ -80,7 +80,7 @@ def check(
         if w.file not in broken
     ]
     for root in roots:
-        for note in new_field_notes(root, start):
+        for note in kpt_notes(root, start):
             console.print_note(f"note: {note}")
     if build and roots:
         from pkgupdate.git.hooks.branch_builds import broken_builds

@@ -16,6 +16,7 @@ from pkgupdate.document.stream import Stream
 from pkgupdate.document.values import MISSING, MaybeValue, Value, key_text
 from pkgupdate.errors import DocumentError
 from pkgupdate.git.driver.branch_merge import TwoWays
+from pkgupdate.kptfile.kptfile import STATUS, without_fields
 from pkgupdate.merge.decisions import Decision, Kind, Rule, Subject
 from pkgupdate.merge.match import cli_flags
 from pkgupdate.merge.match.guesses import lists_subjects_or_tenants, principal_fields
@@ -38,7 +39,8 @@ def is_safe_line_merge(text: str, texts: Sides[str], merged: TwoWays, path: str)
     try:
         result, *structural = map(parse_documents, (text, merged.local, merged.upstream))
         data = [document.data for document in result]
-        is_same = all([document.data for document in side] == data for side in structural)
+        wanted = _decided_data(result, path)
+        is_same = all(_decided_data(side, path) == wanted for side in structural)
         if is_same and not any(document.duplicate_keys for document in result):
             return True
         if site_of_kptfile(path) or any(_contradicts_line_merge(d, data) for d in merged.decisions):
@@ -51,6 +53,12 @@ def is_safe_line_merge(text: str, texts: Sides[str], merged: TwoWays, path: str)
     except DocumentError:  # acceptable only if it was invalid before, and just whitespace differs
         is_same = text.split() == merged.local.split() == merged.upstream.split()
         return is_same and not _is_valid_yaml(merged.local)
+
+
+def _decided_data(documents: list[Document], path: str) -> list[Value]:
+    """Tools write a Kptfile's `status`, so Git's clean merge of that always stands."""
+    ignored = [STATUS] if site_of_kptfile(path) else []
+    return [without_fields(d.data, ignored) if ignored else d.data for d in documents]
 
 
 def edits_placed_only_by_git(decisions: list[Decision]) -> list[Decision]:

@@ -37,6 +37,7 @@ from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.warnings import MergeWarning, apply_warning_rules
 from pkgupdate.package.model.file_types import Route, file_type
 from pkgupdate.package.model.krmignore import Ignore
+from pkgupdate.package.model.manifests import split_manifests
 from pkgupdate.package.model.ownership import Ownership, sharing_package_of, without_neighbours
 from pkgupdate.package.model.sources import FilteredTree, is_below
 from pkgupdate.package.model.subpackages import find_kptfile
@@ -45,7 +46,7 @@ from pkgupdate.planning.checkout import Checkout
 from pkgupdate.planning.packages import check_follows, convert_read_errors
 from pkgupdate.secrets.printable import printable
 from pkgupdate.settings.config import Config, load_config
-from pkgupdate.settings.policy_file import package_roots
+from pkgupdate.settings.policy_file import POLICY_METADATA, is_policy_file, package_roots
 from pkgupdate.util.package_site import PackageSite, site_on_disk
 from pkgupdate.util.repository import find_repository
 
@@ -438,16 +439,33 @@ def path_for_user(root: Path) -> Path:
     return Path(os.path.relpath(root, Path.cwd() / os.environ.get("GIT_PREFIX", "")))
 
 
-def new_field_notes(root: Path, start: Path) -> Iterator[str]:
-    """Name the fields of a Kptfile that a newer kpt may have added."""
+def kpt_notes(root: Path, start: Path) -> Iterator[str]:
+    """Name what is no error, but may keep kpt from reading the package."""
     with convert_read_errors(root):
         tree, directory = _package_own_files(root, start)
         kptfile = find_kptfile(tree)
-    path = _shown_site(root, directory).path(KPTFILE)
-    problems = kptfile_problems(kptfile.document.data, tree.entries.__contains__) if kptfile else ()
+        if kptfile is None:
+            return
+        site = _shown_site(root, directory)
+        problems = list(kptfile_problems(kptfile.document.data, tree.entries.__contains__))
+        nameless = [] if problems or site.file else list(_nameless_policies(tree))
     for problem in problems:
         if problem.may_be_new:
-            yield printable(f"{path}: {problem.message}; only a kpt that knows it accepts the file")
+            why = "only a kpt that knows it accepts the file"
+            yield printable(f"{site.path(KPTFILE)}: {problem.message}; {why}")
+    for path in nameless:
+        yield printable(
+            f"{site.path(path)}: kpt cannot render a package with a policy that has no "
+            f"`metadata.name`; add `{POLICY_METADATA}`"
+        )
+
+
+def _nameless_policies(tree: Tree) -> Iterator[str]:
+    for path in filter(is_policy_file, sorted(tree.entries)):
+        if file_type(path) is Route.RESOURCES and not Ignore(tree).is_ignored(path):
+            documents = split_manifests(path, _read_text(tree, path) or "")
+            if any(document.data and not document.name for document in documents):
+                yield path
 
 
 def package_warnings(root: Path, start: Path, fail: bool | None) -> list[MergeWarning]:

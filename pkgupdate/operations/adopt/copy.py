@@ -31,6 +31,7 @@ from pkgupdate.kptfile.kptfile import CUSTOMIZED, NEW_KPTFILE, Kptfile, read_kpt
 from pkgupdate.kptfile.rewrite import set_name, set_tracking
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
+from pkgupdate.operations.adopt.kpt_matching import kpt_matching_notes
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.comparison import Difference, diff_trees
 from pkgupdate.package.model.ownership import files_of_neighbours
@@ -227,7 +228,7 @@ class LocalCopy:
         customized = self._apply_recorded_rules(base, kptfile, files)
         local = self.planned_files(original)
         rules = self._new_rules(kptfile, original, local)
-        stores_rules = self.remembers and rules
+        stores_rules, as_fetched = self.remembers and rules, original
         if stores_rules:  # what a stored rule explains is no local change
             original = customized_tree(original, rules)
         local_changes = diff_trees(original, local)
@@ -236,6 +237,9 @@ class LocalCopy:
             store_rules(self.workspace, "", rules)
         root = self._final_root(files)
         package = root if self.shares_folder else self.path
+        notes = [f"{name} now follows the package's customize rules" for name in customized]
+        if not (kptfile.source_type or self.shares_folder):  # kpt finds the upstream
+            notes += kpt_matching_notes(as_fetched, local, local_changes)
         return Adoption(
             root,
             source,
@@ -245,7 +249,7 @@ class LocalCopy:
             local_changes,
             self.workspace.changes(),
             _update_command(package, kptfile, source, candidates[0]),
-            notes=[f"{name} now follows the package's customize rules" for name in customized],
+            notes=notes,
             rules=rules,
             original=original,
         )

@@ -8,7 +8,8 @@ from typing import Final
 
 from pkgupdate import profiles
 from pkgupdate.errors import DocumentError
-from pkgupdate.kptfile import KPTFILE, RENDERED
+from pkgupdate.kptfile import KPTFILE
+from pkgupdate.kptfile.render_record import has_render_condition
 from pkgupdate.merge.decisions import Place
 from pkgupdate.package.checks.context import CheckContext, Finding
 from pkgupdate.package.checks.functions import mutator_names
@@ -17,7 +18,6 @@ from pkgupdate.package.load.setters import FUNCTION
 from pkgupdate.package.model.manifests import split_manifests
 from pkgupdate.package.model.resource_changes import is_deployed
 from pkgupdate.package.model.sources import is_below, parent_folders, path_in
-from pkgupdate.references.fields import evaluate_condition
 from pkgupdate.references.index import Manifest
 
 _CHECKED_BY_VALUE: Final = frozenset({FUNCTION, "set-namespace"})
@@ -75,8 +75,7 @@ def _is_rendered(ctx: CheckContext, folder: str) -> bool | None:
     with suppress(DocumentError):
         if (has_values := ctx.setters().has_rendered_values(folder)) is not None:
             return has_values
-    condition = f"status.conditions.*.type={RENDERED}"
     for manifest in split_manifests(kptfile, ctx.local.text(kptfile)):
-        if evaluate_condition(manifest.data, condition):
+        if has_render_condition(manifest.data):
             return True
     return None

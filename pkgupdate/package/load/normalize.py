@@ -13,7 +13,8 @@ from contextlib import suppress
 from functools import partial
 from typing import TYPE_CHECKING, Final, NamedTuple
 
-from pkgupdate.document.document import Document
+from pkgupdate.document.document import BOM, Document
+from pkgupdate.document.encoding import decode
 from pkgupdate.document.merge_comment import MERGE_MARK
 from pkgupdate.document.stream import Stream, has_start_marker, split_header
 from pkgupdate.document.values import (
@@ -27,6 +28,7 @@ from pkgupdate.document.values import (
 )
 from pkgupdate.errors import DocumentError
 from pkgupdate.field_paths import Path
+from pkgupdate.kptfile.config_quotes import with_config_as_text, with_quotes_of
 from pkgupdate.kptfile.kptfile import STATUS, without_fields
 from pkgupdate.merge.comments.by_node import removed_comments_note
 from pkgupdate.merge.decisions import Decision, Kind
@@ -36,6 +38,7 @@ from pkgupdate.merge.slots import Slot, root_slot
 from pkgupdate.package.load.document_text import normalize_document_text
 from pkgupdate.package.model.file_types import Route, file_type
 from pkgupdate.package.model.sources import has_same_lines
+from pkgupdate.profiles import kpt_writes
 from pkgupdate.secrets.documents import may_hold_secret
 from pkgupdate.util.regex import regex
 
@@ -44,12 +47,11 @@ if TYPE_CHECKING:
     from pkgupdate.package.model.identity import Identity
     from pkgupdate.package.model.sources import PackageVersions
 
-IDENTIFIER: Final = "internal.kpt.dev/upstream-identifier"
-"""The annotation that only kpt adds, to every resource that it fetches."""
-_BLUEPRINT: Final = "cnrm.cloud.google.com/blueprint"
+IDENTIFIER: Final = kpt_writes.IDENTIFIER.text
+_BLUEPRINT: Final = kpt_writes.BLUEPRINT_ANNOTATION
 FETCH_ANNOTATIONS: Final = (IDENTIFIER, _BLUEPRINT)
-_KPT: Final = regex(r"(?:\A|,)kpt(?=-)(?:-pkg)?(?:-fn)?(?:-live)?\Z")
-"""The suffix that kpt appends to the blueprint annotation."""
+_MARK_PREFIXES: Final = "|".join(mark.text for mark in kpt_writes.BLUEPRINT_MARKS)
+_BLUEPRINT_MARK: Final = regex(rf"(?:{_MARK_PREFIXES})(?=-)(?:-pkg)?(?:-fn)?(?:-live)?")
 _ANNOTATIONS: Final = ("metadata", "annotations")
 
 
@@ -106,6 +108,19 @@ def drop_comments_lost_by_kpt(text: str) -> str:
     text = stream.render(dict.fromkeys(notes)) if notes else text
     header, rest = split_header(text)
     return rest if has_start_marker(rest) else header + rest
+
+
+def kptfile_with_quotes_of(model: bytes, content: bytes) -> bytes:
+    """Quote the steps' inline configs as another version does. Invalid YAML stays as it is."""
+    text = decode(content) or ""
+    if kpt_writes.QUOTED_CONFIG.text not in text:
+        return content
+    try:
+        document = Document(text)
+        quoted = with_quotes_of(Document(decode(model) or ""), document)
+    except DocumentError:
+        return content
+    return content if quoted is document else (BOM * quoted.bom + quoted.text).encode()
 
 
 def is_unchanged(original: Part, local: Part) -> bool:
@@ -205,10 +220,10 @@ def is_file_unchanged(
 def _is_same_kptfile(original: Part, local: Part) -> bool:
     """Compare Kptfiles without comments, which kpt drops at each fetch."""
     try:
-        one, other = original.document, local.document
+        one, other = (with_config_as_text(part.document) for part in (original, local))
     except DocumentError:
         return False
-    return without_fields(one.data, [STATUS]) == without_fields(other.data, [STATUS])
+    return without_fields(one, [STATUS]) == without_fields(other, [STATUS])
 
 
 def without_fetch_metadata(data: MaybeValue) -> MaybeValue:
@@ -252,7 +267,8 @@ def _annotation_before_fetch(key: object, value: MaybeValue) -> MaybeValue:
 
 def _value_before_fetch(blueprint: MaybeValue | None) -> MaybeValue:
     if isinstance(blueprint, str):
-        return _KPT.sub("", blueprint) or MISSING
+        parts = (part for part in blueprint.split(",") if not _BLUEPRINT_MARK.fullmatch(part))
+        return ",".join(parts) or MISSING
     return MISSING if blueprint is None else blueprint
 
 

@@ -14,7 +14,7 @@ from typing import Final
 from pkgupdate import profiles
 from pkgupdate.customize.documents import Customizer
 from pkgupdate.customize.shared_namespaces import may_stay
-from pkgupdate.customize.trees import CustomizedTree, moved_identity, with_real_ids
+from pkgupdate.customize.trees import CustomizedTree, all_images, moved_identity, with_real_ids
 from pkgupdate.document.encoding import decode
 from pkgupdate.document.merge_comment import MERGE_MARK, read_merge_comment
 from pkgupdate.document.stream import Stream
@@ -26,7 +26,7 @@ from pkgupdate.package.checks.namespaces import (
 )
 from pkgupdate.package.model.file_types import Route, file_type
 from pkgupdate.package.model.identity import Identity, document_identity
-from pkgupdate.package.tree import FileState, Tree
+from pkgupdate.package.tree import FileState, MemoryTree, Tree
 from pkgupdate.planning.customizing.guessed_images import guessed_image_warnings
 from pkgupdate.planning.customizing.unreached_images import unreached_image_warnings
 from pkgupdate.planning.rendering.rendered import use_upstream_identities
@@ -132,7 +132,9 @@ class CustomizedSides:
         known = set(self.original.images(self.changed).values())
         images = self.upstream.images(self.changed)
         mirrored = {new for old, new in images.items() if new != old}
-        return {image for image in mirrored - known if _file_that_gains(image, changes)}
+        new = mirrored - known
+        written = MemoryTree({change.path: change.after for change in changes if change.after})
+        return new & all_images(written) if new else new
 
     def _unmirrored_images(self, changes: Sequence[FileChange]) -> Iterator[MergeWarning]:
         """Report new images that no rule covers, if the rules covered them or most others."""
