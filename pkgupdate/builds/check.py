@@ -74,6 +74,7 @@ def check_builds(
     is_strict: also find the changes that only a strict verdict asks about. steps: see `Scope`.
     pending: the addresses of `UpdateRequest.pending`. A build that uses one would be repeated.
     """
+    update = update._replace(original=users.with_deployers(update.original))
     targets, deployments = Targets(update, users.folders), Deployments(users)
     known = checked_with_deployers(known, update, deployments, policy)
     findings = Findings(update.package, policy, known)

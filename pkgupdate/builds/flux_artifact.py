@@ -108,6 +108,11 @@ class Artifact(NamedTuple):
     patterns: tuple[Pattern, ...]
     has_unknown_defaults: bool = False
 
+    @property
+    def has_defaults(self) -> bool:
+        """Whether it has the defaults, which a first pattern would end."""
+        return self.patterns == artifact_of({}, ignore="").patterns
+
     def ignores(self, path: str, *, is_folder: bool = False) -> bool:
         """Return whether the rules exclude a path, counting unknown defaults as given."""
         for pattern in reversed(self.patterns):

@@ -21,6 +21,7 @@ class GitOpsOverlays:
     files: those that mention Flux or Argo CD. paths: every file of any version.
     remotes: the addresses of this repository. users: the kustomizations that may use the package.
     may_build: kustomize may run, to see what an overlay or parent makes of a deployer.
+    may_be_example: see `DeployerReader`.
     """
 
     def __init__(
@@ -32,7 +33,9 @@ class GitOpsOverlays:
         *,
         users: Sequence[str] = (),
         may_build: bool = False,
+        may_be_example: Callable[[str], bool] = lambda _: False,
     ) -> None:
+        self._may_be_example = may_be_example
         self._package, self._files, self._users = package, files, users
         self._paths = sorted(set(paths))
         self._is_own_url = partial(is_own_url, remotes=cache(remotes))
@@ -80,7 +83,9 @@ class GitOpsOverlays:
 
     def _read_deployers(self, read: Reader) -> dict[str, Deployer]:
         repository = Repository(self._paths, read)
-        reader = DeployerReader(repository, self._files, self._is_own_url, self._builder)
+        reader = DeployerReader(
+            repository, self._files, self._is_own_url, self._builder, self._may_be_example
+        )
         return reader.deployers(lambda d: may_reach(d, self._package, self._users, self._paths))
 
 

@@ -91,6 +91,7 @@ class FluxReader:
         sources = nearest_to(cluster, location.sources, lambda source: source.file)
         source = deployed_source(sources[-1]) if sources else None
         deployer = self._deployer(resource, location, source, cluster)
+        deployer = _without_unknown_components(deployer, written)
         if ANY_TEXT not in path:
             yield self._at_path(deployer, path, spec)
         elif deployer.edits or deployer.post_build:
@@ -162,6 +163,16 @@ def _edits(spec: Any) -> dict[str, Any]:
         patch = {"patch": operations, "target": value_at_path(entry, "target")}
         edits.setdefault("patchesJson6902", []).append(patch)
     return edits
+
+
+def _without_unknown_components(deployer: Deployer, written: Manifest) -> Deployer:
+    """Leave out a parent's components with a variable, with which no child could be built."""
+    own = field_values(written.data, "spec.components.*")
+    names = field_values(deployer.edits, "components.*")
+    known = [name for name in names if name in own or "${" not in str(name)]
+    if known == names:
+        return deployer
+    return deployer._replace(edits=deployer.edits | {"components": known})
 
 
 def _scan(folder: str, artifact: Artifact, repository: Repository) -> Listing:

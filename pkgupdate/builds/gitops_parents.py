@@ -6,6 +6,7 @@ only used as a patch                                    not at all
 listed, and no patch there selects its kind             as written, without a build
 listed by two clusters' overlays that patch it          twice, once from each build
 listed by a parent whose build fails                    with only the patches applied to it
+renamed so that it cannot be told from a neighbour      with only the patches applied to it
 listed by the deployer that it defines                  with that deployer's edits, once
 """
 
@@ -13,7 +14,7 @@ from __future__ import annotations
 
 import posixpath
 from collections.abc import Callable, Iterator, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import cache, cached_property
 from typing import Any, Final, NamedTuple
 
@@ -154,29 +155,37 @@ class Parents:
     ) -> None:
         self._repository, self._builder = repository, builder
         self._written, self._read_deployers = written, read_deployers
-        self._users = cache(self._folders_that_may_list)
+        self._users = cache(self._folders_that_list)
         self._overlay_inputs = cache(lambda folder: find_build_inputs(folder, repository.read))
         self._deployer_inputs: dict[str, BuildInputs] = {}
         self._outputs: dict[int, tuple[BuildInputs, list[Manifest] | None]] = {}
-        self._routes = cache(self._find_routes)
+        self._known_routes: dict[Manifest, list[Route]] = {}
+        self._waiting: set[Manifest] = set()
+        self._as_parent = cache(self._deployers_of_parent)
 
     def routes(self, resource: Manifest) -> list[Route]:
-        """Return each way in which a resource reaches a cluster."""
-        return self._routes(resource.file, frozenset([resource]))
+        """Return each way in which a resource reaches a cluster.
 
-    def as_deployed(
-        self, resource: Manifest, children: frozenset[Manifest] = frozenset()
-    ) -> list[DeployedResource]:
-        """Return each deployed version of a resource. children: those that wait for the answer."""
-        routes = self._routes(resource.file, children | {resource})
+        Each resource is followed once, since Kustomizations of the root all list each other.
+        """
+        if resource not in self._known_routes:
+            self._waiting.add(resource)
+            try:
+                self._known_routes[resource] = self._find_routes(resource.file)
+            finally:
+                self._waiting.discard(resource)
+        return self._known_routes[resource]
+
+    def as_deployed(self, resource: Manifest) -> list[DeployedResource]:
+        """Return each deployed version of a resource."""
         return [
             DeployedResource(version, route)
-            for route in routes
+            for route in self.routes(resource)
             for version in self._versions(resource, route)
         ]
 
-    def _find_routes(self, file: str, children: frozenset[Manifest]) -> list[Route]:
-        routes = [*self._routes_of_deployers(file, children), *self._routes_of_overlays(file)]
+    def _find_routes(self, file: str) -> list[Route]:
+        routes = [*self._routes_of_deployers(file), *self._routes_of_overlays(file)]
         builds = [route.inputs for route in routes if route.inputs]
         if not builds:
             return [Route(file, file)]
@@ -189,9 +198,11 @@ class Parents:
         )
         return [route for route in lists_file if route.inputs and route.inputs.folder not in bases]
 
-    def _folders_that_may_list(self, file: str) -> list[str]:
+    def _folders_that_list(self, file: str) -> list[str]:
         target = posixpath.dirname(file) if is_kustomization(file) else file
-        return kustomizations_using_package(target, self._kustomizations, [self._repository.read])
+        read = self._repository.read
+        candidates = kustomizations_using_package(target, self._kustomizations, [read])
+        return [folder for folder in candidates if file in self._overlay_inputs(folder).files]
 
     @cached_property
     def _kustomizations(self) -> list[str]:
@@ -200,31 +211,37 @@ class Parents:
     def _routes_of_overlays(self, file: str) -> Iterator[Route]:
         for folder in self._users(file):
             inputs = self._overlay_inputs(folder)
-            if file in inputs.files and not inputs.is_component:
+            if not inputs.is_component:
                 yield Route(file, inputs.kustomization, folder, inputs)
 
-    def _routes_of_deployers(self, file: str, children: frozenset[Manifest]) -> Iterator[Route]:
+    def _routes_of_deployers(self, file: str) -> list[Route]:
         users, paths = self._users(file), self._repository.paths
         parents = dict.fromkeys(
             resource
             for resource, deployer in self._written()
             if not deployer.obstacle and may_reach(deployer, file, users, paths)
         )
+        routes: dict[tuple[str, str, int], Route] = {}
         for parent in parents:
-            for version in self._versions_of_parent(parent, children):
-                for deployer in self._read_deployers(parent, version):
-                    inputs = None if deployer.obstacle else self._inputs_of(deployer)
-                    if inputs and file in inputs.files:
-                        files = (parent.file, *version.route.editing_files(parent))
-                        label = version.route.label or posixpath.dirname(parent.file)
-                        yield Route(file, version.route.cluster, label, inputs, files)
+            is_circular = parent in self._waiting or len(self._waiting) > _MAX_GENERATIONS
+            for route in self._as_parent(parent, is_circular):
+                if route.inputs and file in route.inputs.files:
+                    key = route.cluster, route.label, id(route.inputs)
+                    routes.setdefault(key, replace(route, file=file))
+        return list(routes.values())
 
-    def _versions_of_parent(
-        self, parent: Manifest, children: frozenset[Manifest]
-    ) -> list[DeployedResource]:
-        if parent in children or len(children) > _MAX_GENERATIONS:
-            return [DeployedResource(parent, Route(parent.file, parent.file))]
-        return self.as_deployed(parent, children)
+    def _deployers_of_parent(self, parent: Manifest, as_written: bool) -> list[Route]:
+        """Return the routes that a parent offers to the files of its builds."""
+        written = DeployedResource(parent, Route(parent.file, parent.file))
+        routes = []
+        for version in [written] if as_written else self.as_deployed(parent):
+            own = version.route
+            label = own.label or posixpath.dirname(parent.file)
+            files = tuple(dict.fromkeys((parent.file, *own.editing_files(parent))))
+            for deployer in self._read_deployers(parent, version):
+                if not deployer.obstacle:
+                    routes.append(Route("", own.cluster, label, self._inputs_of(deployer), files))
+        return routes
 
     def _inputs_of(self, deployer: Deployer) -> BuildInputs:
         key = f"{deployer.folder} {deployer.build_key}"
@@ -236,17 +253,10 @@ class Parents:
         if route.inputs is None or self._builder is None or not route.may_change(resource):
             return [resource]
         built = self._output(route.inputs)
-        if built is None:
-            alone = self._build(_inputs_of_patches_alone(resource, route))
-            return [resource] if alone is None else alone
-        sources = Layers([source_resources(route.inputs)])
-        versions = []
-        for version in built:
-            is_from_file = (version.file, version.kind) == (resource.file, resource.kind)
-            source = sources.find_source_resource(version) if is_from_file else None
-            if source and source.key == resource.key:
-                versions.append(version)
-        return versions
+        versions = None if built is None else _built_versions(resource, route.inputs, built)
+        if versions is None:
+            versions = self._build(_inputs_of_patches_alone(resource, route))
+        return [resource] if versions is None else versions
 
     def _output(self, inputs: BuildInputs) -> list[Manifest] | None:
         if id(inputs) not in self._outputs:
@@ -267,6 +277,28 @@ class Parents:
         except BuildSkipped:
             return None
         return None if output.error else built_resources(output, inputs)
+
+
+def _built_versions(
+    resource: Manifest, inputs: BuildInputs, built: Sequence[Manifest]
+) -> list[Manifest] | None:
+    """Find a resource in a build. Return None if the new names leave open which one it is."""
+
+    def is_beside(other: Manifest) -> bool:
+        return (other.file, other.kind) == (resource.file, resource.kind)
+
+    written = list(filter(is_beside, source_resources(inputs)))
+    sources = Layers([written])
+    versions: dict[object, list[Manifest]] = {source.key: [] for source in written}
+    for version in filter(is_beside, built):
+        source = sources.find_source_resource(version)
+        if source is None:
+            return None
+        versions[source.key].append(version)
+    # A file is included as a whole, so each of its resources appears equally often.
+    if len(set(map(len, versions.values()))) > 1:
+        return None
+    return versions.get(resource.key, [])
 
 
 def _inputs_of_patches_alone(resource: Manifest, route: Route) -> BuildInputs:

@@ -43,7 +43,11 @@ _SOURCE_PATHS: Final = ("spec.path", "spec.sourceRef", "spec.**.source.path", "s
 
 
 class DeployerReader:
-    """The deployers in some files. is_own_url: whether an address means this repository."""
+    """The deployers in some files.
+
+    is_own_url: whether an address means this repository.
+    may_be_example: a deployer in such a file counts only if another file lists it.
+    """
 
     def __init__(
         self,
@@ -51,8 +55,10 @@ class DeployerReader:
         files: Iterable[str],
         is_own_url: Callable[[str], bool],
         builder: Builder | None,
+        may_be_example: Callable[[str], bool] = lambda _: False,
     ) -> None:
         self._repository, self._is_own_url = repository, is_own_url
+        self._may_be_example = may_be_example
         self._resources = [
             resource for path in files for resource in split_manifests(path, repository.text(path))
         ]
@@ -71,7 +77,7 @@ class DeployerReader:
             for deployer in self._as_deployed(resource):
                 if may_reach(deployer) and self._is_own_url(deployer.url):
                     _add_with_free_name(deployers, deployer)
-        for resource in self._resources:
+        for resource in (r for r in self._resources if not self._may_be_example(r.file)):
             for deployer in _unreadable_deployers(resource):
                 if may_reach(deployer) and self._is_own_url(deployer.url):
                     _add_with_free_name(deployers, deployer)
@@ -109,6 +115,8 @@ class DeployerReader:
         by_build: dict[tuple[str, str], tuple[Deployer, str]] = {}
         for deployed in self._parents.as_deployed(resource):
             route = deployed.route
+            if self._may_be_example(resource.file) and self._may_be_example(route.cluster):
+                continue
             source_in_cluster = partial(self._deployed_source, route.cluster)
             for deployer in self._read(resource, deployed, source_in_cluster):
                 deployer = deployer._replace(edited_by=route.editing_files(resource))

@@ -35,12 +35,16 @@ _DEPLOYER_ANNOTATIONS: Final = (b"argocd.argoproj.io/", b"fluxcd.io/force")
 
 
 class Users(NamedTuple):
-    """The folders to build, and the two versions of the repository that have them."""
+    """The folders to build, and the two versions of the repository that have them.
+
+    with_deployers: adds the folders of the deployers to a further version.
+    """
 
     folders: list[str]
     before: Reader
     after: Reader
     deployers: Callable[[], Sequence[tuple[Deployer, BuildInputs]]] = tuple
+    with_deployers: Callable[[Reader], Reader] = lambda read: read
 
     def need_checking(
         self, package: str, changed: Iterable[str], warnings: Iterable[MergeWarning]
@@ -78,7 +82,7 @@ def with_gitops_users(
     *,
     may_build: bool,
 ) -> Users:
-    """Add the Flux and Argo CD resources outside the package that may deploy it.
+    """Add the Flux and Argo CD resources that may deploy the package.
 
     paths: all files of both versions. run_git: returns the output of a command, even if it fails.
     may_build: see `GitOpsOverlays`.
@@ -120,21 +124,29 @@ def with_gitops_files(
     if not all_files:
         return users
 
-    @cache
-    def overlays_in(files: tuple[str, ...]) -> GitOpsOverlays:
+    def overlays_of(may_be_example: Callable[[str], bool]) -> GitOpsOverlays:
         from pkgupdate.builds.gitops import GitOpsOverlays
 
-        package, folders = owner.site.folder, users.folders
-        return GitOpsOverlays(package, files, paths, remotes, users=folders, may_build=may_build)
+        return GitOpsOverlays(
+            owner.site.folder,
+            all_files,
+            paths,
+            remotes,
+            users=users.folders,
+            may_build=may_build,
+            may_be_example=may_be_example,
+        )
 
     @cache
     def deployers() -> list[tuple[Deployer, BuildInputs]]:
         """An Application often lies in the folder that it deploys, so all files count here."""
-        return overlays_in(all_files).deployers(users.after)
+        return (overlays_of(lambda _: False) if has_own else overlays()).deployers(users.after)
 
-    outside = tuple(path for path in all_files if not owner.owns_path(path))
-    if not outside:
+    overlays = cache(partial(overlays_of, owner.owns_path))
+    has_own = any(map(owner.owns_path, all_files))
+    kustomizations = (join_path(folder, "kustomization.yaml") for folder in users.folders)
+    if all(map(owner.owns_path, (*all_files, *kustomizations))):
         return users._replace(deployers=deployers)
-    overlays = overlays_in(outside)
-    folders = users.folders + overlays.folders(users.before, users.after)
-    return Users(folders, overlays.reader(users.before), overlays.reader(users.after), deployers)
+    folders = users.folders + overlays().folders(users.before, users.after)
+    reader = overlays().reader
+    return Users(folders, reader(users.before), reader(users.after), deployers, reader)

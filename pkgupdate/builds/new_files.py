@@ -93,4 +93,8 @@ def _remedy(deployer: Deployer, old: BuildInputs, new: BuildInputs) -> str:
     names = abbreviate_names(others) if others else "the file"
     place = "`.sourceignore`" if deployer.tool == FLUX else "`directory.exclude`"
     folder = deployer.path or "the root"
-    return f"exclude {names} in {place}, or give {folder} a kustomization"
+    remedy = f"exclude {names} in {place}, or give {folder} a kustomization"
+    left_out = new.deployer.left_out
+    if deployer.artifact and deployer.artifact.has_defaults and left_out:
+        remedy += f". The first pattern ends Flux's defaults, so also exclude {', '.join(left_out)}"
+    return remedy

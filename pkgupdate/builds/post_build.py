@@ -28,7 +28,7 @@ class Variables(NamedTuple):
             return self
         assumed = used - self.names
         secret = assumed if SECRET in self.elsewhere else frozenset()
-        return Variables(self.names.union(assumed), self.secret_names.union(secret))
+        return Variables(self.names.union(assumed), self.secret_names.union(secret), self.elsewhere)
 
 
 class Reference(NamedTuple):

@@ -26,19 +26,21 @@ from pkgupdate.field_paths import Path
 from pkgupdate.merge.warnings import MergeWarning
 from pkgupdate.references.fields import find_fields
 from pkgupdate.references.index import Manifest, labels_at_path
-from pkgupdate.secrets.documents import is_secret_value, secret_locations
+from pkgupdate.secrets.documents import hide_secrets, secret_locations
 from pkgupdate.util.listing import abbreviate_names
 
 CHECK: Final = "flux-substitution"
 _SWITCH: Final = "kustomize.toolkit.fluxcd.io/substitute"
 _MAX_QUOTED: Final = 5
+_NOT_DEFINED: Final = "since `postBuild` does not define it"
+_NOT_FOUND: Final = "unless it is in a `substituteFrom` object that cannot be read here"
 
 
 class _Harm(Enum):
     """What Flux does, in the words of the warning."""
 
-    UNDEFINED = "fails on {}, or empties it, since `postBuild` does not define it"
-    DEFAULTED = "replaces {} by its default, since `postBuild` does not define it"
+    UNDEFINED = "fails on {}, or empties it, {why}"
+    DEFAULTED = "replaces {} by its default, {why}"
     SECRET = "writes a Secret's value into {}"
     INVALID = "fails, since it cannot parse {}"
     DOLLARS = "turns {} into `$`"
@@ -155,11 +157,12 @@ class _Comparison:
             problems, key=lambda problem: (problem.harm.name, problem.use.text)
         ):
             if harm is not _Harm.DEFAULTED or use.text not in required:
-                path, quoted = _field_and_quote(previous, resource, use)
-                by_field[path][harm].append(quoted)
+                for path in _fields_that_gained(previous, resource, use):
+                    by_field[path][harm].append(_quote(resource, path, use))
+        why = _NOT_FOUND if self._after.elsewhere else _NOT_DEFINED
         source = self._build.after.files.find_source_resource(resource) or resource
         for path, quotes in by_field.items():
-            effects = (harm.value.format(_listed(texts)) for harm, texts in quotes.items())
+            effects = (harm.value.format(_listed(texts), why=why) for harm, texts in quotes.items())
             brief = f"Flux {'; it '.join(effects)}"
             message = f"in the build of {self._build.name}, {brief}"
             yield MergeWarning(CHECK, source.file, source.id, path, message, brief=brief)
@@ -169,18 +172,22 @@ def _listed(quotes: Sequence[str]) -> str:
     return abbreviate_names(list(dict.fromkeys(quotes)), most=_MAX_QUOTED)
 
 
-def _field_and_quote(previous: Manifest | None, resource: Manifest, use: Use) -> tuple[Path, str]:
-    """Return the field that gained a use, and the use as the warning may show it."""
-    quote = f"${{{use.text}}}" if use.is_variable else use.text
+def _fields_that_gained(previous: Manifest | None, resource: Manifest, use: Use) -> list[Path]:
+    """A use in a key has no field, and belongs to the whole resource."""
     old_counts = _counts_by_field(previous, use) if previous else Counter()
     counts = _counts_by_field(resource, use)
-    path = next(iter(counts - old_counts or counts), ())
+    return list(counts - old_counts or counts) or [()]
+
+
+def _quote(resource: Manifest, path: Path, use: Use) -> str:
+    """Return a use as the warning may show it. A password can contain `${`."""
+    quote = f"${{{use.text}}}" if use.is_variable else use.text
     value = _strings(resource).get(path)
-    places = secret_locations([resource.data])
-    is_secret = resource.kind == "Secret" or is_secret_value(path, places, [value])
-    # A password can contain `${`.
-    is_hidden = is_secret and not (use.is_variable and value == quote)
-    return path, "a part of this value" if is_hidden else f"`{quote}`"
+    if use.is_variable and value == quote:
+        return f"`{quote}`"
+    shown = hide_secrets(value or use.text, path, secret_locations([resource.data]))
+    is_hidden = resource.kind == "Secret" or use.text not in shown
+    return "a part of this value" if is_hidden else f"`{quote}`"
 
 
 def _counts_by_field(resource: Manifest, use: Use) -> Counter[Path]:

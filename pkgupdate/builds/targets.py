@@ -76,11 +76,15 @@ class Target:
         return not self.before.folders
 
     @property
+    def is_deployer(self) -> bool:
+        """Whether it is the build of a Flux or Argo CD resource."""
+        return any(file.generated_from for file in self.after.files.values())
+
+    @property
     def is_unrestricted(self) -> bool:
         """Whether it may read files outside its folder: only if the user's build already does."""
         # For a plain folder, we list the files in a kustomization that is somewhere else.
-        is_generated = any(file.generated_from for file in self.after.files.values())
-        only_lists_files = len(self.after.folders) == 1 and is_generated
+        only_lists_files = len(self.after.folders) == 1 and self.is_deployer
         return only_lists_files or (self.after if self.is_new else self.before).is_unrestricted
 
     @property
@@ -153,8 +157,8 @@ class Targets:
         selection = Selection(own, [])
         for target in tops:
             other_files = sorted(target.before.files.keys() - used_files)
-            is_edited = any(map(self._is_edited, other_files))
-            (selection.deployed if is_edited else selection.unused).append(target)
+            is_used = target.is_deployer or any(map(self._is_edited, other_files))
+            (selection.deployed if is_used else selection.unused).append(target)
         return selection
 
     def bases_of(self, inputs: BuildInputs) -> list[Target]:

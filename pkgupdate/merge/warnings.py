@@ -17,9 +17,9 @@ _REMEMBER: Final = f"`{command('update', PKG, '--remember')}` then makes it a ru
 HINTS: Final = {
     "build-failed": "Adapt the kustomization or its patches to the new version.",
     "flux-substitution": (
-        "To keep the text, write `$${NAME}` for `${NAME}`, or annotate the resource with "
-        "`kustomize.toolkit.fluxcd.io/substitute: disabled`. If Flux should substitute it, define "
-        "the variable in `postBuild`."
+        "To keep the text, annotate the resource with "
+        "`kustomize.toolkit.fluxcd.io/substitute: disabled`, or write `$${NAME}` for `${NAME}` and "
+        "`$$$$` for `$$`. If Flux should substitute it, define the variable in `postBuild`."
     ),
     "immutable-field": "Delete and recreate the resource, or protect the field.",
     "destructive-removal": "Back up or migrate the data before pruning, or protect the resource.",

@@ -167,6 +167,11 @@ REDIRECT = {
     "target": {"kind": "Kustomization"},
     "patch": f"- {{op: replace, path: /spec/path, value: {PACKAGE}}}",
 }
+IN_PACKAGE = {
+    "ks.yaml": deployer(path=f"{PACKAGE}/app", postBuild=DOMAIN),
+    "app/conf.yaml": config(),
+    "app/kustomization.yaml": listing("conf.yaml"),
+}
 PARENTS = {
     "an overlay adds the patch": Case(
         under_overlay({"patch": deployer_patch(patches=[SCALE])}),
@@ -198,6 +203,14 @@ PARENTS = {
         under_parent(for_all_deployers(postBuild=DOMAIN)),
         PLAIN,
         text("${DIR}"),
+        "fails",
+        "flux-substitution",
+    ),
+    "the deployer is in the package, and a parent lists it": Case(
+        bootstrap()
+        | {f"{CLUSTER}/apps/kustomization.yaml": listing(f"../../../{PACKAGE}/ks.yaml")},
+        IN_PACKAGE,
+        {"app/conf.yaml": config(script="${DIR}")},
         "fails",
         "flux-substitution",
     ),

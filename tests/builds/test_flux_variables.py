@@ -75,7 +75,7 @@ DEFINITIONS = {
         },
         UNDEFINED,
     ),
-    "a ConfigMap elsewhere, and no earlier use": (using("ConfigMap"), UNDEFINED),
+    "a ConfigMap elsewhere, and no earlier use": (using("ConfigMap"), "cannot be read here"),
     "a ConfigMap elsewhere, and a neighbour's use": (using("ConfigMap", "apps") | APPS, None),
     "a Secret elsewhere, and a neighbour's use": (using("Secret", "apps") | APPS, SECRET),
 }
@@ -107,3 +107,21 @@ def test_no_part_of_a_password_is_quoted(site):
     report = site.report()
     assert "flux-substitution" in [warning["check"] for warning in report["warnings"]]
     assert "Kettle47" not in str(report) and "Blue.9" not in str(report)
+
+
+@pytest.mark.parametrize(
+    "data",
+    [{"password": "Aa${7!Kettle47"}, {"app.ini": "user = x\npassword = Zq${9x!Kettle47\n"}],
+    ids=["a field", "a line"],
+)
+def test_no_part_of_a_password_in_a_config_map_is_quoted(site, data):
+    site.prepare({"conf.yaml": config()}, {"conf.yaml": config(**data)}, using("ConfigMap"))
+    report = site.report()
+    assert [warning["check"] for warning in report["warnings"]] == ["flux-substitution"]
+    assert "Kettle47" not in str(report)
+
+
+def test_each_field_that_gains_a_name_is_reported(site):
+    scripts = config(size="s", setup="mkdir ${DIR}", teardown="rm -rf ${DIR}")
+    site.prepare(PACKAGE, {"conf.yaml": scripts}, using("ConfigMap"))
+    assert [path for _, _, path, _ in site.warnings()] == ["data.setup", "data.teardown"]

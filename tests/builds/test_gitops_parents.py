@@ -4,7 +4,7 @@ import json
 
 import pytest
 
-from pkgupdate.builds import kustomize
+from pkgupdate.builds import gitops_parents, kustomize
 from tests.support.deployers import BASE, NEW_TAG, REMOTE, RENAMED, argo, builds, kustomization
 from tests.support.flux_repositories import (
     SCALE,
@@ -16,6 +16,7 @@ from tests.support.flux_repositories import (
 )
 
 CHILD = {"deployers/web.yaml": deployer(path="base")}
+RENAME = "- {op: replace, path: /metadata/name, value: shop}"
 ADDS_PATCH = for_all_deployers(patches=[SCALE])
 
 
@@ -137,3 +138,75 @@ def test_an_overlay_can_add_a_patch_to_an_application(site):
     overlay = kustomization("prod", resources=["app.yaml"], patches=[patch])
     site.prepare(BASE, RENAMED, argo() | overlay)
     assert len(lost_overrides(site)) == 1
+
+
+@pytest.mark.parametrize(
+    "edits",
+    [
+        {"patches": [{"target": {"name": "web"}, "patch": RENAME}]},
+        {"nameSuffix": "-db", "patches": [for_all_deployers(prune=True)]},
+    ],
+    ids=["a patch", "a suffix that gives it a neighbour's name"],
+)
+def test_a_deployer_is_found_after_a_rename_by(site, edits):
+    both = deployer(path="base", patches=[SCALE]) + "---\n" + deployer("web-db", "none")
+    overlay = kustomization("prod", resources=["ks.yaml"], **edits)
+    site.prepare(BASE, RENAMED, {"prod/ks.yaml": both} | overlay)
+    assert len(lost_overrides(site)) == 1
+
+
+def test_a_parents_component_with_a_variable_does_not_leave_its_child_unchecked(site):
+    patch = for_all_deployers(components=["../parts/${ENV}"])
+    site.prepare(BASE, NEW_TAG, CHILD | parent(patch))
+    assert builds(site) == {"deployers/web.yaml#web": "changed"}
+
+
+def siblings(count):
+    local = kustomization("apps", resources=[f"a{n}/ks.yaml" for n in range(count)] + ["web.yaml"])
+    for n in range(count):
+        local[f"apps/a{n}/ks.yaml"] = deployer(f"a{n}", f"apps/a{n}/app")
+        local |= kustomization(f"apps/a{n}/app", resources=[])
+    return local | {"apps/web.yaml": deployer(path="base"), "root.yaml": deployer("root", "apps")}
+
+
+def of_the_root(count):
+    return CHILD | {f"deployers/t{n}.yaml": deployer(f"t{n}", "deployers") for n in range(count)}
+
+
+@pytest.mark.parametrize("layout", [siblings, of_the_root])
+def test_each_deployer_is_followed_to_its_parents_once(site, monkeypatch, layout):
+    files, find = [], gitops_parents.Parents._find_routes
+
+    def counted(self, file):
+        files.append((id(self), file))
+        assert len(files) < 100
+        return find(self, file)
+
+    monkeypatch.setattr(gitops_parents.Parents, "_find_routes", counted)
+    site.prepare(BASE, NEW_TAG, layout(12))
+    assert set(builds(site).values()) == {"changed"}
+    assert files and len(files) == len(set(files))
+
+
+class TestDeployerInThePackage:
+    PACKAGE = BASE | {"ks/ks.yaml": deployer(path="base", patches=[SCALE])}
+    LISTED = kustomization("prod", resources=["../base/ks/ks.yaml"])
+
+    def test_is_an_example_if_nothing_lists_it(self, site):
+        site.prepare(self.PACKAGE, NEW_TAG, {"other.yaml": deployer("other", "none")})
+        assert builds(site) == {"base": "changed"}
+
+    def test_is_built_if_an_overlay_lists_it(self, site):
+        site.prepare(self.PACKAGE, NEW_TAG, self.LISTED)
+        assert builds(site) == {"base/ks/ks.yaml#web": "changed"}
+
+    def test_upstream_may_drop_its_own_patch(self, site):
+        site.prepare(self.PACKAGE, {"ks/ks.yaml": deployer(path="base")}, self.LISTED)
+        assert lost_overrides(site) == []
+
+    def test_a_patch_that_the_team_added_is_checked(self, site):
+        package = BASE | {"ks/ks.yaml": deployer(path="base")}
+        site.prepare(
+            package, RENAMED, self.LISTED | {"base/ks/ks.yaml": self.PACKAGE["ks/ks.yaml"]}
+        )
+        assert len(lost_overrides(site)) == 1

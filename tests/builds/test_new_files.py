@@ -48,3 +48,13 @@ def test_argo_cd_refuses_a_kustomization_among_plain_manifests(site):
 )
 def test_there_is_no_note_if(site, package, local):
     assert "no longer build" not in output_of_get(site, package, local | flux("apps"))
+
+
+@pytest.mark.parametrize(
+    ("rules", "is_named"), [({}, True), ({".sourceignore": ".github/"}, False)]
+)
+def test_the_note_names_the_files_that_only_the_defaults_exclude(site, rules, is_named):
+    local = WORKING | flux("") | rules | {".github/workflows/ci.yaml": "name: ci\n"}
+    output = output_of_get(site, PLAIN | VALUES, local)
+    assert "exclude apps/web/values.yaml" in output
+    assert ("also exclude .github/workflows/ci.yaml" in output) == is_named
