@@ -335,13 +335,16 @@ def _match_added_flags(m: AdditionMatcher) -> Pairs[int]:
     return m.propose_pairs_by_new_key(m.items.map(cli_flags.assigned_keys))
 
 
-def _match_equal_flags(m: AdditionMatcher) -> Pairs[int]:
-    """Propose equal flags that have no unique key, such as `-v` or one more `--zone=west`."""
+def _match_repeated_flags(m: AdditionMatcher) -> Pairs[int]:
+    """Propose an existing flag that both sides repeated with the same value.
+
+    A new `-v` at two places may be for two programs, as in `python -v app.py -v`.
+    """
 
     def whole_flag(side: list[Value], i: int) -> Hashable:
         item = side[i]
         is_whole = cli_flags.is_flag(item) and not cli_flags.may_take_value(side, i)
-        return key_text(item) if is_whole else None
+        return key_text(item) if is_whole and item in m.items.original else None
 
     return m.propose_pairs_by_key(
         partial(whole_flag, m.items.local), partial(whole_flag, m.items.upstream)
@@ -365,7 +368,7 @@ ADDITION_PASSES: Final[tuple[Pass[AdditionMatcher, int], ...]] = (
     Pass("item-equal", "exact", _match_added_in_same_gap),
     Pass("item-moved", "exact", _match_additions_across_gaps),
     Pass("item-flag", "exact", _match_added_flags),
-    Pass("item-flag", "exact", _match_equal_flags),
+    Pass("item-flag", "exact", _match_repeated_flags),
     Pass("item-extended", "heuristic", _match_added_with_longer_list),
 )
 
@@ -441,10 +444,17 @@ def replaces_all_items(items: Items, rows: list[Row], names: Names = _NO_NAMES) 
             return False
         old, new = original[x], items[side][y]
         keeps_name = x in names.original and names.original[x] == names[side].get(y)
-        is_requoted = key_text(old) == key_text(new)
+        is_requoted = _as_text(old) == _as_text(new)
         return keeps_name or is_requoted or is_edit_of_same_value(old, new)
 
     return not all(any(is_item_kept(side, row) for row in rows) for side in (UPSTREAM, LOCAL))
+
+
+def _as_text(value: Value) -> object:
+    """Return a value with the text of each scalar, whatever its type."""
+    if isinstance(value, dict):
+        return {key_text(key): _as_text(item) for key, item in value.items()}
+    return list(map(_as_text, value)) if isinstance(value, list) else key_text(value)
 
 
 def _contains_all_maps(items: list[Value], others: list[Value]) -> bool:

@@ -175,17 +175,17 @@ ADDITIONS = {
         "--color, --port=80, --tls, --color, never",
         "--color, --port=80, --color, always, --tls, --color, never",
     ),
-    "the same value of a repeatable flag at different places": Case(
-        "--debug, serve, --zone=east, --port=80",
-        "--debug, serve, --zone=east, --zone=west, --port=80",
-        "serve, --zone=east, --port=80, --zone=west",
-        "serve, --zone=east, --port=80, --zone=west",
+    "the same short flag for two programs": Case(
+        "python, app.py",
+        "python, -v, -u, app.py",
+        "python, app.py, -v",
+        "python, -v, -u, app.py, -v",
     ),
-    "the same short flag at different places": Case(
-        "serve, --port=80",
-        "--debug, serve, -v, --port=80",
-        "serve, --port=80, -v",
-        "--debug, serve, --port=80, -v",
+    "an existing flag that both sides repeat at different places": Case(
+        "-v, serve, --port=80, --tls=on",
+        "-v, serve, -v, --port=80, --tls=on, --debug",
+        "-v, serve, --port=80, -v, --tls=on",
+        "-v, serve, --port=80, -v, --tls=on, --debug",
     ),
 }
 
@@ -216,6 +216,9 @@ REPLACED_LISTS = {
     ),
     "quotes inside the only map do not replace it": Case(
         "{tls: on}", "{tls: 'on'}", "{tls: on}, {port: 80}", "{tls: 'on'}, {port: 80}"
+    ),
+    "quotes around a number in a list in the only map do not replace it": Case(
+        "{tls: [443]}", "{tls: ['443']}", "{tls: [443]}, {port: 80}", "{tls: ['443']}, {port: 80}"
     ),
 }
 
