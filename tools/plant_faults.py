@@ -200,6 +200,8 @@ def source_files(paths: list[Path]) -> list[Path]:
 def default_tests(files: list[Path]) -> list[str]:
     """Return the test folders of these files. The folders of the merge test each other."""
     folders = {f"tests/{file.relative_to(ROOT).parts[1]}" for file in files}
+    if not all((ROOT / folder).is_dir() for folder in folders):
+        return [str(ROOT / "tests")]
     if folders & set(MERGE_TESTS):
         folders.update(MERGE_TESTS)
     return [str(ROOT / folder) for folder in sorted(folders)]
