@@ -1,5 +1,5 @@
 # The stages of .ci/run, on every push to main and pull request. Each week and before a release,
-# with all seeds.
+# with all seeds. Each week also with kpt's latest release.
 name: checks
 on:
   push:
@@ -54,6 +54,32 @@ jobs:
           path: coverage-parts
           if-no-files-found: error
           overwrite: true # a job may be run again
+
+  latest-kpt:
+    if: github.event_name == 'schedule'
+    runs-on: ubuntu-latest
+    timeout-minutes: 180
+    permissions:
+      contents: read
+    steps:
+      - uses: actions/checkout@11bd71901bbe5b1630ceea73d27597364c9af683 # v4.2.2
+        with:
+          persist-credentials: false
+      - uses: actions/setup-python@a26af69be951a213d495a4c3e4e4022e16d87065 # v5.6.0
+        with:
+          python-version: "3.11"
+      - name: Install kpt's latest release, and micromamba
+        run: |
+          tag=$(gh release list --repo kptdev/kpt --exclude-drafts --json tagName \
+            --jq '[.[].tagName | select(startswith("v"))][0]')
+          gh release download "$tag" --repo kptdev/kpt \
+            --pattern kpt_linux_amd64 --output "$RUNNER_TEMP/kpt"
+          gh release download --repo mamba-org/micromamba-releases \
+            --pattern micromamba-linux-64 --output "$RUNNER_TEMP/micromamba"
+          sudo install "$RUNNER_TEMP/kpt" "$RUNNER_TEMP/micromamba" /usr/local/bin
+        env:
+          GH_TOKEN: ${{ github.token }}
+      - run: .ci/run tests
 
   coverage:
     needs: check

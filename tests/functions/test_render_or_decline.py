@@ -17,6 +17,7 @@ from pkgupdate.kptfile import functions, validation
 from pkgupdate.package.tree import MemoryTree
 from pkgupdate.settings.config import load_config
 from tests.support.conda_programs import program
+from tests.support.installed_kpt import is_beta_56, needs_kpt
 
 LABEL = {"image": "set-labels:v0.2.0", "configMap": {"a": "b"}}
 BUILT_IN = RenderSettings(built_in_only=True)
@@ -156,12 +157,23 @@ def test_an_unquoted_placeholder_is_typed_unless_the_field_holds_strings():
 @pytest.mark.usefixtures("processes")
 @pytest.mark.skipif(not shutil.which("kpt"), reason="kpt is not installed")
 def test_functions_that_kpt_runs_read_and_write_the_kptfile():
-    mutators = [{"image": "builtins/gen-pkg-context"}, {"exec": "sed s/dra[f]t/ready/"}, LABEL]
+    mutators = [{"exec": "sed s/dra[f]t/ready/"}, LABEL]
     files = {"Kptfile": kptfile(*mutators, info={"description": "draft"})}
     result = render(files, RenderSettings(allow_exec=True))
-    assert result["kptfile.kpt.dev"]["data"]["name"] == "shop"
     assert result["shop"]["info"] == {"description": "ready"}
     assert result["shop"]["pipeline"] == {"mutators": mutators}
+    assert "status" not in result["shop"]
+
+
+@pytest.mark.usefixtures("processes")
+@needs_kpt
+def test_kpt_runs_its_own_function_for_the_package_context():
+    files = {"Kptfile": kptfile({"image": "builtins/gen-pkg-context"})}
+    if is_beta_56():
+        assert render(files, RenderSettings())["kptfile.kpt.dev"]["data"]["name"] == "shop"
+        return
+    with pytest.raises(PackageError, match="docker must be running"):  # it looks for an image
+        render(files, RenderSettings())
 
 
 @pytest.mark.usefixtures("processes")

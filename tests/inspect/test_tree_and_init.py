@@ -11,6 +11,7 @@ import yaml
 
 from tests.inspect.inspect_repos import kpt, kptfile, needs_kpt
 from tests.inspect.inspect_run import Run
+from tests.support.installed_kpt import is_beta_56
 
 RESOURCE = "apiVersion: {}\nkind: {}\nmetadata:\n  name: {}\n"
 FILES = {
@@ -60,6 +61,10 @@ def as_kpt_names(text: str) -> list[str]:
     return [line.rstrip() for line in short.split("\n")]
 
 
+def resource_lines(text: str) -> list[str]:
+    return sorted(line[line.index("[") :] for line in as_kpt_names(text) if "[" in line)
+
+
 @needs_kpt
 @pytest.mark.parametrize("folder", ["top", "top/sub", "top/deep", "top/empty"])
 def test_tree_matches_kpt(top: Path, run: Run, folder: str) -> None:
@@ -67,6 +72,10 @@ def test_tree_matches_kpt(top: Path, run: Run, folder: str) -> None:
     theirs = kpt("pkg", "tree", folder, cwd=top.parent)
     if folder == "top/empty":  # kpt prints nothing at all
         assert ours.out == "empty\n"
+        return
+    if folder == "top" and not is_beta_56():  # later versions also list other text files
+        assert resource_lines(ours.out) == resource_lines(theirs)
+        assert "notes.txt" in theirs and "notes.txt" not in ours.out
         return
     assert as_kpt_names(ours.out) == as_kpt_names(theirs)
 

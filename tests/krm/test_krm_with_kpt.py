@@ -28,6 +28,7 @@ from tests.krm.krm_package import (
     with_config,
     written_by_kpt,
 )
+from tests.support.installed_kpt import by_version
 
 pytestmark = [
     pytest.mark.slow,
@@ -55,6 +56,14 @@ def evaluate(root: Path, *args: str, code: int = 0) -> list[dict[str, Any]]:
     kpt("eval", str(root), "--exec", FUNCTION, "--results-dir", str(results), *args, code=code)
     (run_of_function,) = yaml.safe_load((results / "results.yaml").read_text())["items"]
     found: list[dict[str, Any]] = run_of_function["results"]
+    return found
+
+
+def values_after_render(root: Path) -> dict[str, list[Any]]:
+    """The data of every file, without the record of the render that later versions write."""
+    found = values(root)
+    status = found["Kptfile"][0].pop("status", {})
+    assert sorted(status) == by_version(beta_56=[], later=["conditions", "renderStatus"])
     return found
 
 
@@ -139,7 +148,7 @@ def test_package_can_update_itself_through_kpt_render(shop: Shop) -> None:
     expected = updated(shop)
     results = shop.place / "results"
     kpt("render", str(shop.root), "--allow-exec", "--results-dir", str(results))
-    assert values(shop.root) == values(expected)
+    assert values_after_render(shop.root) == values(expected)
     assert (shop.root / "sub/more.yaml").exists()
     assert (shop.root / "other/one.yaml").exists()
     (ran,) = yaml.safe_load((results / "results.yaml").read_text())["items"]
@@ -155,8 +164,8 @@ def test_results_name_the_collisions(shop: Shop, config: Path) -> None:
     assert replicas["resourceRef"] == {"apiVersion": "apps/v1", "kind": "Deployment", "name": "web"}
     assert replicas["field"] == {
         "path": "spec.replicas",
-        "currentValue": 5,
-        "proposedValue": 2,
+        "currentValue": by_version(beta_56=5, later="5"),
+        "proposedValue": by_version(beta_56=2, later="2"),
     }
     assert replicas["message"].endswith("(local 5, upstream 2)")
     assert replicas["tags"] == {"kind": "collision", "rule": "edit-edit", "winner": "upstream"}
@@ -185,7 +194,7 @@ def test_render_works_without_upstream_but_check_fails(shop: Shop) -> None:
     shop.upstream.rename(shop.place / "gone")
     before = values(shop.root)
     kpt("render", str(shop.root), "--allow-exec")
-    assert values(shop.root) == before
+    assert values_after_render(shop.root) == before
     (error,) = evaluate(shop.root, "--", "mode=check", code=1)
     assert error["tags"] == {"code": "repo-unreachable"}
 

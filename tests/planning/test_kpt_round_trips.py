@@ -12,6 +12,7 @@ import yaml
 from pkgupdate.cli import main
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.upstream.address import parse_address
+from tests.support.installed_kpt import by_version, is_beta_56
 from tests.support.upstream_repo import (
     Repo,
     config_map,
@@ -179,7 +180,9 @@ def without_kpt_metadata(data: dict) -> dict:
     annotations = data["metadata"].get("annotations", {})
     annotations.pop("internal.kpt.dev/upstream-identifier", None)
     if blueprint := annotations.pop("cnrm.cloud.google.com/blueprint", ""):
-        annotations["blueprint"] = blueprint.removesuffix(",kpt-pkg")
+        annotations["blueprint"] = blueprint.removesuffix(
+            by_version(beta_56=",kpt-pkg", later=",krm-pkg")
+        )
     if not annotations:
         data["metadata"].pop("annotations", None)
     return data
@@ -211,7 +214,10 @@ def test_tools_can_alternate_at_every_update(up: Repo, use: Repo, ours: int) -> 
             name = path.removeprefix("shop/")
             if name != "Kptfile" and text:
                 wanted = yaml.safe_load_all(text.replace(*edits.get(name, ("", ""))))
-                local = yaml.safe_load_all((root / name).read_text())
+                local = [*yaml.safe_load_all((root / name).read_text())]
+                # At v6, later kpt keeps the Config Connector resource that upstream renamed.
+                if name == "logs.yaml" and number >= 6 and ours == 1 and not is_beta_56():
+                    assert local.pop(0)["metadata"]["name"] == "logs"
                 assert [*map(without_kpt_metadata, local)] == [
                     *map(without_kpt_metadata, wanted)
                 ], (number, name)

@@ -17,6 +17,7 @@ from pkgupdate.package.tree import DiskTree, FileKind, FileState, MemoryTree
 from pkgupdate.planning.plan import Plan
 from pkgupdate.upstream.address import parse_address
 from tests.support.faults import snapshot
+from tests.support.installed_kpt import is_beta_56, needs_kpt
 from tests.support.upstream_repo import (
     Repo,
     config_map,
@@ -29,7 +30,6 @@ from tests.support.upstream_repo import (
 )
 
 PIPELINE = "pipeline:\n  mutators:\n    - image: set-labels:v{}\n"
-needs_kpt = pytest.mark.skipif(not shutil.which("kpt"), reason="kpt is not installed")
 
 
 @pytest.fixture
@@ -287,6 +287,7 @@ def test_strategy_gives_the_same_result_as_kpt(
     assert not done.returncode, done.stderr
     update(root, strategy)
     found, wanted = values(root), values(theirs)
-    if strategy == "fast-forward":  # kpt leaves the Kptfile as it is, and refuses the next one
-        del found["Kptfile"], wanted["Kptfile"]
+    if strategy != "resource-merge" and is_beta_56():  # it keeps the old pipeline
+        assert wanted["Kptfile"].pop("pipeline") == yaml.safe_load(PIPELINE.format(1))["pipeline"]
+        assert found["Kptfile"].pop("pipeline") == yaml.safe_load(PIPELINE.format(2))["pipeline"]
     assert found == wanted
