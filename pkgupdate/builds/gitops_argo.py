@@ -19,6 +19,7 @@ from pkgupdate.builds.gitops_deployer import (
     known_url,
     unbuilt_deployer,
 )
+from pkgupdate.builds.resources import resources_behind_links
 from pkgupdate.package.model.kustomization import Kustomization
 from pkgupdate.package.model.manifests import split_manifests
 from pkgupdate.package.model.sources import path_in
@@ -207,14 +208,18 @@ def _scan(folder: str, options: Any, repository: Repository) -> Listing:
             continue
         if path.endswith(".jsonnet"):
             obstacle = "needs Jsonnet"
-        elif file and not file.is_link:
+        elif file and file.is_link:
+            if not resources_behind_links(path, repository.read):
+                continue
+        else:
             documents = [m for m in split_manifests(path, text) if not m.part.is_empty]
-            problem = _problem(documents, text)
+            problem = _problem(path, documents, text)
             refusal = refusal or (problem and f"Argo CD reads {path} as a manifest, but {problem}")
-            if not problem and not (documents and documents[0].name):
+            if not problem and not (documents and (documents[0].name or documents[0].is_list)):
                 continue
         listed.append(path)
-    return Listing(listed, refusal, obstacle)
+    is_empty = not listed and bool(repository.files_below(folder))
+    return Listing(listed, refusal, obstacle, is_empty_folder=is_empty)
 
 
 def _matches(path: str, pattern: str) -> bool:
@@ -225,8 +230,10 @@ def _matches(path: str, pattern: str) -> bool:
     return fnmatchcase(path, pattern)
 
 
-def _problem(documents: list[Manifest], text: str) -> str:
-    """Follow `getObjsFromYAMLOrJSON`, which skips a file only if it looks unrelated."""
+def _problem(path: str, documents: list[Manifest], text: str) -> str:
+    """Follow `getObjsFromYAMLOrJSON`, which skips a file only if it is YAML and looks unrelated."""
+    if path.endswith(".json") and not (documents and documents[0].kind and documents[0].data):
+        return "it is not one resource"
     for index, document in enumerate(documents):
         if not document.kind:
             looks_like_resource = index > 0 or all(word in text for word in _RESOURCE_WORDS)

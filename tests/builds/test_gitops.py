@@ -448,3 +448,33 @@ def test_argo_fails_where_kustomize_edit_refuses_a_repeated_key(site, added, opt
     edit = [program("kustomize"), "edit", "add", *command.split(), "team:a"]
     is_refused = subprocess.run(edit, cwd=site.up.path, capture_output=True).returncode != 0
     assert (builds(site)["prod/app.yaml#app"] == "failed") is is_refused
+
+
+SETTINGS = {"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": "settings"}}
+
+
+@pytest.mark.parametrize(
+    ("files", "status"),
+    [
+        ({"dashboard.json": '{"title": "web"}'}, "failed"),
+        ({"ports.json": "[80]"}, "failed"),
+        ({"settings.json": json.dumps(SETTINGS)}, "changed"),
+        (
+            {"all.yaml": json.dumps({"apiVersion": "v1", "kind": "List", "items": [SETTINGS]})},
+            "changed",
+        ),
+        ({"web.yaml": None, "README.md": "Moved.\n"}, "changed"),
+    ],
+    ids=["other JSON", "a JSON array", "a JSON resource", "a List", "no manifest"],
+)
+def test_an_argo_directory_source_gets(site, files, status):
+    site.prepare(PLAIN, files, argo())
+    assert builds(site) == {"prod/app.yaml#app": status}
+
+
+@pytest.mark.parametrize("target", ["values.txt", "gone.yaml"])
+def test_argo_skips_a_symlink_that_leads_to_no_resource(site, target):
+    site.prepare(PLAIN | {"values.txt": "a: b\n"}, NEW_TAG, argo())
+    (site.use.path / "base/link.yaml").symlink_to(target)
+    site.use.commit({})
+    assert builds(site) == {"prod/app.yaml#app": "changed"}
