@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping
-from typing import TypeAlias
+from typing import Any, TypeAlias
 
+from pkgupdate.functions.catalog import with_image_prefix
 from pkgupdate.functions.resources import Resources, keep_original_formatting, replace_files
 from pkgupdate.functions.selection import map_at_path
 from pkgupdate.functions.steps import PipelineStep, read_items
@@ -37,7 +38,8 @@ def run_externally(
     copy = Resources(replace_files(tree, borrowed))
     kptfiles = {item.path: item for item in copy.items if file_type(item.path) is Route.KPTFILE}
     for path, item in kptfiles.items():
-        functions = [step.entry] if path == step.kptfile else []
+        # Older versions of kpt ignore KPT_IMAGE_PREFIX, and would run the catalog's image.
+        functions = [with_image_prefix(step.entry)] if path == step.kptfile else []
         item.write(item.read() | {"pipeline": {step.section: functions}})
     changed = renderer(copy.edited_tree(), step.name)
     files = {
@@ -59,10 +61,10 @@ def _restore_pipeline(old: Map, new: Map, step: PipelineStep | None) -> Map:
     returned = map_at_path(new.pop("pipeline", None)).get("mutators") or []
     if "pipeline" in old:
         new["pipeline"] = old["pipeline"]
-    if step and returned != [step.entry]:
-        map_at_path(new, "pipeline").get("mutators", [])[step.position : step.position + 1] = (
-            returned
-        )
+    if step and returned != [with_image_prefix(step.entry)]:
+        mutators = map_at_path(new, "pipeline").get("mutators", [])
+        entries = [_without_image_prefix(entry, step.entry) for entry in returned]
+        mutators[step.position : step.position + 1] = entries
     before, after = (without_render_record(map_at_path(data, "status")) for data in (old, new))
     new.pop("status", None)
     if before != after:
@@ -70,3 +72,10 @@ def _restore_pipeline(old: Map, new: Map, step: PipelineStep | None) -> Map:
     elif "status" in old:
         new["status"] = old["status"]
     return new
+
+
+def _without_image_prefix(returned: Any, written: Map) -> Any:
+    """Give a step that its function changed the image as the Kptfile had it."""
+    sent = with_image_prefix(written).get("image")
+    is_same_image = sent and map_at_path(returned).get("image") == sent
+    return returned | {"image": written["image"]} if is_same_image else returned

@@ -56,7 +56,10 @@ from pkgupdate.verdict.notes import NamedNote, Note
 SKIP_ADVICE: Final = (
     "skip the function with `update --render=best-effort` or `render --best-effort`"
 )
-_MIRROR_HINT: Final = f"list {IMAGE_PREFIX} in `functionMirrors` if it mirrors the catalog; else "
+_MIRROR_HINT: Final = (
+    f"if {IMAGE_PREFIX} names a mirror of the catalog, add its value to `functionMirrors` in your "
+    "user settings, or to PKGUPDATE_FUNCTION_MIRRORS. Otherwise, "
+)
 _CANNOT_RUN: Final = ("function-unknown", "render-failed")
 """Error codes for functions that never started."""
 _RUNTIME_ANNOTATION: Final = regex(r"config\\*\.kubernetes\\*\.io/(?:path|index|package-path)\b")
@@ -288,9 +291,7 @@ class _StepRunner:
             return self._run_built_in(step, resources)
         except Unsupported as error:
             reason = str(error)
-        # Older versions of kpt ignore the variable, and would run the catalog's image.
-        prefixed = step._replace(entry=with_image_prefix(step.entry))
-        mirror_hint = _MIRROR_HINT if prefixed.entry != step.entry else ""
+        mirror_hint = _MIRROR_HINT if with_image_prefix(step.entry) != step.entry else ""
         if self.external is None:
             raise PackageError(
                 "function-unknown",
@@ -300,7 +301,7 @@ class _StepRunner:
                 hint=f"{mirror_hint}install kpt, or {SKIP_ADVICE}",
             )
         try:
-            after = run_externally(self.external, prefixed, resources, self.configs or resources)
+            after = run_externally(self.external, step, resources, self.configs or resources)
         except PackageError as error:
             if error.code in _CANNOT_RUN:
                 error.why = f"kpt is needed because {reason}\n{error.why}"

@@ -1,4 +1,4 @@
-"""Compare the values of a step's `configMap` by their text, since kpt reads each as a string.
+"""Compare a Kptfile's inline configs, labels and annotations by their text, as kpt reads them.
 
 kpt quotes them whenever it writes a Kptfile, which is no edit:
 
@@ -13,6 +13,7 @@ kpt quotes them whenever it writes a Kptfile, which is no edit:
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
+from itertools import product
 from typing import NamedTuple, TypeAlias
 
 from pkgupdate.document import nodes
@@ -21,10 +22,10 @@ from pkgupdate.document.values import NULL, Value
 from pkgupdate.errors import DocumentError
 from pkgupdate.kptfile.functions import SECTIONS
 from pkgupdate.merge.sides import Sides
-from pkgupdate.profiles.kpt_writes import QUOTED_CONFIG
+from pkgupdate.profiles.kpt_writes import QUOTED_MAPS
 
-_Setting: TypeAlias = "tuple[Value, str]"
-"""A key of a `configMap`, and its value as kpt reads it."""
+_Setting: TypeAlias = "tuple[str, Value, str]"
+"""A map's name, a key of it, and its value as kpt reads it."""
 
 
 class _Entry(NamedTuple):
@@ -35,23 +36,30 @@ class _Entry(NamedTuple):
 
 
 def _entries(document: Document | None) -> Iterator[_Entry]:
-    if document is None or QUOTED_CONFIG.text not in document.text:
-        return
+    owners = _owners(document.root) if document else ()
+    for owner, row in product(owners, QUOTED_MAPS):
+        if isinstance(mapping := _field(owner, row.text), nodes.Mapping):
+            yield from _scalar_entries(row.text, mapping)
+
+
+def _owners(root: nodes.Node | None) -> Iterator[nodes.Node | None]:
+    """Yield the nodes that can have a map of strings."""
+    yield _field(root, "metadata")
     for section in SECTIONS:
-        steps = _field(_field(document.root, "pipeline"), section)
-        if not isinstance(steps, nodes.Sequence):
-            continue
-        for step in steps.entries:
-            config = _field(step.value, QUOTED_CONFIG.text)
-            if isinstance(config, nodes.Mapping):
-                yield from _scalar_entries(config)
+        for step in _items(_field(root, "pipeline"), section):
+            yield from (step, *_items(step, "selectors"), *_items(step, "exclude"))
 
 
-def _scalar_entries(config: nodes.Mapping) -> Iterator[_Entry]:
+def _scalar_entries(field: str, config: nodes.Mapping) -> Iterator[_Entry]:
     for position, entry in enumerate(config.entries):
         if isinstance(entry.value, nodes.Scalar):
             text = "" if entry.value.data == NULL else entry.value.text
-            yield _Entry(config, position, (nodes.key_data(entry), text), entry.value.data)
+            yield _Entry(config, position, (field, nodes.key_data(entry), text), entry.value.data)
+
+
+def _items(parent: nodes.Node | None, key: str) -> list[nodes.Node]:
+    items = _field(parent, key)
+    return [entry.value for entry in items.entries] if isinstance(items, nodes.Sequence) else []
 
 
 def _field(parent: nodes.Node | None, key: str) -> nodes.Node | None:
@@ -79,7 +87,7 @@ def _with_values(document: Document, values: Mapping[_Setting, Value]) -> Docume
 
 def with_config_as_text(document: Document) -> Value:
     """Return a Kptfile's data as kpt reads it."""
-    return _with_values(document, {setting: setting[1] for setting in _values(document)}).data
+    return _with_values(document, {setting: setting[-1] for setting in _values(document)}).data
 
 
 def with_quotes_of(model: Document, document: Document) -> Document:

@@ -30,8 +30,11 @@ BLUEPRINT_MARKS: Final = (
     Written("kpt", _IN_BLUEPRINT, (BETA_56,)),
     Written("krm", _IN_BLUEPRINT, (AUGUST_2026,)),
 )
-QUOTED_CONFIG: Final = Written(
-    "configMap", 'in a step: quotes around numbers and booleans, and `""` for a null', _BOTH
+_QUOTES: Final = 'quotes around numbers and booleans, and `""` for a null'
+QUOTED_MAPS: Final = (
+    Written("configMap", f"in a step: {_QUOTES}", _BOTH),
+    Written("labels", "in the Kptfile's `metadata` or a selector: the same quotes", _BOTH),
+    Written("annotations", "in the Kptfile's `metadata` or a selector: the same quotes", _BOTH),
 )
 RENDERED: Final = Written(
     "Rendered", "a condition in the Kptfile's `status`, at every render", (AUGUST_2026,)
@@ -48,4 +51,4 @@ RENDER_STATUS_STRUCTURE: Final = frozenset(
 )
 """Any other field of a render status may quote a value that a setter wrote."""
 
-ALL: Final = (IDENTIFIER, *BLUEPRINT_MARKS, QUOTED_CONFIG, RENDERED, RENDER_STATUS)
+ALL: Final = (IDENTIFIER, *BLUEPRINT_MARKS, *QUOTED_MAPS, RENDERED, RENDER_STATUS)

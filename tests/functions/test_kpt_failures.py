@@ -1,6 +1,7 @@
 """A function that kpt could not start may be skipped or substituted. One that failed may not."""
 
 import pytest
+import yaml
 
 from pkgupdate.errors import PackageError
 from pkgupdate.functions.kpt_render import RenderSettings, run_pipelines
@@ -77,7 +78,7 @@ def test_an_image_prefix_selects_the_teams_image_unless_it_is_a_mirror(kpt, monk
     monkeypatch.setenv("KPT_IMAGE_PREFIX", f"{MIRROR}/")
     with pytest.raises(PackageError) as caught:
         run_pipelines(tree_of(BARE), RenderSettings())
-    assert "KPT_IMAGE_PREFIX in `functionMirrors`" in caught.value.hint
+    assert "add its value to `functionMirrors`" in caught.value.hint
     assert run_pipelines(tree_of(BARE), RenderSettings(mirrors=(MIRROR,))).changes
 
 
@@ -91,3 +92,16 @@ def test_kpt_gets_the_prefixed_image_and_the_kptfile_keeps_the_bare_one(monkeypa
 
     assert render(tree_of(BARE), external=external).changes == []
     assert f"{MIRROR}/set-labels:v0.2.0" in seen[0]
+
+
+def test_a_function_that_changes_its_own_step_leaves_the_image_bare(monkeypatch):
+    monkeypatch.setenv("KPT_IMAGE_PREFIX", MIRROR)
+
+    def external(tree, name):
+        kptfile = yaml.safe_load(tree.read("Kptfile"))
+        kptfile["pipeline"]["mutators"][0]["configMap"] = {"team": "changed"}
+        return {"Kptfile": yaml.safe_dump(kptfile).encode()}
+
+    (change,) = render(tree_of(BARE), external=external).changes
+    (step,) = yaml.safe_load(change.after.content)["pipeline"]["mutators"]
+    assert (step["image"], step["configMap"]) == ("set-labels:v0.2.0", {"team": "changed"})

@@ -1,4 +1,4 @@
-"""The quotes that kpt puts around the values of a step's `configMap` are no edit."""
+"""The quotes that kpt puts around the values of a Kptfile's maps of strings are no edit."""
 
 import pytest
 
@@ -52,3 +52,16 @@ def test_nothing_collides_if(name):
 def test_a_step_that_kpt_only_quoted_is_removed_with_upstreams():
     merged = merge_kptfile(with_size("1"), functions("image: g:1"), with_size('"1"'))
     assert (merged.text, merged.collisions) == (functions("image: g:1"), [])
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        functions("image: f:1, selectors: [{labels: {tier: VALUE}}]"),
+        functions("image: f:1, exclude: [{annotations: {tier: VALUE}}]"),
+        "apiVersion: kpt.dev/v1\nkind: Kptfile\nmetadata: {name: a, annotations: {local: VALUE}}\n",
+    ],
+    ids=["a selector", "an exclusion", "the metadata"],
+)
+def test_quotes_are_no_difference_in_the_labels_or_annotations_of(text):
+    assert differences(text.replace("VALUE", "true"), text.replace("VALUE", '"true"')) == []

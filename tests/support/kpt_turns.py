@@ -30,6 +30,7 @@ def generated_versions(seed):
     for number in range(VERSIONS):
         config = "".join(f"        {key}: {value}\n" for key, value in settings.items())
         pipeline = f"pipeline:\n  mutators:\n    - exec: {STEP}\n      configMap:\n{config}"
+        pipeline = f"  annotations:\n    config.kubernetes.io/local-config: true\n{pipeline}"
         files = {f"{name}.yaml": text for name, text in resources.items()}
         versions.append(files | {"Kptfile": kptfile("shop", more=pipeline)})
         settings[rng.choice(list(settings))] = rng.choice(SETTINGS)

@@ -111,12 +111,9 @@ def drop_comments_lost_by_kpt(text: str) -> str:
 
 
 def kptfile_with_quotes_of(model: bytes, content: bytes) -> bytes:
-    """Quote the steps' inline configs as another version does. Invalid YAML stays as it is."""
-    text = decode(content) or ""
-    if kpt_writes.QUOTED_CONFIG.text not in text:
-        return content
+    """Quote a Kptfile's maps of strings as another version does. Invalid YAML stays as it is."""
     try:
-        document = Document(text)
+        document = Document(decode(content) or "")
         quoted = with_quotes_of(Document(decode(model) or ""), document)
     except DocumentError:
         return content
