@@ -78,6 +78,12 @@ CHANGED_ITEMS = {
     "a scalar in the place of a map is a new item": Case(
         "base, {path: patch.yaml}", "base, monitoring", "base", "base, monitoring"
     ),
+    "a scalar and a map in the place of a map are new items": Case(
+        "base, {path: patch.yaml}",
+        "base, monitoring",
+        "base, {target: web}",
+        "base, {target: web}, monitoring",
+    ),
     "two maps in the place of a scalar are new items": Case(
         "base, monitoring",
         "base, {path: probes.yaml}",
@@ -211,6 +217,7 @@ REPLACED_LISTS = {
         ("list-replaced",),
     ),
     "local has upstream's new maps and more": Case(GPU, SPOT, f"{SPOT}, {ARM}", f"{SPOT}, {ARM}"),
+    "upstream has local's new maps and more": Case(GPU, f"{SPOT}, {ARM}", SPOT, f"{SPOT}, {ARM}"),
     "each side has a new map that the other lacks": Case(
         GPU, f"{SPOT}, {EDGE}", f"{SPOT}, {ARM}", f"{SPOT}, {EDGE}", ("list-replaced",)
     ),
