@@ -32,7 +32,11 @@ pytestmark = pytest.mark.skipif(not hasattr(os, "fork"), reason="this system can
 def test_exiting_workers_do_not_release_the_lock(tmp_path: Path) -> None:
     code = (
         "import sys, pathlib; from pkgupdate.journal.state import lock_package\n"
-        "with lock_package(pathlib.Path(sys.argv[1]), timeout=0.1): pass"
+        "from pkgupdate.errors import ApplyError\n"
+        "try:\n"
+        "    with lock_package(pathlib.Path(sys.argv[1]), timeout=0.1): pass\n"
+        "except ApplyError as error:\n"
+        "    sys.exit(str(error))"
     )
 
     def lock() -> str:
