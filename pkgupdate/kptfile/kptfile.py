@@ -35,7 +35,6 @@ from pkgupdate.document.values import MISSING, MaybeValue, Typed, Value
 from pkgupdate.errors import DocumentError, Location, PackageError
 from pkgupdate.field_paths import Path
 from pkgupdate.kptfile import KPTFILE
-from pkgupdate.kptfile.config_quotes import with_config_as_text
 from pkgupdate.util.limits import LIMITS, read_limited
 from pkgupdate.util.locks import open_file
 from pkgupdate.util.package_site import package_path
@@ -252,6 +251,8 @@ class Kptfile:
     @property
     def data_without_own_fields(self) -> Value:
         """The data without `OWN_FIELDS`, as kpt reads it."""
+        from pkgupdate.kptfile.config_quotes import with_config_as_text
+
         return without_fields(with_config_as_text(self.document))
 
     def require_upstream(self) -> UpstreamSection:

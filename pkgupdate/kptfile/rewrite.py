@@ -38,7 +38,6 @@ from pkgupdate.kptfile.kptfile import (
     complete_porch_directory,
     git_section_fields,
 )
-from pkgupdate.kptfile.render_record import is_render_condition
 from pkgupdate.profiles.kpt_writes import RENDER_STATUS
 
 if TYPE_CHECKING:
@@ -149,6 +148,8 @@ def without_render_status(kptfile: Kptfile) -> bytes:
     if status.get(RENDER_STATUS.text) is not None:
         stale.append(status.index(RENDER_STATUS.text))
     if isinstance(conditions := status.get("conditions"), SequenceNode):
+        from pkgupdate.kptfile.render_record import is_render_condition
+
         rendered = [
             index
             for index, entry in enumerate(conditions.entries)

@@ -159,7 +159,7 @@ def test_every_written_file_is_synced_once(up: Repo, use: Repo, changed: int) ->
     assert calls.count("fsync") == files + 4
 
 
-def modules(*arguments: str, own: int = 206) -> set[str]:
+def modules(*arguments: str, own: int = 203) -> set[str]:
     """Return the heavy modules that a run loads. `own` limits pkgupdate's, without its folders."""
     code = (
         "import sys; from pkgupdate.cli import main\n"
@@ -198,7 +198,7 @@ def test_an_update_loads_only_what_it_needs(up: Repo, use: Repo) -> None:
     assert modules("update", target) == {"yaml", *writing}  # the ref alone is new
     assert modules("update", target, "--allow-dirty") == {"yaml"}
     use.commit({})
-    assert modules("update", f"{package}@v2", own=341) == {
+    assert modules("update", f"{package}@v2", own=339) == {
         "yaml",
         *writing,
         "pkgupdate.package.package_merge",
@@ -210,7 +210,7 @@ def test_driver_loads_only_what_it_needs(tmp_path: Path) -> None:
     for name, a, b in ("Oxx", "Ayx", "Bxz"):
         (tmp_path / name).write_text(config_map("c", a=a, b=b))
     files = [str(tmp_path / name) for name in "OAB"]
-    assert modules("merge-driver", *files, "c.yaml", own=197) == {
+    assert modules("merge-driver", *files, "c.yaml", own=195) == {
         "yaml",
         "pkgupdate.document.write.edits",
         "pkgupdate.package.package_merge",

@@ -28,7 +28,6 @@ from pkgupdate.document.values import (
 )
 from pkgupdate.errors import DocumentError
 from pkgupdate.field_paths import Path
-from pkgupdate.kptfile.config_quotes import with_config_as_text, with_quotes_of
 from pkgupdate.kptfile.kptfile import STATUS, without_fields
 from pkgupdate.merge.comments.by_node import removed_comments_note
 from pkgupdate.merge.decisions import Decision, Kind
@@ -112,6 +111,8 @@ def drop_comments_lost_by_kpt(text: str) -> str:
 
 def kptfile_with_quotes_of(model: bytes, content: bytes) -> bytes:
     """Quote a Kptfile's maps of strings as another version does. Invalid YAML stays as it is."""
+    from pkgupdate.kptfile.config_quotes import with_quotes_of
+
     try:
         document = Document(decode(content) or "")
         quoted = with_quotes_of(Document(decode(model) or ""), document)
@@ -216,6 +217,8 @@ def is_file_unchanged(
 
 def _is_same_kptfile(original: Part, local: Part) -> bool:
     """Compare Kptfiles without comments, which kpt drops at each fetch."""
+    from pkgupdate.kptfile.config_quotes import with_config_as_text
+
     try:
         one, other = (with_config_as_text(part.document) for part in (original, local))
     except DocumentError:
