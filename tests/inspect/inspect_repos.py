@@ -7,8 +7,6 @@ import shutil
 import subprocess
 from pathlib import Path
 
-import pytest
-
 _ENVIRONMENT = {
     "GIT_CONFIG_GLOBAL": "/dev/null",
     "GIT_CONFIG_SYSTEM": str(Path(__file__).parents[1] / "gitconfig"),
@@ -22,7 +20,6 @@ _ENVIRONMENT = {
     )
 }
 KPT = shutil.which("kpt")
-needs_kpt = pytest.mark.skipif(KPT is None, reason="kpt is not installed")
 
 
 class Monorepo:

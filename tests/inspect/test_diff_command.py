@@ -11,8 +11,9 @@ from pathlib import Path
 import pytest
 
 from pkgupdate.inspect.text_trees import copy_fetch_metadata
-from tests.inspect.inspect_repos import APP, Monorepo, kpt, kptfile, needs_kpt
+from tests.inspect.inspect_repos import APP, Monorepo, kpt, kptfile
 from tests.inspect.inspect_run import Run
+from tests.support.installed_kpt import needs_kpt
 
 
 @pytest.fixture

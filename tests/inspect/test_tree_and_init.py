@@ -9,9 +9,9 @@ from pathlib import Path
 import pytest
 import yaml
 
-from tests.inspect.inspect_repos import kpt, kptfile, needs_kpt
+from tests.inspect.inspect_repos import kpt, kptfile
 from tests.inspect.inspect_run import Run
-from tests.support.installed_kpt import is_beta_56
+from tests.support.installed_kpt import is_beta_56, needs_kpt
 
 RESOURCE = "apiVersion: {}\nkind: {}\nmetadata:\n  name: {}\n"
 FILES = {

@@ -3,20 +3,13 @@
 from __future__ import annotations
 
 import os
-import shutil
 import subprocess
 from collections.abc import Sequence
 from pathlib import Path
 from typing import Any
 
-import pytest
-
 from pkgupdate.document.document import Document
 from pkgupdate.document.values import NULL, Value
-
-needs_kpt = pytest.mark.skipif(
-    not (shutil.which("kpt") and shutil.which("git")), reason="kpt and git are not installed"
-)
 
 _KPTFILE = "apiVersion: kpt.dev/v1\nkind: Kptfile\nmetadata:\n  name: pkg\n"
 _IDENTIFIER = "internal.kpt.dev/upstream-identifier"

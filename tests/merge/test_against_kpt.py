@@ -11,8 +11,9 @@ from typing import Any
 import pytest
 
 from tests.merge.helpers import merge, merge_kptfile
-from tests.merge.kpt import kpt_merge, kpt_merge_kptfiles, needs_kpt, without_kpt_changes
+from tests.merge.kpt import kpt_merge, kpt_merge_kptfiles, without_kpt_changes
 from tests.merge.trees import text, unordered
+from tests.support.installed_kpt import needs_kpt
 
 pytestmark = needs_kpt
 
