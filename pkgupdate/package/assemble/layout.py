@@ -206,7 +206,7 @@ def _place_comments(
     undecided = [
         settled.abridge_local(item.unit.local.part.text)
         for item in items
-        if item.unit.local and not item.decisions and not _has_new_comments(item.unit)
+        if item.unit.local and not item.may_differ_from_local and not _has_new_comments(item.unit)
     ]
     by_line = merge_comments_by_line(texts, merged, decisions, policy, undecided)
     is_usable = by_line and not _drops_moved_comments(texts, merged, "".join(by_line))
@@ -426,7 +426,7 @@ def _render_changed_file(
             text = item.text if item.stays_in_file else None
             if text != local.part.text:
                 replacements[local.index] = text
-            if item.decisions:  # without any, the local document has to stay
+            if item.may_differ_from_local:
                 decided[local.index] = text
     additions = _documents_to_insert(path, items)
     if not additions and _is_left_empty(path, stream, replacements, items, sources):

@@ -17,7 +17,7 @@ from pkgupdate.util.limits import MIN_PARALLEL_CHARACTERS
 class _Outcome(NamedTuple):
     """A picklable `Merged` or the reasons for failing, and which versions were parsed."""
 
-    result: tuple[str | None, str, list[Decision]] | Mapping[str, Reason]
+    result: tuple[str | None, str, list[Decision], bool] | Mapping[str, Reason]
     was_parsed: tuple[bool, ...]
 
 
@@ -64,10 +64,10 @@ def merge_all_resources(
 
 
 def _merge_one_resource(merger: UnitMerger, unit: Unit) -> _Outcome:
-    result: tuple[str | None, str, list[Decision]] | Mapping[str, Reason]
+    result: tuple[str | None, str, list[Decision], bool] | Mapping[str, Reason]
     try:
         merged = merger.merge_resource(unit)
-        result = merged.text, merged.path, merged.decisions
+        result = merged.text, merged.path, merged.decisions, merged.has_new_marks
     except NotMergeable as error:
         result = error.reasons
     was_parsed = tuple(bool(r and r.part.was_parsed) for r in unit)

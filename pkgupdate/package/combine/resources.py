@@ -102,12 +102,21 @@ from pkgupdate.secrets.encryption import is_encrypted
 
 @dataclass(frozen=True, slots=True)
 class Merged:
-    """The result for one unit. `text` is None if the resource is absent afterwards."""
+    """The result for one unit. `text` is None if the resource is absent afterwards.
+
+    has_new_marks: the merge comment or kpt's identifier got a new name, which is no decision.
+    """
 
     unit: Unit
     text: str | None
     path: str
     decisions: list[Decision] = field(default_factory=list)
+    has_new_marks: bool = False
+
+    @property
+    def may_differ_from_local(self) -> bool:
+        """Whether anything accounts for a change. Otherwise the local document has to stay."""
+        return bool(self.decisions) or self.has_new_marks
 
     @property
     def stays_in_file(self) -> bool:
@@ -386,11 +395,11 @@ class UnitMerger:
         else:
             text, decisions = self._merge_unedited(unit, upstream, local)
         if self._policy.merges_branches and original and _is_renamed_copy(upstream):
-            text = _merge_fetched_names(text, original, upstream)
+            marked = _merge_fetched_names(text, original, upstream)
         else:
             identities = unit.map(lambda resource: resource.identity if resource else None)
-            text = with_upstream_rename(text, identities, self._loaded.options.fetched_names)
-        return Merged(unit, text, path, moves + decisions)
+            marked = with_upstream_rename(text, identities, self._loaded.options.fetched_names)
+        return Merged(unit, marked, path, moves + decisions, has_new_marks=marked != text)
 
     def _merge_unedited(
         self, unit: Unit, upstream: Resource, local: Resource

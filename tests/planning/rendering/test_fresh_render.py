@@ -1,6 +1,7 @@
 """Without hand edits, `update --render` equals a fresh fetch and render, and warns of nothing else.
 
 The root's setter `project` names the resources of the subpackage `db`, which has a `project` too.
+Some teams also edit a field that upstream never changes, and make that edit in the fresh copy too.
 """
 
 import random
@@ -24,12 +25,16 @@ LOCAL_CONFIG = {"config.kubernetes.io/local-config": "true"}
 WAYS = ("configMap", "configPath", "configRef")
 SUBPACKAGES = ("part of the root", "fetched by upstream", "fetched by the team")
 SELECTIONS = ({}, {"selectors": [{"kind": "SQLInstance"}]}, {"exclude": [{"kind": "SQLInstance"}]})
+HAND_EDIT = ("spec:\n", "spec:\n  backups: daily\n")
+KPT_MARK = ("blueprint: cnrm/sql\n", "blueprint: cnrm/sql,krm-fn\n")
 INSTANCE = """\
 apiVersion: sql.cnrm.cloud.google.com/v1beta1
 kind: SQLInstance
 metadata:
   name: {project}-{name} # kpt-set: ${{project}}-{name}
   namespace: infra
+  annotations:
+    cnrm.cloud.google.com/blueprint: cnrm/sql
 spec:
   tier: {tier}
   members:
@@ -72,7 +77,7 @@ class Version(NamedTuple):
         setters = {"project": self.project} | self.more_setters
         steps = [step("apply-setters:v0.2.0", "setters", setters)]
         if self.has_labels:
-            labels = step("set-labels:v0.2.0", "labels", {f"by-{self.project}": "sure"})
+            labels = step("set-labels:v0.2.0", "labels", {f"by-{self.project.rstrip('2')}": "sure"})
             steps.append(labels | SELECTIONS[self.selection])
         if self.services:
             steps.append({"image": "example.com/generate:v1"})
@@ -106,6 +111,11 @@ def next_version(chance, version):
     for change in chance.sample(changes, 3):
         version = version._replace(**change)
     return version
+
+
+def with_new_default(version):
+    """Rename upstream's resources, whose names in the team's copy stay."""
+    return version._replace(project=f"{version.project}2")
 
 
 def generate(tree, _name):
@@ -179,7 +189,7 @@ class Site:
         commit(self._upstream)
         git(self._upstream, "tag", tag)
 
-    def deploy(self, tag):
+    def deploy(self, tag, edit=None):
         package = self._work / tag / "stack"
         package.parent.mkdir()
         git(package.parent, "init", "-q")
@@ -187,8 +197,11 @@ class Site:
         if self._subpackage == "fetched by the team":
             self._get("db@main", package / "db")
         for file in (package / "Kptfile", *package.glob("setters.yaml")):
-            file.write_text(file.read_text().replace("project: example", "project: blue"))
+            file.write_text(re.sub("project: example2?", "project: blue", file.read_text()))
         self.must("render", package)
+        if edit:
+            for file in package.rglob("*-main.yaml"):
+                file.write_text(file.read_text().replace(*edit))
         commit(package.parent)
         return package
 
@@ -205,17 +218,27 @@ def test_an_unedited_update_equals_a_fresh_render(tmp_path, run, monkeypatch, se
     stack = first_version(chance, "example", "web", WAYS[(seed + seed // 3) % 3], services)
     db = first_version(chance, "sample", "db", chance.choice(WAYS), chance.choice([services, ()]))
     site.publish(stack, db, "v1.0.0")
-    package = site.deploy("v1.0.0")
-    site.publish(next_version(chance, stack), next_version(chance, db), "v1.0.1")
-    fresh, before = site.deploy("v1.0.1"), instances(package)
+    edit = (HAND_EDIT, None, KPT_MARK, None)[seed % 4]
+    package = site.deploy("v1.0.0", edit)
+    stack, db = next_version(chance, stack), next_version(chance, db)
+    has_new_defaults = seed % 5 < 3
+    if has_new_defaults:
+        stack, db = with_new_default(stack), with_new_default(db)
+    site.publish(stack, db, "v1.0.1")
+    fresh, before = site.deploy("v1.0.1", edit), instances(package)
 
-    done = site.must("update", f"{package}@v1.0.1", "--render", "--no-build", "--format=json")
+    options = ["--render", "--no-build", "--format=json"]
+    if has_new_defaults:  # the team keeps its own `project`
+        options.append("--on-conflict=local")
+
+    done = site.must("update", f"{package}@v1.0.1", *options)
 
     report = yaml.safe_load(done.out)
     updated, expected = contents(package), contents(fresh)
     for path in sorted(updated.keys() | expected.keys()):
         assert updated.get(path) == expected.get(path), path
-    assert [d for d in report["decisions"] if d["kind"] == "collision"] == []
+    collisions = [d["path"] for d in report["decisions"] if d["kind"] == "collision"]
+    assert [path.rpartition(".")[2] for path in collisions] == ["project"] * has_new_defaults
     warnings = [(w["check"], w["resource"].rpartition("/")[2]) for w in report["warnings"]]
     removed = [("destructive-removal", name) for name in before - instances(package)]
     assert sorted(w for w in warnings if w[0] != "new-setter") == sorted(removed)
