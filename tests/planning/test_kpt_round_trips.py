@@ -12,6 +12,7 @@ import yaml
 from pkgupdate.cli import main
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.upstream.address import parse_address
+from pkgupdate.verdict.notes import Note
 from tests.support.installed_kpt import by_version, is_beta_56
 from tests.support.upstream_repo import (
     Repo,
@@ -235,7 +236,8 @@ def test_files_that_kpt_leaves_behind_are_not_local_edits(up: Repo, use: Repo) -
     for number in range(4):
         raw = {f"shop/{name}.yaml": config_map(name, A=str(number), B="b") for name in names}
         ignore = {"shop/.krmignore": "".join(f"{name}.yaml\n" for name in names)}
-        up.commit({"shop/Kptfile": kptfile("shop")} | ignore | raw, f"v{number}")
+        read_by_kpt = {"shop/Kptfile": kptfile("shop"), "shop/a.yaml": config_map("a", A="a")}
+        up.commit(read_by_kpt | ignore | raw, f"v{number}")
     kpt(use.path, "get", f"{up.path}.git/shop@v0", "pkg")
     (use.path / "pkg/mine.yaml").write_text(config_map("mine", A="mine", B="b"))
     (use.path / "pkg/more.yaml").write_text(config_map("more", A="0", B="mine"))
@@ -246,6 +248,8 @@ def test_files_that_kpt_leaves_behind_are_not_local_edits(up: Repo, use: Repo) -
     assert [collision.file for collision in plan.collisions] == ["mine.yaml"]
     assert (use.path / "pkg/raw.yaml").read_text() == config_map("raw", A="3", B="b")
     assert (use.path / "pkg/more.yaml").read_text() == config_map("more", A="3", B="mine")
+    guessed = [note.subject for note in plan.notes if note.name is Note.FILE_CATCHES_UP]
+    assert guessed == ["more.yaml", "raw.yaml"]
 
 
 @pytest.mark.parametrize("edit", ["", "pipeline: {}\n"])
@@ -265,8 +269,10 @@ def test_kptfile_left_by_a_kpt_fast_forward_is_accepted(up: Repo, use: Repo, edi
         with pytest.raises(PkgUpdateError, match="changed locally"):
             update_package(path.parent, **options)
     else:
-        update_package(path.parent, **options)
+        plan = update_package(path.parent, **options)
         assert "description: v2" in path.read_text()
+        is_guessed = any(note.name is Note.FILE_CATCHES_UP for note in plan.notes)
+        assert is_guessed == is_beta_56()
 
 
 @pytest.mark.parametrize("option", ["--strategy=fast-forward", "--on-conflict=fail"])

@@ -40,13 +40,18 @@ if TYPE_CHECKING:
 
 @dataclass(slots=True)
 class NextVersion:
-    """Upstream's side of an update. tracking: the annotations that change with it."""
+    """Upstream's side of an update.
+
+    tracking: the annotations that change with it.
+    left_behind: the local content of the files whose merge base is guessed to be an older version.
+    """
 
     tree: Tree
     path: str
     notes: list[NamedNote] = field(default_factory=list)
     warnings: list[MergeWarning] = field(default_factory=list)
     tracking: dict[str, str] = field(default_factory=dict)
+    left_behind: dict[str, bytes] = field(default_factory=dict)
 
 
 def next_version(
