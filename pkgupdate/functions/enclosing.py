@@ -38,7 +38,7 @@ class Enclosing(NamedTuple):
 
     def steps(self, package: Tree) -> list[PipelineStep]:
         """Return the mutators that reach a version of the subpackage, in their order."""
-        steps = steps_in_order(Overlay(self.surroundings, _InDirectory(package, self.directory)))
+        steps = steps_in_order(Overlay(self.surroundings, InDirectory(package, self.directory)))
         return [s for s in steps if self._is_in_parent(s.kptfile) or self._is_own(s.kptfile)]
 
     def placed(self, package: Tree) -> Tree:
@@ -48,7 +48,7 @@ class Enclosing(NamedTuple):
             return (is_kptfile(path) or path.endswith(".krmignore")) and self._is_in_parent(path)
 
         parents = FilteredTree(self.surroundings, defines_parent)
-        return Overlay(parents, _InDirectory(package, self.directory))
+        return Overlay(parents, InDirectory(package, self.directory))
 
     def own_part(self, run: Rendering) -> Rendering:
         """Return what a render of `placed` files did to the subpackage, with its own paths."""
@@ -84,11 +84,11 @@ class Enclosing(NamedTuple):
         return StepEdit(step, before, self._own_item(edit.after))
 
 
-class _InDirectory:
+class InDirectory:
     """A tree's files, moved into a directory."""
 
     def __init__(self, tree: Tree, directory: str) -> None:
-        self._tree, self._start = tree, len(directory) + 1
+        self._tree, self._start = tree, len(path_in(directory, ""))
         paths = [path_in(directory, path) for path in tree.entries]
         self.entries = Entries(paths, self._entry)
 
@@ -96,4 +96,5 @@ class _InDirectory:
         return self._tree.entries[path[self._start :]]
 
     def read(self, path: str) -> bytes:
+        """Return a file's content, given its path with the directory."""
         return self._tree.read(path[self._start :])

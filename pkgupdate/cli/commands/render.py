@@ -24,7 +24,11 @@ from pkgupdate.operations.target import enclosing_package
 from pkgupdate.planning.packages import own_view
 from pkgupdate.planning.plan import Plan, lock_and_recover
 from pkgupdate.planning.rendering.copy_history import CopyHistory, setter_context
-from pkgupdate.planning.rendering.own_render import decide_staging_of_render, render_own_files
+from pkgupdate.planning.rendering.own_render import (
+    decide_staging_of_render,
+    left_to_parents,
+    render_own_files,
+)
 from pkgupdate.planning.update_options import PackageSettings
 from pkgupdate.report.report import make_report
 from pkgupdate.secrets.printable import printable
@@ -56,7 +60,9 @@ def render(
     settings = settings._replace(context=setter_context(CopyHistory(root)))
     with lock_and_recover(root) as notes:
         done = render_own_files(own_view(root), settings)
-        warnings = apply_warning_rules(done.warnings, config.policy())
+        pending, skipped = left_to_parents(root, done.changes, settings)
+        warnings = apply_warning_rules([*done.warnings, *pending], config.policy())
+        notes += skipped
         if not best_effort:  # a gate must not pass because its validator did not run
             unchecked = apply_warning_rules(done.unchecked, config.policy())
             warnings += [warning for warning in unchecked if warning.is_fatal]

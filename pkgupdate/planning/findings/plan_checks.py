@@ -4,6 +4,7 @@ The merge's own checks see one package. These see the whole update, and the repo
 
     the update                                       what is added
     adds a pipeline step that has not run            the warning `render-pending`
+    writes a file that a parent package renders      the same warning
     removes a CRD's field that other folders set     a warning or a note that names them
     changes a field that is not routine              a reason for a review
     renames a resource that an overlay patches       the warning `build-failed`
@@ -16,9 +17,12 @@ from dataclasses import replace
 from typing import TYPE_CHECKING
 
 from pkgupdate.field_paths import positional_segments
+from pkgupdate.kptfile import KPTFILE
 from pkgupdate.merge.resource_id import CRD_KIND
 from pkgupdate.merge.warnings import MergeWarning, apply_warning_rules
 from pkgupdate.package.model.file_types import is_lfs_pointer
+from pkgupdate.package.model.sources import ancestors, path_in
+from pkgupdate.package.tree import DiskTree, read_file_state
 from pkgupdate.planning.findings.review_reasons import (
     judge_changes,
     subpackage_steps,
@@ -57,6 +61,7 @@ def check_files(
     _check_version_labels(plan, workspace, log)
     _try_pipelines(plan, workspace, log, settings)
     _check_changes(plan, workspace, settings, request)
+    _try_outer_pipelines(plan, workspace, package, log, settings)
     _check_crd_users(plan, package, settings)
 
 
@@ -114,6 +119,38 @@ def _try_pipelines(
         from pkgupdate.planning.rendering.unrendered import report_pending_render
 
         report_pending_render(plan, workspace, log, settings)
+
+
+def _try_outer_pipelines(
+    plan: Plan, workspace: Workspace, package: Package, log: MergeLog, settings: PackageSettings
+) -> None:
+    parent = outermost_pipeline(package) if plan.changes_content else None
+    if parent is None:
+        return
+    from pkgupdate.planning.rendering.outer_pipelines import OuterPipelines, report_outer_pipelines
+
+    before, after = workspace.on_disk, workspace.tree("")
+    outer = OuterPipelines(package, parent, before, after, settings.function_mirrors)
+    report_outer_pipelines(plan, outer, log, settings)
+
+
+def outermost_pipeline(package: Package) -> str | None:
+    """Return the folder of the outermost package around this one that may have mutators."""
+
+    def read(path: str) -> bytes | None:
+        if package.top:  # spares most updates a module and a process
+            state = read_file_state(DiskTree(package.top, paths=[path]), path)
+            return state.content if state else None
+        repository = package.repository
+        return repository.read(path) if repository and path in repository.paths else None
+
+    address = package.site.address
+    if not address:
+        return None
+    for folder in reversed([*ancestors(address), ""]):
+        if may_have_mutators([path_in(folder, KPTFILE)], read):
+            return folder
+    return None
 
 
 def _check_changes(

@@ -11,15 +11,23 @@ from pkgupdate.package.model.subpackages import find_kptfile
 from pkgupdate.planning.checkout import Checkout
 from pkgupdate.planning.ciphertext import refuse_copied_ciphertext
 from pkgupdate.planning.customizing.package_rules import applied_rules
+from pkgupdate.planning.findings.plan_checks import outermost_pipeline
 from pkgupdate.planning.package_plan import Plan
 from pkgupdate.planning.packages import own_view
 from pkgupdate.planning.planned_tree import decide_staging_in_checkout
 from pkgupdate.planning.tracking.own_view import OwnView
+from pkgupdate.planning.tracking.package import LocalPackage
+from pkgupdate.planning.trees import changed_tree
 
 if TYPE_CHECKING:
+    from collections.abc import Sequence
+    from pathlib import Path
+
+    from pkgupdate.merge.warnings import MergeWarning
     from pkgupdate.package.changes import FileChange
     from pkgupdate.package.tree import Tree
     from pkgupdate.planning.private.inputs import Work
+    from pkgupdate.verdict.notes import NamedNote
 
 
 def render_own_files(view: OwnView, settings: RenderSettings) -> Rendering:
@@ -35,6 +43,22 @@ def render_own_files(view: OwnView, settings: RenderSettings) -> Rendering:
 
         warnings += undone_rule_warnings(rendering, files, rendered, rules)
     return replace(rendering, changes=view.changes_in_folder(rendering.changes), warnings=warnings)
+
+
+def left_to_parents(
+    root: Path, changes: Sequence[FileChange], settings: RenderSettings
+) -> tuple[list[MergeWarning], list[NamedNote]]:
+    """Report the output of a parent package that a render of this one overwrites."""
+    package = LocalPackage(root)
+    parent = outermost_pipeline(package) if changes else None
+    if parent is None:
+        return [], []
+    from pkgupdate.planning.rendering.outer_pipelines import OuterPipelines, untried_note
+
+    after = changed_tree(package.folder, changes)
+    outer = OuterPipelines(package, parent, package.folder, after, settings.mirrors)
+    warnings, untried = outer.leftovers({})
+    return warnings, [untried_note(outer, untried)] if untried else []
 
 
 def decide_staging_of_render(plan: Plan, settings: RenderSettings) -> None:

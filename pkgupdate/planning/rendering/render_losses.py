@@ -57,7 +57,7 @@ from pkgupdate.planning.rendering.rendered_version import RenderedVersion, with_
 from pkgupdate.planning.trees import Workspace, changed_tree
 from pkgupdate.references.fields import field_values
 
-_OVERWRITTEN: Final = (
+OVERWRITTEN: Final = (
     "To keep your edit, make it in the function's config, or exclude the resource from it."
 )
 _NO_EFFECT: Final = "Adapt your step or setting to the new version, or make the change by hand."
@@ -343,7 +343,7 @@ def _field_or_resource(change: Difference) -> str:
     return "field" if change.place.path else "resource"
 
 
-def _warning(change: Difference, message: str, hint: str = _OVERWRITTEN) -> MergeWarning:
+def _warning(change: Difference, message: str, hint: str = OVERWRITTEN) -> MergeWarning:
     place = change.place
     return MergeWarning(CHECK, place.file, place.resource, place.path, message, hint)
 
