@@ -32,7 +32,7 @@ _HINT: Final = "fix the kustomization on this branch"
 
 
 def broken_builds(roots: Sequence[Path], start: Path) -> tuple[list[PackageProblem], list[str]]:
-    """Return the findings, with paths relative to `start`, and notes on what was not built.
+    """Return the findings, with paths relative to `start`, and notes on what else to check.
 
     Raises UsageError `usage` if the target branch is unknown.
     """
@@ -54,6 +54,7 @@ def broken_builds(roots: Sequence[Path], start: Path) -> tuple[list[PackageProbl
             if warning.check == Code.BUILD:
                 file = Path(os.path.relpath(package_path(root, warning.file), start)).as_posix()
                 problems.append(PackageProblem(Code.BUILD, file, 0, warning.message, _HINT))
+        notes += (printable(f"needs a review: {reason.text}") for reason in report.review_reasons)
         notes += (str(note) for note in report.notes if note.name is Note.NOTHING_BUILT)
         unchecked = (build for build in report.builds if build.status in ("skipped", "broken"))
         notes += (printable(f"build {build.report_line}") for build in unchecked)

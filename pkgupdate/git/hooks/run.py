@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence, Set
 from contextlib import suppress
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from fnmatch import fnmatchcase
 from pathlib import Path
 
@@ -132,7 +132,8 @@ def check_staged_merge(root: Path, commits: MergeCommits) -> HookOutcome:
         outcome.findings += (PackageProblem(Code.MARKERS, p, 0, "not merged yet") for p in unmerged)
         return outcome
     state = MergeState.read(git, commits)
-    for package, inner in state.touched_packages().items():
+    touched = state.touched_packages()
+    for package, inner in touched.items():
         findings, warnings = _check_package(root, state, package, inner, outcome.notes)
         if not findings and state.sides_of(package) and not commits.may_include_staged_changes:
             warnings += _merge_warnings(root, state, package, inner, outcome.notes)
@@ -140,9 +141,33 @@ def check_staged_merge(root: Path, commits: MergeCommits) -> HookOutcome:
         # A parent reports on its subpackages too, with its own address in the hint.
         known = {warning._replace(hint="") for warning in outcome.warnings}
         outcome.warnings += [w for w in warnings if w._replace(hint="") not in known]
+    if not (outcome.findings or commits.may_include_staged_changes):
+        outcome.warnings += _warnings_of_our_updates(root, state, touched.keys(), outcome.notes)
     outcome.notes += unrendered_values_warnings(root, state)
     outcome.notes += _rebased_update_warnings(root, commits)
     return outcome
+
+
+def _warnings_of_our_updates(
+    root: Path, state: MergeState, touched: Set[str], notes: list[str]
+) -> Iterator[MergeWarning]:
+    """Check the packages that we updated, and of which their branch changed only an overlay.
+
+    The merge leaves such a package as it is, so these warnings never stop the commit.
+    """
+    if not state.sides:
+        return
+    mirrored = replace(state, ours=state.theirs[0], theirs=(state.ours,), start=None, replays={})
+    for package, inner in mirrored.touched_packages().items():
+        if package in touched or not mirrored.sides_of(package):
+            continue
+        old, new = (
+            locked_commit(find_kptfile(tree.subtree(package))) for tree in (state.base, state.ours)
+        )
+        is_updated = old and new and old != new
+        if is_updated and _is_affected_by_ours(root, mirrored, package):
+            warnings = _merge_warnings(root, mirrored, package, inner, notes)
+            yield from (warning._replace(is_fatal=False) for warning in warnings)
 
 
 def _rebased_update_warnings(root: Path, commits: MergeCommits) -> Iterator[str]:
@@ -277,7 +302,8 @@ def _merge_warnings(
             return warnings
         if has_real_sides and is_new:
             notes.extend(built.notes)
-        return built.warnings
+        # A merge has no verdict. As in an update, `failOnWarning` does not apply to these.
+        return built.warnings + built.review_reasons
 
     warnings = warnings_as_of_update(root, state, package, inner, check)
     shown = (warning for warning in warnings if is_new or warning.is_fatal)
