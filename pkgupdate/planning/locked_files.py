@@ -27,11 +27,11 @@ from pkgupdate.merge.resource_id import parse_resource_id
 from pkgupdate.merge.rules.setter_patterns import MARK, fields_with_setters
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.load.setters import FUNCTION as APPLY_SETTERS
-from pkgupdate.package.model.file_types import Route, file_type
+from pkgupdate.package.model.file_types import Route, file_type, is_lfs_pointer
 from pkgupdate.package.model.sources import is_below, texts_of
 from pkgupdate.package.model.step_configs import config_paths, steps_of
 from pkgupdate.package.model.subpackages import all_function_config_paths
-from pkgupdate.package.tree import FileState, Tree
+from pkgupdate.package.tree import FileState, Tree, read_file_state
 from pkgupdate.secrets.encryption import is_from_filter
 from pkgupdate.secrets.printable import printable
 from pkgupdate.verdict.notes import NamedNote, Note
@@ -67,6 +67,13 @@ def locked_file_notes(plan: Plan, files: Tree) -> Iterator[NamedNote]:
     for name, problem in sorted(problems.items()):
         text = f"{name} is still encrypted in this clone, so {problem}. {_REMEDY}"
         yield NamedNote(Note.FILE_IS_LOCKED, printable(text), subject=name)
+    for name in sorted({decision.file for decision in plan.collisions}):
+        if (state := read_file_state(files, name)) and is_lfs_pointer(state.content):
+            text = (
+                f"{name} is a Git LFS pointer in this clone, so it cannot be merged. "
+                "Undo this update, and repeat it after `git lfs pull`"
+            )
+            yield NamedNote(Note.LFS_POINTER, printable(text), subject=name)
 
 
 def absent_config_notes(plan: Plan, files: Tree) -> Iterator[NamedNote]:

@@ -22,6 +22,7 @@ from pkgupdate.package.model.file_types import (
     Route,
     file_type,
     has_cr_line_ends,
+    is_lfs_pointer,
     why_file_is_template,
 )
 from pkgupdate.package.model.identity import AS_MERGED, FetchedNames
@@ -106,6 +107,8 @@ class Loaded:
         for source in self.sources:
             entry = source.entry(path)
             if entry and (entry.kind is FileKind.LINK or source.text(path) is None):
+                return Route.PLAIN
+            if entry and is_lfs_pointer(source.read(path)):  # valid YAML, but not the content
                 return Route.PLAIN
         return Route.RESOURCES
 
