@@ -65,5 +65,6 @@ def _needed_secrets(manifests: Iterable[Manifest]) -> list[tuple[str, str]]:
 
 def _may_create(manifest: Manifest, name: str) -> bool:
     """Heuristic: a Secret, Certificate, generator or Job has the name without needing it."""
-    is_mentioned = name in manifest.text and name in scalar_tokens(manifest.text)
+    # A name with a variable of Flux's, such as `${APP}-config`, is several tokens.
+    is_mentioned = name in manifest.text and scalar_tokens(name) <= scalar_tokens(manifest.text)
     return is_mentioned and all(needed != name for _, needed in _needed_secrets([manifest]))
