@@ -86,7 +86,9 @@ def split_sections(
             yield Section(parents[-1] if parents else whole, (entry,), tuple(parents[:-1]))
         # Only a release has a subtitle. After an empty "Breaking Changes", a new section starts.
         is_release = heading.is_announcing and heading.urgency is Urgency.NONE
-        is_subtitle = is_release and is_bare and not entries and says("subtitle", block.text)
+        # A link to the manual may stand between the two.
+        has_changes = any(e.is_list_item or says("subtitle", heading.text) for e in entries)
+        is_subtitle = is_release and is_bare and not has_changes and says("subtitle", block.text)
         while path and not is_subtitle and _ends(path[-1], block, step):
             path.pop()
         if block.text:
