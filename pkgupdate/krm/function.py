@@ -10,7 +10,7 @@ from pkgupdate.advice import PKG, command
 from pkgupdate.document.encoding import decode, decode_lenient
 from pkgupdate.document.stream import Stream
 from pkgupdate.errors import DocumentError, Location, PackageError, PkgUpdateError, UpstreamError
-from pkgupdate.kptfile import KPTFILE
+from pkgupdate.kptfile import BASE_FILE, KPTFILE
 from pkgupdate.kptfile.kptfile import NEW_KPTFILE, PENDING, read_kptfile
 from pkgupdate.kptfile.rewrite import set_tracking
 from pkgupdate.krm.annotations import KUSTOMIZE_ID, PATHS, SET, scalar_annotations
@@ -40,6 +40,7 @@ from pkgupdate.merge.sides import Sides
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.model.identity import Identity, document_identity
 from pkgupdate.package.model.sources import is_below, path_in
+from pkgupdate.package.model.subpackages import find_kptfile
 from pkgupdate.package.tree import Tree
 from pkgupdate.package.write_check import check_write
 from pkgupdate.report.report import Report, make_report, report_plan
@@ -225,6 +226,14 @@ class _FunctionRun:
         dry_run = self._config.mode is not Mode.UPDATE
         if self._config.kind == MERGE:
             return self._merge_supplied_versions(settings, dry_run)
+        if (kptfile := find_kptfile(self._local)) and kptfile.stores_base:
+            raise PackageError(
+                "base-damaged",
+                "a function cannot update a package whose source is not Git",
+                where=Location(KPTFILE),
+                why=f"its merge base is in {BASE_FILE}, which is not an item",
+                hint=f"run `{command('update', PKG)}` in a clone",
+            )
         from pkgupdate.krm.removed_setters import removed_setter_notes
         from pkgupdate.planning.plan import plan_tree
         from pkgupdate.planning.repositories import Repositories
