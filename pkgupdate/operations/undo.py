@@ -55,16 +55,8 @@ def undo_package(
         paths = undo_update(package, whole_walk=whole_walk)
     except ApplyError as error:
         check_package(package)
-        if error.code == "undo-changed" and (commit := _commit_of_update(package, whole_walk)):
-            error.hint = (
-                "commit the edits if you have not, then revert all of the update's commit: "
-                f"{git_prefix_and_paths([package])[0]} revert {commit[:12]}"
-            )
-        elif error.code == "undo-changed" and (names := _private_files(package, whole_walk)):
-            error.hint = (
-                "save the edits elsewhere, take them back, and run `undo` again. "
-                f"Do not stash: Git must not get {printable(abbreviate_names(names))}"
-            )
+        if error.code == "undo-changed":
+            error.hint = _hint_for_edits(package, whole_walk) or error.hint
         raise
     if walk := load_stopped_walk(package):
         save_walk_progress(package, None if whole_walk else walk._replace(base=""))
@@ -125,14 +117,28 @@ def _exposed_by_commit(package: Path) -> list[str]:
     return decrypted_among(Git(checkout.top), paths)
 
 
-def _private_files(package: Path, whole_walk: bool) -> list[str]:
-    """Return the files that a stash would expose, or that it would not restore."""
+def _hint_for_edits(package: Path, whole_walk: bool) -> str | None:
+    """Say how to get past edits that were made after the update, unless a stash will do."""
+    from pkgupdate.planning.private.messages import protect_uncommitted
     from pkgupdate.planning.private.uncommitted import files_with_secrets
 
     checkout = Checkout(package)
     uncommitted = checkout.git_status_codes.keys() - checkout.ignored_files
+    with_secrets = files_with_secrets(checkout, uncommitted)
+    if commit := _commit_of_update(package, whole_walk):
+        hint = (
+            "commit the edits if you have not, then revert all of the update's commit: "
+            f"{git_prefix_and_paths([package])[0]} revert {commit[:12]}"
+        )
+        return f"{protect_uncommitted(with_secrets)}. After that, {hint}" if with_secrets else hint
     written = [change.path for change in undo_changes(package, whole_walk=whole_walk)]
-    return sorted({*files_with_secrets(checkout, uncommitted), *checkout.ignored_among(written)})
+    # A stash would expose the secrets, and would not restore an ignored file.
+    if names := sorted({*with_secrets, *checkout.ignored_among(written)}):
+        return (
+            "save the edits elsewhere, take them back, and run `undo` again. "
+            f"Do not stash: Git must not get {printable(abbreviate_names(names))}"
+        )
+    return None
 
 
 def _commit_of_update(package: Path, whole_walk: bool) -> str | None:

@@ -7,8 +7,7 @@ from collections.abc import Iterable, Sequence
 from pkgupdate.errors import Location, PackageError, PkgUpdateError
 from pkgupdate.kptfile import is_kptfile
 from pkgupdate.planning.checkout import IGNORED, Checkout
-from pkgupdate.planning.refusals import MAX_LISTED, format_path_list
-from pkgupdate.secrets.printable import printable
+from pkgupdate.planning.refusals import format_path_list
 from pkgupdate.settings.policy_file import POLICY_FILES, SCHEMA
 
 _UNMERGED = frozenset({"DD", "AU", "UD", "UA", "DU", "AA", "UU"})
@@ -56,16 +55,12 @@ def require_clean_work_tree(
 
 def _dirty_hint(checkout: Checkout, dirty: Sequence[str]) -> str:
     """The commit that `get` advises leaves out the files with secrets; do not undo that."""
+    from pkgupdate.planning.private.messages import protect_uncommitted
     from pkgupdate.planning.private.uncommitted import files_with_secrets
-    from pkgupdate.util.listing import abbreviate_names
 
     hint = "commit or stash it first, or add --allow-dirty"
     names = files_with_secrets(checkout, dirty)
-    if not names:
-        return hint
-    has, them = ("has", "it") if len(names) == 1 else ("have", "them")
-    listed = abbreviate_names(names, most=MAX_LISTED)
-    return printable(f"{listed} {has} secrets: ignore or encrypt {them}. For other work, {hint}")
+    return f"{protect_uncommitted(names)}. For other work, {hint}" if names else hint
 
 
 def _has_only_new_upstream(checkout: Checkout, path: str) -> bool:

@@ -222,7 +222,7 @@ def test_untracked_file_of_an_uncommitted_render_is_named(chart, fork, user):
     passwords = chart.passwords()
     try_git("merge", "--autostash", "other")
     refused = " ".join(fork.run("resolve").err.split())
-    assert "Git must not get the secrets in p/db.yaml" in refused and "git add" not in refused
+    assert "p/db.yaml has secrets" in refused and "git add" not in refused
     git(fork.local, "add", "p/db.yaml")  # this team commits its passwords on purpose
     user.resolve()
     chart.assert_is_rendered(2, passwords)

@@ -114,6 +114,14 @@ def secret(name="db", **data):
     return f"apiVersion: v1\nkind: Secret\nmetadata:\n  name: {name}\nstringData:\n{lines}"
 
 
+def render_status(value):
+    """What later kpt appends to a Kptfile after a setter has written this value."""
+    return (
+        "status:\n  renderStatus:\n    mutationSteps:\n    - exitCode: 0\n      results:\n"
+        f"      - message: set field value to {json.dumps(value)}\n"
+    )
+
+
 def kptfile(**step):
     steps = f"pipeline:\n  mutators:\n  - {json.dumps({'image': 'f:1', **step})}\n" if step else ""
     return f"apiVersion: kpt.dev/v1\nkind: Kptfile\nmetadata:\n  name: p\n{steps}"

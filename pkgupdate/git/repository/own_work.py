@@ -65,9 +65,11 @@ def uncommitted_work_error(git: Git, files: Set[str], remedy: str = _MOVE_AWAY) 
     paths = [Path(os.path.relpath(Path(git.directory or "", path))) for path in sorted(files)]
     names = abbreviate_names([printable(str(path)) for path in paths])
     if secret := _files_with_secrets(git, files):
+        from pkgupdate.planning.private.messages import protect_uncommitted
+
         hint = (
-            f"Git must not get the secrets in {abbreviate_names(secret)}, so do not stage or stash "
-            f"it. Ignore or encrypt it, and run `{command('resolve')}`"
+            f"do not stage or stash these changes. {protect_uncommitted(secret)}. "
+            f"Then run `{command('resolve')}`"
         )
     else:
         add = shell_line("git", "add", "--", *paths)

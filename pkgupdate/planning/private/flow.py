@@ -14,13 +14,13 @@ Usually Git and upstream have every fragment of the result, and nothing is repea
 from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
-from typing import Final, NamedTuple
+from typing import NamedTuple
 
 from pkgupdate.errors import PkgUpdateError
-from pkgupdate.kptfile import BASE_FILE, is_kptfile
+from pkgupdate.kptfile import BASE_FILE
 from pkgupdate.package.tree import FileState
 from pkgupdate.planning.private.filters import StoredForm
-from pkgupdate.planning.private.inputs import PrivateInputs, Work
+from pkgupdate.planning.private.inputs import PrivateInputs, Work, is_tracking_data
 from pkgupdate.secrets.credentials import find_passwords
 from pkgupdate.secrets.documents import HIDDEN
 from pkgupdate.settings.policy_file import POLICY_FILES
@@ -28,8 +28,6 @@ from pkgupdate.sources.fragments import Fragment, find_fragments
 from pkgupdate.sources.known_text import KnownText
 from pkgupdate.sources.private_text import PrivateText, random_words
 from pkgupdate.sources.scalars import decode_base64_text
-
-_TOOL_ANNOTATIONS: Final = ("pkgupdate.dev/", "config.kubernetes.io/")
 
 Dependencies = dict[str, list[PrivateText]]
 """The private fragments of each written file that has any."""
@@ -124,15 +122,7 @@ def _new_fragments(name: str, file: Destination, known: KnownText) -> list[Fragm
     fragments = find_fragments(name, file.state, known.lines)
     if stored := file.stored:
         fragments = (fragment for fragment in fragments if stored.has(fragment.text))
-    return list(filter(_is_for_functions, fragments) if is_kptfile(name) else fragments)
-
-
-def _is_for_functions(fragment: Fragment) -> bool:
-    """The rest of a Kptfile is the tools' own. Its lock is new in every update."""
-    steps = fragment.steps
-    if steps[:2] == ("metadata", "annotations"):
-        return not steps[-1].startswith(_TOOL_ANNOTATIONS)
-    return steps[:1] == ("pipeline",) or steps[:2] == ("metadata", "labels")
+    return [fragment for fragment in fragments if not is_tracking_data(name, fragment)]
 
 
 def _lacking(

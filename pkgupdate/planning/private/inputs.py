@@ -9,6 +9,9 @@ A fragment of a file is private if neither Git nor upstream has it. Whether it i
     is your own and untracked, or has     its credentials, and its copies of other secrets; of
     uncommitted changes                   the rest, only copies of private values are private
 
+A Kptfile counts as a function config. Only a filter keeps it out of Git, since every clone needs
+it. It has copies of private values if kpt has recorded a render in its `status`.
+
 `sources/private_output.py` finds those of a chart or a generator.
 """
 
@@ -23,6 +26,7 @@ from typing import TYPE_CHECKING, Final, NamedTuple
 from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.kptfile import BASE_FILE, is_kptfile
+from pkgupdate.kptfile.kptfile import STATUS
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.model.local_config import says_local_config
@@ -36,7 +40,7 @@ from pkgupdate.planning.private.used_files import used_among
 from pkgupdate.planning.trees import changed_paths, may_have_mutators
 from pkgupdate.settings.policy_file import POLICY_FILES
 from pkgupdate.sources.fragments import Fragment, find_fragments, lines_without, replace_fragments
-from pkgupdate.sources.known_text import KnownText
+from pkgupdate.sources.known_text import WORD, KnownText
 from pkgupdate.sources.private_text import (
     Privacy,
     PrivateText,
@@ -56,6 +60,14 @@ Repeat = Callable[[Tree, "Snapshot | None"], Sequence[FileChange]]
 _ORDINARY: Final = regex(r"(?i)true|false|null|~|[-+]?\d+(?:\.\d+)?")
 _KPT_COMMENTS: Final = ("kpt-merge:", "kpt-set:")
 _KPT_ANNOTATIONS: Final = ("internal.kpt.dev/", "internal.config.kubernetes.io/")
+_TOOL_ANNOTATIONS: Final = ("pkgupdate.dev/", "config.kubernetes.io/")
+_TRACKING_FIELDS: Final = (
+    ("apiVersion",),
+    ("kind",),
+    ("metadata", "name"),
+    ("upstream",),
+    ("upstreamLock",),
+)
 
 
 class Work(NamedTuple):
@@ -96,9 +108,9 @@ class PrivateInputs:
         self._storage, self._work = storage, work
         self._after = {change.path: change.after for change in work.changes}
         self.files = {
-            name: privacy
+            name: _privacy_of_kptfile(privacy) if is_kptfile(name) else privacy
             for name, privacy in storage.private_files(work.before, work.changes).items()
-            if not is_needed_by_every_clone(name)
+            if is_kptfile(name) or not is_needed_by_every_clone(name)
             if privacy is not Privacy.UNTRACKED or self._was_left_out(name)
         }
 
@@ -246,15 +258,26 @@ class PrivateInputs:
     def _texts_of_own_file(self, name: str, others: Sequence[PrivateText]) -> Iterator[PrivateText]:
         """An earlier update or render may have written a value that nobody has dealt with."""
         # A password in a tracked function config is meant for Git.
-        is_tracked_config = self.files[name] is Privacy.EDITED and name in self._function_configs
+        is_tracked_config = self.files[name] is Privacy.EDITED and self._is_function_config(name)
+        if is_tracked_config and not others:
+            return
         for fragment in self._private_fragments(name):
-            in_fragment = KnownText([fragment.text])
-            copied = (t for t in others if t.text in fragment.text and t.text in in_fragment)
             is_password = fragment.is_credential and not is_tracked_config
-            if source := next(copied, None):
+            if source := self._copied_text(fragment, others):
                 yield source._replace(text=fragment.text, is_secret=source.is_secret or is_password)
             elif is_password:
                 yield PrivateText(fragment.text, (name,))
+
+    def _copied_text(self, fragment: Fragment, texts: Sequence[PrivateText]) -> PrivateText | None:
+        """A function's message may escape or shorten a value, so there one private word counts."""
+        in_fragment = KnownText([fragment.text])
+        is_message = fragment.is_credential and fragment.steps[:1] == STATUS
+        private_words = in_fragment.words - self.public.words if is_message else set()
+        for text in texts:
+            is_spelled = text.text in fragment.text and text.text in in_fragment
+            if is_spelled or not private_words.isdisjoint(WORD.findall(text.text)):
+                return text
+        return None
 
     def _private_fragments(self, name: str) -> Iterator[Fragment]:
         state = None
@@ -263,7 +286,8 @@ class PrivateInputs:
         if state is None or is_ciphertext_file(state.content):
             return
         for fragment in find_fragments(name, state, self.public.lines):
-            if not (_is_public_by_kind(fragment) or fragment.text in self.public):
+            is_public_by_kind = _is_public_by_kind(fragment) or is_tracking_data(name, fragment)
+            if not (is_public_by_kind or fragment.text in self.public):
                 yield fragment
 
     def _secrets_of(self, name: str) -> Callable[[Fragment], bool]:
@@ -272,7 +296,7 @@ class PrivateInputs:
                 return _looks_secret
             staying = KnownText.of_files(filter(None, [self._after[name]]))
             return lambda fragment: _looks_secret(fragment) or fragment.text not in staying
-        is_config = name in self._function_configs
+        is_config = self._is_function_config(name)
         if is_config or says_local_config(decode_lenient(self._work.before.read(name))):
             return _looks_secret
         return lambda fragment: True
@@ -287,6 +311,9 @@ class PrivateInputs:
             names.update(path_in(directory, p) for p in (*original.entries, *upstream.entries))
         return names
 
+    def _is_function_config(self, name: str) -> bool:
+        return is_kptfile(name) or name in self._function_configs
+
     @cached_property
     def _function_configs(self) -> set[str]:
         return all_function_config_paths(self._work.before)
@@ -295,6 +322,20 @@ class PrivateInputs:
 def is_needed_by_every_clone(name: str) -> bool:
     """Return whether a file goes into Git even if that ignores it."""
     return is_kptfile(name) or name == BASE_FILE or name in POLICY_FILES
+
+
+def is_tracking_data(name: str, fragment: Fragment) -> bool:
+    """Return whether a fragment is a Kptfile's record of its source, which every update changes."""
+    if not is_kptfile(name):
+        return False
+    steps = fragment.steps
+    if steps[:2] == ("metadata", "annotations"):
+        return steps[-1].startswith(_TOOL_ANNOTATIONS)
+    return any(steps[: len(field)] == field for field in _TRACKING_FIELDS)
+
+
+def _privacy_of_kptfile(privacy: Privacy) -> Privacy:
+    return privacy if privacy in (Privacy.FILTERED, Privacy.DECRYPTED) else Privacy.EDITED
 
 
 def _masked_in_base(restored: Tree, base: Base) -> list[PrivateText]:

@@ -6,8 +6,9 @@ from collections.abc import Iterable, Iterator, Sequence
 from typing import Final, NamedTuple
 
 from pkgupdate.advice import shell_line
-from pkgupdate.kptfile import BASE_FILE
+from pkgupdate.kptfile import BASE_FILE, is_kptfile
 from pkgupdate.planning.private.flow import Dependencies
+from pkgupdate.profiles.kpt_writes import RENDER_STATUS
 from pkgupdate.secrets.printable import printable
 from pkgupdate.sources.private_text import PrivateText
 from pkgupdate.util.listing import abbreviate_names
@@ -19,6 +20,10 @@ _IF_NO_SECRET: Final = "If it is no secret, commit the file yourself, and you ar
 _IGNORING: Final = (
     "If only this clone updates and deploys, you can add the file to .gitignore, "
     "after `git rm --cached` if Git tracks it"
+)
+_IN_KPTFILE: Final = (
+    f"`kpt fn render` repeats each setter's value in `status.{RENDER_STATUS.text}`; "
+    "you can delete that field"
 )
 _IN_BASE: Final = "The base keeps names and namespaces readable, since matching needs them"
 _NOT_STORED: Final = "which Git does not store in plain text"
@@ -55,8 +60,29 @@ class _Origin(NamedTuple):
 
 def secrets_in_files(files: Dependencies, *, is_chart: bool) -> Iterator[Exposure]:
     """Say where the secrets of each file come from."""
+    kptfiles = {name: texts for name, texts in files.items() if is_kptfile(name)}
+    others = {name: texts for name, texts in files.items() if name not in kptfiles}
+    yield from _exposures(others, _remedy(is_chart=is_chart))
+    remove = f"Remove it from the Kptfile before you commit. {_IN_KPTFILE}. {_IF_NO_SECRET}"
+    yield from _exposures(kptfiles, remove)
+
+
+def protect_uncommitted(names: Sequence[str]) -> str:
+    """Say what to do about uncommitted files with secrets, instead of a commit or a stash."""
+    kptfiles = [name for name in names if is_kptfile(name)]
+    others = [name for name in names if name not in kptfiles]
+    sentences = []
+    if others:
+        them = "it" if len(others) == 1 else "them"
+        sentences.append(f"{_has(others)} secrets: ignore or encrypt {them}")
+    if kptfiles:
+        sentences.append(f"{_has(kptfiles)} secrets: remove them. {_IN_KPTFILE}")
+    return printable(". ".join(sentences))
+
+
+def _exposures(files: Dependencies, advice: str) -> Iterator[Exposure]:
     for (sources, is_certain), names in _by_origin(files).items():
-        remedy = _fields(files, names) + _remedy(is_chart=is_chart)
+        remedy = _fields(files, names) + advice
         others = [source for source in sources if source not in names]
         if not is_certain:
             origin = f"from {_either(sources)}" if sources else _HIDDEN_BY_BASE

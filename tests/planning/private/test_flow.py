@@ -154,13 +154,15 @@ def test_a_file_that_the_repetition_leaves_alone_is_public_except_for_its_privat
         ("db/Kptfile", "pipeline: {mutators: [{configMap: {a: VALUE}}]}", True),
         ("Kptfile", "metadata: {labels: {a: VALUE}}", True),
         ("Kptfile", "metadata: {annotations: {a: VALUE}}", True),
+        ("Kptfile", "info: {description: VALUE}", True),
+        ("Kptfile", "status: {conditions: [{message: VALUE}]}", True),
         ("Kptfile", "metadata: {annotations: {pkgupdate.dev/base: VALUE}}", False),
         ("Kptfile", "metadata: {name: VALUE}", False),
         ("Kptfile", "upstreamLock: {git: {commit: VALUE}}", False),
         ("pkgupdate.yaml", "protect: [VALUE]", False),
     ],
 )
-def test_of_our_own_files_only_what_a_function_writes_is_followed(name, text, is_followed):
+def test_all_of_a_kptfile_is_followed_except_its_tracking_data(name, text, is_followed):
     found, _ = follow(lambda _, key: {name: text.replace("VALUE", key)})
     assert (KEY in found) is is_followed
 

@@ -14,6 +14,7 @@ from tests.support.memory_storage import (
     SALT,
     MemoryStorage,
     kptfile,
+    render_status,
     secret,
     snapshot,
     states,
@@ -181,8 +182,33 @@ def test_similar_values_are_private(text, private):
 
 
 @pytest.mark.parametrize("name", ["Kptfile", "db/Kptfile", ".pkgupdate-base", "pkgupdate.yaml"])
-def test_a_file_that_every_clone_needs_is_never_private(name):
-    assert not inputs({name: Privacy.IGNORED}, {name: OWN}).files
+def test_ignoring_a_file_that_every_clone_needs_makes_nothing_private(name):
+    assert not inputs({name: Privacy.IGNORED}, {name: OWN}).texts
+
+
+@pytest.mark.parametrize(
+    ("setter", "written", "is_copy"),
+    [
+        pytest.param(PASSWORD, PASSWORD, True, id="password"),
+        pytest.param(PASSWORD, f"db://app:{PASSWORD}@db", True, id="in-a-pattern"),
+        pytest.param('pl"um', 'pl"um', True, id="escaped"),
+        pytest.param(PASSWORD, "none", False, id="another-value"),
+    ],
+)
+def test_kpts_record_of_a_render_is_private_if_it_repeats_a_private_value(setter, written, is_copy):
+    before = {
+        "a.yaml": config_map(password=setter),
+        "Kptfile": kptfile(configPath="a.yaml") + render_status(written),
+    }
+    found = inputs({"a.yaml": Privacy.IGNORED, "Kptfile": Privacy.EDITED}, before)
+    assert [text.is_secret for text in found.texts_of("Kptfile")] == [True] * is_copy
+
+
+def test_a_filtered_kptfile_is_a_private_function_config():
+    step = f"pipeline: {{mutators: [{{configMap: {{host: {HOST}, password: {PASSWORD}}}}}]}}\n"
+    before = {"Kptfile": f"metadata: {{name: app}}\nupstream: {{git: {{ref: v1}}}}\n{step}"}
+    found = inputs({"Kptfile": Privacy.FILTERED}, before)
+    assert secrecy(found.texts) == {HOST: False, PASSWORD: True}
 
 
 @pytest.mark.parametrize(

@@ -25,6 +25,7 @@ from tests.support.example import git
 from tests.support.forks import Fork
 from tests.support.helm_repository import helm_repository
 from tests.support.memory_host import MemoryHost
+from tests.support.memory_storage import render_status
 from tests.support.password_patterns import without_password_patterns
 from tests.support.private_team import Team
 from tests.support.private_upstreams import IGNORED, VERSIONS
@@ -49,6 +50,8 @@ HISTORIES = {
     "filtered-manifest": ("manifest", "any-filter", ()),
     "decrypted-manifest": ("manifest", "sops", ()),
     "ignored-setters": ("setters", "ignored", ("bot",)),
+    "ignored-setters-and-kpt": ("setters", "ignored", ("kpt",)),
+    "git-crypt-setters-and-kpt": ("setters", "git-crypt", ("kpt",)),
     "filtered-replacement-source": ("replacement", "any-filter", ()),
     "ignored-replacement-source": ("replacement", "ignored", ()),
     "ignored-values": ("values", "ignored", ("resolve",)),
@@ -228,6 +231,17 @@ class History:
         assert self.team.command("undo", "p").code == 0
         git(self.team.folder, "reset", "-q")
         self._with_update(version)
+
+    def _with_kpt(self, version):
+        """Later kpt has rendered the package, and repeated the password in the Kptfile."""
+        kptfile = Path("p/Kptfile")
+        kptfile.write_text(kptfile.read_text() + render_status(self.secret))
+        assert "Kptfile has secrets" in self.team.command("update", f"p@{version}").err
+        options = ("--allow-dirty", "--on-conflict=local")
+        assert _is_refused(self._update(version, *options, "--commit", may_be_refused=True))
+        done = self._update(version, *options)
+        _replace("p/Kptfile", r"(?m)^status:\n(?: .*\n)*", "")
+        self.team.finish(done)
 
     def _with_bot(self, version):
         team, host = self.team, MemoryHost()
