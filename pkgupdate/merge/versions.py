@@ -7,11 +7,12 @@ an image tag, as `@v4`, or in a string under a key that ends in `version` or `ta
 from __future__ import annotations
 
 import re
+from collections import Counter
 from collections.abc import Iterable, Iterator
 from typing import Final
 
 from pkgupdate import profiles
-from pkgupdate.document.values import MaybeValue, Value, key_text
+from pkgupdate.document.values import MaybeValue, Missing, Value, key_text
 from pkgupdate.field_paths import Path
 from pkgupdate.merge.decisions import Decision, Kind, Rule
 from pkgupdate.profiles.prereleases import PRERELEASE_WORDS
@@ -55,6 +56,23 @@ def differs_only_in_versions(one: MaybeValue, other: MaybeValue, path: Path = ()
     if isinstance(one, dict) and isinstance(other, dict) and one.keys() == other.keys():
         return all(differs_only_in_versions(one[k], other[k], (key_text(k),)) for k in one)
     return False
+
+
+def version_numbers(value: MaybeValue) -> Counter[str]:
+    """Count the numbers in a value that could be versions, without their `v`.
+
+    >>> version_numbers({"image": "web:v1.4-alpine", "tags": ["1.4", "2"]})
+    Counter({'1.4': 2, '2': 1})
+    """
+    if isinstance(value, dict):
+        return version_numbers(list(value.values()))
+    if isinstance(value, list):
+        numbers: Counter[str] = Counter()
+        for item in value:
+            numbers.update(version_numbers(item))
+        return numbers
+    text = "" if isinstance(value, Missing) else key_text(value)
+    return Counter(number.removeprefix("v") for number, _ in _NUMBER.findall(text))
 
 
 def raised_container_images(old: MaybeValue, new: MaybeValue, path: Path) -> list[ImageRef]:

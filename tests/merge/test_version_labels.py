@@ -34,3 +34,19 @@ def test_a_deleted_field_collides_only_if_more_than_a_version_changes(
     result = merge_yaml(*(f"name: web\nlabels: {labels}\n" for labels in (before, after)), local)
     assert result.text == local
     assert ("collision" in [decision.kind for decision in result.decisions]) == collides
+
+
+@pytest.mark.parametrize(
+    ("local", "collides"),
+    [
+        pytest.param("{repository: web, tag: v1.5.3}, other: a:1.5.3", True, id="split"),
+        pytest.param("{repository: web, tag: 1.5.3}, other: a:1.5.3", True, id="without-v"),
+        pytest.param("{own: mine}, other: a:1.5.3, pinned: web:v1.5.3", True, id="moved"),
+        pytest.param("{own: mine}, other: mirror/a:1.5.3", False, id="same-version-as-before"),
+        pytest.param("{repository: web, tag: v1.6.0}, other: a:1.5.3", False, id="new-version"),
+    ],
+)
+def test_a_deleted_field_collides_if_its_old_version_moved(local, collides):
+    original, upstream = (f"{{image: web:{v}}}, other: a:1.5.3" for v in ("v1.5.3", "v1.6.0"))
+    result = merge_yaml(*(f"{{app: {side}}}\n" for side in (original, upstream, local)))
+    assert ("collision" in [decision.kind for decision in result.decisions]) == collides

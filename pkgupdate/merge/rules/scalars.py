@@ -89,9 +89,25 @@ def keep_deletion_of_version(node: Node, proposal: Proposal) -> Proposal | None:
     original, upstream, _ = node.values
     is_field = isinstance(node.path[-1], str)
     is_version = is_field and differs_only_in_versions(original, upstream, node.path)
+    if is_version and _has_old_version_elsewhere(node):
+        return None
     if not (is_version or raised_container_images(original, upstream, node.path)):
         return None
     return Proposal(Outcome(Kind.KEPT, Rule.LOCAL_ONLY, "local"))
+
+
+def _has_old_version_elsewhere(node: Node) -> bool:
+    """Return whether local moved the version, as from `image: web:1.4` to `tag: "1.4"`."""
+    from pkgupdate.merge.versions import version_numbers
+
+    original, _, local = node.record.documents
+    if original is None or local is None:
+        return False
+    deleted = version_numbers(node.values.original)
+    replaced = deleted - version_numbers(node.values.upstream)
+    elsewhere_before = version_numbers(original.data) - deleted
+    added = version_numbers(local.data) - elsewhere_before
+    return bool(replaced & added)
 
 
 def apply_upstream_deletion(node: Node, proposal: Proposal) -> Proposal | None:
