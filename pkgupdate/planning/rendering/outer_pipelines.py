@@ -24,7 +24,7 @@ from pathlib import Path
 from posixpath import dirname
 from typing import TYPE_CHECKING, Final
 
-from pkgupdate.advice import PKG, command, subpackage
+from pkgupdate.advice import PKG, command, shell_line, subpackage
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.functions.enclosing import InDirectory
 from pkgupdate.functions.output import PipelineOutput
@@ -80,8 +80,9 @@ class OuterPipelines:
     @property
     def render_command(self) -> str:
         """The command that runs all steps. A path from `PKG` is right for every reader."""
-        if self._shares_folder:
-            return command("render", Path(self._package.path_for_command(self._parent)))
+        if self._shares_folder:  # our `render` leaves out the files of such a package
+            parent = Path(self._package.path_for_command(self._parent))
+            return shell_line("kpt", "fn", "render", parent)
         return command("render", subpackage("/".join(".." for _ in self._directory.split("/"))))
 
     def leftovers(
