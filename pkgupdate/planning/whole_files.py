@@ -9,6 +9,7 @@ from collections.abc import Iterable, Iterator, Set
 from contextlib import suppress
 from typing import Final
 
+from pkgupdate.document.merge_comment import MERGE_MARK
 from pkgupdate.document.values import MISSING, MaybeValue
 from pkgupdate.errors import PackageError
 from pkgupdate.kptfile import KPTFILE, is_kptfile
@@ -24,6 +25,7 @@ from pkgupdate.merge.judge import (
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.three_way import Outcome, forced_collision
+from pkgupdate.merge.warnings import rules_enabling_only
 from pkgupdate.package.changes import FileChange, PackageMerge, Stats
 from pkgupdate.package.comparison import diff_trees
 from pkgupdate.package.load.links import report_outside_links, submodule_note
@@ -40,7 +42,14 @@ from pkgupdate.package.model.sources import (
 )
 from pkgupdate.package.model.subpackages import find_kptfile, package_dirs, without_directories
 from pkgupdate.package.package_merge import check_result
-from pkgupdate.package.tree import FileKind, FileState, Tree, fingerprint, read_file_state
+from pkgupdate.package.tree import (
+    EMPTY_TREE,
+    FileKind,
+    FileState,
+    Tree,
+    fingerprint,
+    read_file_state,
+)
 from pkgupdate.planning.refusals import format_path_list
 from pkgupdate.planning.resource_merge import MergeSettings, resource_merge
 from pkgupdate.planning.trees import Workspace, changed_tree
@@ -123,7 +132,7 @@ def _replace_except_kptfiles(
     left_out = frozenset(packages)
     wanted = {path for path in paths - kptfiles if left_out.isdisjoint(ancestors(path))}
     restricted = set(_files_under_protect_or_scope(sides.local, wanted, settings.policy))
-    merge = _replace_with_upstream(sides, wanted - restricted)
+    merge = _replace_with_upstream(sides, wanted - restricted, settings)
     if restricted:
         parts = _replace_unrestricted_parts(sides, restricted, settings)
         merge = PackageMerge(
@@ -186,7 +195,9 @@ def local_changes(sides: Sides[Tree]) -> list[str]:
     return sorted(found)
 
 
-def _replace_with_upstream(sides: Sides[Tree], paths: Iterable[str]) -> PackageMerge:
+def _replace_with_upstream(
+    sides: Sides[Tree], paths: Iterable[str], settings: MergeSettings
+) -> PackageMerge:
     """Replace the files that differ from upstream's, ignoring metadata written by a fetch."""
     deletions: list[FileChange] = []
     writes: list[FileChange] = []
@@ -220,7 +231,28 @@ def _replace_with_upstream(sides: Sides[Tree], paths: Iterable[str]) -> PackageM
             decisions.append(
                 pick_winner(is_applied, Policy(), _whole_file_case(path, states)).decision()
             )
+    if settings.merge_comments:
+        writes = _with_merge_comments(writes, sides.upstream, settings)
     return PackageMerge(deletions + writes, decisions + report_outside_links(writes), stats)
+
+
+def _with_merge_comments(
+    writes: list[FileChange], upstream: Tree, settings: MergeSettings
+) -> list[FileChange]:
+    """Write upstream's resources as `get` does, so that a later rename keeps their match.
+
+    As in a resource merge, an adopted file that has no merge comments gets none.
+    """
+    resources = (change for change in writes if file_type(change.path) is Route.RESOURCES)
+    paths = {c.path for c in resources if not c.before or MERGE_MARK.encode() in c.before.content}
+    if not paths:
+        return writes
+    first_fetch = Sides(EMPTY_TREE, FilteredTree(upstream, paths.__contains__), EMPTY_TREE)
+    without_checks = Policy(warning_rules=rules_enabling_only())
+    merge = resource_merge(first_fetch, settings._replace(policy=without_checks, around=None))
+    fetched = {change.path: change.after for change in merge.changes}
+    commented = (change._replace(after=fetched.get(change.path, change.after)) for change in writes)
+    return [change for change in commented if change.after != change.before]
 
 
 def _file_states(sides: Sides[Tree], path: str) -> Sides[FileState | None]:
