@@ -77,6 +77,7 @@ from pkgupdate.package.load.normalize import (
     is_kept_fetch_annotation,
     is_unchanged,
     note_on_deleted_comments,
+    with_marks_of_other_branch,
     with_upstream_rename,
     without_fetch_metadata,
 )
@@ -297,6 +298,8 @@ class UnitMerger:
         ):
             return Merged(unit, None, "")
         if self._changes_only_moved_setters(original, upstream):
+            return Merged(unit, None, "")
+        if self._policy.merges_branches and _differs_only_in_fetch_metadata(original, upstream):
             return Merged(unit, None, "")
         verdict = self._judge_whole_resource(unit)
         if upstream.path in self._loaded.blocked:
@@ -575,7 +578,10 @@ class UnitMerger:
         api_version, kind = _api_version_and_kind(data)
         schemas = self._loaded.schemas.for_resource(api_version, kind)
         original = documents.original
-        marks = find_fetch_metadata(original.data if original else MISSING, documents.local.data)
+        versions = Sides(original.data if original else MISSING, data, documents.local.data)
+        marks = find_fetch_metadata(versions.original, versions.local)
+        if self._policy.merges_branches:
+            marks = with_marks_of_other_branch(marks, versions)
         place, policy = resource_location(local, self._policy), self._policy
         if self._loaded.setters.is_setters_config(local):
             policy = policy_for_setters(policy)

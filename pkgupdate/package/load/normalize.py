@@ -89,6 +89,16 @@ def find_fetch_metadata(original: MaybeValue, local: MaybeValue) -> FetchMarks:
     )
 
 
+def with_marks_of_other_branch(marks: FetchMarks, versions: Sides[MaybeValue]) -> FetchMarks:
+    """In a Git merge, kpt may have run on either side. Its mark there loses to an edit here."""
+    base, theirs, ours = (
+        _value_before_fetch(_annotations_map(v).get(_BLUEPRINT)) for v in versions
+    )
+    if ours == base or theirs not in (base, ours):
+        return marks
+    return marks._replace(ignored=marks.ignored | {(*_ANNOTATIONS, _BLUEPRINT)})
+
+
 def with_upstream_rename(
     text: str, identities: Sides[Identity | None], names: FetchedNames | None
 ) -> str:
