@@ -247,7 +247,8 @@ def _with_merge_comments(
     paths = {c.path for c in resources if not c.before or MERGE_MARK.encode() in c.before.content}
     if not paths:
         return writes
-    first_fetch = Sides(EMPTY_TREE, FilteredTree(upstream, paths.__contains__), EMPTY_TREE)
+    written = FilteredTree(upstream, paths.__contains__)
+    first_fetch: Sides[Tree] = Sides(EMPTY_TREE, written, EMPTY_TREE)
     without_checks = Policy(warning_rules=rules_enabling_only())
     merge = resource_merge(first_fetch, settings._replace(policy=without_checks, around=None))
     fetched = {change.path: change.after for change in merge.changes}
