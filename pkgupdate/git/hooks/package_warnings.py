@@ -1,0 +1,170 @@
+"""Find the warnings about the packages that a merge or a commit affects."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Sequence, Set
+from contextlib import suppress
+from dataclasses import replace
+from pathlib import Path
+
+from pkgupdate.errors import PkgUpdateError
+from pkgupdate.git.driver.locked_versions import locked_commit
+from pkgupdate.git.hooks.checks import (
+    config_after_merge,
+    located_warnings,
+    merge_warnings,
+)
+from pkgupdate.git.hooks.filtered_merges import unread_file_warnings
+from pkgupdate.git.hooks.merge_builds import check_merged_builds, has_changed_overlay
+from pkgupdate.git.hooks.update_warnings import warnings_as_of_update
+from pkgupdate.git.repository.merge_state import MergeState
+from pkgupdate.git.repository.process import Git
+from pkgupdate.git.repository.staged_pipelines import may_change_pipeline
+from pkgupdate.git.repository.trees import differing_paths, index_tree, tree_of_commit
+from pkgupdate.git.resolve.merge_findings import (
+    package_warning,
+)
+from pkgupdate.kptfile import KPTFILE
+from pkgupdate.merge.sides import Sides
+from pkgupdate.merge.warnings import MergeWarning, apply_warning_rules
+from pkgupdate.package.model.sources import ancestors, is_below, path_in
+from pkgupdate.package.model.subpackages import find_kptfile
+from pkgupdate.package.tree import Tree
+from pkgupdate.planning.findings.rebuilt_images import unknown_tags_of_branches
+from pkgupdate.planning.trees import may_have_mutators
+from pkgupdate.settings.config import Config
+from pkgupdate.settings.policy_file import POLICY_FILES
+from pkgupdate.util.package_site import site_among, split_own_file
+
+
+def warnings_of_package(
+    root: Path, state: MergeState, package: str, inner: set[str], notes: list[str]
+) -> list[MergeWarning]:
+    """If only one branch changed the package, its warnings were for that branch to read."""
+    config = config_after_merge(root / package)
+    policy = config.policy()
+    is_new = state.is_changed_on_both_sides(package) or _is_affected_by_ours(root, state, package)
+    can_block = policy.fail_on_warning or any(rule.then == "fail" for rule in policy.warning_rules)
+    if not (is_new or can_block):
+        return []
+
+    def check(merge: MergeState) -> list[MergeWarning]:
+        sides = Sides(merge.base, merge.theirs[0], merge.ours)
+        own = sides.map(lambda tree: tree.own_files(package, inner))
+        merged = merge.index.own_files(package, inner)
+        warnings = merge_warnings(root / package, own, merged)
+        has_real_sides = merge is state
+        if has_real_sides and any(may_have_mutators(tree.entries, tree.read) for tree in own):
+            # A pipeline also runs on the subpackages.
+            whole = sides.map(lambda tree: tree.own_files(package, ()))
+            result = merge.index.own_files(package, ())
+            warnings += _pipeline_warnings(whole, result, config, warnings)
+        if has_real_sides and state.is_changed_on_both_sides(package):
+            unread = apply_warning_rules(unread_file_warnings(own, merged), policy)
+            warnings += (warning._replace(is_fatal=False) for warning in unread)  # no edit ends it
+            notes.extend(package_warning(package, t) for t in unknown_tags_of_branches(own, merged))
+        if not (built := check_merged_builds(root, merge, package, config, warnings)):
+            return warnings
+        if has_real_sides and is_new:
+            notes.extend(built.notes)
+        # A merge has no verdict. As in an update, `failOnWarning` does not apply to these.
+        return built.warnings + built.review_reasons
+
+    warnings = warnings_as_of_update(root, state, package, inner, check)
+    shown = (warning for warning in warnings if is_new or warning.is_fatal)
+    return located_warnings(shown, root / package, package)
+
+
+def pipeline_warnings_of_parents(
+    root: Path, state: MergeState, touched: Set[str]
+) -> Iterator[MergeWarning]:
+    """Check the packages in which their branch changed only a subpackage."""
+    for package in _outermost_packages(state.index, state.touched_paths()):
+        if package in touched or not (sides := state.sides_of(package)):
+            continue
+        merged = state.index.own_files(package, ())
+        has_mutators = may_have_mutators(merged.entries, merged.read)
+        if has_mutators and state.is_changed_on_both_sides(package):
+            whole = Sides(*(tree.own_files(package, ()) for tree in sides))
+            warnings = _pipeline_warnings(whole, merged, config_after_merge(root / package), ())
+            yield from located_warnings(warnings, root / package, package)
+
+
+def warnings_of_our_updates(
+    root: Path, state: MergeState, touched: Set[str], notes: list[str]
+) -> Iterator[MergeWarning]:
+    """Check the packages that we updated, and of which their branch changed only an overlay.
+
+    The merge leaves such a package as it is, so these warnings never stop the commit.
+    """
+    if not state.sides:
+        return
+    mirrored = replace(state, ours=state.theirs[0], theirs=(state.ours,), start=None, replays={})
+    for package, inner in mirrored.touched_packages().items():
+        if package in touched or not mirrored.sides_of(package):
+            continue
+        old, new = (
+            locked_commit(find_kptfile(tree.subtree(package))) for tree in (state.base, state.ours)
+        )
+        is_updated = old and new and old != new
+        if is_updated and _is_affected_by_ours(root, mirrored, package):
+            warnings = warnings_of_package(root, mirrored, package, inner, notes)
+            yield from (warning._replace(is_fatal=False) for warning in warnings)
+
+
+def staged_pipeline_warnings(git: Git, root: Path) -> list[MergeWarning]:
+    """A stash or a revert may have carried a pipeline change across an update.
+
+    This never stops the commit, which is no merge: the rest of the output may be in the next one.
+    """
+    if not may_change_pipeline(git):
+        return []
+    from pkgupdate.git.hooks.unrendered_files import incomplete_change_warnings
+
+    head, index = tree_of_commit(git, "HEAD"), index_tree(git)
+    warnings = []
+    for package in _outermost_packages(index, differing_paths(head, index)):
+        if path_in(package, KPTFILE) not in head.entries:
+            continue
+        with suppress(PkgUpdateError):  # every other command reports an invalid setting
+            old, new = head.own_files(package, ()), index.own_files(package, ())
+            config = config_after_merge(root / package)
+            pending = incomplete_change_warnings(old, new, config["function_mirrors"])
+            pending = apply_warning_rules(pending, config.policy())
+            warnings += located_warnings(pending, root / package, package)
+    return [warning._replace(is_fatal=False) for warning in warnings]
+
+
+def _pipeline_warnings(
+    sides: Sides[Tree], merged: Tree, config: Config, known: Sequence[MergeWarning]
+) -> list[MergeWarning]:
+    from pkgupdate.git.hooks.merged_pipelines import pending_render_warnings
+    from pkgupdate.planning.update_options import PackageSettings
+
+    settings = PackageSettings.from_config(config)
+    reported = {(warning.check, warning.file) for warning in known}
+    warnings = pending_render_warnings(sides, merged, settings.function_mirrors)
+    new = (warning for warning in warnings if (warning.check, warning.file) not in reported)
+    return apply_warning_rules(dict.fromkeys(new), settings.policy)
+
+
+def _is_affected_by_ours(root: Path, state: MergeState, package: str) -> bool:
+    """Return whether the result is new to their branch: by our policy or overlay, or by hand."""
+    if state.index.subtree(package).entries != state.theirs[0].subtree(package).entries:
+        return True
+    changed = differing_paths(state.base, state.ours) & differing_paths(state.theirs[0], state.ours)
+    site = site_among(package, state.index.entries)
+    for owner, name in filter(None, map(split_own_file, changed)):
+        if name in POLICY_FILES and not owner.file and is_below(f"{site.folder}/", owner.folder):
+            return True
+    return bool(changed) and has_changed_overlay(root, state, package, changed)
+
+
+def _outermost_packages(tree: Tree, paths: Iterable[str]) -> list[str]:
+    """A parent's pipeline runs last, so it is rendered with its subpackages."""
+    packages = set()
+    for path in paths:
+        folders = (*ancestors(path), "")
+        if enclosing := [f for f in folders if path_in(f, KPTFILE) in tree.entries]:
+            packages.add(enclosing[-1])
+    return sorted(packages)
