@@ -145,7 +145,8 @@ def _earlier_version(
     if is_unedited:
         base = local
     elif matches := [old for old in newest_first[1:] if _is_based_on(path, local, old, locked)]:
-        base = matches[-1]
+        # All matching Kptfiles have the same data, so a newer one must not count as a later change.
+        base = matches[0] if path == KPTFILE else matches[-1]
     else:
         return None
     later = newest_first[: newest_first.index(base)] if base in newest_first else newest_first
