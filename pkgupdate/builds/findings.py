@@ -48,6 +48,7 @@ class BuildReport:
 
     inputs: the files that builds read, if the output of all of them was compared.
     outputs: each changed build, after the update.
+    all_review_reasons: also those that `review_reasons` has only for an earlier build.
     """
 
     warnings: list[MergeWarning]
@@ -58,6 +59,7 @@ class BuildReport:
     undeployed_images: tuple[str, ...] = ()
     users: Users | None = None
     outputs: Sequence[BuiltOutput] = ()
+    all_review_reasons: Sequence[MergeWarning] = ()
 
 
 class _Subject(NamedTuple):
@@ -84,6 +86,7 @@ class Findings:
         self._warnings = list(known)
         self._notes: list[NamedNote] = []
         self._review_reasons: list[MergeWarning] = []
+        self._all_review_reasons: list[MergeWarning] = []
         self._in_builds: set[_Subject] = set()
         self._compared: dict[str, Target] = {}
         # The builds that have each finding. The list is empty for a finding about the files.
@@ -132,6 +135,7 @@ class Findings:
         known = {(reason.check, reason.file) for reason in self._review_reasons}
         placed = self._placed(findings, target.after.kustomization)
         for reason in VerdictRules(waivers=self._policy.warning_rules).without_waived(placed):
+            self._all_review_reasons.append(reason)
             if (reason.check, reason.file) not in known:
                 self._review_reasons.append(reason)
 
@@ -173,7 +177,9 @@ class Findings:
         inputs = self._compared_inputs() if are_all_compared else set()
         kept = (w for w in self._warnings if w.file not in inputs or not self._is_replaced_job(w))
         warnings = list(map(self._with_other_builds, kept))
-        return BuildReport(warnings, builds, self._notes, self._review_reasons, inputs)
+        report = BuildReport(warnings, builds, self._notes, self._review_reasons, inputs)
+        report.all_review_reasons = self._all_review_reasons
+        return report
 
     def _is_replaced_job(self, warning: MergeWarning) -> bool:
         """An overlay may add the annotation that makes a deployer replace the Job."""

@@ -8,7 +8,6 @@ from dataclasses import replace
 from pathlib import Path
 
 from pkgupdate.errors import PkgUpdateError
-from pkgupdate.git.driver.locked_versions import locked_commit
 from pkgupdate.git.hooks.checks import (
     config_after_merge,
     located_warnings,
@@ -28,7 +27,6 @@ from pkgupdate.kptfile import KPTFILE
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.warnings import MergeWarning, apply_warning_rules
 from pkgupdate.package.model.sources import ancestors, is_below, path_in
-from pkgupdate.package.model.subpackages import find_kptfile
 from pkgupdate.package.tree import Tree
 from pkgupdate.planning.findings.rebuilt_images import unknown_tags_of_branches
 from pkgupdate.planning.trees import may_have_mutators
@@ -68,7 +66,13 @@ def warnings_of_package(
         if has_real_sides and is_new:
             notes.extend(built.notes)
         # A merge has no verdict. As in an update, `failOnWarning` does not apply to these.
-        return built.warnings + built.review_reasons
+        reasons = built.review_reasons
+        if reasons and has_real_sides:
+            reported = _review_reasons_of_their_branch(root, state, package, config)
+            if reported:
+                # An old pin in one overlay must not hide a new one in the next.
+                reasons = [r for r in dict.fromkeys(built.all_review_reasons) if r not in reported]
+        return built.warnings + reasons
 
     warnings = warnings_as_of_update(root, state, package, inner, check)
     shown = (warning for warning in warnings if is_new or warning.is_fatal)
@@ -88,28 +92,6 @@ def pipeline_warnings_of_parents(
             whole = Sides(*(tree.own_files(package, ()) for tree in sides))
             warnings = _pipeline_warnings(whole, merged, config_after_merge(root / package), ())
             yield from located_warnings(warnings, root / package, package)
-
-
-def warnings_of_our_updates(
-    root: Path, state: MergeState, touched: Set[str], notes: list[str]
-) -> Iterator[MergeWarning]:
-    """Check the packages that we updated, and of which their branch changed only an overlay.
-
-    The merge leaves such a package as it is, so these warnings never stop the commit.
-    """
-    if not state.sides:
-        return
-    mirrored = replace(state, ours=state.theirs[0], theirs=(state.ours,), start=None, replays={})
-    for package, inner in mirrored.touched_packages().items():
-        if package in touched or not mirrored.sides_of(package):
-            continue
-        old, new = (
-            locked_commit(find_kptfile(tree.subtree(package))) for tree in (state.base, state.ours)
-        )
-        is_updated = old and new and old != new
-        if is_updated and _is_affected_by_ours(root, mirrored, package):
-            warnings = warnings_of_package(root, mirrored, package, inner, notes)
-            yield from (warning._replace(is_fatal=False) for warning in warnings)
 
 
 def staged_pipeline_warnings(git: Git, root: Path) -> list[MergeWarning]:
@@ -133,6 +115,15 @@ def staged_pipeline_warnings(git: Git, root: Path) -> list[MergeWarning]:
             pending = apply_warning_rules(pending, config.policy())
             warnings += located_warnings(pending, root / package, package)
     return [warning._replace(is_fatal=False) for warning in warnings]
+
+
+def _review_reasons_of_their_branch(
+    root: Path, state: MergeState, package: str, config: Config
+) -> Sequence[MergeWarning]:
+    """Return what their update reported already, such as an image that an old pin holds back."""
+    without_ours = replace(state, ours=state.base, index=state.theirs[0])
+    built = check_merged_builds(root, without_ours, package, config, [])
+    return built.all_review_reasons if built else ()
 
 
 def _pipeline_warnings(

@@ -22,7 +22,6 @@ from pkgupdate.git.hooks.hook_files import updates_on_merge
 from pkgupdate.git.hooks.package_warnings import (
     pipeline_warnings_of_parents,
     staged_pipeline_warnings,
-    warnings_of_our_updates,
     warnings_of_package,
 )
 from pkgupdate.git.hooks.update_warnings import unrendered_values_warnings
@@ -105,7 +104,6 @@ def check_staged_merge(root: Path, commits: MergeCommits) -> HookOutcome:
     if not (outcome.findings or commits.may_include_staged_changes):
         of_parents = pipeline_warnings_of_parents(root, state, touched.keys())
         outcome.warnings += _not_reported_yet(of_parents, outcome)
-        outcome.warnings += warnings_of_our_updates(root, state, touched.keys(), outcome.notes)
     outcome.notes += unrendered_values_warnings(root, state)
     outcome.notes += _rebased_update_warnings(root, commits)
     return outcome

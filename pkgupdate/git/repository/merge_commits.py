@@ -335,7 +335,7 @@ def merge_for_hook(git: Git, hook: str) -> MergeCommits | None:
 
 
 def _may_touch_package(git: Git, commits: MergeCommits) -> bool:
-    """Return whether a changed file is unmerged, is in a package, or may affect our update."""
+    """Return whether a changed file is unmerged, is in a package's folder, or may hold values."""
     names = ("diff", "--name-status", "--no-renames", "-z")
     changes = git.run_checked(*names, "--cached", commits.start or commits.ours, "--").output_names
     if "U" in changes[::2] or not commits.base:
@@ -350,7 +350,7 @@ def _may_touch_package(git: Git, commits: MergeCommits) -> bool:
     folders = {site.folder for site in map(site_of_kptfile, (*own_files, *paths)) if site}
     if "" in folders or any(path.startswith(f"{f}/") for f in folders for path in paths):
         return True
-    # A package that our branch updated may have its overlays, and a chart its values, anywhere.
-    if not own_files:
+    # A chart that our branch rendered may have its values anywhere.
+    if not any(BASE_FILE in path for path in own_files):
         return False
-    return bool(git.run("diff", "--quiet", commits.base, commits.ours, "--", *patterns).status)
+    return bool(git.run("diff", "--quiet", commits.base, commits.ours, "--", _STORED_BASES).status)

@@ -35,6 +35,4 @@ warns() {
 warns patch merge update
 must check --build
 says 'needs a review: .*ConfigMap.*extra'
-warns update merge patch
 warns update rebase patch
-warns patch rebase update
