@@ -12,7 +12,7 @@ from collections.abc import Iterable, Iterator
 from typing import Final
 
 from pkgupdate import profiles
-from pkgupdate.document.values import MaybeValue, Missing, Value, key_text
+from pkgupdate.document.values import MISSING, MaybeValue, Missing, Value, key_text
 from pkgupdate.field_paths import Path
 from pkgupdate.merge.decisions import Decision, Kind, Rule
 from pkgupdate.profiles.prereleases import PRERELEASE_WORDS
@@ -73,6 +73,20 @@ def version_numbers(value: MaybeValue) -> Counter[str]:
         return numbers
     text = "" if isinstance(value, Missing) else key_text(value)
     return Counter(number.removeprefix("v") for number, _ in _NUMBER.findall(text))
+
+
+def added_version_numbers(old: MaybeValue, new: MaybeValue) -> Counter[str]:
+    """Count the numbers that a field did not have before. A list's items count together.
+
+    >>> added_version_numbers({"image": "web:1.4", "of": "1.4"}, {"tag": "1.4"})
+    Counter({'1.4': 1})
+    """
+    if isinstance(old, dict) and isinstance(new, dict):
+        numbers: Counter[str] = Counter()
+        for key, value in new.items():
+            numbers.update(added_version_numbers(old.get(key, MISSING), value))
+        return numbers
+    return version_numbers(new) - version_numbers(old)
 
 
 def raised_container_images(old: MaybeValue, new: MaybeValue, path: Path) -> list[ImageRef]:

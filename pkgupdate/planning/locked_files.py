@@ -8,19 +8,21 @@ In a clone that is not unlocked, the merge sees only a binary or unrelated file:
     may hold a Secret that counts as deleted          that Secret misses upstream's change
 
 Setter values are just as unknown in a clone that lacks their file, because Git ignores it.
+Both also hold for the setter values of a parent package.
 """
 
 from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Iterator
+from pathlib import Path
 from typing import TYPE_CHECKING, Final
 
 from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.document.stream import Stream
 from pkgupdate.document.values import key_text
 from pkgupdate.errors import DocumentError
-from pkgupdate.kptfile import is_kptfile
+from pkgupdate.kptfile import KPTFILE, is_kptfile
 from pkgupdate.kptfile.steps import PipelineStep
 from pkgupdate.merge.decisions import Decision
 from pkgupdate.merge.resource_id import parse_resource_id
@@ -28,10 +30,10 @@ from pkgupdate.merge.rules.setter_patterns import MARK, fields_with_setters
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.load.setters import FUNCTION as APPLY_SETTERS
 from pkgupdate.package.model.file_types import Route, file_type, is_lfs_pointer
-from pkgupdate.package.model.sources import is_below, texts_of
+from pkgupdate.package.model.sources import PackageTexts, is_below, texts_of
 from pkgupdate.package.model.step_configs import config_paths, steps_of
 from pkgupdate.package.model.subpackages import all_function_config_paths
-from pkgupdate.package.tree import FileState, Tree, read_file_state
+from pkgupdate.package.tree import DiskTree, FileState, Tree, read_file_state
 from pkgupdate.secrets.encryption import is_from_filter
 from pkgupdate.secrets.printable import printable
 from pkgupdate.verdict.notes import NamedNote, Note
@@ -39,6 +41,7 @@ from pkgupdate.verdict.notes import NamedNote, Note
 if TYPE_CHECKING:
     from pkgupdate.planning.package_plan import Plan
 
+_NO_VALUES: Final = "new fields do not get its values"
 _REMEDY: Final = (
     "Undo this update, and repeat it in a clone that is unlocked, as with `git-crypt unlock`"
 )
@@ -59,14 +62,13 @@ def locked_file_notes(plan: Plan, files: Tree) -> Iterator[NamedNote]:
     locked_configs = [name for name in all_function_config_paths(files) if _is_locked(files, name)]
     if locked_configs and any(map(_writes_field_with_setter, plan.changes)):
         for name in locked_configs:
-            problems[name] = "new fields do not get its values"
+            problems[name] = _NO_VALUES
     for decision in locked_collisions(plan, files):
         problems[decision.file] = (
             "it cannot be merged, and upstream's side would replace your secrets"
         )
     for name, problem in sorted(problems.items()):
-        text = f"{name} is still encrypted in this clone, so {problem}. {_REMEDY}"
-        yield NamedNote(Note.FILE_IS_LOCKED, printable(text), subject=name)
+        yield _locked_note(name, problem)
     for name in sorted({decision.file for decision in plan.collisions}):
         if (state := read_file_state(files, name)) and is_lfs_pointer(state.content):
             text = (
@@ -90,13 +92,35 @@ def absent_config_notes(plan: Plan, files: Tree) -> Iterator[NamedNote]:
                 yield _absent_config_note(step)
 
 
-def _absent_config_note(step: PipelineStep) -> NamedNote:
-    name = step.config_file or f"the file of the config `{step.config_reference.get('name')}`"
+def parent_config_notes(plan: Plan, folder: Path, texts: PackageTexts) -> Iterator[NamedNote]:
+    """Name the setter configs of a parent package that this clone cannot read."""
+    for step in steps_of(texts, KPTFILE):
+        if step.name != APPLY_SETTERS or not step.has_external_config:
+            continue
+        files = DiskTree(folder, paths=sorted(config_paths([step], texts)))
+        locked = [name for name in files.entries if _is_locked(files, name)]
+        is_readable = files.entries and not locked
+        if is_readable or not any(map(_writes_field_with_setter, plan.changes)):
+            continue
+        if not locked:
+            yield _absent_config_note(step, folder)
+        for name in locked:
+            yield _locked_note((folder / name).as_posix(), _NO_VALUES)
+
+
+def _locked_note(name: str, problem: str) -> NamedNote:
+    text = f"{name} is still encrypted in this clone, so {problem}. {_REMEDY}"
+    return NamedNote(Note.FILE_IS_LOCKED, printable(text), subject=name)
+
+
+def _absent_config_note(step: PipelineStep, folder: Path = Path()) -> NamedNote:
+    file = step.config_file and (folder / step.config_file).as_posix()
+    name = file or f"the file of the config `{step.config_reference.get('name')}`"
     text = (
         f"this clone lacks {name}, so new fields do not get its setter values. "
         "Undo this update, and repeat it in a clone that has the file, or copy the file from there"
     )
-    return NamedNote(Note.CONFIG_IS_ABSENT, printable(text), subject=step.config_file)
+    return NamedNote(Note.CONFIG_IS_ABSENT, printable(text), subject=file)
 
 
 def _is_deleted_secret(decision: Decision) -> bool:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, NamedTuple
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
+    from collections.abc import Iterator, Mapping
     from pathlib import Path
 
     from pkgupdate.merge.policy import Policy
@@ -32,17 +32,32 @@ class MergeSettings(NamedTuple):
 
 
 def parent_setter_values(root: Path | None) -> Mapping[str, str]:
-    """Read the setter values of the packages that enclose `root` in its repository."""
+    """Read the setter values of the packages that enclose `root` in its repository.
+
+    A private config is left out, since only a command for its own package follows its secrets.
+    """
     from pkgupdate.package.load.setters import function_config_values
+
+    found: dict[str, str] = {}
+    for folder, texts in parent_packages(root):
+        if values := function_config_values(texts):
+            from pkgupdate.planning.private.parent_configs import has_private_setters
+
+            if not has_private_setters(folder, texts):
+                found |= values
+    return found
+
+
+def parent_packages(root: Path | None) -> Iterator[tuple[Path, PackageTexts]]:
+    """Yield the folder and the files of each package around `root`, from the inside out."""
+    from pkgupdate.kptfile import KPTFILE
     from pkgupdate.settings.policy_file import folder_and_parents
 
     if not root:
-        return {}
-    found: dict[str, str] = {}
+        return
     for folder, relative_path in folder_and_parents(root):
-        if relative_path:
-            found |= function_config_values(_texts_on_disk(folder))
-    return found
+        if relative_path and (folder / KPTFILE).is_file():
+            yield folder, _texts_on_disk(folder)
 
 
 def _texts_on_disk(folder: Path) -> PackageTexts:

@@ -42,6 +42,7 @@ def test_a_deleted_field_collides_only_if_more_than_a_version_changes(
         pytest.param("{repository: web, tag: v1.5.3}, other: a:1.5.3", True, id="split"),
         pytest.param("{repository: web, tag: 1.5.3}, other: a:1.5.3", True, id="without-v"),
         pytest.param("{own: mine}, other: a:1.5.3, pinned: web:v1.5.3", True, id="moved"),
+        pytest.param("{repository: web, tag: v1.5.3}", True, id="beside-a-second-deletion"),
         pytest.param("{own: mine}, other: mirror/a:1.5.3", False, id="same-version-as-before"),
         pytest.param("{repository: web, tag: v1.6.0}, other: a:1.5.3", False, id="new-version"),
     ],

@@ -1,4 +1,4 @@
-"""Keep a file that someone decrypted during a merge out of the index and Git's objects."""
+"""Keep what someone decrypted or rendered during a merge out of the index and Git's objects."""
 
 from __future__ import annotations
 
@@ -31,6 +31,28 @@ def require_not_decrypted(git: Git, unstaged: Set[str]) -> None:
             hint=f"encrypt the file again, and run `{command('resolve')}`; "
             "if it has no secret, stage it yourself first",
         )
+    if copies := _with_copied_secrets(git, unstaged):
+        from pkgupdate.planning.private.messages import protect_uncommitted
+
+        raise PackageError(
+            "secret-in-commit",
+            "finishing the merge would put secrets into Git",
+            why=f"your changes to {abbreviate_names(copies)} repeat a secret of a private file",
+            hint=f"{protect_uncommitted(copies)}. Then run `{command('resolve')}`. "
+            "If the value is no secret, stage the file yourself first",
+        )
+
+
+def _with_copied_secrets(git: Git, paths: Set[str]) -> list[str]:
+    if not paths:
+        return []
+    from pkgupdate.planning.checkout import Checkout
+    from pkgupdate.planning.private.uncommitted import files_with_copied_secrets, names_in_packages
+
+    copies: list[Path] = []
+    for package, names in names_in_packages(Path(git.directory or "").resolve(), paths).items():
+        copies += (package / name for name in files_with_copied_secrets(Checkout(package), names))
+    return [printable(os.path.relpath(file)) for file in copies]
 
 
 def decrypted_among(git: Git, paths: Set[str]) -> list[str]:

@@ -20,7 +20,6 @@ from pkgupdate.git.repository.process import Git
 from pkgupdate.git.repository.replay_check import GitResult
 from pkgupdate.secrets.printable import printable
 from pkgupdate.util.listing import abbreviate_names
-from pkgupdate.util.package_site import is_package
 
 _SAFE_TO_ABORT = {
     Operation.MERGE: "git reset --merge",  # as `git merge --abort`, but also after `--squash`
@@ -85,19 +84,12 @@ def uncommitted_work_error(git: Git, files: Set[str], remedy: str = _MOVE_AWAY) 
 def _files_with_secrets(git: Git, files: Set[str]) -> list[str]:
     """An earlier update may have held these back."""
     from pkgupdate.planning.checkout import Checkout
-    from pkgupdate.planning.private.uncommitted import files_with_secrets
+    from pkgupdate.planning.private.uncommitted import files_with_secrets, names_in_packages
 
-    top = Path(git.directory or "").resolve()
-    secret = []
-    for path in sorted(files):
-        file = top / path
-        folders = (folder for folder in file.parents if folder.is_relative_to(top))
-        package = next(filter(is_package, folders), None)
-        if package and files_with_secrets(
-            Checkout(package), [file.relative_to(package).as_posix()]
-        ):
-            secret.append(printable(os.path.relpath(file)))
-    return secret
+    secret: list[Path] = []
+    for package, names in names_in_packages(Path(git.directory or "").resolve(), files).items():
+        secret += (package / name for name in files_with_secrets(Checkout(package), names))
+    return [printable(os.path.relpath(file)) for file in secret]
 
 
 def _how_to_set_aside(commits: MergeCommits) -> str:

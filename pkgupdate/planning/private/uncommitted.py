@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection
+from collections.abc import Collection, Iterable
 from contextlib import suppress
+from pathlib import Path
 from typing import TYPE_CHECKING
 
 from pkgupdate.errors import PkgUpdateError
@@ -11,9 +12,10 @@ from pkgupdate.kptfile import BASE_FILE
 from pkgupdate.package.model.subpackages import find_kptfile
 from pkgupdate.package.tree import Tree
 from pkgupdate.planning.checkout import Checkout
-from pkgupdate.planning.private.inputs import Work
+from pkgupdate.planning.private.inputs import PrivateInputs, Work
 from pkgupdate.planning.private.staging import StagingDecision
 from pkgupdate.planning.private.storage import WorkTree
+from pkgupdate.util.package_site import is_package
 
 if TYPE_CHECKING:
     from pkgupdate.sources.snapshot import Snapshot
@@ -25,6 +27,30 @@ def files_with_secrets(checkout: Checkout, uncommitted: Collection[str]) -> list
     work = Work(files, (), snapshot=_stored_base(files), repeat=lambda *_: (), added=uncommitted)
     left_out = StagingDecision(WorkTree(checkout), work).staging.left_out
     return [name for name in left_out if name in uncommitted]
+
+
+def files_with_copied_secrets(checkout: Checkout, uncommitted: Collection[str]) -> list[str]:
+    """Return those of the files whose edits repeat a different file's secret, as after a render."""
+    files = checkout.files
+    work = Work(files, (), snapshot=_stored_base(files), added=uncommitted)
+    inputs = PrivateInputs(WorkTree(checkout), work)
+    return [
+        name
+        for name, privacy in inputs.files.items()
+        if name in uncommitted and privacy.is_meant_for_git
+        if any(text.is_secret and name not in text.sources for text in inputs.texts_of(name))
+    ]
+
+
+def names_in_packages(top: Path, paths: Iterable[str]) -> dict[Path, list[str]]:
+    """Group paths of a work tree by the nearest package around each, and name them from there."""
+    names: dict[Path, list[str]] = {}
+    for path in sorted(paths):
+        file = top / path
+        folders = (folder for folder in file.parents if folder.is_relative_to(top))
+        if package := next(filter(is_package, folders), None):
+            names.setdefault(package, []).append(file.relative_to(package).as_posix())
+    return names
 
 
 def _stored_base(files: Tree) -> Snapshot | None:
