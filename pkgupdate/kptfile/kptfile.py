@@ -365,7 +365,7 @@ def read_kptfile(content: bytes, file: str = KPTFILE) -> Kptfile:
         raise too_large_error(len(content), file)
     text = decode(content)
     if text is None:
-        raise _broken_kptfile_error(file, *decoding_problem(content))
+        raise _undecodable_error(content, file)
     try:
         return Kptfile(Document(text, name=file), file)
     except DocumentError as e:
@@ -446,6 +446,16 @@ def _child(parent: Node | None, key: str) -> Node | None:
 
 def _resolve_alias(node: Node | None) -> Node | None:
     return node.target if isinstance(node, Alias) else node
+
+
+def _undecodable_error(content: bytes, file: str) -> PackageError:
+    from pkgupdate.secrets.encryption import is_from_filter
+
+    if not is_from_filter(content):
+        return _broken_kptfile_error(file, *decoding_problem(content))
+    error = _broken_kptfile_error(file, 1, "it is still encrypted")
+    error.hint = "unlock this clone, as with `git-crypt unlock`"
+    return error
 
 
 def _broken_kptfile_error(file: str, line: int, why: str) -> PackageError:
