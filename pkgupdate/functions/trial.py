@@ -123,10 +123,15 @@ class Trial:
         return list(selected(self._before)) != list(selected(self._after))
 
 
+def reads_other_resources(step: PipelineStep) -> bool:
+    """Return whether a built-in step's output in one file may depend on more than its config."""
+    return step.name == "apply-replacements" or reads_package(step.entry)
+
+
 def try_steps(
     steps: Sequence[PipelineStep], tree: Tree, paths: Set[str], mirrors: Sequence[str]
 ) -> Rendering:
     """Render some files, or all if a function reads other resources than its config file."""
-    if not any(s.name == "apply-replacements" or reads_package(s.entry) for s in steps):
+    if not any(map(reads_other_resources, steps)):
         tree = only_files(tree, paths | {step.config_file for step in steps})
     return render(tree, best_effort=True, steps=steps, mirrors=mirrors) if steps else Rendering()

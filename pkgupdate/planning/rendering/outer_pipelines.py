@@ -31,13 +31,14 @@ from pkgupdate.functions.output import PipelineOutput
 from pkgupdate.functions.rendering import render
 from pkgupdate.functions.resources import replace_files
 from pkgupdate.functions.steps import read_items, steps_in_order
-from pkgupdate.functions.trial import Trial
+from pkgupdate.functions.trial import Trial, reads_other_resources
 from pkgupdate.kptfile import KPTFILE, is_kptfile
 from pkgupdate.merge.decisions import Subject
 from pkgupdate.merge.warnings import MergeWarning, apply_warning_rules
 from pkgupdate.package.comparison import diff_trees
 from pkgupdate.package.difference_index import DifferenceIndex, Location
 from pkgupdate.package.model.sources import FilteredTree, is_below, path_in
+from pkgupdate.package.model.subpackages import kptfile_dirs
 from pkgupdate.package.tree import DiskTree, MemoryTree, Overlay, Tree
 from pkgupdate.planning.findings.object_changes import object_changes
 from pkgupdate.planning.rendering.render_losses import OVERWRITTEN
@@ -115,7 +116,7 @@ class OuterPipelines:
         """How to get the parents' output."""
         hint = f"Run `{self.render_command}` before you deploy or delete anything."
         second_render = PipelineOutput({}, self._rendered, self._mirrors).run_on_files
-        if second_render.skipped or second_render.changes:
+        if self._unrelated_packages or second_render.skipped or second_render.changes:
             return f"{hint} {_MAY_REPEAT}"
         return hint
 
@@ -145,10 +146,26 @@ class OuterPipelines:
 
     @cached_property
     def _rendered(self) -> Tree:
+        unrelated = tuple(f"{folder}/" for folder in self._unrelated_packages)
+        files = FilteredTree(self._after, lambda path: not path.startswith(unrelated))
         with suppress(PkgUpdateError):  # `leftovers` reports a pipeline that cannot be tried
-            run = render(self._after, best_effort=True, mirrors=self._mirrors)
-            return run.applied_to(self._after)
-        return self._after
+            return render(files, best_effort=True, mirrors=self._mirrors).applied_to(files)
+        return files
+
+    @cached_property
+    def _unrelated_packages(self) -> list[str]:
+        """The parents' other subpackages, if they cannot affect this one. They cost a render."""
+        others = [
+            folder
+            for folder in kptfile_dirs(self._after.entries)
+            if not self._is_outer(path_in(folder, KPTFILE))
+            and not is_below(f"{folder}/", self._directory)
+        ]
+        with suppress(PkgUpdateError):  # `leftovers` reports a pipeline that cannot be tried
+            steps = (step for step in steps_in_order(self._after) if self._is_outer(step.kptfile))
+            if not any(map(reads_other_resources, steps)):
+                return others
+        return []
 
     @cached_property
     def _own_rendered(self) -> Tree:

@@ -8,6 +8,7 @@ from pathlib import Path
 import pytest
 import yaml
 
+from pkgupdate.planning.rendering import outer_pipelines
 from tests.support.command_fixtures import isolated_home, run
 from tests.support.example import git
 from tests.support.rendered_copies import commit, write_files
@@ -145,6 +146,26 @@ def test_an_object_that_upstream_removed_is_still_to_be_deleted(deploy, run):
     report = update(run, "v1.0.3", "--render", "--on-conflict=upstream")
 
     assert [(old["namespace"], old["name"]) for old in report["deletions"]] == [("site-a", "old")]
+
+
+def test_the_other_subpackages_are_not_rendered(deploy, run, monkeypatch):
+    deploy([NAMESPACE], [OWN_NAMESPACE])
+    write_files(Path("site/other"), {"Kptfile": kptfile("other", [LABEL])} | config_map("other"))
+    assert run("render", "site").code == 0
+    commit(Path())
+    rendered_paths, render = set(), outer_pipelines.render
+
+    def recording_render(tree, **options):
+        rendered_paths.update(tree.entries)
+        return render(tree, **options)
+
+    monkeypatch.setattr(outer_pipelines, "render", recording_render)
+
+    report = update(run, "v1.0.2", "--render")
+
+    assert {warning["check"] for warning in report["warnings"]} == {"render-pending"}
+    assert not report.get("deletions")
+    assert {path.split("/")[0] for path in rendered_paths} == {"Kptfile", "app"}
 
 
 def test_own_output_does_not_make_the_parent_count_as_rendered(deploy, run):
