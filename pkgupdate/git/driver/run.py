@@ -366,9 +366,8 @@ def _merge_structurally(
         if decision.kind is Kind.COLLISION and not decision.is_unsettled:
             _print_decision(arguments.path, decision, "the higher version was taken")
         elif not merged.is_clean:
-            _print_decision(
-                arguments.path, decision, f"{winner} taken" if winner else "both sides changed it"
-            )
+            text = f"{winner} taken" if winner else _describe_conflict(decision)
+            _print_decision(arguments.path, decision, text)
     if merged.spans:
         _print_message(f"{arguments.path}: both branches changed the locked version")
     elif not winner and _combines_updates_unchecked(arguments.path, contents):
@@ -431,6 +430,12 @@ def _print_warnings(path: str, merged: TwoWays, winner: str) -> None:
             p._replace(result=p.upstream) if p.is_unsettled else p for p in places
         ):
             _print_decision(path, decision, "version-downgrade: their version is lower than ours")
+
+
+def _describe_conflict(decision: Decision) -> str:
+    """If only one branch changed the value, the conflict markers do not show why it conflicts."""
+    is_one_sided = decision.original in (decision.upstream, decision.local)
+    return decision.note if is_one_sided and decision.note else "both sides changed it"
 
 
 def _print_decision(path: str, decision: Decision, text: str) -> None:

@@ -41,7 +41,7 @@ class Context(NamedTuple):
 
     commented: entries whose comments may differ between the sides.
     renamed_keys: merge key fields of the list items that one side renamed.
-    contested: list items whose one-sided deletion must collide, with the reason.
+    contested: items and fields whose one-sided deletion or addition must collide, with the reason.
     """
 
     record: Record

@@ -37,6 +37,7 @@ from pkgupdate.merge.slots import (
     slot_value,
 )
 from pkgupdate.merge.three_way import decide_three_way
+from pkgupdate.schema import Schema
 
 
 @cache
@@ -46,9 +47,10 @@ def fields_merged_last(type_name: str) -> tuple[str, ...]:
     return tuple(name for row in rows if type_name in row["types"] for name in row["names"])
 
 
-def _has_user_defined_keys(node: Node) -> bool:
+def has_user_defined_keys(path: Path, schema: Schema) -> bool:
+    """Return whether the path leads to an open map, such as `labels`."""
     names = profiles.names("merge_rules", "open_map")
-    return bool(node.path) and node.path[-1] in names and node.schema.shape != "struct"
+    return bool(path) and path[-1] in names and schema.shape != "struct"
 
 
 def is_deleted_and_gained_entries(node: Node) -> bool:
@@ -63,7 +65,8 @@ def is_deleted_and_gained_entries(node: Node) -> bool:
     if (is_list(original) or was_empty) and is_list(grown) and node.schema.list_rule:
         found = node.match_items()
         return bool(found and found.has_keys and any(row.original is None for row in found.rows))
-    if not (_has_user_defined_keys(node) and (is_map(original) or was_empty) and is_map(grown)):
+    is_open = has_user_defined_keys(node.path, node.schema)
+    if not (is_open and (is_map(original) or was_empty) and is_map(grown)):
         return False
     if map_fields(grown) and deleted is MISSING and _is_helm_value(grown, node.path):
         return False
@@ -94,7 +97,7 @@ def is_deleted_and_lost_entries(node: Node) -> bool:
     (rest,) = (value for value in changed if value is not MISSING)
     if isinstance(original, dict) and isinstance(rest, dict):
         return (
-            _has_user_defined_keys(node)
+            has_user_defined_keys(node.path, node.schema)
             and len(rest) < len(original)
             and rest.items() <= original.items()
         )

@@ -129,7 +129,7 @@ def _collide_on_hardcoded_name(node: Node, proposal: Proposal) -> Proposal | Non
 
 
 def _collide_on_contested_item(node: Node, proposal: Proposal) -> Proposal | None:
-    """Collide if matching found that the other side changed a deleted item indirectly."""
+    """Collide if the other side indirectly changed a deleted item, or the map of a new field."""
     return _propose_collision(node, proposal, node.context.contested.get(node.path, ""))
 
 
