@@ -12,7 +12,7 @@ from collections.abc import Iterable, Iterator
 from typing import Final
 
 from pkgupdate import profiles
-from pkgupdate.document.values import MISSING, MaybeValue, Missing, Value, key_text
+from pkgupdate.document.values import MaybeValue, Missing, Value, key_text
 from pkgupdate.field_paths import Path
 from pkgupdate.merge.decisions import Decision, Kind, Rule
 from pkgupdate.profiles.prereleases import PRERELEASE_WORDS
@@ -58,35 +58,29 @@ def differs_only_in_versions(one: MaybeValue, other: MaybeValue, path: Path = ()
     return False
 
 
-def version_numbers(value: MaybeValue) -> Counter[str]:
-    """Count the numbers in a value that could be versions, without their `v`.
+def replaced_version_numbers(old: MaybeValue, new: MaybeValue) -> set[str]:
+    """Return the numbers, without their `v`, that a field has in `old` but not in `new`.
 
-    >>> version_numbers({"image": "web:v1.4-alpine", "tags": ["1.4", "2"]})
-    Counter({'1.4': 2, '2': 1})
+    >>> replaced_version_numbers([{"image": "web:v1.4", "of": "2"}], [{"tag": "1.4", "of": "2"}])
+    {'1.4'}
     """
+    replaced = Counter(_numbers_by_field(old)) - Counter(_numbers_by_field(new))
+    return {number for _, number in replaced}
+
+
+def _numbers_by_field(
+    value: MaybeValue, keys: tuple[Value, ...] = ()
+) -> Iterator[tuple[tuple[Value, ...], str]]:
+    """The items of a list are not matched, so they count as one."""
     if isinstance(value, dict):
-        return version_numbers(list(value.values()))
-    if isinstance(value, list):
-        numbers: Counter[str] = Counter()
+        for key, child in value.items():
+            yield from _numbers_by_field(child, (*keys, key))
+    elif isinstance(value, list):
         for item in value:
-            numbers.update(version_numbers(item))
-        return numbers
-    text = "" if isinstance(value, Missing) else key_text(value)
-    return Counter(number.removeprefix("v") for number, _ in _NUMBER.findall(text))
-
-
-def added_version_numbers(old: MaybeValue, new: MaybeValue) -> Counter[str]:
-    """Count the numbers that a field did not have before. A list's items count together.
-
-    >>> added_version_numbers({"image": "web:1.4", "of": "1.4"}, {"tag": "1.4"})
-    Counter({'1.4': 1})
-    """
-    if isinstance(old, dict) and isinstance(new, dict):
-        numbers: Counter[str] = Counter()
-        for key, value in new.items():
-            numbers.update(added_version_numbers(old.get(key, MISSING), value))
-        return numbers
-    return version_numbers(new) - version_numbers(old)
+            yield from _numbers_by_field(item, keys)
+    elif not isinstance(value, Missing):
+        for number, _ in _NUMBER.findall(key_text(value)):
+            yield keys, number.removeprefix("v")
 
 
 def raised_container_images(old: MaybeValue, new: MaybeValue, path: Path) -> list[ImageRef]:

@@ -8,7 +8,7 @@ In a clone that is not unlocked, the merge sees only a binary or unrelated file:
     may hold a Secret that counts as deleted          that Secret misses upstream's change
 
 Setter values are just as unknown in a clone that lacks their file, because Git ignores it.
-Both also hold for the setter values of a parent package.
+Both also hold for the setter values of a parent package, whose private ones are never used.
 """
 
 from __future__ import annotations
@@ -18,6 +18,7 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import TYPE_CHECKING, Final
 
+from pkgupdate.advice import command
 from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.document.stream import Stream
 from pkgupdate.document.values import key_text
@@ -29,6 +30,7 @@ from pkgupdate.merge.resource_id import parse_resource_id
 from pkgupdate.merge.rules.setter_patterns import MARK, fields_with_setters
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.load.setters import FUNCTION as APPLY_SETTERS
+from pkgupdate.package.load.setters import function_config_values
 from pkgupdate.package.model.file_types import Route, file_type, is_lfs_pointer
 from pkgupdate.package.model.sources import PackageTexts, is_below, texts_of
 from pkgupdate.package.model.step_configs import config_paths, steps_of
@@ -36,6 +38,7 @@ from pkgupdate.package.model.subpackages import all_function_config_paths
 from pkgupdate.package.tree import DiskTree, FileState, Tree, read_file_state
 from pkgupdate.secrets.encryption import is_from_filter
 from pkgupdate.secrets.printable import printable
+from pkgupdate.util.listing import abbreviate_names
 from pkgupdate.verdict.notes import NamedNote, Note
 
 if TYPE_CHECKING:
@@ -93,7 +96,8 @@ def absent_config_notes(plan: Plan, files: Tree) -> Iterator[NamedNote]:
 
 
 def parent_config_notes(plan: Plan, folder: Path, texts: PackageTexts) -> Iterator[NamedNote]:
-    """Name the setter configs of a parent package that this clone cannot read."""
+    """Name the setter values of a parent package that the written fields did not get."""
+    yield from _private_setter_notes(plan, folder, texts)
     for step in steps_of(texts, KPTFILE):
         if step.name != APPLY_SETTERS or not step.has_external_config:
             continue
@@ -106,6 +110,24 @@ def parent_config_notes(plan: Plan, folder: Path, texts: PackageTexts) -> Iterat
             yield _absent_config_note(step, folder)
         for name in locked:
             yield _locked_note((folder / name).as_posix(), _NO_VALUES)
+
+
+def _private_setter_notes(plan: Plan, folder: Path, texts: PackageTexts) -> Iterator[NamedNote]:
+    values = function_config_values(texts)
+    if not values:
+        return
+    patterns = [pattern for change in plan.changes for pattern in _written_patterns(change)]
+    used = {name: values[name] for name in values if any(f"${{{name}}}" in p for p in patterns)}
+    if not used:
+        return
+    from pkgupdate.planning.private.parent_configs import private_setters
+
+    if private := private_setters(folder, texts, used):
+        text = (
+            f"a parent package's value for {abbreviate_names(sorted(private))} is private, so the "
+            f"updated fields do not have it. Run `{command('render', folder)}` before you deploy"
+        )
+        yield NamedNote(Note.FUNCTION_SKIPPED, printable(text))
 
 
 def _locked_note(name: str, problem: str) -> NamedNote:
@@ -128,9 +150,14 @@ def _is_deleted_secret(decision: Decision) -> bool:
 
 
 def _writes_field_with_setter(change: FileChange) -> bool:
+    return bool(_written_patterns(change))
+
+
+def _written_patterns(change: FileChange) -> list[str]:
     if file_type(change.path) not in (Route.RESOURCES, Route.JSON, Route.KPTFILE):
-        return False
-    return bool(_setter_values(change.after) - _setter_values(change.before))
+        return []
+    written = _setter_values(change.after) - _setter_values(change.before)
+    return [value if pattern == MARK else pattern for pattern, value in written]
 
 
 def _setter_values(state: FileState | None) -> Counter[tuple[str, str]]:

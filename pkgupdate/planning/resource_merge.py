@@ -32,19 +32,16 @@ class MergeSettings(NamedTuple):
 
 
 def parent_setter_values(root: Path | None) -> Mapping[str, str]:
-    """Read the setter values of the packages that enclose `root` in its repository.
-
-    A private config is left out, since only a command for its own package follows its secrets.
-    """
+    """Read the setter values of the packages around `root`, except for the private ones."""
     from pkgupdate.package.load.setters import function_config_values
 
     found: dict[str, str] = {}
     for folder, texts in parent_packages(root):
         if values := function_config_values(texts):
-            from pkgupdate.planning.private.parent_configs import has_private_setters
+            from pkgupdate.planning.private.parent_configs import private_setters
 
-            if not has_private_setters(folder, texts):
-                found |= values
+            private = private_setters(folder, texts, values)
+            found |= {name: value for name, value in values.items() if name not in private}
     return found
 
 

@@ -51,3 +51,9 @@ def test_a_deleted_field_collides_if_its_old_version_moved(local, collides):
     original, upstream = (f"{{image: web:{v}}}, other: a:1.5.3" for v in ("v1.5.3", "v1.6.0"))
     result = merge_yaml(*(f"{{app: {side}}}\n" for side in (original, upstream, local)))
     assert ("collision" in [decision.kind for decision in result.decisions]) == collides
+
+
+def test_a_version_that_moved_within_a_list_item_collides():
+    images = ("image: web:1.4.0", "image: web:1.5.0", "repository: web, tag: 1.4.0")
+    result = merge_yaml(*(f"parts: [{{name: web, {image}}}]\n" for image in images))
+    assert "collision" in [decision.kind for decision in result.decisions]

@@ -52,7 +52,7 @@ def _with_copied_secrets(git: Git, paths: Set[str]) -> list[str]:
     copies: list[Path] = []
     for package, names in names_in_packages(Path(git.directory or "").resolve(), paths).items():
         copies += (package / name for name in files_with_copied_secrets(Checkout(package), names))
-    return [printable(os.path.relpath(file)) for file in copies]
+    return [printable(os.path.relpath(file)) for file in sorted({*copies})]
 
 
 def decrypted_among(git: Git, paths: Set[str]) -> list[str]:

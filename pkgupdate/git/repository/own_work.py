@@ -89,7 +89,7 @@ def _files_with_secrets(git: Git, files: Set[str]) -> list[str]:
     secret: list[Path] = []
     for package, names in names_in_packages(Path(git.directory or "").resolve(), files).items():
         secret += (package / name for name in files_with_secrets(Checkout(package), names))
-    return [printable(os.path.relpath(file)) for file in secret]
+    return [printable(os.path.relpath(file)) for file in sorted({*secret})]
 
 
 def _how_to_set_aside(commits: MergeCommits) -> str:

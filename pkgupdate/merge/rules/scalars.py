@@ -98,13 +98,14 @@ def keep_deletion_of_version(node: Node, proposal: Proposal) -> Proposal | None:
 
 def _has_old_version_elsewhere(node: Node) -> bool:
     """Return whether local moved the version, as from `image: web:1.4` to `tag: "1.4"`."""
-    from pkgupdate.merge.versions import added_version_numbers, version_numbers
+    from pkgupdate.merge.versions import replaced_version_numbers
 
     original, _, local = node.record.documents
     if original is None or local is None:
         return False
-    replaced = version_numbers(node.values.original) - version_numbers(node.values.upstream)
-    return bool(replaced & added_version_numbers(original.data, local.data))
+    raised = replaced_version_numbers(node.values.original, node.values.upstream)
+    added_locally = replaced_version_numbers(local.data, original.data)
+    return not raised.isdisjoint(added_locally)
 
 
 def apply_upstream_deletion(node: Node, proposal: Proposal) -> Proposal | None:

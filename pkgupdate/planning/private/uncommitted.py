@@ -43,12 +43,12 @@ def files_with_copied_secrets(checkout: Checkout, uncommitted: Collection[str]) 
 
 
 def names_in_packages(top: Path, paths: Iterable[str]) -> dict[Path, list[str]]:
-    """Group paths of a work tree by the nearest package around each, and name them from there."""
+    """Group paths of a work tree by each package around them, and name them from there."""
     names: dict[Path, list[str]] = {}
     for path in sorted(paths):
         file = top / path
         folders = (folder for folder in file.parents if folder.is_relative_to(top))
-        if package := next(filter(is_package, folders), None):
+        for package in filter(is_package, folders):
             names.setdefault(package, []).append(file.relative_to(package).as_posix())
     return names
 
