@@ -232,7 +232,7 @@ class _FunctionRun:
                 "a function cannot update a package whose source is not Git",
                 where=Location(KPTFILE),
                 why=f"its merge base is in {BASE_FILE}, which is not an item",
-                hint=f"run `{command('update', PKG)}` in a clone",
+                hint=f"run `{command('update', PKG, ref=self._config.ref or None)}` in a clone",
             )
         from pkgupdate.krm.removed_setters import removed_setter_notes
         from pkgupdate.planning.plan import plan_tree

@@ -519,9 +519,12 @@ def bug_in_the_bot(team):
 # The function does not know its folder, so the reader names it.
 
 
-def function_error(team, items):
+def function_error(team, items, **config):
     team.values["PKG"] = QUOTED
-    listed = json.dumps({"apiVersion": "config.kubernetes.io/v1", "kind": "ResourceList"})
+    header = {"apiVersion": "config.kubernetes.io/v1", "kind": "ResourceList"}
+    if config:
+        header["functionConfig"] = {"apiVersion": "v1", "kind": "ConfigMap", "data": config}
+    listed = json.dumps(header)
     (result,) = run_function(f'{listed[:-1]}, "items": {json.dumps(items)}}}'.encode()).results
     return f"error[{result['tags']['code']}]: {result['message']}"
 
@@ -538,6 +541,19 @@ def function_cannot_read_the_policy(team):
     team.start()
     team.fork.ok("protect", "--package", SHOP, "--undeployed", "ConfigMap/cm", "data.a")
     return function_error(team, [kptfile_item(team, **{"config.kubernetes.io/path": "Kptfile"})])
+
+
+@provokes("base-damaged", f"update {QUOTED}@1.0.1")
+def function_meets_a_chart(team):
+    team.monkeypatch.setenv("PATH", f"{Path(program('helm')).parent}:{os.environ['PATH']}")
+    charts = team.cleanup.enter_context(helm_repository(team.fork.local.parent))
+    charts.publish("1.0.0", config_map(a=1))
+    team.fork.ok("get", f"--chart={charts.url}/app@1.0.0", SHOP)
+    team.commit()
+    item = yaml.safe_load((team.root / "Kptfile").read_text())
+    item["metadata"]["annotations"]["config.kubernetes.io/path"] = "Kptfile"
+    charts.publish("1.0.1", config_map(a=2))
+    return function_error(team, [item], ref="1.0.1")
 
 
 @provokes("several-packages", f"update {QUOTED}")
