@@ -527,16 +527,17 @@ def test_unknown_setter_values_cause_a_collision(broken: Files) -> None:
     assert [d.rule for d in result.decisions if d.kind is Kind.COLLISION] == ["edit-edit"]
 
 
-FIELDS = st.dictionaries(
-    st.sampled_from("abcd"),
-    st.sampled_from(["${env}", "${tag}", "x-${env}", "shop/web:${tag}", "${env}.${tag}", "plain"]),
-    max_size=4,
+FIELD_VALUES = st.sampled_from(
+    ["${env}", "${tag}", "x-${env}", "shop/web:${tag}", "${env}.${tag}", "plain"]
 )
+FIELDS = st.dictionaries(st.sampled_from("abcd"), FIELD_VALUES, max_size=4)
+# With the same names, a release could move the fields into an item. The edit then rightly collides.
+ITEM_FIELDS = st.dictionaries(st.sampled_from("efgh"), FIELD_VALUES, max_size=4)
 WEB = st.fixed_dictionaries(
     {
         "name": st.sampled_from(["web", "web-${env}", "${tag}-web"]),
         "spec": FIELDS,
-        "items": st.dictionaries(st.sampled_from(["p", "q", "r-${env}"]), FIELDS, max_size=3),
+        "items": st.dictionaries(st.sampled_from(["p", "q", "r-${env}"]), ITEM_FIELDS, max_size=3),
     }
 )
 RESOURCES = st.fixed_dictionaries({"one": WEB}, optional={"two": WEB, "in/three": WEB})
