@@ -61,7 +61,6 @@ from pkgupdate.merge.record import EditFilter, Record
 from pkgupdate.merge.rules import maps, partial_policy
 from pkgupdate.merge.rules.additions import report_near_duplicates
 from pkgupdate.merge.rules.context import Context, Node, Options, Proposal
-from pkgupdate.merge.rules.moved_siblings import MovedSiblings
 from pkgupdate.merge.rules.renamed_keys import merge_renamed_key, renamed_keys
 from pkgupdate.merge.rules.secrets import overriding_string_data_paths
 from pkgupdate.merge.rules.setters import (
@@ -165,7 +164,7 @@ class DocumentMerge:
         self._context = Context(record, self._options, substitution, self._commented, set(), {})
         self._guesses = HeuristicMatches(self.policy.guesses, {}, set())
         self._regrouped = MovedEntries()
-        self._moved_siblings = MovedSiblings()
+        self._visited_maps: dict[Path, Sides[dict[Value, Value]]] = {}
         self._unedited_upstream: set[Path] = set()
         anchors = documents.map(_anchor_names)
         self._upstream_anchors = anchors.upstream
@@ -324,10 +323,13 @@ class DocumentMerge:
             merge_renamed_key(self.record, sides, path, names)
         fields = Fields(sides, appends=not self._refinements.keeps_neighbours, renamed=renamed)
         original, upstream, local = fields.data
-        if self._refinements.follows_contents:
-            self._context.contested.update(
-                self._moved_siblings.search_map(path, fields.data, schema)
-            )
+        self._visited_maps[path] = fields.data
+        has_lost_fields = not (original.keys() <= upstream.keys() & local.keys())
+        if has_lost_fields and self._refinements.follows_contents:
+            from pkgupdate.merge.rules.moved_siblings import MovedSiblings
+
+            siblings = MovedSiblings(self._visited_maps)
+            self._context.contested.update(siblings.search_map(path, fields.data, schema))
         decided = self._merge_exclusive_fields(fields, path, schema)
         keys = fields.keys
         if last := maps.fields_merged_last(schema.type_name):

@@ -223,7 +223,7 @@ def test_driver_loads_only_what_it_needs(tmp_path: Path) -> None:
     for name, a, b in ("Oxx", "Ayx", "Bxz"):
         (tmp_path / name).write_text(config_map("c", a=a, b=b))
     files = [str(tmp_path / name) for name in "OAB"]
-    assert modules("merge-driver", *files, "c.yaml", own=196) == {
+    assert modules("merge-driver", *files, "c.yaml", own=195) == {
         "yaml",
         "pkgupdate.document.write.edits",
         "pkgupdate.package.package_merge",

@@ -40,16 +40,15 @@ class _Gain(NamedTuple):
 
 
 class MovedSiblings:
-    """Finds such fields in one document. Outer maps must be searched first."""
+    """Finds such fields in one document. maps: those that the merge has entered, by path."""
 
-    def __init__(self) -> None:
-        self._maps: dict[Path, Sides[dict[Value, Value]]] = {}
+    def __init__(self, maps: Mapping[Path, Sides[dict[Value, Value]]]) -> None:
+        self._maps = maps
 
     def search_map(
         self, path: Path, fields: Sides[dict[Value, Value]], schema: Schema
     ) -> Iterator[tuple[Path, str]]:
         """Yield the path of each field that is left behind in this map, with the reason."""
-        self._maps[path] = fields
         original = fields.original
         for mover, adder in ((UPSTREAM, LOCAL), (LOCAL, UPSTREAM)):
             if original.keys() <= fields[mover].keys():
