@@ -46,13 +46,9 @@ def require_not_decrypted(git: Git, unstaged: Set[str]) -> None:
 def _with_copied_secrets(git: Git, paths: Set[str]) -> list[str]:
     if not paths:
         return []
-    from pkgupdate.planning.checkout import Checkout
-    from pkgupdate.planning.private.uncommitted import files_with_copied_secrets, names_in_packages
+    from pkgupdate.planning.private.uncommitted import files_with_copied_secrets, find_in_packages
 
-    copies: list[Path] = []
-    for package, names in names_in_packages(Path(git.directory or "").resolve(), paths).items():
-        copies += (package / name for name in files_with_copied_secrets(Checkout(package), names))
-    return [printable(os.path.relpath(file)) for file in sorted({*copies})]
+    return find_in_packages(Path(git.directory or ""), paths, files_with_copied_secrets)
 
 
 def decrypted_among(git: Git, paths: Set[str]) -> list[str]:

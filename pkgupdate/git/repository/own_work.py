@@ -83,13 +83,9 @@ def uncommitted_work_error(git: Git, files: Set[str], remedy: str = _MOVE_AWAY) 
 
 def _files_with_secrets(git: Git, files: Set[str]) -> list[str]:
     """An earlier update may have held these back."""
-    from pkgupdate.planning.checkout import Checkout
-    from pkgupdate.planning.private.uncommitted import files_with_secrets, names_in_packages
+    from pkgupdate.planning.private.uncommitted import files_with_secrets, find_in_packages
 
-    secret: list[Path] = []
-    for package, names in names_in_packages(Path(git.directory or "").resolve(), files).items():
-        secret += (package / name for name in files_with_secrets(Checkout(package), names))
-    return [printable(os.path.relpath(file)) for file in sorted({*secret})]
+    return find_in_packages(Path(git.directory or ""), files, files_with_secrets)
 
 
 def _how_to_set_aside(commits: MergeCommits) -> str:

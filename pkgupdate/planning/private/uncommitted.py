@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable
+import os
+from collections.abc import Callable, Collection, Iterable
 from contextlib import suppress
 from pathlib import Path
 from typing import TYPE_CHECKING
@@ -15,6 +16,7 @@ from pkgupdate.planning.checkout import Checkout
 from pkgupdate.planning.private.inputs import PrivateInputs, Work
 from pkgupdate.planning.private.staging import StagingDecision
 from pkgupdate.planning.private.storage import WorkTree
+from pkgupdate.secrets.printable import printable
 from pkgupdate.util.package_site import is_package
 
 if TYPE_CHECKING:
@@ -42,15 +44,21 @@ def files_with_copied_secrets(checkout: Checkout, uncommitted: Collection[str]) 
     ]
 
 
-def names_in_packages(top: Path, paths: Iterable[str]) -> dict[Path, list[str]]:
-    """Group paths of a work tree by each package around them, and name them from there."""
+def find_in_packages(
+    top: Path, paths: Iterable[str], find: Callable[[Checkout, Collection[str]], list[str]]
+) -> list[str]:
+    """Ask each package around some paths of a work tree, and name its answers for the user."""
+    top = top.resolve()
     names: dict[Path, list[str]] = {}
     for path in sorted(paths):
         file = top / path
         folders = (folder for folder in file.parents if folder.is_relative_to(top))
         for package in filter(is_package, folders):
             names.setdefault(package, []).append(file.relative_to(package).as_posix())
-    return names
+    files: set[Path] = set()
+    for package, in_package in names.items():
+        files.update(package / name for name in find(Checkout(package), in_package))
+    return [printable(os.path.relpath(file)) for file in sorted(files)]
 
 
 def _stored_base(files: Tree) -> Snapshot | None:
