@@ -7,7 +7,7 @@ from typing import Final, NamedTuple
 
 from pkgupdate.document.values import MaybeValue
 from pkgupdate.field_paths import Path
-from pkgupdate.merge.decisions import Place, Ruling, Then
+from pkgupdate.merge.decisions import Place, Rule, Ruling, Then
 from pkgupdate.merge.origin import Origin
 from pkgupdate.merge.sides import Sides
 
@@ -72,7 +72,9 @@ def first_matching_rule(
 
 
 def _is_changed_locally(asked: Asked) -> bool:
-    return asked.values.local != asked.values.original
+    # An addition or a deletion can also collide with a local change to another field.
+    collides = asked.rule in (Rule.EDIT_DELETE, Rule.DELETE_EDIT)
+    return collides or asked.values.local != asked.values.original
 
 
 KEEP_LOCAL: Final = PolicyRule("--keep-local", _is_changed_locally, Then.WITHHOLD)

@@ -9,6 +9,7 @@ import yaml
 
 from pkgupdate.field_paths import format_path
 from pkgupdate.merge.decisions import Kind
+from pkgupdate.merge.policy_rules import KEEP_LOCAL
 from tests.merge.helpers import merge
 
 OLD = "spec: {pool: {size: 1, disk: ssd, zone: a}}\n"
@@ -33,6 +34,15 @@ def test_a_field_collides_if_its_siblings_moved(spec: str, destination: str) -> 
         assert collision.note.endswith(f"to `{destination}`")
         assert collision.result == collision.local
         assert merged.text.count("tls") == local.count("tls")
+
+
+def test_keep_local_withholds_a_field_whose_siblings_the_team_moved() -> None:
+    moved = f"spec: {MOVES['new-child'][0]}\n"
+    merged = merge(OLD, EXTENDED, moved, rules=(KEEP_LOCAL,))
+    (withheld,) = (decision for decision in merged.decisions if decision.kind is Kind.WITHHELD)
+    assert format_path(withheld.path) == "spec.pool.tls"
+    assert not merged.collisions
+    assert merged.text == moved
 
 
 @pytest.mark.parametrize("dump", [json.dumps, yaml.safe_dump], ids=["json", "yaml"])
