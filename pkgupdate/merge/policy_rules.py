@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import Final, NamedTuple
 
-from pkgupdate.document.values import MaybeValue
+from pkgupdate.document.values import MISSING, MaybeValue
 from pkgupdate.field_paths import Path
 from pkgupdate.merge.decisions import Place, Rule, Ruling, Then
 from pkgupdate.merge.origin import Origin
@@ -72,9 +72,12 @@ def first_matching_rule(
 
 
 def _is_changed_locally(asked: Asked) -> bool:
+    original, upstream, local = asked.values
+    if original is MISSING and upstream is MISSING:
+        return False  # to withhold nothing would only hide the collision of a local addition
     # An addition or a deletion can also collide with a local change to another field.
     collides = asked.rule in (Rule.EDIT_DELETE, Rule.DELETE_EDIT)
-    return collides or asked.values.local != asked.values.original
+    return collides or local != original
 
 
 KEEP_LOCAL: Final = PolicyRule("--keep-local", _is_changed_locally, Then.WITHHOLD)

@@ -154,6 +154,6 @@ def test_on_conflict_is_shorthand_for_a_rule(three: tuple[str, str, str], who: O
 def test_keep_local_drops_only_conflicting_changes(three: tuple[str, str, str]) -> None:
     """What only upstream changed arrives; where both did, the local value stands."""
     plain, kept = merge(*three), merge(*three, rules=(KEEP_LOCAL,))
-    assert not kept.collisions
+    assert not [d for d in kept.collisions if d.upstream != d.original]
     applied = [d.key for d in plain.decisions if d.kind == "applied" and d.local == d.original]
     assert set(applied) <= {d.key for d in kept.decisions if d.kind == "applied"}

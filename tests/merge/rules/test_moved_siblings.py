@@ -45,6 +45,12 @@ def test_keep_local_withholds_a_field_whose_siblings_the_team_moved() -> None:
     assert merged.text == moved
 
 
+def test_keep_local_does_not_hide_that_the_teams_field_stays_behind() -> None:
+    moved = f"spec: {MOVES['new-child'][0]}\n"
+    (collision,) = merge(OLD, moved, EXTENDED, rules=(KEEP_LOCAL,)).collisions
+    assert format_path(collision.path) == "spec.pool.tls"
+
+
 @pytest.mark.parametrize("dump", [json.dumps, yaml.safe_dump], ids=["json", "yaml"])
 def test_a_field_in_a_string_collides_too(dump) -> None:
     moved = f"spec: {MOVES['list-item'][0]}\n"
