@@ -225,7 +225,8 @@ def render_markdown(packages: Sequence[PackageReport]) -> str:
         start = "<details open>" if is_urgent else "<details>"
         blocks.append(f"{start}\n<summary>{names}</summary>\n\n{rendered}\n\n</details>")
     blocks.append(render_choices(package.report for package in packages if package.report))
-    return "\n\n".join(filter(None, blocks)) + "\n"
+    text = "\n\n".join(filter(None, blocks)) + "\n"
+    return without_private_texts(text, (package.report for package in packages))
 
 
 def render_json(packages: Sequence[PackageReport]) -> str:

@@ -134,9 +134,9 @@ class Hiding:
     def _has_private_value(self, decision: Decision) -> bool:
         values = decision.original, decision.upstream, decision.local, decision.result
         known = KnownText(_strings(values))
-        return any(
-            text in joined and text in known for joined in known.texts for text in self._texts
-        )
+        if any(text in joined and text in known for joined in known.texts for text in self._texts):
+            return True
+        return any(hide_texts(value, self._escaped_texts) != value for value in known.texts)
 
     def _public_part(self, path: Path) -> Path:
         """End a path before a list item that is named by a private value."""
@@ -150,6 +150,11 @@ class Hiding:
     def _texts(self) -> list[str]:
         texts = {text.text for text in (*self._inputs.texts, *self._derived)}
         return sorted(text for text in texts if len(text) >= MIN_LENGTH)
+
+    @cached_property
+    def _escaped_texts(self) -> list[str]:
+        """A text is spelled as its file has it, but a decision has the decoded value."""
+        return [text for text in self._texts if "\\" in text or "''" in text]
 
     @cached_property
     def _joined(self) -> str:
