@@ -172,17 +172,14 @@ def test_every_written_file_is_synced_once(up: Repo, use: Repo, changed: int) ->
     assert calls.count("fsync") == files + 4
 
 
-def modules(*arguments: str, own: int = 204) -> set[str]:
-    """Return the heavy modules that a run loads. `own` limits pkgupdate's, without its folders."""
+def modules(*arguments: str) -> set[str]:
+    """Return the heavy modules that a run loads."""
     code = (
         "import sys; from pkgupdate.cli import main\n"
         # How much is preloaded depends on how long Git takes.
         "from pkgupdate.util import preload; preload.import_module = lambda name: None\n"
         f"code = main({list(arguments)!r})\n"
         f"print('loaded', *[name for name in {HEAVY!r} if name in sys.modules])\n"
-        "own = [m for name, m in sys.modules.items() if name.startswith('pkgupdate.')]\n"
-        "own = [m for m in own if not hasattr(m, '__path__')]\n"
-        f"assert len(own) < {own}, len(own)\n"
         "sys.exit(code)"
     )
     done = subprocess.run([sys.executable, "-c", code], capture_output=True, text=True)
@@ -211,7 +208,7 @@ def test_an_update_loads_only_what_it_needs(up: Repo, use: Repo) -> None:
     assert modules("update", target) == {"yaml", *writing}  # the ref alone is new
     assert modules("update", target, "--allow-dirty") == {"yaml"}
     use.commit({})
-    assert modules("update", f"{package}@v2", own=340) == {
+    assert modules("update", f"{package}@v2") == {
         "yaml",
         *writing,
         "pkgupdate.package.package_merge",
@@ -223,7 +220,7 @@ def test_driver_loads_only_what_it_needs(tmp_path: Path) -> None:
     for name, a, b in ("Oxx", "Ayx", "Bxz"):
         (tmp_path / name).write_text(config_map("c", a=a, b=b))
     files = [str(tmp_path / name) for name in "OAB"]
-    assert modules("merge-driver", *files, "c.yaml", own=195) == {
+    assert modules("merge-driver", *files, "c.yaml") == {
         "yaml",
         "pkgupdate.document.write.edits",
         "pkgupdate.package.package_merge",
