@@ -33,6 +33,7 @@ def test_the_workflow_runs_every_part_and_applies_the_floor():
     parts = re.findall(r"{stages: tests, part: (\d+)}", WORKFLOW)
     assert list(map(int, parts)) == list(range(1, count + 1))
     assert f"format('--shard {{0}}/{count}', matrix.part)" in WORKFLOW
+    assert 'COVERAGE: "yes"' in WORKFLOW
     assert "run: .ci/run coverage" in WORKFLOW
 
 
@@ -218,20 +219,32 @@ def test_only_a_full_run_passes_the_option_to_each_test_stage(ci_run, mode):
     assert ["--full" in run for run in runs] == [bool(mode)] * 4
 
 
-def test_a_plain_run_is_the_parts_of_the_workflow_and_then_the_floor(ci_run):
+def test_a_plain_run_is_the_parts_of_the_workflow(ci_run):
     done = ci_run("tests")
     parts = [pytest_runs(ci_run("--shard", f"{part}/3", "tests"))[0] for part in (1, 2, 3)]
     assert (done.returncode, pytest_runs(done)) == (0, parts)
-    assert re.search(r"(part \d/3 passed in \d+ s\n){3}floor\n", done.stdout)
+    assert re.search(r"(part \d/3 passed in \d+ s\n){3}", done.stdout)
+
+
+@pytest.mark.parametrize(
+    ("mode", "variables", "is_measured"),
+    [([], {}, False), (["full"], {}, True), ([], {"COVERAGE": "yes"}, True)],
+    ids=["default", "full", "workflow"],
+)
+def test_only_a_full_run_and_the_workflow_measure_coverage(ci_run, mode, variables, is_measured):
+    done = ci_run(*mode, "tests", **variables)
+    has_plugin = ["tests.support.branch_coverage" in run for run in pytest_runs(done)]
+    assert (done.returncode, has_plugin) == (0, [is_measured] * 3)
+    assert ("floor" in done.stdout) is is_measured
 
 
 def test_a_run_below_the_floor_fails(ci_run):
-    assert ci_run("tests", FLOOR="1").returncode == 1
+    assert ci_run("full", "tests", FLOOR="1").returncode == 1
     assert ci_run("coverage", FLOOR="1").returncode == 1
 
 
 def test_the_other_parts_run_after_one_failed_and_then_the_stage_fails(ci_run):
-    done = ci_run("tests", "newer-tests", FAILING_PART="1")
+    done = ci_run("full", "tests", "newer-tests", FAILING_PART="1")
     assert (done.returncode, len(pytest_runs(done))) == (1, 3)
     assert re.findall(r"part \d/3 (\w+)", done.stdout) == ["failed", "passed", "passed"]
     assert "floor" not in done.stdout

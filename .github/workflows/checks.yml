@@ -45,6 +45,7 @@ jobs:
         env:
           FULL: ${{ (github.event_name == 'schedule' || github.ref_type == 'tag') && 'full' || '' }}
           SHARD: ${{ matrix.part && format('--shard {0}/3', matrix.part) || '' }}
+          COVERAGE: "yes"
           STAGES: ${{ matrix.stages }}
           NEWER_PYTHON: ${{ matrix.python }}
       - uses: actions/upload-artifact@ea165f8d65b6e75b540449e92b4886f43607fa02 # v4.6.2
