@@ -15,7 +15,7 @@ from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.document.stream import Stream
 from pkgupdate.errors import PackageError
 from pkgupdate.git.repository.process import Git, work_tree_root
-from pkgupdate.git.repository.trees import GitTree, tree_of_commit
+from pkgupdate.git.repository.trees import GitTree, differing_paths, tree_of_commit
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.kptfile import (
     Kptfile,
@@ -236,8 +236,7 @@ def _list_commits(git: Git, name: str) -> Iterator[tuple[str, str, str]]:
 
 def _changed_packages(before: GitTree, after: GitTree) -> Iterable[str]:
     """Return the innermost package with an upstream for each changed file."""
-    paths = before.entries.keys() | after.entries.keys()
-    changed = {path for path in paths if before.entries.get(path) != after.entries.get(path)}
+    changed = differing_paths(before, after)
     packages = {"" for path in after.entries if path == KPTFILE} | kptfile_dirs(after.entries)
     found = dict.fromkeys(site.address for site in after.sharing_packages_with(changed))
     for path in sorted(changed):

@@ -16,7 +16,7 @@ from urllib.request import url2pathname
 
 from pkgupdate.errors import PkgUpdateError, UsageError
 from pkgupdate.git.repository.process import Git
-from pkgupdate.upstream.refs import is_commit_id, is_short_id
+from pkgupdate.upstream.refs import is_object_id
 from pkgupdate.upstream.remote import parse_remote
 from pkgupdate.util.regex import regex
 from pkgupdate.verdict.versions import version_of
@@ -66,7 +66,7 @@ def requirement_notes(requirement: str) -> Iterator[str]:
     ref = urlsplit(address).path.partition("@")[2] if address.startswith("git+") else ""
     if not is_pinned(requirement):
         yield "CI installs the newest commit of pkgupdate; add @TAG to --install-from"
-    elif ref and not version_of(ref) and not is_short_id(ref) and not is_commit_id(ref):
+    elif ref and not version_of(ref) and not is_object_id(ref):
         yield f"if {ref} is a branch, CI installs whatever it has that day; use a tag or a commit"
     if address.startswith(("http:", "git+http:")):
         yield "over http, anyone on the network can replace what CI installs; use https"

@@ -116,6 +116,14 @@ def blob_id(content: bytes, length: int = BLOB_ID_LENGTH) -> str:
     return hashlib.sha1(data, usedforsecurity=False).hexdigest()
 
 
+def has_blob(tree: Tree, path: str, oid: str) -> bool:
+    """Return whether a tree has a repository's blob at this path. `oid` may be of SHA-256."""
+    entry = tree.entries.get(path)
+    if entry is None or entry.kind is FileKind.SUBMODULE or len(entry.oid) == len(oid):
+        return entry is not None and entry.oid == oid
+    return blob_id(tree.read(path), len(oid)) == oid
+
+
 def fingerprint(content: str | bytes) -> str:
     """Return the short hash that replaces a whole file or resource in a decision."""
     data = content if isinstance(content, bytes) else content.encode("utf-8", "surrogateescape")

@@ -16,7 +16,7 @@ from pkgupdate.document.stream import Stream
 from pkgupdate.kptfile import is_kptfile
 from pkgupdate.package.load.document_text import normalize_document_text
 from pkgupdate.package.model.sources import path_in
-from pkgupdate.package.tree import Tree
+from pkgupdate.package.tree import Tree, has_blob
 from pkgupdate.provenance.history_cache import HistoryCache
 from pkgupdate.provenance.steps import (
     Blob,
@@ -154,7 +154,7 @@ def _differing_files(
     others = []
     for path in files.keys() & upstream.keys():
         tree, place = upstream[path]
-        if tree.entries[place].oid != files[path].oid:
+        if not has_blob(tree, place, files[path].oid):
             if files[path].is_file and tree.entries[place].kind.is_file:
                 others.append(path)
             else:

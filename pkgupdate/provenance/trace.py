@@ -51,6 +51,7 @@ from pkgupdate.package.tree import (
     FileKind,
     MemoryTree,
     Tree,
+    has_blob,
 )
 from pkgupdate.provenance.line_changes import (
     AmbiguousLines,
@@ -333,11 +334,8 @@ class _CommitTracer:
             return None
         if before.oid == after.oid:  # upstream left the file alone
             return ValueSource.LOCAL
-        is_unedited = (before.oid, after.oid) == (
-            self._old[path].blob.oid,
-            self._new[path].blob.oid,
-        )
-        if is_unedited:
+        was_unedited = has_blob(update.before, place, self._old[path].blob.oid)
+        if was_unedited and has_blob(update.after, place, self._new[path].blob.oid):
             return ValueSource.UPSTREAM
         original = self._tracer.upstream_lines(update.before, update.directory, place)
         upstream = self._tracer.upstream_lines(update.after, update.directory, place)
@@ -361,9 +359,8 @@ class _CommitTracer:
     def _is_new_from_upstream(self, path: str, file: TracedFile, update: _Update) -> bool:
         """Return whether the file is new and identical to upstream's."""
         place = update.relative_path(path)
-        entry = update.after.entries.get(place)
         is_new = path not in self._old and place not in update.before.entries
-        return is_new and entry is not None and entry.oid == file.blob.oid
+        return is_new and has_blob(update.after, place, file.blob.oid)
 
     def _plain_file_origin(self, path: str, file: TracedFile, update: _Update | None) -> Marks:
         """Return the mark of an unstructured file."""
@@ -373,7 +370,7 @@ class _CommitTracer:
         if update:
             place = update.relative_path(path)
             old, new = (tree.entries.get(place) for tree in (update.before, update.after))
-            if new and new.oid == file.blob.oid and new != old:
+            if new != old and has_blob(update.after, place, file.blob.oid):
                 return self._origin_index(ValueSource.UPSTREAM, update)
         return self._origin_index(ValueSource.LOCAL)
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Final
 
-from pkgupdate.upstream.refs import is_commit_id, is_short_id
+from pkgupdate.upstream.refs import is_object_id
 from pkgupdate.verdict.decide import Reason
 from pkgupdate.verdict.notes import Note
 from pkgupdate.verdict.reasons import REASONS, ReasonName
@@ -73,7 +73,7 @@ def plain_words(reasons: Sequence[Reason]) -> str:
 def _name_in_table(reason: Reason) -> str:
     if reason.name == ReasonName.MAJOR_VERSION and reason.is_uncertain:
         old = reason.step.old if reason.step else ""
-        return _FROM_COMMIT if is_commit_id(old) or is_short_id(old) else _MAYBE_MAJOR
+        return _FROM_COMMIT if is_object_id(old) else _MAYBE_MAJOR
     if reason.name == ReasonName.MINOR_VERSION and reason.is_uncertain:
         return _NOT_COMPARABLE
     if reason.name == ReasonName.MINOR_VERSION and reason.step and is_prerelease_step(reason.step):

@@ -19,7 +19,7 @@ from pkgupdate.upstream.refs import (
     Refs,
     ResolvedRef,
     is_commit_id,
-    is_short_id,
+    is_object_id,
     parse_all_refs,
     parse_head,
     parse_refs,
@@ -55,7 +55,7 @@ class CommitNames(CachedRepository):
 
         An abbreviated id stays as it is. Raises UpstreamError `ref-unknown`.
         """
-        is_abbreviated = is_short_id(locked) and not is_commit_id(locked)
+        is_abbreviated = is_object_id(locked) and not is_commit_id(locked)
         return locked if is_abbreviated else self._full_id(locked)
 
     def _full_id(self, commit: str) -> str:
@@ -65,7 +65,7 @@ class CommitNames(CachedRepository):
         """
         if is_commit_id(commit):
             return self._peel(commit)
-        if commit not in self._expanded and not is_short_id(commit):
+        if commit not in self._expanded and not is_object_id(commit):
             self._expanded = {**self._expanded, commit: self._commit_of_locked_name(commit)}
         if commit not in self._expanded:
             found = self._run_with_recovery(lambda: self._expand_short_id(commit))

@@ -126,7 +126,7 @@ def is_commit_id(text: str) -> bool:
 
 
 _INVALID_NAME = regex(r"[\x00-\x20\x7f~^:?*\[\\]|\.\.|@\{|//|(?:\A|/)\.|\.lock(?:/|\Z)|[./]\Z|\A\Z")
-_SHORT_ID = regex(r"[0-9a-f]{4,63}")
+_ID_PREFIX = regex(r"[0-9a-f]{4,64}")
 _FAMILY_FORMATS = ("{}-", "{}@", "{}-blueprint-")
 _LISTED = 5
 
@@ -296,7 +296,7 @@ def package_versions(refs: Refs, directory: str, tag: str) -> list[Version]:
 def fetched_tag(refs: Refs, directory: str, fetched: Fetched) -> str:
     """Return the locked tag, even if upstream deleted it; empty if the ref is not a tag."""
     found = resolve_name(fetched.ref, directory, refs)
-    if found is None and not is_short_id(fetched.ref) and parse_version(fetched.ref):
+    if found is None and not is_object_id(fetched.ref) and parse_version(fetched.ref):
         return fetched.ref
     return found.ref.removeprefix("refs/tags/") if found and found.kind == "tag" else ""
 
@@ -317,7 +317,7 @@ def is_unversioned_tag(tag: str) -> bool:
 def version_order(resolved: ResolvedRef, fetched: Fetched) -> int:
     """Compare the resolved version with the locked one; 0 if equal or not comparable."""
     one, other = (
-        None if is_short_id(ref) else parse_version(ref.removeprefix("refs/tags/"))
+        None if is_object_id(ref) else parse_version(ref.removeprefix("refs/tags/"))
         for ref in (fetched.ref, resolved.ref)
     )
     if one and other and (one.family, one.is_date) == (other.family, other.is_date):
@@ -345,13 +345,8 @@ def may_resolve_to_lock(ref: str, locked: str, directory: str) -> bool:
 
 
 def is_object_id(text: str) -> bool:
-    """Return whether `text` is a full or abbreviated id, rather than the name of a ref."""
-    return is_commit_id(text) or is_short_id(text)
-
-
-def is_short_id(ref: str) -> bool:
-    """Return whether `ref` may be the beginning of a commit id."""
-    return bool(_SHORT_ID.fullmatch(ref))
+    """Return whether `text` may be a full or abbreviated id, rather than the name of a ref."""
+    return bool(_ID_PREFIX.fullmatch(text))
 
 
 def _available_tags_hint(refs: Refs) -> str:

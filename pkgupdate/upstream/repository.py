@@ -25,7 +25,7 @@ from pkgupdate.upstream.refs import (
     is_commit_id,
     is_floating_tag,
     is_neither_branch_nor_tag,
-    is_short_id,
+    is_object_id,
     is_valid_ref_name,
     package_versions,
     parse_refs,
@@ -80,7 +80,7 @@ class Upstream(CommitGraph):
             return self._default_branch()._replace(ref=ref)
         if is_neither_branch_nor_tag(ref) and (commit := self._remote_commit(ref)):
             return ResolvedRef(commit, ref, "branch")
-        refs = self.refs() if not (self._offline and is_short_id(ref)) else NO_REFS
+        refs = self.refs() if not (self._offline and is_object_id(ref)) else NO_REFS
         # A moving tag with the name `latest` must not take a package off its releases.
         asks_for_release = ref == LATEST and fetched and parse_version(fetched.ref)
         if not asks_for_release and (found := resolve_name(ref, directory, refs)):
@@ -96,7 +96,7 @@ class Upstream(CommitGraph):
                 family_tag=self.family_tag(directory, fetched) if fetched else "",
                 is_before_lock=lambda c: bool(fetched and self._is_ancestor(c, fetched.commit)),
             )
-        if is_short_id(ref):
+        if is_object_id(ref):
             return ResolvedRef(self._full_id(ref), ref, "commit")
         raise refs.unknown_ref_error(ref, self.repo)
 
@@ -152,12 +152,7 @@ class Upstream(CommitGraph):
 
     def _is_fetched_by_name(self, ref: str, fetched: Fetched | None) -> bool:
         """Return whether to fetch the ref directly instead of listing all refs first."""
-        if (
-            is_commit_id(ref)
-            or is_short_id(ref)
-            or is_constraint(ref)
-            or not is_valid_ref_name(ref)
-        ):
+        if is_object_id(ref) or is_constraint(ref) or not is_valid_ref_name(ref):
             return False
         if is_neither_branch_nor_tag(ref):
             return False
@@ -200,7 +195,7 @@ class Upstream(CommitGraph):
         """Return whether a ref is a version or commit, so updating requires a different ref."""
         found = None if is_commit_id(ref) else resolve_name(ref, directory, self.refs())
         if found is None:
-            return is_short_id(ref) or parse_version(ref) is not None
+            return is_object_id(ref) or parse_version(ref) is not None
         tag = found.ref.removeprefix("refs/tags/")
         return found.kind == "tag" and not is_floating_tag(tag, self.refs())
 

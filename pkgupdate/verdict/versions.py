@@ -6,7 +6,7 @@ from collections.abc import Iterable
 from enum import StrEnum
 from typing import NamedTuple
 
-from pkgupdate.upstream.refs import SHORT_ID_LENGTH, TAGS, is_commit_id, is_short_id
+from pkgupdate.upstream.refs import SHORT_ID_LENGTH, TAGS, is_commit_id, is_object_id
 from pkgupdate.upstream.versions import Version, parse_version
 
 
@@ -38,7 +38,7 @@ class VersionStep(NamedTuple):
 def version_of(ref: str) -> Version | None:
     """Parse a ref as a version. An abbreviated commit may consist of digits alone."""
     version = None if is_commit_id(ref) else parse_version(ref.removeprefix(TAGS))
-    if version and is_short_id(ref) and len(ref) >= SHORT_ID_LENGTH and not _is_day(ref):
+    if version and is_object_id(ref) and len(ref) >= SHORT_ID_LENGTH and not _is_day(ref):
         return None
     return version
 
@@ -64,7 +64,7 @@ def describe_major_step(step: VersionStep) -> str:
     if new is None:
         return ""
     if old is None:
-        place = "a commit" if is_short_id(step.old) or is_commit_id(step.old) else step.old
+        place = "a commit" if is_object_id(step.old) else step.old
         message = (
             f"{step.new} may be a major version, since the package was at {place}; "
             "compare the old and the new image tags, and read the release notes between them"

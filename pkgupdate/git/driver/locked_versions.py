@@ -146,6 +146,8 @@ def changes_between_versions(
     merge = merge_versions(sides, policy or Policy(), on_conflict)
     merge = keep_local_policy(merge, package.folder, has_policy=True)
     changes = tracked.view.changes_in_folder(merge.changes)
+    if checkout:  # the journal compares `before` with the disk, not with the stored form
+        changes = [c._replace(before=read_file_state(package.folder, c.path)) for c in changes]
     if package.kptfile.stores_base:
         from pkgupdate.sources.masking import find_placeholders
 

@@ -56,7 +56,7 @@ def _find_users(
     root: Path, state: MergeState, package: str, *, may_build: bool
 ) -> tuple[Users, Ownership]:
     disk = disk_reader(root)
-    entries = {**state.ours.entries, **state.index.entries}
+    entries = {**state.ours.git_entries, **state.index.git_entries}
     site = site_among(package, entries)
     owner = Ownership.of(find_kptfile(state.index.subtree(package)), site)
     package = site.folder
@@ -66,7 +66,7 @@ def _find_users(
 
         @cache
         def read_merged_file(path: str) -> RepositoryFile | None:
-            entry, file = tree.entries.get(path), disk(path)
+            entry, file = tree.git_entries.get(path), disk(path)
             if entry is None or entry.kind is FileKind.SUBMODULE:
                 return None if path in entries else file
             if file and blob_id(file.content, len(entry.oid)) == entry.oid:

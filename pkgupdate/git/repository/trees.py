@@ -2,13 +2,16 @@
 
 from __future__ import annotations
 
+from bisect import bisect_left
 from collections.abc import Iterable, Mapping, Set
+from functools import cached_property
 from typing import Final
 
 from pkgupdate.git.repository.process import Git
 from pkgupdate.package.model.ownership import sharing_packages, without_neighbours
 from pkgupdate.package.tree import (
     BLOB_ID_LENGTH,
+    Entries,
     FileEntry,
     FileKind,
     FileState,
@@ -21,8 +24,8 @@ from pkgupdate.util.package_site import PackageSite, site_among, site_of_kptfile
 
 def differing_paths(before: GitTree, after: GitTree) -> set[str]:
     """Return the files that are not the same in both trees."""
-    paths = before.entries.keys() | after.entries.keys()
-    return {path for path in paths if before.entries.get(path) != after.entries.get(path)}
+    old, new = before.git_entries, after.git_entries
+    return {path for path in old.keys() | new.keys() if old.get(path) != new.get(path)}
 
 
 FILE_KINDS: Final = {
@@ -33,6 +36,8 @@ FILE_KINDS: Final = {
 }
 _MAX_RECENT_BYTES: Final = 32 * 2**20
 _recent_blobs: dict[str, bytes] = {}
+_REHASHED_AT_ONCE: Final = 200
+_sha1_of_sha256: dict[str, str] = {}
 
 
 class GitTree:
@@ -53,10 +58,41 @@ class GitTree:
         self._new_blobs = new_blobs or {}
         self._blobs: dict[str, bytes] | None = None
 
-    @property
+    @cached_property
     def entries(self) -> Mapping[str, FileEntry]:
-        """All files by path."""
+        """All files by path, with the ids of `blob_id`, so that they compare with any other tree.
+
+        In a SHA-256 repository, a file is hashed again when it is looked up.
+        """
+        if self._id_length == BLOB_ID_LENGTH:
+            return self._entries
+        return Entries(self._entries, self._rehashed_entry)
+
+    @property
+    def git_entries(self) -> Mapping[str, FileEntry]:
+        """All files by path, with the ids that they have in this repository."""
         return self._entries
+
+    @property
+    def _id_length(self) -> int:
+        return next((len(entry.oid) for entry in self._entries.values()), BLOB_ID_LENGTH)
+
+    def _rehashed_entry(self, path: str) -> FileEntry:
+        entry = self._entries[path]
+        if entry.kind is FileKind.SUBMODULE:
+            return entry
+        if entry.oid not in _sha1_of_sha256:
+            # A process for each file would be slow, and a whole repository may not fit in memory.
+            batch = bisect_left(self._blob_paths, path) // _REHASHED_AT_ONCE
+            start = batch * _REHASHED_AT_ONCE
+            neighbours = self.only(self._blob_paths[start : start + _REHASHED_AT_ONCE])
+            for name, neighbour in neighbours.git_entries.items():
+                _sha1_of_sha256[neighbour.oid] = blob_id(neighbours.read(name))
+        return entry._replace(oid=_sha1_of_sha256[entry.oid])
+
+    @cached_property
+    def _blob_paths(self) -> list[str]:
+        return sorted(p for p, e in self._entries.items() if e.kind is not FileKind.SUBMODULE)
 
     def read(self, path: str) -> bytes:
         """The content of a file, or the target of a link."""
@@ -76,12 +112,11 @@ class GitTree:
     def with_files(self, files: Mapping[str, FileState | None]) -> GitTree:
         """Return the tree with these files replaced. None deletes one."""
         entries, blobs = dict(self._entries), dict(self._new_blobs)
-        id_length = next((len(entry.oid) for entry in entries.values()), BLOB_ID_LENGTH)
         for path, state in files.items():
             if state is None:
                 entries.pop(path, None)
             else:
-                entries[path] = FileEntry(state.kind, blob_id(state.content, id_length))
+                entries[path] = FileEntry(state.kind, blob_id(state.content, self._id_length))
                 blobs[entries[path].oid] = state.content
         return GitTree(self._git, entries, blobs)
 

@@ -105,7 +105,7 @@ def read_from_disk(git: Git, paths: Iterable[str]) -> GitTree:
     require_not_decrypted(git, paths)
     with _scratch_index(git) as scratch:
         scratch.stage(paths)
-        return GitTree(git, index_tree(scratch).entries)
+        return GitTree(git, index_tree(scratch).git_entries)
 
 
 def resolved_paths(git: Git, state: MergeState, current: GitTree, readings: Readings) -> set[str]:

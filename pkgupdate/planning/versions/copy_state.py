@@ -32,7 +32,7 @@ from pkgupdate.planning.versions.signs import (
     scan_numbers,
 )
 from pkgupdate.upstream.address import normalize_directory
-from pkgupdate.upstream.refs import ResolvedRef, is_commit_id, is_short_id, package_versions
+from pkgupdate.upstream.refs import ResolvedRef, is_commit_id, is_object_id, package_versions
 from pkgupdate.upstream.remote import same_repo
 from pkgupdate.upstream.versions import Version, compare_versions, higher_version, parse_version
 from pkgupdate.verdict.versions import version_of
@@ -105,7 +105,7 @@ def _is_named_beside(upstream: Upstream, lock: LockSection, scanned: ScannedCopy
 
 def is_at_commit(lock: LockSection) -> bool:
     """Return whether a lock names a commit, and neither a tag nor a branch."""
-    return is_commit_id(lock.ref) or (is_short_id(lock.ref) and lock.commit.startswith(lock.ref))
+    return is_commit_id(lock.ref) or (is_object_id(lock.ref) and lock.commit.startswith(lock.ref))
 
 
 def is_chart(lock: LockSection) -> bool:
