@@ -9,6 +9,7 @@ from typing import Any
 
 from pkgupdate.errors import Location, PackageError
 from pkgupdate.kptfile import KPTFILE
+from pkgupdate.planning.checkout import content_for_checkout
 from pkgupdate.util.file_names import YAML_SUFFIXES
 
 _LOCAL_CONFIG = {"config.kubernetes.io/local-config": "true"}
@@ -107,9 +108,10 @@ def _dump_yaml(data: Mapping[str, Any]) -> str:
 
 
 def _write_new_file(path: Path, text: str) -> bool:
+    content = content_for_checkout(path, text.encode())
     try:
-        with path.open("x", encoding="utf-8", newline="\n") as file:
-            file.write(text)
+        with path.open("xb") as file:
+            file.write(content)
     except FileExistsError:
         return False
     return True

@@ -49,7 +49,7 @@ from pkgupdate.package.changes import FileChange
 from pkgupdate.package.model.file_types import KUSTOMIZATIONS
 from pkgupdate.package.model.sources import is_below
 from pkgupdate.package.tree import FileKind, FileState
-from pkgupdate.planning.checkout import IGNORED, read_status_entry
+from pkgupdate.planning.checkout import IGNORED, Checkout, read_status_entry
 from pkgupdate.planning.findings.deployment import notes_on_stopped_builds
 from pkgupdate.planning.private.staging import decide_without_inputs
 from pkgupdate.planning.update_options import RunOptions
@@ -118,6 +118,7 @@ class _Writer:
         self.changes: dict[Path, list[FileChange]] = {}
 
     def apply(self, root: Path, changes: Sequence[FileChange]) -> None:
+        changes = Checkout(root).with_line_endings(changes)
         if changes and not self._is_dry_run:
             if self._commits and not self.changes:
                 check_commit(_TOP)

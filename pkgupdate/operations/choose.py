@@ -19,6 +19,7 @@ from pkgupdate.merge.protection_targets import protection_target
 from pkgupdate.merge.warnings import MergeWarning
 from pkgupdate.operations.add_commands import add_commands
 from pkgupdate.package.changes import FileChange
+from pkgupdate.planning.checkout import Checkout
 from pkgupdate.planning.last_update import LastUpdate
 from pkgupdate.planning.locked_files import locked_collisions
 from pkgupdate.planning.package_plan import Plan
@@ -39,6 +40,7 @@ def amend_last_update(
     plan: that of the answers. It gets the changes that are to be staged, and the decision on them.
     """
     changes = add_protection_changes(root, last.changes_for_answers(answers), protected)
+    changes = Checkout(root).with_line_endings(changes)
     if changes:
         plan.root = root
         last.decide_staging(plan, answers, changes)

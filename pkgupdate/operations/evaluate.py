@@ -53,7 +53,7 @@ def evaluate_function(
             notes += decision.notes
             if commit and (error := written.staging.error):
                 raise error
-            apply_changes(root, changes)
+            apply_changes(root, Checkout(root).with_line_endings(changes))
             if commit:
                 steps = [f"git show {commit_updates([written], message)[:7]}"]
             else:

@@ -12,7 +12,7 @@ from collections.abc import Callable, Iterable, Iterator, Mapping, Set
 from contextlib import contextmanager, suppress
 from dataclasses import replace
 from fnmatch import fnmatchcase
-from functools import cached_property
+from functools import cached_property, partial
 from pathlib import Path
 from typing import TYPE_CHECKING, Final
 
@@ -38,6 +38,8 @@ from pkgupdate.package.tree import (
     read_file_state,
 )
 from pkgupdate.package.write_check import check_write
+from pkgupdate.planning.line_endings import has_bare_lf, paths_with_crlf, to_crlf, to_lf
+from pkgupdate.planning.rule_files import ATTRIBUTES, is_rule_file, work_tree_with_rules
 from pkgupdate.util.letter_case import spelled_as_on_disk
 from pkgupdate.util.package_site import site_on_disk
 from pkgupdate.util.regex import regex
@@ -54,9 +56,6 @@ _OFF: Final = (b"unspecified", b"unset")
 IGNORED: Final = "!!"
 """The `git status` code of an ignored file."""
 UNTRACKED: Final = "??"
-_ATTRIBUTES: Final = ".gitattributes"
-RULE_FILES: Final = (".gitignore", _ATTRIBUTES)
-"""They decide whether Git ignores or encrypts a file."""
 
 
 class Checkout:
@@ -186,10 +185,7 @@ class Checkout:
 
         work_tree: a folder whose attributes apply instead. The repository gets no object.
         """
-        assert self.repository
-        elsewhere: list[str] = []
-        if work_tree:
-            elsewhere += ("-C", str(work_tree), "--work-tree=.", f"--git-dir={self.repository[1]}")
+        elsewhere = self._options_for_work_tree(work_tree) if work_tree else ()
         path = file.relative_to(self.top).as_posix()
         command = (*elsewhere, "hash-object", "-w", "--stdin", f"--path={path}")
         with suppress(PackageError), self._git_with_temporary_objects() as git:
@@ -244,10 +240,10 @@ class Checkout:
         if self.repository is None:
             return False
         around = (folder for folder in self._root.parents if folder.is_relative_to(self.top))
-        files = [folder / _ATTRIBUTES for folder in (self._root, *around)]
+        files = [folder / ATTRIBUTES for folder in (self._root, *around)]
         files.append(self.repository[1] / "info" / "attributes")
         if self._root.is_dir():
-            inside = (name for name in self.files.entries if name.endswith(f"/{_ATTRIBUTES}"))
+            inside = (name for name in self.files.entries if name.endswith(f"/{ATTRIBUTES}"))
             files += map(self.path_on_disk, inside)
         return self._has_met_filter or any(
             b"filter" in f.read_bytes() for f in files if f.is_file()
@@ -331,18 +327,55 @@ class Checkout:
                 kept = written = after.content
                 if path in filtered and content_type(kept) is not Content.LFS_POINTER:
                     written = self._checkout_content(path, kept)
-                is_new = before is None and KPTFILE in self._with_crlf
-                if (is_new or path in self._with_crlf) and b"\0" not in kept:
-                    kept, written = (
-                        _convert_to_lf(kept),
-                        _convert_to_lf(written).replace(b"\n", b"\r\n"),
-                    )
+                if path in self._with_crlf and b"\0" not in kept:
+                    kept, written = to_lf(kept), to_crlf(written)
                 if written != kept:
                     check_write(path, after)
                     after = replace(FileState.whole(after.kind, written), stored=kept)
             if after != before:
                 found.append(FileChange(path, before, after))
-        return found
+        return self.with_line_endings(found)
+
+    def with_line_endings(self, changes: Iterable[FileChange]) -> list[FileChange]:
+        """Give CRLF to the files that are new or generated again, wherever a checkout would."""
+        changes = list(changes)
+        with_crlf = self._names_with_crlf(changes)
+        converted = []
+        for path, before, after in changes:
+            if after and path in with_crlf:
+                check_write(path, after)
+                # A diff must show both sides in one form.
+                stored = None if before and before.stored is None else to_lf(after.content)
+                after = replace(FileState.whole(after.kind, to_crlf(after.content)), stored=stored)
+                if after == before:
+                    continue
+            converted.append(FileChange(path, before, after))
+        return converted
+
+    def _names_with_crlf(self, changes: list[FileChange]) -> set[str]:
+        if self.repository is None:
+            return set()
+        contents = {
+            self._path_in_repository(path): after.content
+            for path, before, after in changes
+            if after and _introduces_lf(before, after)
+        }
+        if not contents:
+            return set()
+        rules = {self.path_on_disk(c.path): c.after for c in changes if is_rule_file(c.path)}
+        if rules:
+            with work_tree_with_rules(self.top, map(self.top.joinpath, contents), rules) as folder:
+                ask = partial(self.search_output, *self._options_for_work_tree(folder))
+                paths = paths_with_crlf(contents, ask)
+        else:
+            paths = paths_with_crlf(contents, self.search_output)
+        names = set(map(self._name_in_package, paths))
+        return names - self.ignored_among(names)  # Git never checks those out
+
+    def _options_for_work_tree(self, folder: Path) -> tuple[str, ...]:
+        """Return the options with which Git takes this folder for the work tree."""
+        assert self.repository
+        return "-C", str(folder), "--work-tree=.", f"--git-dir={self.repository[1]}"
 
     def _stored_tree(
         self, directory: str, sides: Sides[Tree], paths: Set[str], *, is_merged: bool = False
@@ -423,7 +456,7 @@ class Checkout:
                     yield path, blob.data
         if with_crlf := contents.keys() - filtered:
             for path, oid in zip(with_crlf, self._hash_files(with_crlf), strict=True):
-                plain = _convert_to_lf(contents[path])
+                plain = to_lf(contents[path])
                 if oid == blob_id(plain, len(oid)):
                     yield path, plain
 
@@ -561,6 +594,20 @@ class _GitOnlyTree:
         return entry if is_own else entry._replace(oid=blob_id(self.read(path)))
 
 
+def content_for_checkout(file: Path, content: bytes) -> bytes:
+    """Return the content of a single new file with the line endings that a checkout would give."""
+    change = FileChange(file.name, None, FileState.whole(FileKind.FILE, content))
+    (converted,) = Checkout(file.parent).with_line_endings([change])
+    assert converted.after
+    return converted.after.content
+
+
+def _introduces_lf(before: FileState | None, after: FileState) -> bool:
+    """Return whether a file gets its first lines that end with LF alone."""
+    had_lf = before is not None and has_bare_lf(before.content)
+    return after.kind.is_file and not had_lf and has_bare_lf(after.content)
+
+
 def read_status_entry(entry: str) -> tuple[str, str]:
     """Return the path and code of a `git status` entry. An untracked `.DS_Store` is ignored."""
     code, path = entry[:2], entry[len("XY ") :]
@@ -573,11 +620,6 @@ def is_desktop_file(path: str) -> bool:
     return any(fnmatchcase(name, pattern) for pattern in profiles.names("desktop", "desktop_file"))
 
 
-def is_rule_file(name: str) -> bool:
-    """Return whether a file is one of `RULE_FILES`, in any folder."""
-    return name.rpartition("/")[2] in RULE_FILES
-
-
 def _is_at_least_as_similar(one: bytes, other: bytes, target: bytes) -> bool:
     """Return whether `one` is at least as similar to the target, by type and shared lines."""
     lines = set(target.split(b"\n"))
@@ -586,7 +628,3 @@ def _is_at_least_as_similar(one: bytes, other: bytes, target: bytes) -> bool:
         for each in (one, other)
     ]
     return similarity[0] >= similarity[1]
-
-
-def _convert_to_lf(content: bytes) -> bytes:
-    return content.replace(b"\r\n", b"\n")

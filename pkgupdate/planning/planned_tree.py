@@ -64,7 +64,7 @@ def plan_tree(
 
 def decide_staging_in_checkout(plan: Plan, checkout: Checkout, work: Callable[[], Work]) -> None:
     """Record what may be staged of a finished plan. See `planning/private/`."""
-    from pkgupdate.planning.checkout import is_rule_file
+    from pkgupdate.planning.rule_files import is_rule_file
 
     may_have_private_input = (
         bool(checkout.git_status_codes or checkout.edited_unnoticed)

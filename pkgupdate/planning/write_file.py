@@ -9,6 +9,7 @@ from pathlib import Path
 from pkgupdate.errors import ApplyError, Location
 from pkgupdate.package.tree import FileKind, FileState
 from pkgupdate.package.write_check import check_write
+from pkgupdate.planning.checkout import content_for_checkout
 from pkgupdate.settings.policy_file import (
     UNDEPLOYED_POLICY,
     policy_name,
@@ -57,7 +58,7 @@ def store_schema(package: Path) -> None:
         where = Location(str(place.parent))
         raise ApplyError("write-failed", "cannot write the file", where=where, why="it is a link")
     content = files("pkgupdate.report.schemas").joinpath(place.name).read_bytes()
-    write_file(place, FileState.whole(FileKind.FILE, content))
+    write_file(place, FileState.whole(FileKind.FILE, content_for_checkout(place, content)))
 
 
 def _is_special_file(path: Path) -> bool:

@@ -44,6 +44,7 @@ _REMOTE_SETTING = regex(
 _SAFE_CONFIG = {
     "core.hooksPath": os.devnull,
     "core.fsmonitor": "false",
+    "core.safecrlf": "false",  # it would also fail the question of what Git would store
     "gc.auto": "0",
     "maintenance.auto": "false",
     "fetch.recurseSubmodules": "false",

@@ -44,6 +44,14 @@ allowAnySHA1InWant=true
 [url "file://$W/"]
 insteadOf=$U/
 END
+# Every script also has to hold in these other kinds of repository.
+VARIANT=${VARIANT:-}
+case $VARIANT in
+  '') ;;
+  sha256) export GIT_DEFAULT_HASH=sha256 ;;
+  autocrlf) printf '[core]\nautocrlf=true\nsafecrlf=false\n' >> gitconfig ;;
+  *) echo "set-up failed: VARIANT must be sha256 or autocrlf"; exit 2 ;;
+esac
 
 # Results
 
@@ -51,6 +59,8 @@ die() { echo "set-up failed: $*"; exit 2; }
 fault() { cat "$W/out" 2> /dev/null; echo "FAULT: $*"; exit 1; }
 # `trigger && STEP` marks the step that provokes the bug. CONTROL=1 leaves it out.
 trigger() { [ -z "$CONTROL" ]; }
+# not_under VARIANT WHY: the script cannot hold in that kind of repository.
+not_under() { [ "$VARIANT" != "$1" ] || { echo "not run: $2"; exit 0; }; }
 # A mistyped helper or a missing program must not pass for "nothing found".
 command_not_found_handle() { echo "set-up failed: $1 is not on PATH" >&2; kill -USR1 $$; return 127; }
 trap 'exit 2' USR1
@@ -75,8 +85,10 @@ record() { "$@" >> "$W/out" 2>&1 < /dev/null; }
 clean() { grep -q 'Verdict: clean' "$W/out"; }
 # says PATTERN: the output in $W/out must match.
 says() { grep -qE -- "$1" "$W/out" || fault "the output lacks: $1"; }
+# lines FILE...: print the files with LF, whichever line endings the checkout has.
+lines() { cat -- "$@" | tr -d '\r'; }
 # has FILE PATTERN: the file must match.
-has() { grep -qE -- "$2" "$1" || fault "$1 lacks: $2"; }
+has() { lines "$1" | grep -E -- "$2" > /dev/null || fault "$1 lacks: $2"; }
 # committed FILE [PATTERN]: the last commit must have the file, and it must match there.
 committed() { git grep -qE -e "${2:-}" HEAD -- "$1" || fault "the commit lacks $*"; }
 # staged FILE [PATTERN]: the same for the index.

@@ -21,6 +21,7 @@ from pkgupdate.journal.journal import apply_changes
 from pkgupdate.merge.warnings import apply_warning_rules, fatal_warning_error
 from pkgupdate.operations.next_steps import next_steps
 from pkgupdate.operations.target import enclosing_package
+from pkgupdate.planning.checkout import Checkout
 from pkgupdate.planning.packages import own_view
 from pkgupdate.planning.plan import Plan, lock_and_recover
 from pkgupdate.planning.rendering.copy_history import CopyHistory, setter_context
@@ -77,7 +78,7 @@ def render(
             decide_staging_of_render(plan, settings)
             notes += (note for note in plan.notes if note.name.is_about_staging)
         if is_written:
-            apply_changes(root, done.changes)
+            apply_changes(root, Checkout(root).with_line_endings(done.changes))
     steps: tuple[str, ...] = ()
     if done.changes and is_written:
         steps = next_steps({root: done.changes}, undone="the render", staging={root: plan.staging})

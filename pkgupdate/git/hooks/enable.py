@@ -380,7 +380,12 @@ def _change_attributes(path: Path, change: Callable[[str | None], str | None]) -
             path.unlink(missing_ok=True)
         elif new != old:
             path.parent.mkdir(parents=True, exist_ok=True)
-            path.write_bytes(new.encode("utf-8", "surrogateescape"))
+            content = new.encode("utf-8", "surrogateescape")
+            if not old and path.name == ".gitattributes":
+                from pkgupdate.planning.checkout import content_for_checkout
+
+                content = content_for_checkout(path, content)
+            path.write_bytes(content)
     except OSError as error:
         raise ApplyError(
             "attributes-not-writable",

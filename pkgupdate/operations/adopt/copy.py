@@ -37,6 +37,7 @@ from pkgupdate.package.comparison import Difference, diff_trees
 from pkgupdate.package.model.ownership import files_of_neighbours
 from pkgupdate.package.model.sources import FilteredTree
 from pkgupdate.package.tree import EMPTY_TREE, FileKind, FileState, MemoryTree, Tree
+from pkgupdate.planning.checkout import Checkout
 from pkgupdate.planning.customizing.package_rules import PackageRules, applied_rules, record_rules
 from pkgupdate.planning.customizing.remembering import store_rules
 from pkgupdate.planning.packages import fetched_files, own_files
@@ -247,7 +248,7 @@ class LocalCopy:
             list(candidates[1:]),
             files,
             local_changes,
-            self.workspace.changes(),
+            Checkout(root).with_line_endings(self.workspace.changes()),
             _update_command(package, kptfile, source, candidates[0]),
             notes=notes,
             rules=rules,

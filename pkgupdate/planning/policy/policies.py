@@ -68,7 +68,7 @@ def add_protection_changes(
         now.kind if now else FileKind.FILE, encode(text, detect_encoding(content))
     )
     others = [change for change in changes if change is not planned]
-    return [FileChange(name, before, after), *others]
+    return [*Checkout(root).with_line_endings([FileChange(name, before, after)]), *others]
 
 
 def protection_notes(

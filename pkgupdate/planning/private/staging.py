@@ -25,7 +25,7 @@ from typing import TYPE_CHECKING, Final
 from pkgupdate.kptfile import BASE_FILE
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.tree import EMPTY_TREE, Overlay, read_file_state
-from pkgupdate.planning.checkout import Checkout, is_rule_file
+from pkgupdate.planning.checkout import Checkout
 from pkgupdate.planning.private import messages
 from pkgupdate.planning.private.filters import StoredForm, is_ciphertext_file
 from pkgupdate.planning.private.flow import Dependencies, Destination, find_dependencies
@@ -34,6 +34,7 @@ from pkgupdate.planning.private.inputs import PrivateInputs, Work, is_needed_by_
 from pkgupdate.planning.private.moves import Move, find_moves, moves_of
 from pkgupdate.planning.private.storage import Storage, WorkTree
 from pkgupdate.planning.record import Staging
+from pkgupdate.planning.rule_files import is_rule_file
 from pkgupdate.secrets.printable import printable
 from pkgupdate.sources.fragments import find_fragments
 from pkgupdate.sources.known_text import KnownText

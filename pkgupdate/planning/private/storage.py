@@ -6,7 +6,6 @@ import os
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from pathlib import Path
-from tempfile import TemporaryDirectory
 from typing import Final
 
 from pkgupdate.advice import git_prefix_and_paths, shell_line
@@ -14,7 +13,7 @@ from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.tree import FileState, Overlay, Tree, read_file_state
-from pkgupdate.planning.checkout import IGNORED, RULE_FILES, UNTRACKED, Checkout, is_rule_file
+from pkgupdate.planning.checkout import IGNORED, UNTRACKED, Checkout
 from pkgupdate.planning.private.filters import (
     Filters,
     StoredForm,
@@ -22,6 +21,7 @@ from pkgupdate.planning.private.filters import (
     is_ciphertext_file,
     path_list,
 )
+from pkgupdate.planning.rule_files import is_rule_file, work_tree_with_rules
 from pkgupdate.sources.known_text import KnownText
 from pkgupdate.sources.private_text import Privacy
 from pkgupdate.util.lines import plain_lines
@@ -203,9 +203,8 @@ class WorkTree(Storage):
     @contextmanager
     def _assumed_rules(self, files: Iterable[Path], rules: _Rules) -> Iterator[Path]:
         assumed = {self._checkout.path_on_disk(name): state for name, state in rules.items()}
-        with TemporaryDirectory(prefix="pkgupdate-") as folder:
-            _copy_rule_files(self._checkout.top, files, assumed, Path(folder))
-            yield Path(folder)
+        with work_tree_with_rules(self._checkout.top, files, assumed) as folder:
+            yield folder
 
     def _paths(self, names: Iterable[str]) -> dict[Path, str]:
         return {self._checkout.path_on_disk(name): name for name in names}
@@ -290,23 +289,3 @@ def _ignored_files(checkout: Checkout, files: Collection[Path], *options: str) -
     command = (*options, "check-ignore", "-z", "--stdin")
     output = os.fsdecode(checkout.search_output(*command, stdin=path_list(checkout, files)))
     return [checkout.top / name for name in output.split("\0") if name]
-
-
-def _copy_rule_files(
-    top: Path, files: Iterable[Path], assumed: Mapping[Path, FileState | None], target: Path
-) -> None:
-    """Build a work tree that has only the rules which apply to some files."""
-    folders = {folder for file in files for folder in file.parents if folder.is_relative_to(top)}
-    for folder in folders:
-        copy = target / folder.relative_to(top)
-        copy.mkdir(parents=True, exist_ok=True)
-        for name in RULE_FILES:
-            # For a missing file, Git would read the attributes from the index.
-            (copy / name).write_bytes(_rules_in(folder / name, assumed))
-
-
-def _rules_in(file: Path, assumed: Mapping[Path, FileState | None]) -> bytes:
-    if file in assumed:
-        state = assumed[file]
-        return state.content if state and state.kind.is_file else b""
-    return file.read_bytes() if file.is_file() and not file.is_symlink() else b""
