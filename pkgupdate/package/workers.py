@@ -18,7 +18,7 @@ import sys
 import threading
 from collections.abc import Callable, Hashable, Iterator, Sequence
 from contextlib import contextmanager, suppress
-from typing import Any, NoReturn, Self, TypeVar
+from typing import Any, BinaryIO, NoReturn, Self, TypeVar
 
 T = TypeVar("T", bound=Hashable)
 R = TypeVar("R")
@@ -27,6 +27,7 @@ _MAX_PROCESSES = 4
 _MAX_BATCHES = 256
 """A batch number fits one byte. Idle workers take the next batch."""
 
+_LENGTH_BYTES = 8
 _ENDINGS = {signal.SIGINT, signal.SIGTERM}
 
 _is_worker = False
@@ -75,8 +76,8 @@ def map_in_workers(
     items: largest first, so that the workers finish together.
     is_apart: the work uses nothing that the parent has open, so `require_parent_process` passes.
 
-    An item is missing from the result if `work` raised, its worker died, or no pipe was available.
-    The caller must process such items itself.
+    An item is missing from the result if `work` raised, its worker died, its result does not load,
+    or no pipe was available. The caller must process such items itself.
     """
     number = min(len(items), _MAX_BATCHES)
     done: dict[T, R] = {}
@@ -169,18 +170,24 @@ class _Workers:
     def results(self) -> Iterator[Any]:
         """Yield the workers' results until all have exited."""
         for pid, pipe in list(self._pipes.items()):
-            with (
-                open(pipe, "rb", closefd=False) as stream,
-                suppress(EOFError, pickle.UnpicklingError),
-            ):
-                while True:
-                    yield pickle.load(stream)
+            with open(pipe, "rb", closefd=False) as stream:
+                yield from _load_results(stream)
             self._reap_worker(pid)
 
     def _reap_worker(self, pid: int) -> None:
         os.close(self._pipes.pop(pid))
         with suppress(ChildProcessError):  # raised if SIGCHLD is ignored
             os.waitpid(pid, 0)
+
+
+def _load_results(stream: BinaryIO) -> Iterator[Any]:
+    """Yield the results that load. Each has its length before it, so a bad one costs no others."""
+    while length := stream.read(_LENGTH_BYTES):
+        try:
+            result = pickle.loads(stream.read(int.from_bytes(length)))
+        except Exception:  # loading calls constructors, which may raise anything
+            continue
+        yield result
 
 
 def _run_worker(
@@ -209,7 +216,8 @@ def _run_worker(
             if os.getppid() != parent:
                 break
             with suppress(Exception):
-                pickles.append(pickle.dumps(results, pickle.HIGHEST_PROTOCOL))
+                data = pickle.dumps(results, pickle.HIGHEST_PROTOCOL)
+                pickles += (len(data).to_bytes(_LENGTH_BYTES), data)
         with open(write, "wb") as pipe:
             pipe.writelines(pickles)
     finally:

@@ -94,6 +94,8 @@ def _merge_fields(
         if own is None:  # taking upstream's would lose the package's identity
             return FileMerger(sources, Policy()).take_whole_file(path, outcome, note)
         return merge._replace(state=FileState.whole(local.kind, own))
+    # Edits refer to parse trees, which a worker cannot send to its parent.
+    decisions = [decision._replace(edits=()) for decision in decisions]
     kind, modes = files.merge_mode(path)
     return FileMerge(path, FileState.whole(kind, content.encode()), [*decisions, *modes])
 
