@@ -55,6 +55,7 @@ from pkgupdate.merge.judge import Case, pick_winner
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.three_way import forced_collision
+from pkgupdate.package.model.file_types import is_lfs_pointer
 from pkgupdate.secrets.documents import Mask
 from pkgupdate.secrets.encryption import is_encrypted
 from pkgupdate.secrets.printable import printable
@@ -297,12 +298,20 @@ def unresolved_files(
             files.append(OpenFile(path, None, stages, names=names, is_encrypted=True))
         elif text is not None and not stages and _MARKER_OF_UPDATE.search(text):
             files.append(OpenFile(path, text, stages))  # no merge of Git swapped these sides
+        elif has_blocks and is_filtered and _has_conflict_of_pointers(text or ""):
+            # Only a checkout of one side turns its pointer into the content.
+            files.append(OpenFile(path, None, stages, names=names, is_filtered=True))
         elif has_blocks:
             base = _base_text(top, path, stages, commits, is_filtered=is_filtered)
             files.append(OpenFile(path, text, stages, base, names, is_filtered=is_filtered))
         else:
             files.append(OpenFile(path, None, stages, names=names, is_filtered=is_filtered))
     return files
+
+
+def _has_conflict_of_pointers(text: str) -> bool:
+    sides = (resolve_conflicts_with_side(text, side) for side in ("ours", "theirs"))
+    return any(is_lfs_pointer(side.encode(errors="replace")) for side in sides)
 
 
 def _double_renames(unmerged: Mapping[str, Mapping[int, str]]) -> Iterator[Sides[str]]:
@@ -419,8 +428,10 @@ def _check_out_side(git: Git, root: Path, file: OpenFile, choice: Choice) -> Non
     if file.paths:
         _keep_name(git, root, file.paths, file.paths[GIT_SIDES.index(side)])
     elif file.blob_of(side):
-        if file.is_encrypted:  # it may have been staged with its markers
-            git.run_checked("update-index", "--unresolve", file.path)
+        may_have_markers = file.is_encrypted or file.is_filtered
+        if may_have_markers and file.path not in index_stages(git, "--unmerged"):
+            # It was staged with them, so restore the sides of the conflict.
+            git.run_checked("--literal-pathspecs", "checkout", "-q", "--merge", "--", file.path)
         git.run_checked("--literal-pathspecs", "checkout", "-q", f"--{side}", "--", file.path)
         require_not_decrypted(git, {file.path})
         git.stage([file.path])

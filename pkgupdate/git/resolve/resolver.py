@@ -246,8 +246,8 @@ class Resolver:
         _, losing, winning = merge.updates.versions
         self._find_untracked(package, losing.entries.keys() & changed_paths(losing, winning))
         packages = [reading.subtree(package) for reading in self.readings]
-        for name in merge.updates.outdated_encrypted_files(packages):
-            text = f"{name} is encrypted, so it did not get upstream's changes; update it by hand"
+        for name, obstacle in merge.updates.outdated_unread_files(packages).items():
+            text = f"{name} {obstacle}, so it did not get upstream's changes; update it by hand"
             self._warn(package, text)
         self._merged_with_parent |= inner - merge.separate_subpackages
         self.base = self.base.with_files_of(

@@ -32,6 +32,7 @@ from pkgupdate.merge.policy import OnConflict
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.three_way import Winner
 from pkgupdate.package.changes import FileChange
+from pkgupdate.package.model.file_types import is_lfs_pointer
 from pkgupdate.package.model.subpackages import find_kptfile
 from pkgupdate.package.tree import FileState, Tree, read_file_state
 from pkgupdate.planning.private.filters import is_ciphertext_file
@@ -79,16 +80,20 @@ class TwoUpdates:
             changes.pop(KPTFILE, None)
         return changes
 
-    def outdated_encrypted_files(self, readings: Sequence[Tree]) -> list[str]:
-        """Return the files that stay at the losing version, since no merge can read them."""
+    def outdated_unread_files(self, readings: Sequence[Tree]) -> dict[str, str]:
+        """Return the files that stay at the losing version, and why no merge can read each."""
         _, loser, winner = self.packages
         _, losing, winning = self.versions
-        outdated = []
+        outdated = {}
         for name in sorted({*changed_paths(losing, winning)} & {*changed_paths(loser, winner)}):
             own = read_file_state(loser, name)
             is_kept = all(read_file_state(reading, name) == own for reading in readings)
-            if own and is_kept and is_ciphertext_file(own.content):
-                outdated.append(name)
+            if not (own and is_kept):
+                continue
+            if is_ciphertext_file(own.content):
+                outdated[name] = "is encrypted"
+            elif is_lfs_pointer(own.content):
+                outdated[name] = "is in Git LFS"
         return outdated
 
     def leftover_changes(self, files: Tree) -> list[FileChange]:
