@@ -101,14 +101,22 @@ _NARROW: Final = 72
 
 
 def render_text(
-    report: Report, *, color: bool = False, verbose: bool = False, width: int = WIDTH
+    report: Report,
+    *,
+    color: bool = False,
+    verbose: bool = False,
+    width: int = WIDTH,
+    elsewhere: str = BY_VERBOSE,
 ) -> str:
-    """Render the report. `verbose` lists every change, decision and file."""
+    """Render the report. `verbose` lists every change, decision and file.
+
+    elsewhere: says where to find omitted changes.
+    """
     page = Page(width, color)
     blocks: list[Iterable[Text]] = [
         _wrap_lines(package_lines(report), "bold", page),
         _render_steps(report, page),
-        *render_text_details(report, page, verbose=verbose),
+        *render_text_details(report, page, verbose=verbose, elsewhere=elsewhere),
         *_closing_sections(report, page).values(),
         _wrap_lines(_summary_lines(report, page), "bold", page),
         [Text(f"next: {step}") for step in report.next_steps],

@@ -32,6 +32,7 @@ def run(
     ] = False,
 ) -> None:
     """Check the packages that the merge touches; exit 1 stops the commit."""
+    from pkgupdate.git.hooks.findings import how_to_skip_hooks
     from pkgupdate.git.hooks.run import check_staged_merge, run_hook
     from pkgupdate.git.repository.merge_commits import is_clean_cherry_pick, merge_for_hook
     from pkgupdate.git.repository.process import Git, work_tree_root
@@ -49,11 +50,14 @@ def run(
             _print_outcome(check_staged_merge(root, commits), "the result is half merged")
         return
     outcome = run_hook(fix=fix)
-    _print_outcome(outcome, _refusal(hook, outcome))
+    skip_hooks = how_to_skip_hooks(git)
+    _print_outcome(outcome, _refusal(hook, outcome, skip_hooks))
     if outcome.findings:
         raise typer.Exit(1)
+    if outcome.updates:
+        _report_updates(outcome)
     if error := fatal_warning_error(outcome.warnings):
-        error.hint = "fix the cause, ignore the check in the policy, or commit with --no-verify"
+        error.hint = f"fix the cause, ignore the check in the policy, or commit with {skip_hooks}"
         raise error
     if (outcome.updated or outcome.fixed) and hook is not Hook.PRE_COMMIT:
         # Git has already written the tree, so its commit would omit the newly staged files.
@@ -61,14 +65,36 @@ def run(
         raise typer.Exit(1)
 
 
-def _refusal(hook: Hook, outcome: HookOutcome) -> str:
-    from pkgupdate.git.hooks.findings import SKIP_HOOKS, Code
+def _report_updates(outcome: HookOutcome) -> None:
+    """Print each update's report, and exit if one was refused."""
+    from pkgupdate.cli.output import print_errors
+    from pkgupdate.report.text import render_text
+
+    for update in outcome.updates:
+        if update.error:
+            console.print_note(f"not updated: {update.folder or '.'}")
+        elif update.folder in outcome.updated:
+            console.print_note(f"updated: {update.folder or '.'}")
+        report = update.report
+        if report and (report.changes or report.warnings or report.notes):
+            elsewhere = (
+                "update with --dry-run -v to list them" if update.error else "see Git's diff"
+            )
+            console.print_result(render_text(report, elsewhere=elsewhere))
+    errors = {update.folder or ".": update.error for update in outcome.updates if update.error}
+    if errors:
+        print_errors(errors.items())
+        raise typer.Exit(max(error.exit_code for error in errors.values()))
+
+
+def _refusal(hook: Hook, outcome: HookOutcome, skip_hooks: str) -> str:
+    from pkgupdate.git.hooks.findings import Code
 
     text = f"{hook.value}: not everything is merged yet"
     # `resolve` asks about every conflict, and a pending render has its own hint.
     if {finding.code for finding in outcome.findings} <= {Code.MARKERS, Code.PENDING_RENDER}:
         return text
-    return f"{text}\nif a finding remains that you accept, commit with {SKIP_HOOKS}"
+    return f"{text}\nif a finding remains that you accept, commit with {skip_hooks}"
 
 
 def _print_outcome(outcome: HookOutcome, summary: str) -> None:
@@ -76,8 +102,6 @@ def _print_outcome(outcome: HookOutcome, summary: str) -> None:
 
     for package in outcome.fixed:
         console.print_note(f"merged again: {package or '.'}")
-    for package in outcome.updated:
-        console.print_note(f"updated: {package or '.'}")
     for note in dict.fromkeys(outcome.notes):
         console.print_note(note)
     if outcome.warnings:

@@ -12,7 +12,8 @@ from pkgupdate.advice import command
 from pkgupdate.cli import console
 from pkgupdate.cli.ask import Dialog, prompt_for_decisions, terminal_dialog
 from pkgupdate.errors import PkgUpdateError, UsageError
-from pkgupdate.git.hooks.findings import SKIP_HOOKS, Code, render_text
+from pkgupdate.git.hooks.conflicted_locks import conflicted_lock_warnings
+from pkgupdate.git.hooks.findings import Code, how_to_skip_hooks, render_text
 from pkgupdate.git.hooks.run import check_staged_merge, check_with_corrections
 from pkgupdate.git.repository.git_state import index_stages
 from pkgupdate.git.repository.merge_commits import MergeCommits, Operation, merge_to_resolve
@@ -156,8 +157,11 @@ def _print_next_step(root: Path, commits: MergeCommits | None, *, has_worked: bo
         if any(finding.code is not Code.PENDING_RENDER for finding in findings):
             console.print_note(_CORRECT)
             if not commits.is_committed:
-                console.print_note(f"if the files are as you want them, commit with {SKIP_HOOKS}")
+                skip_hooks = how_to_skip_hooks(git)
+                console.print_note(f"if the files are as you want them, commit with {skip_hooks}")
         raise typer.Exit(1)
+    if commits and (warnings := conflicted_lock_warnings(root, commits)):
+        console.print_result(render_text([], warnings))
     if not has_worked:
         console.print_note("nothing to resolve")
         if commits and commits.is_committed:  # whatever is staged is the user's own work

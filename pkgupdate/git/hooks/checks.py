@@ -378,10 +378,10 @@ def check_leftovers(
 
 
 def unchecked_merge(
-    root: Path, directory: str, why: str, *, fail: bool | None = None
+    root: Path, directory: str, why: str, *, fail: bool | None = None, hint: str = ""
 ) -> list[MergeWarning]:
     """Warn that two updates may have been mixed, unless the policy ignores that."""
-    warning = MergeWarning("unchecked-merge", KPTFILE, "", (), why)
+    warning = MergeWarning("unchecked-merge", KPTFILE, "", (), why, hint)
     kept = apply_warning_rules([warning], config_after_merge(root, fail).policy())
     return located_warnings(kept, root, directory)
 

@@ -11,12 +11,21 @@ from enum import StrEnum
 from typing import Final, NamedTuple
 
 from pkgupdate import __version__
+from pkgupdate.git.repository.git_state import is_applying_mail
+from pkgupdate.git.repository.process import Git
 from pkgupdate.merge.warnings import HINTS, MergeWarning
 from pkgupdate.secrets.printable import printable
 
 SKIP_HOOKS: Final = (
     "--no-verify, or in a rebase `git -c core.hooksPath=/dev/null rebase --continue`"
 )
+
+
+def how_to_skip_hooks(git: Git) -> str:
+    """Return the words after "commit with". `git am` has no --no-verify before Git 2.40."""
+    if is_applying_mail(git):
+        return "`git -c core.hooksPath=/dev/null am --continue`"
+    return SKIP_HOOKS
 
 
 class Code(StrEnum):

@@ -35,6 +35,8 @@ from pkgupdate.util.regex import regex
 PROGRAM = "pkgupdate.program"
 """The Git setting with the shell-quoted command that starts pkgupdate."""
 
+CANNOT_START = "warning: pkgupdate cannot be started; merged packages are not checked"
+
 _ASIDE = ".before-pkgupdate"
 _OWN_NAMES = "before-pkgupdate"  # holds symlinks to the hooks that were moved aside
 _LEGACY = ".legacy"  # pre-commit moves an existing hook here and runs it
@@ -55,7 +57,8 @@ _FIND_MERGE = f"""\
   done
   git {shlex.join(NEW_MARKERS)} || merging=yes
 """
-_ONLY_IN_MERGES = _FIND_MERGE + '  test "$merging" || exit 0\n'
+# Only the index shows that `git am` had conflicts.
+_ALSO_AFTER_CONFLICTS = _FIND_MERGE + '  test "$merging$(git ls-files --resolve-undo)" || exit 0\n'
 _ALSO_FOR_PIPELINES = _FIND_MERGE + f'  test "$merging" || {{ {SHELL_TEST}; }} || exit 0\n'
 _ONLY_IN_PICKS = """\
   picked=CHERRY_PICK_HEAD
@@ -66,14 +69,14 @@ _GUARDS = {
     "pre-commit": _ALSO_FOR_PIPELINES,
     "prepare-commit-msg": _ONLY_IN_PICKS,
     "post-rewrite": '  test "$1" = rebase || exit 0\n',
-    "pre-applypatch": _ONLY_IN_MERGES,
+    "pre-applypatch": _ALSO_AFTER_CONFLICTS,
 }
 _CHECK = """\
 (
 {guard}  pkgupdate=$(git config {setting} || echo pkgupdate)
   eval "$pkgupdate hook run {name}" && exit
   eval "$pkgupdate --version" >/dev/null 2>&1 && exit 1
-  echo "warning: pkgupdate cannot be started; merged packages are not checked" >&2
+  echo "{warning}" >&2
 ) || {on_failure}
 """
 _EARLIER = """\
@@ -201,7 +204,11 @@ def _managed_block_text(name: str, *, made: bool) -> str:
             " undo: `pkgupdate git disable`\n",
             _EARLIER.format(folder=_OWN_NAMES, name=name) if made else "",
             _CHECK.format(
-                guard=_GUARDS.get(name, ""), setting=PROGRAM, name=name, on_failure=on_failure
+                guard=_GUARDS.get(name, ""),
+                setting=PROGRAM,
+                name=name,
+                warning=CANNOT_START,
+                on_failure=on_failure,
             ),
             f"{_END}{_MADE if made else ''}\n",
         )

@@ -10,10 +10,20 @@ from typing import Any, Final
 
 from pkgupdate.document.document import Document
 from pkgupdate.errors import DocumentError
+from pkgupdate.git.hooks.hook_files import CANNOT_START
 from pkgupdate.git.repository.merge_commits import HOOKS
 
 _NAMES: Final = ("lefthook", ".lefthook", ".config/lefthook")
 _EXTENSIONS: Final = ("yml", "yaml", "json", "jsonc", "toml")
+# The file is shared with colleagues who may not have pkgupdate.
+_WARN_IF_MISSING: Final = f'(! pkgupdate --version >/dev/null 2>&1 && echo "{CANNOT_START}" >&2)'
+# Without a name, lefthook would print the command, and so the warning, at every commit.
+_ENTRY: Final = """\
+{hook}:
+  jobs:
+    - run: 'pkgupdate hook run {hook} || {on_failure}'
+      name: pkgupdate
+"""
 
 
 def config_files(top: Path) -> list[Path]:
@@ -34,7 +44,7 @@ def configured_hooks(top: Path) -> set[str]:
 
 def entries_text(hooks: Iterable[str]) -> str:
     """Return the YAML that makes lefthook run these hooks."""
-    return "".join(f"{hook}:\n  jobs:\n    - run: pkgupdate hook run {hook}\n" for hook in hooks)
+    return "".join(_ENTRY.format(hook=hook, on_failure=_WARN_IF_MISSING) for hook in hooks)
 
 
 def _read_config(file: Path) -> dict[Any, Any]:

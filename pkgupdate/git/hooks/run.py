@@ -6,17 +6,17 @@ from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, field
 from fnmatch import fnmatchcase
 from pathlib import Path
+from typing import TYPE_CHECKING
 
-from pkgupdate.advice import about, command, readdress
-from pkgupdate.errors import Location, PkgUpdateError
+from pkgupdate.errors import PkgUpdateError
 from pkgupdate.git.driver.locked_versions import locked_commit
 from pkgupdate.git.hooks.checks import (
     apply_finding_rules,
     check_leftovers,
-    located_warnings,
     path_for_user,
     unchecked_merge,
 )
+from pkgupdate.git.hooks.conflicted_locks import conflicted_lock_warnings
 from pkgupdate.git.hooks.findings import Code, PackageProblem
 from pkgupdate.git.hooks.hook_files import updates_on_merge
 from pkgupdate.git.hooks.package_warnings import (
@@ -28,7 +28,7 @@ from pkgupdate.git.hooks.update_warnings import unrendered_values_warnings
 from pkgupdate.git.repository.git_state import index_stages
 from pkgupdate.git.repository.merge_commits import MergeCommits, merge_in_progress
 from pkgupdate.git.repository.merge_state import MergeState, containing_package
-from pkgupdate.git.repository.own_work import require_no_own_work, unstaged_among, unstaged_paths
+from pkgupdate.git.repository.own_work import require_no_own_work, unstaged_paths
 from pkgupdate.git.repository.process import Git, work_tree_root
 from pkgupdate.git.repository.trees import index_tree
 from pkgupdate.git.resolve.merge_findings import (
@@ -40,7 +40,6 @@ from pkgupdate.git.resolve.merge_findings import (
     wrongly_merged_files,
 )
 from pkgupdate.git.resolve.run import resolve_without_questions
-from pkgupdate.merge.decisions import Decision
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.warnings import MergeWarning, fatal_warning_error
 from pkgupdate.package.model.sources import path_in
@@ -48,26 +47,33 @@ from pkgupdate.package.model.subpackages import find_kptfile
 from pkgupdate.package.tree import Tree
 from pkgupdate.settings.config import Config, load_config
 from pkgupdate.util.package_site import site_among, site_of_kptfile
-from pkgupdate.util.repository import site_in_repository
+
+if TYPE_CHECKING:
+    from pkgupdate.report.report import PackageReport
 
 
 @dataclass(slots=True)
 class HookOutcome:
-    """A hook's result. fixed: packages merged again; updated: packages updated from upstream."""
+    """A hook's result. fixed: packages merged again; updates: those tried during the merge."""
 
     findings: list[PackageProblem] = field(default_factory=list)
     fixed: list[str] = field(default_factory=list)
-    updated: list[str] = field(default_factory=list)
+    updates: list[PackageReport] = field(default_factory=list)
     warnings: list[MergeWarning] = field(default_factory=list)
     notes: list[str] = field(default_factory=list)
+
+    @property
+    def updated(self) -> list[str]:
+        """The packages whose update was written and staged."""
+        accepted = (update for update in self.updates if not update.error)
+        return [update.folder for update in accepted if update.report and update.report.changes]
 
 
 def run_hook(*, fix: bool = False, directory: Path | None = None) -> HookOutcome:
     """Check the packages of the merge in progress, and update those that ask for it.
 
     fix: first resolve what needs no answer, and stage it.
-    Raises PkgUpdateError `several-branches` or `side-unknown` if a fix is impossible, and the
-    errors of an update.
+    Raises PkgUpdateError `several-branches` or `side-unknown` if a fix is impossible.
     """
     root = work_tree_root(directory)
     git = Git(root)
@@ -83,7 +89,12 @@ def run_hook(*, fix: bool = False, directory: Path | None = None) -> HookOutcome
         and commits.is_confirmed
         and not commits.may_include_staged_changes
     ):
-        _update_on_merge(git, root, MergeState.read(git, commits), outcome)
+        # An invalid policy must stop the hook before it has staged an update.
+        selected = list(_packages_to_update(root, MergeState.read(git, commits)))
+        for package, config in selected:
+            from pkgupdate.git.hooks.update_on_merge import update_and_stage
+
+            outcome.updates.append(update_and_stage(root, package, config))
     return outcome
 
 
@@ -104,6 +115,7 @@ def check_staged_merge(root: Path, commits: MergeCommits) -> HookOutcome:
     if not (outcome.findings or commits.may_include_staged_changes):
         of_parents = pipeline_warnings_of_parents(root, state, touched.keys())
         outcome.warnings += _not_reported_yet(of_parents, outcome)
+    outcome.warnings += conflicted_lock_warnings(root, commits)
     outcome.notes += unrendered_values_warnings(root, state)
     outcome.notes += _rebased_update_warnings(root, commits)
     return outcome
@@ -217,12 +229,13 @@ def _unchecked_updates(folder: Path, state: MergeState, package: str) -> list[Me
     return unchecked_merge(folder, package, text)
 
 
-def _update_on_merge(git: Git, root: Path, state: MergeState, outcome: HookOutcome) -> None:
-    """Update and stage the packages that are configured to update on this branch.
+def _packages_to_update(root: Path, state: MergeState) -> Iterator[tuple[str, Config]]:
+    """Yield the packages that are configured to update on this branch, with their settings.
 
     They are selected by the globs in `branch.NAME.pkgupdate` and, if `pkgupdate.updateOnMerge` is
     set, by `branches` in their policies.
     """
+    git = Git(root)
     branch = git.run("symbolic-ref", "-q", "--short", "HEAD").text
     globs = git.run("config", "-z", "--get-all", f"branch.{branch}.pkgupdate").output_names
     opted_in = updates_on_merge(git)
@@ -233,58 +246,4 @@ def _update_on_merge(git: Git, root: Path, state: MergeState, outcome: HookOutco
         config = load_config(root / package)
         asks = opted_in and any(fnmatchcase(branch, glob) for glob in config.branches)
         if named_here or asks:
-            _update_and_stage_package(git, root, package, config, outcome)
-
-
-def _update_and_stage_package(
-    git: Git, root: Path, package: str, config: Config, outcome: HookOutcome
-) -> None:
-    """Update and stage a package. Undecided collisions raise."""
-    from pkgupdate.merge.policy import OnConflict
-    from pkgupdate.planning.plan import Plan, plan_update
-    from pkgupdate.planning.repositories import Repositories
-    from pkgupdate.planning.update import run_update
-    from pkgupdate.planning.update_options import PackageSettings, RunOptions, UpdateRequest
-    from pkgupdate.planning.written import Written
-
-    folder = root / package
-    shown = path_for_user(folder)
-
-    def collisions_error(collisions: list[Decision]) -> PkgUpdateError | None:
-        if config.on_collision(can_prompt=False).winner is not OnConflict.RULES:
-            return None
-        return PkgUpdateError(
-            "collisions",
-            f"updating {package or 'the package'} during the merge collides with local changes",
-            where=Location(collisions[0].file),
-            hint=f"commit the merge with --no-verify, then run `{command('update', shown)}`",
-        )
-
-    def plan(repositories: Repositories) -> Plan:
-        planned = plan_update(folder, settings, UpdateRequest(), repositories)
-        written = (site.path(change.path) for change in Written.by(planned).staged)
-        if edited := sorted(unstaged_among(git, written)):
-            raise PkgUpdateError(
-                "uncommitted-work",
-                f"updating {package or 'the package'} during the merge would stage your changes",
-                where=Location(edited[0]),
-                hint=f"commit the merge with --no-verify, then run `{command('update', shown)}`",
-            )
-        return planned
-
-    site = site_in_repository(folder)
-    settings = PackageSettings.from_config(config)._replace(allow_dirty=True)
-    with about(shown), Repositories(RunOptions.load()) as repositories:
-        done = run_update(
-            folder,
-            config,
-            lambda _: plan(repositories),
-            on_collisions=collisions_error,
-            is_staged=True,
-        )
-        if done.error:
-            raise done.error
-    git.stage(site.path(change.path) for change in Written.by(done.plan).staged)
-    outcome.updated += [package] if done.plan.changes else []
-    outcome.warnings += located_warnings(done.plan.warnings, folder, package)
-    outcome.notes += (readdress(note, shown) for note in done.plan.notes)
+            yield package, config

@@ -9,6 +9,7 @@ from pkgupdate.util.regex import regex
 
 LOG = ("log", "-z", "--no-show-signature")
 _REBASE_STEP = regex(r"(?:rebase|pull)\b.*? \((\w+)\): ")
+_PATCHED_BLOBS = regex(r"(?m)^index ([0-9a-f]+)\.\.([0-9a-f]+)")
 _PLAIN_MOVES = ("commit", "checkout", "reset")
 _REFLOG_LENGTH = 1000
 
@@ -85,6 +86,27 @@ def rebase_folder(git: Git) -> str | None:
 def is_applying(git: Git) -> bool:
     """Return whether `git am` or `git rebase --apply` is running."""
     return (git.own_folder / "rebase-apply").is_dir()
+
+
+def is_applying_mail(git: Git) -> bool:
+    """Return whether `git am` is running, and not on behalf of a rebase."""
+    return (git.own_folder / "rebase-apply/applying").exists()
+
+
+def has_mail_conflicted(git: Git) -> bool:
+    """Return whether the current patch of `git am` has conflicts, open or resolved.
+
+    The index may still remember those of an earlier patch or merge. Git takes the base and their
+    side from the blobs that the patch names, so these identify its own.
+    """
+    if not is_applying_mail(git):
+        return False
+    blobs = _PATCHED_BLOBS.findall(read_state_file(git, "rebase-apply/patch"))
+    old_ids, new_ids = tuple(old for old, _ in blobs), tuple(new for _, new in blobs)
+    return any(
+        stages.get(1, "").startswith(old_ids) or stages.get(3, "").startswith(new_ids)
+        for stages in conflict_stages(git).values()
+    )
 
 
 def resolve_ref(git: Git, ref: str) -> str:

@@ -14,6 +14,7 @@ from pkgupdate.git.repository.git_state import (
     LOG,
     Move,
     changed_blobs,
+    has_mail_conflicted,
     index_stages,
     is_applying,
     read_reflog,
@@ -146,7 +147,7 @@ def merge_in_progress(git: Git) -> MergeCommits | None:
         return MergeCommits(Operation.STASH, f"{stash}^", (stash,))
     if replayed and not is_stopped_after_pick(git):
         return _pick_of(git, Operation.REBASE, replayed)
-    if not (has_message or has_result or git.run(*NEW_MARKERS).status):
+    if not (has_message or has_result or has_mail_conflicted(git) or git.run(*NEW_MARKERS).status):
         return None
     # Whatever brings a commit or a mail also prepares its message.
     return MergeCommits(Operation.UNKNOWN if has_message or is_applying(git) else Operation.STASH)

@@ -6,7 +6,12 @@ from collections.abc import Iterator, Mapping, Set
 from dataclasses import dataclass, field, replace
 from functools import cache, partial
 
-from pkgupdate.git.repository.git_state import read_state_file, rebase_folder
+from pkgupdate.git.repository.git_state import (
+    has_mail_conflicted,
+    is_applying_mail,
+    read_state_file,
+    rebase_folder,
+)
 from pkgupdate.git.repository.markers import GIT_SIDES
 from pkgupdate.git.repository.merge_commits import MergeCommits, Operation, Replay, merge_to_resolve
 from pkgupdate.git.repository.moved_packages import follow_moves, is_changed_in_place
@@ -142,6 +147,11 @@ def continue_command(git: Git, commits: MergeCommits) -> str | None:
             return "git cherry-pick --skip" if is_empty else "git cherry-pick --continue"
         case Operation.REVERT:
             return "git revert --skip" if is_empty else "git revert --continue"
+        case Operation.UNKNOWN if is_applying_mail(git) and not is_empty:
+            return "git am --continue"
+        # A patch that did not apply at all also stages nothing, but must not be skipped.
+        case Operation.UNKNOWN if has_mail_conflicted(git):
+            return "git am --skip"
     return None
 
 
