@@ -1,6 +1,7 @@
 // Command flux-judge says what Flux makes of a repository, by calling Flux's own libraries in the
 // order of its controllers. It reads one JSON request per line, and writes one answer per line.
-// It opens no connection: remote bases are off, and the cluster is a list in the request.
+// It opens no connection: remote bases are off, remote files are refused, and the cluster is a
+// list in the request.
 package main
 
 import (
@@ -11,6 +12,7 @@ import (
 	"io"
 	"io/fs"
 	"log"
+	"net/http"
 	"os"
 	"path/filepath"
 	"strings"
@@ -53,7 +55,16 @@ type answer struct {
 	Output string   `json:"output"`
 }
 
+// offline refuses every download. Without remote bases, kustomize still loads a generator's or a
+// patch's file from a URL, through the default transport.
+type offline struct{}
+
+func (offline) RoundTrip(*http.Request) (*http.Response, error) {
+	return nil, errors.New("the judge refuses remote files")
+}
+
 func main() {
+	http.DefaultTransport = offline{}
 	requests, answers := json.NewDecoder(os.Stdin), json.NewEncoder(os.Stdout)
 	for {
 		var asked request
