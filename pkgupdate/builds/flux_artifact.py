@@ -115,10 +115,7 @@ class Artifact(NamedTuple):
 
     def ignores(self, path: str, *, is_folder: bool = False) -> bool:
         """Return whether the rules exclude a path, counting unknown defaults as given."""
-        for pattern in reversed(self.patterns):
-            if pattern.matches(path, is_folder=is_folder):
-                return not pattern.includes
-        return False
+        return _ignores(self.patterns, path, is_folder)
 
     def without_unknown_defaults(self) -> Artifact:
         """Return the rules that are certain."""
@@ -145,6 +142,14 @@ class Artifact(NamedTuple):
             return None if file is None or self.why_missing(path, read) else file
 
         return read_from_artifact
+
+
+@lru_cache(maxsize=16384)  # each version of each build asks about the same files
+def _ignores(patterns: tuple[Pattern, ...], path: str, is_folder: bool) -> bool:
+    for pattern in reversed(patterns):
+        if pattern.matches(path, is_folder=is_folder):
+            return not pattern.includes
+    return False
 
 
 def artifact_of(ignore_files: Mapping[str, str], ignore: str | None) -> Artifact:

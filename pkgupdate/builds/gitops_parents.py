@@ -15,7 +15,7 @@ from __future__ import annotations
 import posixpath
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, replace
-from functools import cache, cached_property
+from functools import cache, cached_property, lru_cache
 from typing import Any, Final, NamedTuple
 
 from pkgupdate.builds.gitops_deployer import Deployer, Repository
@@ -24,10 +24,14 @@ from pkgupdate.builds.inputs import BuildInputs, find_build_inputs
 from pkgupdate.builds.kustomize import Builder, BuildSkipped
 from pkgupdate.builds.remote_parts import add_stand_ins
 from pkgupdate.builds.resources import Layers, built_resources, source_resources
-from pkgupdate.builds.usage import RepositoryFile, kustomizations_using_package
+from pkgupdate.builds.usage import KustomizationTexts, RepositoryFile
 from pkgupdate.package.checks.patches import target_names
 from pkgupdate.package.model.file_types import is_kustomization
-from pkgupdate.package.model.kustomization import Kustomization, path_references
+from pkgupdate.package.model.kustomization import (
+    Kustomization,
+    kustomization_paths,
+    path_references,
+)
 from pkgupdate.package.model.manifests import split_manifests
 from pkgupdate.references.fields import value_at_path
 from pkgupdate.references.files import join_path
@@ -114,21 +118,47 @@ def _acting_on(
     file: str, folder: str, files: Repository, visited: frozenset[str], *, is_around: bool = False
 ) -> list[Kustomization]:
     """is_around: the folder is a component of a kustomization that has the file."""
-    kustomization = None if folder in visited else files.kustomization(folder)
-    if kustomization is None or not isinstance(kustomization.data, dict):
+    parsed = None if folder in visited else _parsed_kustomization(folder, files)
+    if parsed is None:
         return []
+    kustomization, included = parsed
     visited |= {folder}
-    references = list(path_references(kustomization.data))
-    included = [r for r in references if r.is_resource] + [r for r in references if r.is_component]
     acting = []
     has_file = is_around or file == kustomization.path
-    for reference in included:
-        path = join_path(folder, reference.name)
-        is_component_around = has_file and reference.is_component
+    for path, is_component in included:
+        is_component_around = has_file and is_component
         inner = _acting_on(file, path, files, visited, is_around=is_component_around)
         acting += inner
         has_file = has_file or path == file or bool(inner)
     return [*acting, kustomization] if has_file else []
+
+
+class _Parsed(NamedTuple):
+    """included: the paths of its resources and then its components, and whether each is one."""
+
+    kustomization: Kustomization
+    included: list[tuple[str, bool]]
+
+
+def _parsed_kustomization(folder: str, files: Repository) -> _Parsed | None:
+    for path in kustomization_paths(folder):
+        if file := files.read(path):
+            return _parse(folder, files) if file.is_link else _parse_file(path, file.content)
+    return None
+
+
+@lru_cache(maxsize=4096)  # each route walks all kustomizations of its build
+def _parse_file(path: str, content: bytes) -> _Parsed | None:
+    return _parse(posixpath.dirname(path), Repository((), {path: RepositoryFile(content)}.get))
+
+
+def _parse(folder: str, files: Repository) -> _Parsed | None:
+    kustomization = files.kustomization(folder)
+    if kustomization is None or not isinstance(kustomization.data, dict):
+        return None
+    references = list(path_references(kustomization.data))
+    included = [r for r in references if r.is_resource] + [r for r in references if r.is_component]
+    return _Parsed(kustomization, [(join_path(folder, r.name), r.is_component) for r in included])
 
 
 class DeployedResource(NamedTuple):
@@ -200,13 +230,13 @@ class Parents:
 
     def _folders_that_list(self, file: str) -> list[str]:
         target = posixpath.dirname(file) if is_kustomization(file) else file
-        read = self._repository.read
-        candidates = kustomizations_using_package(target, self._kustomizations, [read])
+        candidates = self._kustomizations.folders_using(target)
         return [folder for folder in candidates if file in self._overlay_inputs(folder).files]
 
     @cached_property
-    def _kustomizations(self) -> list[str]:
-        return list(filter(is_kustomization, self._repository.paths))
+    def _kustomizations(self) -> KustomizationTexts:
+        paths = filter(is_kustomization, self._repository.paths)
+        return KustomizationTexts(paths, [self._repository.read])
 
     def _routes_of_overlays(self, file: str) -> Iterator[Route]:
         for folder in self._users(file):

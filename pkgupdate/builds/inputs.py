@@ -132,6 +132,7 @@ class _InputCollector:
     def __init__(self, inputs: BuildInputs, read: Reader) -> None:
         self.inputs, self._read = inputs, read
         self._seen: set[tuple[str, str | None]] = set()
+        self._without_links = {""}
 
     def add_folder(self, folder: str, user: str | None) -> None:
         if (folder, user) in self._seen:
@@ -225,11 +226,14 @@ class _InputCollector:
         return None
 
     def _first_link(self, steps: Sequence[str]) -> tuple[str, RepositoryFile] | None:
-        for count in range(1, len(steps) + 1):
+        is_folder_known = "/".join(steps[:-1]) in self._without_links
+        first = len(steps) if is_folder_known else 1
+        for count in range(first, len(steps) + 1):
             prefix = "/".join(steps[:count])
             file = self._read(prefix)
             if file and file.is_link:
                 return prefix, file
+            self._without_links.add(prefix)
         return None
 
 

@@ -8,6 +8,7 @@ import re
 import shutil
 import subprocess
 import sys
+import threading
 import time
 from collections.abc import Sequence
 from dataclasses import dataclass
@@ -18,6 +19,7 @@ from typing import Final, NamedTuple
 from pkgupdate.builds.inputs import REMOTE, BuildInputs, without_old_syntax
 from pkgupdate.builds.usage import RepositoryFile
 from pkgupdate.document.stream import Stream
+from pkgupdate.references.files import join_path
 from pkgupdate.secrets.printable import printable, sanitize_program_output
 from pkgupdate.util.regex import regex
 from pkgupdate.util.scratch import scratch_folder
@@ -100,6 +102,7 @@ class Builder:
                 self.command = (path, verb)
                 break
         self._deadline = time.monotonic() + SECONDS_IN_TOTAL
+        self._locks: dict[object, threading.Lock] = {}
 
     def build(
         self, inputs: BuildInputs, *, is_unrestricted: bool, allows_old_syntax: bool = False
@@ -117,8 +120,11 @@ class Builder:
         folder, files = _folder_and_files(inputs)
         if allows_old_syntax:
             files = tuple((path, without_old_syntax(path, file)) for path, file in files)
+        job = (*self.command, *options), folder, files
         try:
-            output = _run_kustomize((*self.command, *options), folder, files)
+            # A thread waits for an equal build that is running, and then finds it in the cache.
+            with self._locks.setdefault(job, threading.Lock()):
+                output = _run_kustomize(*job)
         except subprocess.TimeoutExpired:
             raise BuildSkipped(f"takes more than {SECONDS_PER_BUILD} seconds") from None
         except OSError as error:
@@ -140,12 +146,25 @@ def _folder_and_files(inputs: BuildInputs) -> tuple[str, Sequence[tuple[str, Rep
     path = f"{folder}/kustomization.yaml"
     is_generated = path in files and bool(files[path].generated_from)
     files = files | inputs.stand_ins
-    if is_generated:
+    base = _only_base(folder, files[path]) if is_generated else None
+    if base is not None and base in inputs.folders:
+        folder = base
+        del files[path]
+    elif is_generated:
         # kustomize sees a cycle if a base contains its overlay, as `flux-system` does.
         folder = "/".join("#" for _ in folder.split("/"))
         files[f"{folder}/kustomization.yaml"] = files.pop(path)
     # Without what is known about a deployer, equal builds of two versions run only once.
-    return folder, tuple((p, RepositoryFile(f.content, f.is_link)) for p, f in files.items())
+    plain = {name: RepositoryFile(file.content, file.is_link) for name, file in files.items()}
+    return folder, tuple(sorted(plain.items()))
+
+
+def _only_base(folder: str, generated: RepositoryFile) -> str | None:
+    """Return the path that a deployer builds unchanged, so that both share one run."""
+    overlay = json.loads(generated.content)
+    if overlay.keys() != {"resources"} or len(overlay["resources"]) != 1:
+        return None
+    return join_path(folder, overlay["resources"][0])
 
 
 @lru_cache(maxsize=128)  # prompts, reviews and walks plan the same files repeatedly

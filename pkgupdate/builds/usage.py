@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import os
 import posixpath
-from collections.abc import Callable, Iterable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Sequence
 from functools import cache
 from pathlib import Path
 from typing import TYPE_CHECKING, Final, NamedTuple
@@ -28,6 +28,8 @@ _LINK: Final = regex(r"\x00. 120000 \w+ \d\t([^\x00]+)")
 _KUSTOMIZATION: Final = regex(r"ustomization(?:\.ya?ml)?\x00")
 _PATH: Final = regex(r"\x00(?:\? |[^\t\x00]*\t)([^\x00]+)")
 _UNTRACKED: Final = regex(r"\x00\? ([^\x00]+)")
+_ENDS_AT_PARENT: Final = regex(r"\.\.[/.]*(?![\w/.-])")
+"""The end of a path such as `../..`, which leads to a folder without its name."""
 
 
 class DeployerBuild(NamedTuple):
@@ -119,36 +121,55 @@ def kustomizations_using_package(
 
     paths: the repository's kustomizations and symlinks.
     """
-    texts: dict[str, bytes] = {}
-    links: dict[str, str] = {}
-    for path in paths:
-        folder = posixpath.dirname(path)
-        for file in filter(None, (read(path) for read in versions)):
-            if file.is_link:
-                links[path] = join_path(folder, os.fsdecode(file.content))
-            if is_kustomization(path):
-                texts[folder] = texts.get(folder, b"") + file.content.replace(b"\0", b"")  # UTF-16
-    all_users: set[str] = set()
-    pending = [package]
-    while pending:
-        target = pending.pop()
-        users = _folders_mentioning(target, texts)
-        aliases = [
-            p for p, to in links.items() if is_below(f"{to}/", target) or is_below(target, to)
-        ]
-        texts = {folder: text for folder, text in texts.items() if folder not in users}
-        links = {path: to for path, to in links.items() if path not in aliases}
-        all_users |= users
-        pending += (*users, *aliases)
-    return sorted(all_users)
+    return KustomizationTexts(paths, versions).folders_using(package)
 
 
-def _folders_mentioning(target: str, texts: Mapping[str, bytes]) -> set[str]:
-    """Return the folders whose kustomization has every name that a path to `target` needs."""
-    steps = target.split("/") if target else []
-    needed = [("/".join(steps[: n + 1]) + "/", os.fsencode(step)) for n, step in enumerate(steps)]
-    return {
-        folder
-        for folder, text in texts.items()
-        if all(name in text or f"{folder}/".startswith(prefix) for prefix, name in needed)
-    }
+class KustomizationTexts:
+    """Answers `kustomizations_using_package` for several files or folders of one repository."""
+
+    def __init__(self, paths: Iterable[str], versions: Sequence[Reader]) -> None:
+        self._texts: dict[str, str] = {}
+        self._links: dict[str, str] = {}
+        for path in paths:
+            folder = posixpath.dirname(path)
+            for file in dict.fromkeys(filter(None, (read(path) for read in versions))):
+                if file.is_link:
+                    self._links[path] = join_path(folder, os.fsdecode(file.content))
+                if is_kustomization(path):
+                    text = os.fsdecode(file.content.replace(b"\0", b""))  # UTF-16
+                    self._texts[folder] = f"{self._texts.get(folder, '')}{text}\n"
+        self._linked_folders = set(map(posixpath.dirname, filter(is_kustomization, self._links)))
+        self._direct_users = cache(self._folders_mentioning)
+
+    def folders_using(self, package: str) -> list[str]:
+        """Return the folders of the kustomizations that are in a folder, or may reach a path."""
+        users = {folder for folder in self._texts if is_below(f"{folder}/", package)}
+        pending = [package, *users]
+        seen = set(pending)
+        while pending:
+            target = pending.pop()
+            users |= self._direct_users(target)
+            new = {*self._direct_users(target), *self._aliases(target)} - seen
+            seen |= new
+            pending += new
+        return sorted(users)
+
+    def _aliases(self, target: str) -> list[str]:
+        links = self._links.items()
+        return [path for path, to in links if is_below(f"{to}/", target) or is_below(target, to)]
+
+    def _folders_mentioning(self, target: str) -> set[str]:
+        """Return the folders whose kustomization has every name that a path to `target` needs."""
+        steps = target.split("/") if target else []
+        needed = [("/".join(steps[: n + 1]) + "/", step) for n, step in enumerate(steps)]
+        folders = set()
+        for folder, text in self._texts.items():
+            if steps and steps[-1] in text:
+                if all(name in text or f"{folder}/".startswith(above) for above, name in needed):
+                    folders.add(folder)
+            elif is_below(folder, target) and self._may_list_parent(folder):
+                folders.add(folder)
+        return folders
+
+    def _may_list_parent(self, folder: str) -> bool:
+        return folder in self._linked_folders or bool(_ENDS_AT_PARENT.search(self._texts[folder]))
