@@ -20,6 +20,7 @@ from pkgupdate.builds.gitops_deployer import (
     unbuilt_deployer,
 )
 from pkgupdate.builds.resources import resources_behind_links
+from pkgupdate.package.checks.deployers import SyncPolicy
 from pkgupdate.package.model.kustomization import Kustomization
 from pkgupdate.package.model.manifests import split_manifests
 from pkgupdate.package.model.sources import path_in
@@ -31,6 +32,7 @@ from pkgupdate.util.regex import regex
 
 SOURCE_FILE: Final = ".argocd-source"
 OVERRIDING_TYPES: Final = ("kustomize", "helm", "plugin")
+NEEDS_HELM: Final = "needs Helm or a plugin"
 _FIELDS: Final = (
     *("namePrefix", "nameSuffix", "namespace", "patches", "replicas"),
     *("components", "commonAnnotations"),
@@ -49,7 +51,17 @@ def application_deployers(resource: Manifest, repository: Repository) -> Iterato
     """Yield a deployer for each Git source of an Application."""
     if (resource.group, resource.kind) == ("argoproj.io", "Application"):
         for source in sources_of(resource.data):
-            yield from source_deployers(resource, resource.name, source, repository)
+            for deployer in source_deployers(resource, resource.name, source, repository):
+                yield deployer._replace(sync=sync_policy_of(resource.data))
+
+
+def sync_policy_of(application: Any) -> SyncPolicy:
+    """Read how an Application applies its resources."""
+    automated = value_at_path(application, "spec.syncPolicy.automated")
+    is_enabled = value_at_path(automated, "enabled") is not False
+    self_heals = is_enabled and bool(value_at_path(automated, "selfHeal"))
+    options = field_values(application, "spec.syncPolicy.syncOptions.*")
+    return SyncPolicy(self_heals, tuple(map(str, options)))
 
 
 def sources_of(application: Any) -> list[dict[str, Any]]:
@@ -106,7 +118,7 @@ def _by_source_type(deployer: Deployer, source: dict[str, Any], repository: Repo
         return deployer
     is_chart = not types and repository.read(path_in(deployer.path, "Chart.yaml"))
     if is_chart or types in (["helm"], ["plugin"]):
-        return deployer._replace(obstacle="needs Helm or a plugin", is_recursive=True)
+        return deployer._replace(obstacle=NEEDS_HELM, is_recursive=True)
     if types != ["kustomize"]:
         options = source.get("directory")
         scan = partial(_scan, deployer.path, options, repository)

@@ -1,102 +1,119 @@
-"""Read an Argo CD ApplicationSet. The cited functions are in Argo CD's applicationset/."""
+"""Read an Argo CD ApplicationSet as the Applications that it generates.
+
+a generated source                      with overrides      without
+is known                                is built            is built
+needs Helm                              is `not-checked`    is left out
+has an unknown path or options          is `not-checked`    is left out
+has lost the folder that generated it   deploys nothing     deploys nothing
+
+One set often covers a whole repository, so `not-checked` in the last column would stop all updates.
+"""
 
 from __future__ import annotations
 
 import posixpath
-from collections.abc import Iterator, Mapping
-from fnmatch import fnmatchcase
+from collections.abc import Iterator
+from functools import partial
 from typing import Any, Final
 
-from pkgupdate.builds.gitops_argo import OVERRIDING_TYPES, SOURCE_FILE, source_deployers, sources_of
+from pkgupdate.builds.gitops_argo import (
+    NEEDS_HELM,
+    OVERRIDING_TYPES,
+    SOURCE_FILE,
+    source_deployers,
+    sources_of,
+    sync_policy_of,
+)
+from pkgupdate.builds.gitops_argo_generators import (
+    Parameters,
+    generated_applications,
+    has_open_parameter,
+)
 from pkgupdate.builds.gitops_deployer import (
-    ANY_TEXT,
     Deployer,
+    Listing,
     Repository,
     folder_in_repository,
     known_url,
     unbuilt_deployer,
 )
-from pkgupdate.package.model.sources import ancestors, path_in
-from pkgupdate.references.fields import field_values, find_fields, value_at_path
+from pkgupdate.package.checks.deployers import SyncPolicy
+from pkgupdate.package.model.sources import path_in
+from pkgupdate.references.fields import field_values, value_at_path
 from pkgupdate.references.index import Manifest
 from pkgupdate.util.regex import regex
 
-_PARAMETER: Final = regex(r"\{\{\s*\.?([\w.-]+)\s*\}\}")
-_OVERRIDE: Final = regex(rf"\b(?:{'|'.join(OVERRIDING_TYPES)})\b")
+_KEY: Final = regex(r"""(\w+)["']?\s*:""")
 _UNKNOWN: Final = "its overrides depend on a generator or template"
 
 
 def application_set_deployers(resource: Manifest, repository: Repository) -> Iterator[Deployer]:
-    """Follow `GenerateApplications`, for the Applications that override something."""
-    if (resource.group, resource.kind) != ("argoproj.io", "ApplicationSet"):
-        return
-    spec = value_at_path(resource.data, "spec")
-    # `applyTemplatePatch` and the generators' own templates change the result afterwards.
-    later = field_values(spec, "templatePatch", "generators.**.template.spec")
-    has_later_overrides = bool(_OVERRIDE.search(str(later)))
-    seen = []
-    for parameters in _parameter_sets(spec, repository):
-        application = _rendered(value_at_path(spec, "template"), parameters)
-        name = str(value_at_path(application, "metadata.name"))
-        for source in sources_of(application):
-            path = folder_in_repository(source["path"])
-            if path is None:
-                continue
-            files = [p for p in repository.paths if p.startswith(path_in(path, SOURCE_FILE))]
-            # Many clusters usually get the same source, and one build speaks for all.
-            key = source, name if files else ""
-            overrides = [source[field] for field in OVERRIDING_TYPES if source.get(field)]
-            if key in seen or not (overrides or files or has_later_overrides):
-                continue
-            seen.append(key)
-            is_name_needed = any(file != path_in(path, f"{SOURCE_FILE}.yaml") for file in files)
-            if has_later_overrides or "{{" in str(overrides) or (is_name_needed and "{{" in name):
-                yield unbuilt_deployer(resource, known_url(source.get("repoURL")), path, _UNKNOWN)
-                continue
-            for deployer in source_deployers(resource, name, source, repository):
-                yield deployer._replace(name=resource.name) if "{{" in name else deployer
+    """Follow `GenerateApplications` in Argo CD's applicationset/."""
+    if (resource.group, resource.kind) == ("argoproj.io", "ApplicationSet"):
+        yield from _ApplicationSet(resource, repository).deployers()
 
 
-def _parameter_sets(spec: Any, repository: Repository) -> Iterator[Mapping[str, str]]:
-    """Yield the parameters of each Application. Those that need a server stay open."""
-    for generator in field_values(spec, "generators.*") or [None]:
-        if elements := field_values(generator, "list.elements.*"):
-            yield from map(_flattened, elements)  # `ListGenerator.GenerateParams`
-        elif directories := field_values(generator, "**.git.directories.*"):
-            yield from map(_folder_parameters, _selected_folders(directories, repository))
-        else:
-            yield {}
+class _ApplicationSet:
+    def __init__(self, resource: Manifest, repository: Repository) -> None:
+        self._resource, self._repository = resource, repository
+        self._spec = value_at_path(resource.data, "spec")
+        self._source_files = [path for path in repository.paths if SOURCE_FILE in path]
+        # The patch is a Go template, and becomes YAML only when that has run.
+        patch = str(value_at_path(self._spec, "templatePatch") or "")
+        self._patched_keys = set(_KEY.findall(patch))
+        self._may_patch_overrides = any(field in patch for field in OVERRIDING_TYPES)
 
+    def deployers(self) -> Iterator[Deployer]:
+        # Many clusters usually get the same source, and one build speaks for all.
+        by_build: dict[str, Deployer] = {}
+        for application, parameters in generated_applications(self._spec, self._repository.paths):
+            name = str(value_at_path(application, "metadata.name"))
+            shown_name = self._resource.name if has_open_parameter(name) else name
+            sync = self._sync_policy(application)
+            for source in sources_of(application):
+                for deployer in self._of_source(name, source, parameters):
+                    deployer = deployer._replace(name=shown_name, sync=sync)
+                    key = deployer._replace(name="", pause="").build_key + str(source)
+                    by_build.setdefault(key, self._while_generated(deployer, parameters))
+        yield from by_build.values()
 
-def _flattened(element: Any) -> dict[str, str]:
-    fields = find_fields(element, "**.*")
-    return {".".join(map(str, path)): value for path, value in fields if isinstance(value, str)}
+    def _of_source(
+        self, name: str, source: dict[str, Any], parameters: Parameters
+    ) -> list[Deployer]:
+        path = folder_in_repository(source["path"])
+        if path is None:
+            return []
+        files = [file for file in self._source_files if file.startswith(path_in(path, SOURCE_FILE))]
+        overrides = [source[field] for field in OVERRIDING_TYPES if source.get(field)]
+        deployers = source_deployers(self._resource, name, source, self._repository)
+        if not (overrides or files or self._may_patch_overrides):
+            if parameters.is_guess or not self._are_files_known(source):
+                return []
+            has_plugin = source.get("plugin") is not None
+            return [d for d in deployers if has_plugin or d.obstacle != NEEDS_HELM]
 
+        is_name_needed = any(posixpath.basename(file) != f"{SOURCE_FILE}.yaml" for file in files)
+        is_file_unknown = is_name_needed and has_open_parameter(name)
+        if self._may_patch_overrides or has_open_parameter(overrides) or is_file_unknown:
+            url = known_url(source.get("repoURL"))
+            return [unbuilt_deployer(self._resource, url, path, _UNKNOWN)]
+        return list(deployers)
 
-def _selected_folders(directories: list[Any], repository: Repository) -> Iterator[str]:
-    """Follow `GitGenerator.filterApps`."""
-    for folder in sorted({folder for path in repository.paths for folder in ancestors(path)}):
-        matching = [d for d in directories if _matches(folder, str(value_at_path(d, "path")))]
-        if matching and not any(value_at_path(entry, "exclude") for entry in matching):
-            yield folder
+    def _are_files_known(self, source: dict[str, Any]) -> bool:
+        is_patched = not self._patched_keys.isdisjoint({"source", "sources"})
+        selection = field_values(source, "repoURL", "path", "directory")
+        return not is_patched and not has_open_parameter(selection)
 
+    def _while_generated(self, deployer: Deployer, parameters: Parameters) -> Deployer:
+        """Without its folder, Argo CD deletes the Application and its resources."""
+        if deployer.obstacle or all(map(self._repository.has_folder, parameters.folders)):
+            return deployer
+        return deployer._replace(edits={}, scan=partial(Listing, is_empty_folder=True))
 
-def _matches(folder: str, pattern: str) -> bool:
-    if "{{" in pattern:  # another generator of a matrix completes it
-        pattern = folder_in_repository(pattern) or ANY_TEXT
-    return folder.count("/") == pattern.count("/") and fnmatchcase(folder, pattern)
-
-
-def _folder_parameters(folder: str) -> dict[str, str]:
-    """Follow `GitGenerator.generateParamsFromApps`, with the names of both template languages."""
-    return {"path": folder, "path.path": folder, "path.basename": posixpath.basename(folder)}
-
-
-def _rendered(data: Any, parameters: Mapping[str, str]) -> Any:
-    if isinstance(data, dict):
-        return {key: _rendered(value, parameters) for key, value in data.items()}
-    if isinstance(data, list):
-        return [_rendered(item, parameters) for item in data]
-    if isinstance(data, str):
-        return _PARAMETER.sub(lambda match: parameters.get(match[1], match[0]), data)
-    return data
+    def _sync_policy(self, application: Any) -> SyncPolicy:
+        sync = sync_policy_of(application)
+        if "selfHeal" in self._patched_keys:
+            sync = sync._replace(self_heals=True)
+        if "syncOptions" in self._patched_keys or has_open_parameter(sync.options):
+            sync = sync._replace(options=None)
+        return sync

@@ -3,15 +3,15 @@
 from __future__ import annotations
 
 import posixpath
+from bisect import bisect_left
 from collections.abc import Callable, Iterable, Sequence
 from typing import TYPE_CHECKING, Any, Final, NamedTuple, TypeVar
 
 from pkgupdate.builds.usage import Reader
 from pkgupdate.document.encoding import file_text
-from pkgupdate.package.checks.deployers import ARGO_CD
+from pkgupdate.package.checks.deployers import ARGO_CD, SyncPolicy
 from pkgupdate.package.model.kustomization import Kustomization, kustomization_paths
 from pkgupdate.package.model.manifests import split_manifests
-from pkgupdate.package.model.sources import is_below
 from pkgupdate.references.fields import field_values, value_at_path
 from pkgupdate.references.files import join_path
 from pkgupdate.references.index import Manifest
@@ -38,7 +38,18 @@ class Repository(NamedTuple):
 
     def files_below(self, folder: str) -> list[str]:
         """Return the files of this version in a folder, at any depth."""
-        return [path for path in self.paths if is_below(path, folder) and self.read(path)]
+        return list(filter(self.read, self._paths_below(folder)))
+
+    def has_folder(self, folder: str) -> bool:
+        """Return whether this version has any file below a folder."""
+        return any(map(self.read, self._paths_below(folder)))
+
+    def _paths_below(self, folder: str) -> Sequence[str]:
+        if not folder:
+            return self.paths
+        # `0` is the character after the slash.
+        start, end = (bisect_left(self.paths, folder + character) for character in "/0")
+        return self.paths[start:end]
 
     def text(self, path: str) -> str:
         """Return a file's text; empty if it is missing."""
@@ -100,6 +111,7 @@ class Deployer(NamedTuple):
     artifact: Artifact | None = None
     merges_images: bool = False
     post_build: PostBuild | None = None
+    sync: SyncPolicy = SyncPolicy()
 
     @property
     def build_key(self) -> str:

@@ -34,6 +34,7 @@ def built_resources(output: BuildOutput, inputs: BuildInputs) -> list[Manifest]:
     return [
         _built_resource(text, _source_file(text, origin, inputs))
         for text, origin in output.documents
+        if text  # an empty output is one empty document
     ]
 
 

@@ -50,6 +50,7 @@ from pkgupdate.package.model.file_types import KUSTOMIZATIONS
 from pkgupdate.package.model.sources import is_below
 from pkgupdate.package.tree import FileKind, FileState
 from pkgupdate.planning.checkout import IGNORED, Checkout, read_status_entry
+from pkgupdate.planning.findings.deployers_on_disk import has_deployers
 from pkgupdate.planning.findings.deployment import notes_on_stopped_builds
 from pkgupdate.planning.private.staging import decide_without_inputs
 from pkgupdate.planning.update_options import RunOptions
@@ -262,7 +263,8 @@ def _is_in_any(path: str, places: Sequence[str]) -> bool:
 
 def _programs(packages: Sequence[TrackedPackage]) -> list[str]:
     needed = needed_programs(packages)
-    if any(folders_containing(KUSTOMIZATIONS, _TOP)):
+    # A deployer's plain folder is built with kustomize too.
+    if any(folders_containing(KUSTOMIZATIONS, _TOP)) or has_deployers(_TOP):
         needed.add("kustomize")
     return [program for program in PROGRAMS if program in needed]
 

@@ -7,6 +7,7 @@ from pathlib import Path
 
 import pytest
 
+from tests.support.application_sets import check_sets_agree
 from tests.support.command_fixtures import isolated_home, run
 from tests.support.conda_programs import program
 from tests.support.upstream_repo import Repo
@@ -29,6 +30,12 @@ class Site:
         self.use.commit(local)
 
     def report(self, *options):
+        """Each case with an Application also tests the ApplicationSets that generate it."""
+        report = self._report(*options)
+        check_sets_agree(report, lambda: self._report(*options))
+        return report
+
+    def _report(self, *options):
         done = self.run("update", "base@v2", "--dry-run", "--format=json", *options)
         assert done.code == 0, done.err
         return json.loads(done.out)

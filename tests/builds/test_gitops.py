@@ -327,6 +327,35 @@ def test_application_set_with_known_overrides_is_built(site, local):
     assert path.endswith(".image")
 
 
+def each_folder(pattern):
+    return application_set({"git": {"directories": [{"path": pattern}]}}, "{{path}}")
+
+
+def test_application_set_builds_only_the_folders_that_read_the_package(site):
+    others = {f"other-{number}/web.yaml": WEB for number in range(100)}
+    site.prepare(PLAIN, NEW_TAG, each_folder("*") | others)
+    assert list(builds(site).values()) == ["changed"]
+
+
+def test_application_set_without_overrides_does_not_stop_a_forked_chart(site):
+    chart = {"Chart.yaml": "name: web\nversion: 1.0.0\n", "values.yaml": "a: 1\n"}
+    site.prepare(chart, {"values.yaml": "a: 2\n"}, each_folder("*"))
+    assert reasons(site) == {"major-version"}
+
+
+@pytest.mark.parametrize(
+    ("upstream", "expected"),
+    [
+        ({"apps/new/new.yaml": NEW_FILE["new.yaml"]}, set()),
+        ({"apps/web/web.yaml": None, "other/web.yaml": WEB}, {"undeployed"}),
+    ],
+    ids=["new", "moved away"],
+)
+def test_application_set_deploys_a_folder_while_it_exists(site, upstream, expected):
+    site.prepare({"apps/web/web.yaml": WEB}, upstream, each_folder("base/apps/*"))
+    assert reasons(site) - {"major-version"} == expected
+
+
 def broken(local):
     return {path: f"{text}\tprune: true\n" for path, text in local.items()}
 
@@ -354,13 +383,15 @@ def test_deployer_that_may_use_the_package_but_is_not_built_needs_a_review(site,
 @pytest.mark.parametrize(
     "local",
     [
-        application_set(CLUSTERS),
+        application_set(CLUSTERS, directory={"exclude": "{{files}}"}),
+        application_set(CLUSTERS, repoURL="{{url}}"),
+        application_set(CLUSTERS, spec={"templatePatch": "spec: {source: {path: {{ .a }} }}"}),
         application_set(CLUSTERS, "{{folder}}"),
         application_set(CLUSTERS, "other/{{folder}}", kustomize=TEMPLATED_PIN),
         application_set({"git": {"directories": [{"path": "x/*"}]}}, "{{path}}", kustomize=PIN),
         broken(flux("./other")),
     ],
-    ids=["no-override", "any-path", "other-path", "other-directories", "invalid"],
+    ids=["options", "url", "patch", "any-path", "other-path", "other-directories", "invalid"],
 )
 def test_deployer_that_cannot_change_the_package_is_no_reason(site, local):
     site.prepare(BASE, NEW_TAG, local)

@@ -9,6 +9,7 @@ import pytest
 from pkgupdate.onboarding.hosting import choose_host
 from tests.onboarding.conftest import ADDRESS, SETUP, commit_files
 from tests.support.adoption import resource
+from tests.support.deployers import argo, flux
 from tests.support.example import git
 from tests.support.forks import POLICY, config_map
 from tests.support.known_upstreams import REPO, manifest, shop
@@ -79,6 +80,15 @@ def test_later_runs_change_nothing_until_there_is_a_new_copy(cluster, tmp_path, 
         "two/Kptfile",
     ]
     assert "setup-kubectl" in UPDATES.read_text() and ADDRESS in UPDATES.read_text()
+
+
+@pytest.mark.parametrize("deployer", [argo("shop", url=""), flux("shop")], ids=["argo", "flux"])
+def test_the_jobs_get_kustomize_for_a_deployer_of_plain_manifests(cluster, deployer):
+    cluster.ok(*SETUP)
+    assert "setup-kubectl" not in UPDATES.read_text()
+    commit_files(cluster, deployer)
+    cluster.ok(*SETUP)
+    assert "setup-kubectl" in UPDATES.read_text() and "setup-kubectl" in CHECK.read_text()
 
 
 def test_an_edited_workflow_is_kept_and_its_gaps_are_named(cluster):

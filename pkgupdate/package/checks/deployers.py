@@ -24,6 +24,13 @@ JOB_REMEDIES: Final = {
 }
 
 
+class SyncPolicy(NamedTuple):
+    """The `syncPolicy` of an Argo CD Application. options: None if a template decides them."""
+
+    self_heals: bool = False
+    options: tuple[str, ...] | None = ()
+
+
 class DeployedBy(NamedTuple):
     """One Flux Kustomization or Argo CD Application that deploys a resource.
 

@@ -10,6 +10,7 @@ from typing import Any, Final, NamedTuple
 from pkgupdate import profiles
 from pkgupdate.references.fields import field_values, value_at_path
 from pkgupdate.references.index import Manifest, labels_at_path
+from pkgupdate.references.label_selectors import selects_labels
 from pkgupdate.references.rbac import PolicyRule
 
 ACCOUNT: Final = "ServiceAccount"
@@ -145,7 +146,7 @@ class Rbac:
         for role in reached:  # grows while it is read
             for selector in role.selectors:
                 for other in self._cluster_roles:
-                    if _selects(selector, other.labels) and other not in reached:
+                    if selects_labels(selector, other.labels) and other not in reached:
                         reached.append(other)
         return reached
 
@@ -158,23 +159,6 @@ class Rbac:
         """The roles that one of the package's bindings gives to somebody."""
         bindings = (binding for binding in self.bindings if binding.subjects)
         return {role.manifest for b in bindings for role in self.with_aggregated(self.roles_of(b))}
-
-
-def _selects(selector: Any, labels: Mapping[str, str]) -> bool:
-    if not labels_at_path(selector, "matchLabels") <= labels.items():
-        return False
-    for expression in field_values(selector, "matchExpressions.*"):
-        value = labels.get(str(value_at_path(expression, "key")))
-        is_listed = value in [str(one) for one in field_values(expression, "values.*")]
-        holds = {
-            "In": is_listed,
-            "NotIn": not is_listed,
-            "Exists": value is not None,
-            "DoesNotExist": value is None,
-        }
-        if not holds.get(str(value_at_path(expression, "operator"))):
-            return False
-    return True
 
 
 def _read_role(resource: Manifest) -> Role:
