@@ -114,6 +114,11 @@ class Deployer(NamedTuple):
     sync: SyncPolicy = SyncPolicy()
 
     @property
+    def is_directory_source(self) -> bool:
+        """Whether Argo CD applies the files at `path` without kustomize."""
+        return self.tool == ARGO_CD and self.scan is not None
+
+    @property
     def build_key(self) -> str:
         """Equal for two deployers of one resource if they deploy the same, in the same way."""
         variables = self.post_build and (

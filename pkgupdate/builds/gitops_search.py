@@ -7,10 +7,10 @@ from collections.abc import Callable, Iterable, Sequence
 from functools import cache, partial
 from typing import TYPE_CHECKING, Final, NamedTuple
 
-from pkgupdate.builds.usage import Reader
+from pkgupdate.builds.usage import Reader, RepositoryFile
 from pkgupdate.package.model.ownership import Ownership
 from pkgupdate.references.files import join_path
-from pkgupdate.util.file_names import YAML_SUFFIXES
+from pkgupdate.util.file_names import MANIFEST_SUFFIXES, YAML_SUFFIXES
 from pkgupdate.util.lines import plain_lines
 
 if TYPE_CHECKING:
@@ -31,7 +31,13 @@ _SEARCH: Final = (
     *("--", *(f":(top)*{suffix}" for suffix in YAML_SUFFIXES)),
 )
 """The Git command that finds them. It exits 1 if there are none."""
-_DEPLOYER_ANNOTATIONS: Final = (b"argocd.argoproj.io/", b"fluxcd.io/force")
+_DEPLOYER_WORDS: Final = (
+    *(b"argocd.argoproj.io/", b"fluxcd.io/force", b"ttlSecondsAfterFinished"),
+    b"config.kubernetes.io/local-config",
+)
+"""What happens to a resource with one of these depends on its deployer."""
+_LARGE_FILE: Final = 150_000
+"""From this size on, a file may have a resource that is too large for client-side apply."""
 
 
 class Users(NamedTuple):
@@ -52,26 +58,33 @@ class Users(NamedTuple):
         """Return whether there is something to build, or a deployer that may change a warning."""
         if self.folders:
             return True
-        files = files_depending_on_deployer(package, changed, self.after, warnings)
+        files = files_depending_on_deployer(package, changed, self, warnings)
         return bool(files and self.deployers())
 
 
 def files_depending_on_deployer(
-    package: str, changed: Iterable[str], read: Reader, warnings: Iterable[MergeWarning]
+    package: str, changed: Iterable[str], users: Users, warnings: Iterable[MergeWarning]
 ) -> list[str]:
-    """Return the changed files in which a deployer may decide about an immutable field.
+    """Return the changed files in which a deployer may decide about a warning.
 
     The arguments have paths from the package, and the result from the top of the repository.
     """
-    warned = {warning.file for warning in warnings if warning.check == "immutable-field"}
+    warned = {(warning.check, warning.file) for warning in warnings}
     paths = []
     for name in changed:
         path = join_path(package, name)
-        words = (*_DEPLOYER_ANNOTATIONS, b"Job") if name in warned else _DEPLOYER_ANNOTATIONS
-        file = read(path)
-        if file and any(word in file.content for word in words):
+        file = users.after(path) if name.endswith(MANIFEST_SUFFIXES) else None
+        if file is None:
+            continue
+        is_large = len(file.content) > _LARGE_FILE or ("too-large-to-apply", name) in warned
+        has_refused_job = ("immutable-field", name) in warned and b"Job" in file.content
+        if is_large or has_refused_job or any(map(_has_deployer_word, (file, users.before(path)))):
             paths.append(path)
     return paths
+
+
+def _has_deployer_word(file: RepositoryFile | None) -> bool:
+    return file is not None and any(word in file.content for word in _DEPLOYER_WORDS)
 
 
 def with_gitops_users(

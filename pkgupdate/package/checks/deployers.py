@@ -1,4 +1,4 @@
-"""What Flux and Argo CD do with a change that the API server refuses."""
+"""How Flux and Argo CD apply a resource, and what they do if the API server refuses it."""
 
 from __future__ import annotations
 
@@ -6,11 +6,15 @@ from collections.abc import Callable
 from typing import Final, NamedTuple
 
 from pkgupdate import profiles
+from pkgupdate.package.model.excerpts import abridge_manifest
 from pkgupdate.references.fields import evaluate_condition, field_values
 from pkgupdate.references.index import Manifest
 
 FLUX: Final = "Flux"
 ARGO_CD: Final = "Argo CD"
+SYNC_OPTIONS: Final = "argocd.argoproj.io/sync-options"
+HOOK_ANNOTATIONS: Final = ("argocd.argoproj.io/hook", "helm.sh/hook")
+SERVER_SIDE: Final = "ServerSideApply=true"
 
 JOB_REMEDIES: Final = {
     FLUX: (
@@ -35,11 +39,34 @@ class DeployedBy(NamedTuple):
     """One Flux Kustomization or Argo CD Application that deploys a resource.
 
     is_forced: it has Flux's `spec.force`. may_edit_hooks: a patch may remove a hook's annotations.
+    may_edit_sync_options: a patch may give the resource different ones.
     """
 
     tool: str
     is_forced: bool = False
     may_edit_hooks: bool = False
+    may_edit_sync_options: bool = False
+    sync: SyncPolicy = SyncPolicy()
+
+    def applies_client_side(self, resource: Manifest) -> bool | None:
+        """Return whether it records the resource in an annotation; None if that is unknown.
+
+        Follows `applyObject` and `shouldUseServerSideApply` in Argo CD's sync_context.go.
+        """
+        if self.tool == FLUX:
+            return False
+        own = sync_options(resource)
+        options = own.union(self.sync.options or ())
+        is_server_side = SERVER_SIDE in options and "ServerSideApply=false" not in own
+        if is_server_side or "Replace=true" in options:
+            return False
+        is_unknown = self.sync.options is None or self.may_edit_sync_options
+        return None if is_unknown else True
+
+    def restores(self, resource: Manifest) -> bool:
+        """Return whether it creates a deleted object again at once. Self-heal ignores hooks."""
+        is_hook = not self.may_edit_hooks and _is_argo_hook(resource)
+        return self.sync.self_heals and not is_hook
 
     def recreates(self, resource: Manifest) -> bool:
         """Return whether it deletes and creates the object, instead of failing to change it."""
@@ -79,9 +106,19 @@ def is_marked(resource: Manifest, table: str) -> bool:
     return any(evaluate_condition(resource.data, condition) for condition in conditions)
 
 
+def sync_options(resource: Manifest) -> set[str]:
+    """Return a resource's own options for Argo CD, without parsing a CRD's schema."""
+    if SYNC_OPTIONS not in resource.text:
+        return set()
+    return _annotation_words(resource.reduced_to(abridge_manifest(resource.text)), SYNC_OPTIONS)
+
+
+def _is_argo_hook(resource: Manifest) -> bool:
+    return bool(_annotation_words(resource, *HOOK_ANNOTATIONS) - {"crd-install"})
+
+
 def _is_annotated_for_argo(resource: Manifest) -> bool:
-    sync_options = _annotation_words(resource, "argocd.argoproj.io/sync-options")
-    if {"Force=true", "Replace=true"} <= sync_options:
+    if {"Force=true", "Replace=true"} <= _annotation_words(resource, SYNC_OPTIONS):
         return True
     # A hook that also has Helm's annotation counts only if Argo CD is known to deploy it.
     is_only_argo_hook = is_marked(resource, "argo_hook") and not is_marked(resource, "helm_hook")
@@ -90,13 +127,12 @@ def _is_annotated_for_argo(resource: Manifest) -> bool:
 
 def _is_recreated_as_argo_hook(resource: Manifest) -> bool:
     """Return whether Argo CD, which also runs Helm's hooks, deletes the object between syncs."""
-    hooks = _annotation_words(resource, "argocd.argoproj.io/hook", "helm.sh/hook")
     policies = _annotation_words(
         resource, "argocd.argoproj.io/hook-delete-policy", "helm.sh/hook-delete-policy"
     )
     # Without a policy, a hook is deleted before it is created.
     is_kept = bool(policies) and policies <= {"HookFailed", "hook-failed"}
-    return bool(hooks - {"crd-install"}) and not is_kept
+    return _is_argo_hook(resource) and not is_kept
 
 
 def _annotation_words(resource: Manifest, *keys: str) -> set[str]:

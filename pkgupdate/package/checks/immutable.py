@@ -8,6 +8,7 @@
     the ciphertext of a Secret's type                                nothing
     a Job's image                                                    a warning
     the same, but the Job is deleted within an hour of finishing     nothing
+    the same, but after over a minute, and self-heal restores it     a warning that says why
     the same, but the Job is a hook, in a chart                      nothing
     the same, with an annotation that makes Argo CD recreate it      nothing
     the same, but this repository deploys it with Flux               a warning that says why
@@ -25,7 +26,13 @@ from pkgupdate import profiles
 from pkgupdate.field_paths import Path, covers_path, parse_pattern
 from pkgupdate.merge.policy import Policy
 from pkgupdate.package.checks.context import CheckContext, Finding, place_of
-from pkgupdate.package.checks.deployers import JOB_REMEDIES, DeployersOf, annotated_tools, is_marked
+from pkgupdate.package.checks.deployers import (
+    ARGO_CD,
+    JOB_REMEDIES,
+    DeployersOf,
+    annotated_tools,
+    is_marked,
+)
 from pkgupdate.package.checks.patches import is_patch
 from pkgupdate.package.model.sources import ancestors, path_in
 from pkgupdate.profiles import Row
@@ -42,6 +49,8 @@ from pkgupdate.secrets.encryption import is_ciphertext, may_be_equal
 IMMUTABLE_FIELD: Final = "immutable-field"
 MAX_EXPIRED_TTL: Final = 3600
 """Heuristic: a Job with at most this `ttlSecondsAfterFinished` is gone by the next update."""
+MAX_SELF_HEALED_TTL: Final = 60
+"""Self-heal creates an expired Job again, so it must expire while Argo CD still retries a sync."""
 _FIX_FIRST: Final = "Fix the resource first: if you delete it now, it cannot be created again."
 
 
@@ -89,6 +98,8 @@ class ImmutableFieldCheck(NamedTuple):
         changes = list(self._immutable_changes(old, new))
         if not changes or _is_always_recreated(old, new):
             return []
+        if _expires_within(old, MAX_EXPIRED_TTL):
+            return self._changes_to_restored_job(old, new, changes)
         annotated = annotated_tools(new)
         if not annotated and self._is_hook_of_chart(new):
             return []
@@ -108,6 +119,17 @@ class ImmutableFieldCheck(NamedTuple):
             hint = " ".join(JOB_REMEDIES[tool] for tool in failing)
             changes = [change._replace(hint=hint) for change in changes]
         return changes
+
+    def _changes_to_restored_job(
+        self, old: Manifest, new: Manifest, changes: list[Finding]
+    ) -> list[Finding]:
+        """A Job that has expired is in the way only if a deployer has created it again."""
+        deployers = self.deployers_of(new).known
+        if not any(d.restores(old) and not d.recreates(new) for d in deployers):
+            return []
+        cause = "Argo CD's self-heal creates the old Job again whenever it expires"
+        hint = JOB_REMEDIES[ARGO_CD]
+        return [c._replace(message=f"{c.message}; {cause}", hint=hint) for c in changes]
 
     def _immutable_changes(self, old: Manifest, new: Manifest) -> Iterator[Finding]:
         built_in_rows = profiles.rows("lifecycle", "immutable") if new.is_built_in else ()
@@ -138,17 +160,17 @@ def _without_recreation(change: Finding, violations: list[Finding]) -> Finding:
 
 def _is_always_recreated(old: Manifest, new: Manifest) -> bool:
     """Return whether any deployer creates a new object instead of changing the old one."""
-    return _expires_soon(old) or is_marked(new, "recreated")
+    return _expires_within(old, MAX_SELF_HEALED_TTL) or is_marked(new, "recreated")
 
 
-def _expires_soon(resource: Manifest) -> bool:
+def _expires_within(resource: Manifest, seconds: int) -> bool:
     """The admission Jobs of ingress-nginx have a TTL of 0, so the cluster has deleted them."""
     ttl = value_at_path(resource.data, "spec.ttlSecondsAfterFinished")
-    return resource.kind == "Job" and isinstance(ttl, int) and ttl <= MAX_EXPIRED_TTL
+    return resource.kind == "Job" and isinstance(ttl, int) and ttl <= seconds
 
 
 def _hint(row: Row, new: Manifest) -> str:
-    ttl_advice = "" if _expires_soon(new) else row.get("hint_without_ttl", "")
+    ttl_advice = "" if _expires_within(new, MAX_EXPIRED_TTL) else row.get("hint_without_ttl", "")
     return " ".join(filter(None, (row.get("hint", ""), ttl_advice)))
 
 

@@ -3,12 +3,19 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from functools import cache
 from typing import Final
 
 from pkgupdate import profiles
 from pkgupdate.package.checks.context import CheckContext, Finding, place_of
+from pkgupdate.package.checks.deployers import (
+    SERVER_SIDE,
+    SYNC_OPTIONS,
+    DeployedBy,
+    DeployersOf,
+    sync_options,
+)
 from pkgupdate.package.model.excerpts import abridge_manifest
 from pkgupdate.package.model.manifests import split_manifests
 from pkgupdate.references.fields import value_at_path
@@ -18,6 +25,11 @@ from pkgupdate.util.regex import regex
 
 MAX_ANNOTATIONS: Final = 262_144
 """The bytes that all annotations may have. Client-side apply stores the whole object in one."""
+TOO_LARGE: Final = "too-large-to-apply"
+_ARGO_REMEDY: Final = (
+    f"Add `{SERVER_SIDE}` to the Application's `syncOptions`, or to the resource's "
+    f"annotation `{SYNC_OPTIONS}`."
+)
 _LAYOUT: Final = regex(r"(?:\r?\n *+(?:#.*)?)++")
 
 
@@ -63,19 +75,57 @@ def may_add_removed_api(ctx: CheckContext) -> bool:
     return any(version in text for text in texts for version in removed_versions())
 
 
-def oversized_resources(ctx: CheckContext) -> Iterator[Finding]:
-    """Report the first resources that need server-side apply. Later ones are not reported."""
-    after = _oversized_in_files(_large_changed_files(ctx))
-    # Measuring a resource near the limit needs a parse, and the result usually settles it alone.
-    first = next(after, None)
-    if first is None:
-        return
-    before = {path: ctx.sources.local.text(path) or "" for path in _changed_manifests(ctx)}
-    if any(_oversized_in_files(before)):
-        return
+def oversized_resources(ctx: CheckContext) -> Iterable[Finding]:
+    """Report resources that outgrow client-side apply."""
+
+    def texts_before() -> dict[str, str]:
+        return {path: ctx.sources.local.text(path) or "" for path in _changed_manifests(ctx)}
+
+    return newly_oversized(texts_before, _large_changed_files(ctx), ctx.deployers_of)
+
+
+def newly_oversized(
+    texts_before: Callable[[], Mapping[str, str]],
+    texts_after: Mapping[str, str],
+    deployers_of: DeployersOf,
+) -> list[Finding]:
+    """Compare the changed files, or the built resources.
+
+    an oversized resource is applied            it is reported
+    server-side, or with `Replace=true`         never
+    client-side by Argo CD                      unless it had the same problem before
+    in an unknown way                           unless any resource had that problem before
+    """
+    before = cache(lambda: list(_large_resources(texts_before())))
+    hints: dict[Manifest, str] = {}
+    undecided = []
+    for resource in _large_resources(texts_after):
+        deployers = deployers_of(resource)
+        modes = {d: d.applies_client_side(resource) for d in deployers.known}
+        if client_side := [deployer for deployer in modes if modes[deployer]]:
+            if _is_oversized(resource) and not _failed_before(resource, before(), client_side):
+                hints[resource] = _ARGO_REMEDY
+        elif not (modes and deployers.is_complete) or None in modes.values():
+            undecided.append(resource)
+
+    # Measuring a resource near the limit needs a parse, and the first usually settles it alone.
+    oversized = filter(_needs_server_side_apply, undecided)
+    first = next(oversized, None)
+    if first and not any(map(_needs_server_side_apply, before())):
+        hints |= dict.fromkeys([first, *oversized], "")
     message = f"exceeds the {MAX_ANNOTATIONS:,} bytes that client-side apply can record"
-    for resource in sorted([first, *after], key=lambda resource: resource.file):
-        yield Finding(place_of(resource), message)
+    ordered = sorted(hints, key=lambda resource: resource.file)
+    return [Finding(place_of(resource), message, hint=hints[resource]) for resource in ordered]
+
+
+def _failed_before(
+    resource: Manifest, before: Iterable[Manifest], deployers: Sequence[DeployedBy]
+) -> bool:
+    """The team then applies it in some other way, as with a manual sync."""
+    for old in before:
+        if old.cluster_key == resource.cluster_key:
+            return all(d.applies_client_side(old) for d in deployers) and _is_oversized(old)
+    return False
 
 
 def _changed_manifests(ctx: CheckContext) -> list[str]:
@@ -87,11 +137,13 @@ def _large_changed_files(ctx: CheckContext) -> dict[str, str]:
     return {path: ctx.full_text(path) for path in large if not ctx.is_ignored(path)}
 
 
-def _oversized_in_files(texts: Mapping[str, str]) -> Iterator[Manifest]:
+def _large_resources(texts: Mapping[str, str]) -> Iterator[Manifest]:
     # The largest CRD is the likeliest to settle this without parsing.
     ordered = sorted(texts, key=lambda p: ("openAPIV3Schema" not in texts[p], -len(texts[p])))
     for path in ordered:
-        yield from oversized_in_file(path, texts[path])
+        if _may_exceed_annotation_limit(texts[path]):
+            resources = split_manifests(path, texts[path])
+            yield from (m for m in resources if m.name and _may_exceed_annotation_limit(m.text))
 
 
 def _may_exceed_annotation_limit(text: str) -> bool:
@@ -106,24 +158,14 @@ def _html_escape_size(text: str) -> int:
 
 def oversized_in_file(path: str, text: str) -> Iterator[Manifest]:
     """Yield the resources of a file that are too large for client-side apply."""
-    if not _may_exceed_annotation_limit(text):
-        return
-    for resource in split_manifests(path, text):
-        if resource.name and not _asks_for_server_side_apply(resource) and _is_oversized(resource):
-            yield resource
+    return filter(_needs_server_side_apply, _large_resources({path: text}))
 
 
-def _asks_for_server_side_apply(resource: Manifest) -> bool:
-    option = "ServerSideApply=true"  # of Argo CD
-    if option not in resource.text:
-        return False
-    data = resource.reduced_to(abridge_manifest(resource.text)).data
-    return option in str(value_at_path(data, "metadata.annotations"))
+def _needs_server_side_apply(resource: Manifest) -> bool:
+    return SERVER_SIDE not in sync_options(resource) and _is_oversized(resource)
 
 
 def _is_oversized(resource: Manifest) -> bool:
-    if not _may_exceed_annotation_limit(resource.text):
-        return False
     # Parsing is slow, so the text without comments and indentation decides the clear cases.
     words = _LAYOUT.sub(" ", resource.text)
     if len(words) > MAX_ANNOTATIONS * 1.2:
