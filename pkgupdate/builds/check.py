@@ -7,7 +7,7 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 from concurrent.futures import Future, ThreadPoolExecutor
 from dataclasses import replace
 from functools import cache, cached_property, partial
-from typing import Final, NamedTuple
+from typing import TYPE_CHECKING, Final, NamedTuple
 
 from pkgupdate.builds.comparison import BuildComparison, BuildVersion, ChangedCrds
 from pkgupdate.builds.deployments import Deployments, checked_with_deployers
@@ -48,6 +48,9 @@ from pkgupdate.util.file_names import MANIFEST_SUFFIXES
 from pkgupdate.verdict.notes import Note
 from pkgupdate.verdict.versions import VersionStep
 
+if TYPE_CHECKING:
+    from pkgupdate.builds.flux_rejections import Rejection
+
 __all__ = ["MAX_BUILDS", "BuildReport", "RepositoryUpdate", "check_builds"]
 
 MAX_BUILDS: Final = 100
@@ -66,6 +69,7 @@ def check_builds(
     steps: Sequence[VersionStep] = (),
     pending: Sequence[str] = (),
     progress: Callable[[str], None] | None = None,
+    notes_all_rejections: bool = False,
 ) -> BuildReport:
     """Build the affected kustomizations among the package's `users`.
 
@@ -73,12 +77,14 @@ def check_builds(
     builds_all: also build the package's kustomizations that the repository does not use.
     is_strict: also find the changes that only a strict verdict asks about. steps: see `Scope`.
     pending: the addresses of `UpdateRequest.pending`. A build that uses one would be repeated.
+    notes_all_rejections: see `_BuildCheck.note_rejections`.
     """
     update = update._replace(original=users.with_deployers(update.original))
     targets, deployments = Targets(update, users.folders), Deployments(users)
     known = checked_with_deployers(known, update, deployments, policy)
     findings = Findings(update.package, policy, known)
     findings.add_about_files(_unlisted_new_files(update, targets))
+    findings.add_about_files(_new_invalid_keys(update, users, targets))
     check = _BuildCheck(update, targets, policy, findings, deployments, steps, is_strict=is_strict)
     deployed, unused = targets.select()
     if builds_all:
@@ -95,6 +101,8 @@ def check_builds(
     builds = check.build_and_compare(affected, progress)
     if is_enabled:
         findings.note_unused(list(filter(check.is_affected, unused)))
+    if is_enabled and notes_all_rejections:
+        check.note_rejections(deployed)
     report = replace(findings.report(builds), users=users, outputs=check.outputs)
     if (built := check.complete_output(affected)) is not None:
         report.undeployed_images = undeployed_images(update, built)
@@ -242,14 +250,32 @@ class _BuildCheck:
         if new.error:
             return Build(target.name, "broken", new.error)
         if before is None:
-            return Build(target.name, "changed", "nothing to compare with")
-        layers = [self._output_after(b) for b in self._layers_in(target, target.after)]
-        count = self._compare(target, before, _version(new, target.after, layers))
-        remarks = ["without its remote parts"] if target.after.stand_ins else []
-        if not count:
-            return Build(target.name, "unchanged", "".join(remarks))
-        noun = "resource" if count == 1 else "resources"
-        return Build(target.name, "changed", ", ".join([f"{count} {noun} changed", *remarks]))
+            status, remarks = "changed", ["nothing to compare with"]
+        else:
+            layers = [self._output_after(b) for b in self._layers_in(target, target.after)]
+            count = self._compare(target, before, _version(new, target.after, layers))
+            status, remarks = "changed" if count else "unchanged", _remarks(target, count)
+        if rejection := self._rejection(target.after, self._output_after(target)):
+            remarks.append("but Flux's `postBuild` rejects it")
+            # What the update brings has its warnings.
+            if before is None or self._rejection(target.before, before.built):
+                self._findings.add_note(Note.STOPS_BUILD, rejection.note)
+        return Build(target.name, status, ", ".join(remarks))
+
+    def _rejection(self, inputs: BuildInputs, built: Sequence[Manifest]) -> Rejection | None:
+        if not inputs.deployer.post_build:
+            return None
+        from pkgupdate.builds.flux_rejections import find_rejection
+
+        return find_rejection(inputs, built, self._update.is_in_package)
+
+    def note_rejections(self, deployed: Sequence[Target]) -> None:
+        """Add a note for each build that Flux rejects, even if nothing in it changes."""
+        from pkgupdate.builds.flux_rejections import rejection_note
+
+        for target in deployed:
+            if note := rejection_note(target.after, self.builder, self._update.is_in_package):
+                self._findings.add_note(Note.STOPS_BUILD, note)
 
     def _version_before(self, target: Target) -> BuildVersion | None:
         """Return what was deployed before the update; None if that is unknown."""
@@ -412,6 +438,16 @@ class _BuildCheck:
         return crds
 
 
+def _remarks(target: Target, changed_count: int) -> list[str]:
+    remarks = []
+    if changed_count:
+        noun = "resource" if changed_count == 1 else "resources"
+        remarks.append(f"{changed_count} {noun} changed")
+    if target.after.stand_ins:
+        remarks.append("without its remote parts")
+    return remarks
+
+
 def _version(
     output: BuildOutput, inputs: BuildInputs, layers: Sequence[Sequence[Manifest]]
 ) -> BuildVersion:
@@ -437,6 +473,16 @@ def _mentions_schemas(inputs: BuildInputs) -> bool:
 def _read_resources(read: Reader, path: str) -> list[Manifest]:
     file = read(path) if path.endswith(MANIFEST_SUFFIXES) else None
     return deployable_resources(path, file.content) if file else []
+
+
+def _new_invalid_keys(
+    update: RepositoryUpdate, users: Users, targets: Targets
+) -> Iterable[MergeWarning]:
+    if users.post_builds is None:
+        return ()
+    from pkgupdate.builds.flux_invalid_keys import invalid_key_warnings
+
+    return invalid_key_warnings(update, targets, users.post_builds)
 
 
 def _unlisted_new_files(update: RepositoryUpdate, targets: Targets) -> Iterator[MergeWarning]:

@@ -11,6 +11,7 @@ from pkgupdate.builds.gitops_overlay import inputs_of, may_reach, overlay_of
 from pkgupdate.builds.gitops_reading import DeployerReader
 from pkgupdate.builds.inputs import BuildInputs, find_build_inputs
 from pkgupdate.builds.kustomize import Builder
+from pkgupdate.builds.post_build import PostBuild, PostBuildVersions
 from pkgupdate.builds.usage import Reader, RepositoryFile
 from pkgupdate.package.model.sources import is_below
 
@@ -41,6 +42,7 @@ class GitOpsOverlays:
         self._is_own_url = partial(is_own_url, remotes=cache(remotes))
         builder = Builder() if may_build else None
         self._builder = builder if builder and builder.command else None
+        self._deployer_reader = cache(self._new_deployer_reader)
         self._deployers = cache(self._read_deployers)
 
     def folders(self, before: Reader, after: Reader) -> list[str]:
@@ -66,6 +68,27 @@ class GitOpsOverlays:
         with_overlays = self.reader(read)
         return [(d, find_build_inputs(d.folder, with_overlays)) for d in known]
 
+    def post_builds(
+        self, before: Reader, after: Reader, is_wanted: Callable[[PostBuild], bool]
+    ) -> list[PostBuildVersions]:
+        """Return the wanted `postBuild` of each deployer, even if it does not read the package."""
+        new = self._post_builds(after, is_wanted)
+        old = self._post_builds(before, is_wanted) if new else {}
+        return [PostBuildVersions(folder, old.get(folder), new[folder]) for folder in sorted(new)]
+
+    def _post_builds(
+        self, read: Reader, is_wanted: Callable[[PostBuild], bool]
+    ) -> dict[str, PostBuild]:
+        def has_wanted(deployer: Deployer) -> bool:
+            return deployer.post_build is not None and is_wanted(deployer.post_build)
+
+        reader, deployers = self._deployer_reader(read), self._deployers(read)
+        if reader.has_written(has_wanted):
+            deployers = reader.deployers(has_wanted) | deployers
+        return {
+            name: d.post_build for name, d in deployers.items() if d.post_build and has_wanted(d)
+        }
+
     def reader(self, read: Reader) -> Reader:
         """Add the generated kustomizations to a version of the repository."""
 
@@ -81,11 +104,14 @@ class GitOpsOverlays:
 
         return read_with_overlays
 
-    def _read_deployers(self, read: Reader) -> dict[str, Deployer]:
+    def _new_deployer_reader(self, read: Reader) -> DeployerReader:
         repository = Repository(self._paths, read)
-        reader = DeployerReader(
+        return DeployerReader(
             repository, self._files, self._is_own_url, self._builder, self._may_be_example
         )
+
+    def _read_deployers(self, read: Reader) -> dict[str, Deployer]:
+        reader = self._deployer_reader(read)
         return reader.deployers(lambda d: may_reach(d, self._package, self._users, self._paths))
 
 

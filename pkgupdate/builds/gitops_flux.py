@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import json
 import posixpath
-from collections.abc import Callable, Iterator, Set
+from collections.abc import Callable, Iterator
 from functools import cache, cached_property, partial
 from typing import Any, Final
 
@@ -22,7 +22,7 @@ from pkgupdate.builds.gitops_deployer import (
     unbuilt_deployer,
 )
 from pkgupdate.builds.gitops_overlay import possible_folders
-from pkgupdate.builds.post_build import Reference, read_post_build
+from pkgupdate.builds.post_build import Keys, Reference, read_post_build
 from pkgupdate.package.checks.deployers import FLUX
 from pkgupdate.package.model.file_types import is_kustomization
 from pkgupdate.package.model.sources import ancestors, is_below
@@ -41,7 +41,7 @@ class FluxReader:
         self,
         repository: Repository,
         sources: FluxSources,
-        find_keys: Callable[[Reference, str], Set[str] | None],
+        find_keys: Callable[[Reference, str], Keys | None],
     ) -> None:
         self._repository, self._sources, self._find_keys = repository, sources, find_keys
         self._artifact = cache(lambda ignore: artifact_of(self._ignore_files, ignore))

@@ -83,6 +83,10 @@ class DeployerReader:
                     _add_with_free_name(deployers, deployer)
         return deployers
 
+    def has_written(self, matches: Callable[[Deployer], bool]) -> bool:
+        """Return whether a deployer matches as its file has it. This follows no parent."""
+        return any(matches(deployer) for _, deployer in self._written)
+
     @cached_property
     def _written(self) -> list[tuple[Manifest, Deployer]]:
         written = []

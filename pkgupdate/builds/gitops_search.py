@@ -17,6 +17,7 @@ if TYPE_CHECKING:
     from pkgupdate.builds.gitops import GitOpsOverlays
     from pkgupdate.builds.gitops_deployer import Deployer
     from pkgupdate.builds.inputs import BuildInputs
+    from pkgupdate.builds.post_build import FindPostBuilds
     from pkgupdate.merge.warnings import MergeWarning
 
 _APIS: Final = (
@@ -44,6 +45,7 @@ class Users(NamedTuple):
     """The folders to build, and the two versions of the repository that have them.
 
     with_deployers: adds the folders of the deployers to a further version.
+    post_builds: None if the repository has no deployers.
     """
 
     folders: list[str]
@@ -51,6 +53,7 @@ class Users(NamedTuple):
     after: Reader
     deployers: Callable[[], Sequence[tuple[Deployer, BuildInputs]]] = tuple
     with_deployers: Callable[[Reader], Reader] = lambda read: read
+    post_builds: FindPostBuilds | None = None
 
     def need_checking(
         self, package: str, changed: Iterable[str], warnings: Iterable[MergeWarning]
@@ -162,4 +165,6 @@ def with_gitops_files(
         return users._replace(deployers=deployers)
     folders = users.folders + overlays().folders(users.before, users.after)
     reader = overlays().reader
-    return Users(folders, reader(users.before), reader(users.after), deployers, reader)
+    post_builds = partial(overlays().post_builds, users.before, users.after)
+    before, after = reader(users.before), reader(users.after)
+    return Users(folders, before, after, deployers, reader, post_builds)

@@ -1,12 +1,14 @@
 """Find the Flux and Argo CD builds that the files of `get` or `setup` stop.
 
-Nothing lists those files yet, so only a deployer that reads a whole folder can meet them.
+Usually nothing lists those files yet, and a deployer meets them by reading a whole folder.
 """
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Mapping, Sequence
+import posixpath
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 
+from pkgupdate.builds.flux_rejections import rejection_note
 from pkgupdate.builds.gitops import is_own_url
 from pkgupdate.builds.gitops_deployer import Deployer, Repository
 from pkgupdate.builds.gitops_overlay import inputs_of, may_reach
@@ -15,11 +17,13 @@ from pkgupdate.builds.inputs import BuildInputs
 from pkgupdate.builds.kustomize import Builder, BuildSkipped
 from pkgupdate.builds.remote_parts import add_stand_ins
 from pkgupdate.builds.resources import deployable_resources
-from pkgupdate.builds.usage import Reader, RepositoryFile
+from pkgupdate.builds.usage import KustomizationTexts, Reader, RepositoryFile
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.checks.deployers import FLUX
+from pkgupdate.package.model.file_types import is_kustomization
 from pkgupdate.package.tree import FileKind, FileState
 from pkgupdate.secrets.printable import printable
+from pkgupdate.util.file_names import MANIFEST_SUFFIXES
 from pkgupdate.util.listing import abbreviate_names
 
 
@@ -29,7 +33,7 @@ def stopped_build_notes(
     deployer_files: Sequence[str],
     remotes: Callable[[], Sequence[str]],
 ) -> Iterator[str]:
-    """Describe each build that works without the changes, and fails with them.
+    """Describe each build that the changes stop, in kustomize or in Flux's `postBuild`.
 
     changes: by their paths from the top. They may be written already, or not.
     """
@@ -40,8 +44,12 @@ def stopped_build_notes(
     before = Repository(paths, _with({p: c.before for p, c in changes.items()}, repository.read))
     after = Repository(paths, _with({p: c.after for p, c in changes.items()}, repository.read))
 
+    users = _users_of(changes, after)
+
     def may_read_changes(deployer: Deployer) -> bool:
-        return not deployer.obstacle and any(may_reach(deployer, p, (), paths) for p in changes)
+        if deployer.obstacle:
+            return False
+        return any(may_reach(deployer, path, users, paths) for path in changes)
 
     def deployers(version: Repository) -> dict[str, Deployer]:
         reader = DeployerReader(version, deployer_files, lambda u: is_own_url(u, remotes), builder)
@@ -57,6 +65,19 @@ def stopped_build_notes(
         add_stand_ins(old, new, changes.__contains__)
         if error := _new_error(earlier, old, new, builder):
             yield printable(f"{_problem(earlier, error)}; {_remedy(earlier, old, new)}")
+    for deployer in later.values():
+        if not deployer.post_build:
+            continue
+        if note := rejection_note(inputs_of(deployer, after), builder, changes.__contains__):
+            yield note
+
+
+def _users_of(changed: Iterable[str], repository: Repository) -> list[str]:
+    """Return the kustomizations that are among the new files, or were written ahead of them."""
+    texts = KustomizationTexts(filter(is_kustomization, repository.paths), [repository.read])
+    manifests = (p for p in changed if p.endswith(MANIFEST_SUFFIXES) or is_kustomization(p))
+    places = {posixpath.dirname(path) or path for path in manifests}
+    return sorted({user for place in places for user in texts.folders_using(place)})
 
 
 def _with(states: Mapping[str, FileState | None], read: Reader) -> Reader:

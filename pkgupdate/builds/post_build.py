@@ -12,6 +12,22 @@ from pkgupdate.references.index import Manifest
 SECRET: Final = "Secret"
 
 
+class InvalidKey(NamedTuple):
+    """A key that is not a variable's name, and where it is. A generator has no resource or path."""
+
+    name: str
+    file: str
+    resource: str = ""
+    path: tuple[str, ...] = ()
+
+
+class Keys(NamedTuple):
+    """The keys of a `substituteFrom` object, and those of them that Flux fails on."""
+
+    names: frozenset[str]
+    invalid: frozenset[InvalidKey]
+
+
 class Variables(NamedTuple):
     """The defined names, and those of them whose value comes from a Secret.
 
@@ -21,6 +37,7 @@ class Variables(NamedTuple):
     names: frozenset[str] = frozenset()
     secret_names: frozenset[str] = frozenset()
     elsewhere: frozenset[str] = frozenset()
+    invalid_keys: frozenset[InvalidKey] = frozenset()
 
     def assuming(self, used: Set[str]) -> Variables:
         """Let the objects that are elsewhere define the names that a build already uses."""
@@ -28,7 +45,9 @@ class Variables(NamedTuple):
             return self
         assumed = used - self.names
         secret = assumed if SECRET in self.elsewhere else frozenset()
-        return Variables(self.names.union(assumed), self.secret_names.union(secret), self.elsewhere)
+        return self._replace(
+            names=self.names.union(assumed), secret_names=self.secret_names.union(secret)
+        )
 
 
 class Reference(NamedTuple):
@@ -41,29 +60,54 @@ class Reference(NamedTuple):
 
 @dataclass(frozen=True)
 class PostBuild:
-    """A `postBuild` that substitutes. clusters: those of its Kustomization; see `Route`."""
+    """A `postBuild` that substitutes. clusters: those of its Kustomization; see `Route`.
+
+    is_always: it substitutes even if no variable is defined.
+    """
 
     own_names: frozenset[str]
     references: tuple[Reference, ...]
     clusters: tuple[str, ...] = field(compare=False)
-    find_keys: Callable[[Reference, str], Set[str] | None] = field(compare=False, repr=False)
+    find_keys: Callable[[Reference, str], Keys | None] = field(compare=False, repr=False)
+    is_always: bool = False
+
+    def may_read_from(self, contents: Sequence[bytes]) -> bool:
+        """Return whether one of these files has the name of a `substituteFrom` object."""
+        names = (reference.name.encode(errors="replace") for reference in self.references)
+        return any(name in content for name in names for content in contents)
 
     def variables(self, cluster: str) -> Variables:
         """Return the names that one cluster defines. A later definition replaces an earlier one."""
         kinds: dict[str, str] = {}
         elsewhere = set()
+        invalid: frozenset[InvalidKey] = frozenset()
         for reference in self.references:
             keys = self.find_keys(reference, cluster)
             if keys is None:
                 elsewhere.add(reference.kind)
             else:
-                kinds |= dict.fromkeys(keys, reference.kind)
+                kinds |= dict.fromkeys(keys.names, reference.kind)
+                invalid |= keys.invalid
         secret = {name for name, kind in kinds.items() if kind == SECRET} - self.own_names
-        return Variables(self.own_names.union(kinds), frozenset(secret), frozenset(elsewhere))
+        return Variables(
+            self.own_names.union(kinds), frozenset(secret), frozenset(elsewhere), invalid
+        )
+
+
+class PostBuildVersions(NamedTuple):
+    """The `postBuild` of a build, before and after an update."""
+
+    build: str
+    before: PostBuild | None
+    after: PostBuild
+
+
+FindPostBuilds = Callable[[Callable[[PostBuild], bool]], Sequence[PostBuildVersions]]
+"""Returns those of a whole repository for which a condition holds."""
 
 
 def read_post_build(
-    kustomization: Manifest, cluster: str, find_keys: Callable[[Reference, str], Set[str] | None]
+    kustomization: Manifest, cluster: str, find_keys: Callable[[Reference, str], Keys | None]
 ) -> PostBuild | None:
     """Return None if Flux substitutes nothing, as in `SubstituteVariables` of fluxcd/pkg."""
     post_build = value_at_path(kustomization.data, "spec.postBuild")
@@ -72,8 +116,9 @@ def read_post_build(
     for entry in field_values(post_build, "substituteFrom.*"):
         kind, name = (str(value_at_path(entry, key)) for key in ("kind", "name"))
         references.append(Reference(kind, name, kustomization.namespace))
-    if names or references or value_at_path(post_build, "substituteStrategy") == "Always":
-        return PostBuild(names, tuple(references), (cluster,), find_keys)
+    is_always = value_at_path(post_build, "substituteStrategy") == "Always"
+    if names or references or is_always:
+        return PostBuild(names, tuple(references), (cluster,), find_keys, is_always)
     return None
 
 

@@ -14,26 +14,32 @@ from __future__ import annotations
 from collections import Counter, defaultdict
 from collections.abc import Callable, Iterable, Iterator, Sequence, Set
 from enum import Enum
-from functools import cached_property, lru_cache
+from functools import cached_property
 from typing import Final, NamedTuple
 
 from pkgupdate.builds.comparison import BuildComparison
 from pkgupdate.builds.envsubst import Use, UseKind, find_uses
+from pkgupdate.builds.flux_uses import (
+    CHECK,
+    annotation_for,
+    counts_by_field,
+    names_in,
+    needs_substitution,
+    quote,
+    uses_in,
+)
 from pkgupdate.builds.post_build import Variables
 from pkgupdate.builds.targets import Target
 from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.field_paths import Path
 from pkgupdate.merge.warnings import MergeWarning
-from pkgupdate.references.fields import find_fields
-from pkgupdate.references.index import Manifest, labels_at_path
-from pkgupdate.secrets.documents import hide_secrets, secret_locations
+from pkgupdate.references.index import Manifest
 from pkgupdate.util.listing import abbreviate_names
 
-CHECK: Final = "flux-substitution"
-_SWITCH: Final = "kustomize.toolkit.fluxcd.io/substitute"
 _MAX_QUOTED: Final = 5
 _NOT_DEFINED: Final = "since `postBuild` does not define it"
 _NOT_FOUND: Final = "unless it is in a `substituteFrom` object that cannot be read here"
+_HIDDEN: Final = "a part of this value"
 
 
 class _Harm(Enum):
@@ -58,7 +64,7 @@ def substitution_warnings(
     old, new = target.before.deployer.post_build, target.after.deployer.post_build
     if new is None:
         return
-    uses = (use for resource in build.after.built for use in _uses(resource))
+    uses = (use for resource in build.after.built for use in uses_in(resource))
     # The definitions take a search of the whole repository.
     has_variables = any(use.is_variable for use in uses)
     for cluster in new.clusters:
@@ -67,33 +73,9 @@ def substitution_warnings(
         yield from _Comparison(target, build, before, after, is_in_package).warnings()
 
 
-@lru_cache(maxsize=4096)
-def _uses(resource: Manifest) -> Sequence[Use]:
-    """Flux substitutes in the text of a resource, as kustomize prints it."""
-    if "$" not in resource.text or _disables_substitution(resource):
-        return ()
-    uses = find_uses(resource.text)
-    # A CRD with a pod template has `$$(VAR_NAME)` in the description of every `env`.
-    if resource.kind == "CustomResourceDefinition":
-        return [use for use in uses if use.kind is not UseKind.DOLLARS]
-    return uses
-
-
-def _disables_substitution(resource: Manifest) -> bool:
-    if _SWITCH not in resource.text:
-        return False
-    fields = ("metadata.labels", "metadata.annotations")
-    return any((_SWITCH, "disabled") in labels_at_path(resource.data, field) for field in fields)
-
-
-def _names(resources: Iterable[Manifest]) -> set[str]:
-    uses = (use for resource in resources for use in _uses(resource))
-    return {use.text for use in uses if use.is_variable}
-
-
 def _problems(resources: Iterable[Manifest], defined: Set[str]) -> Counter[_Problem]:
     problems: Counter[_Problem] = Counter()
-    for use in (use for resource in resources for use in _uses(resource)):
+    for use in (use for resource in resources for use in uses_in(resource)):
         if use.kind is UseKind.INVALID:
             problems[_Problem(_Harm.INVALID, use)] += 1
         elif use.kind is UseKind.DOLLARS:
@@ -118,13 +100,13 @@ class _Comparison:
         is_in_package: Callable[[str], bool],
     ) -> None:
         self._target, self._build, self._is_in_package = target, build, is_in_package
-        used = _names(build.before.built)
+        used = names_in(build.before.built)
         self._before, self._after = before.assuming(used), after.assuming(used)
 
     def warnings(self) -> Iterator[MergeWarning]:
         build = self._build
         new_in_build = self._new_problems(build.before.built, build.after.built)
-        for resource in filter(_uses, build.after.built):
+        for resource in filter(uses_in, build.after.built):
             previous = build.previous_resources.get(resource)
             earlier = [previous] if previous else []
             problems = self._new_problems(earlier, [resource]) & new_in_build
@@ -135,7 +117,7 @@ class _Comparison:
         return set(_problems(after, self._after.names) - _problems(before, self._before.names))
 
     def _first_secret_uses(self, earlier: Sequence[Manifest], resource: Manifest) -> set[_Problem]:
-        new = (_names([resource]) - _names(earlier)) & self._after.secret_names
+        new = (names_in([resource]) - names_in(earlier)) & self._after.secret_names
         first = new - self._names_in_package if new else new
         return {_Problem(_Harm.SECRET, Use(UseKind.REQUIRED, name)) for name in first}
 
@@ -146,7 +128,7 @@ class _Comparison:
         for path, file in self._target.before.files.items():
             if self._is_in_package(path):
                 written.update(use.text for use in find_uses(decode_lenient(file.content)))
-        return written & _names(self._build.before.built)
+        return written & names_in(self._build.before.built)
 
     def _warnings_by_field(
         self, previous: Manifest | None, resource: Manifest, problems: Set[_Problem]
@@ -158,14 +140,26 @@ class _Comparison:
         ):
             if harm is not _Harm.DEFAULTED or use.text not in required:
                 for path in _fields_that_gained(previous, resource, use):
-                    by_field[path][harm].append(_quote(resource, path, use))
+                    by_field[path][harm].append(quote(resource, path, use) or _HIDDEN)
         why = _NOT_FOUND if self._after.elsewhere else _NOT_DEFINED
         source = self._build.after.files.find_source_resource(resource) or resource
+        wanted = self._after.names - {problem.use.text for problem in problems}
+        hint = _hint(resource, wanted)
         for path, quotes in by_field.items():
             effects = (harm.value.format(_listed(texts), why=why) for harm, texts in quotes.items())
             brief = f"Flux {'; it '.join(effects)}"
             message = f"in the build of {self._build.name}, {brief}"
-            yield MergeWarning(CHECK, source.file, source.id, path, message, brief=brief)
+            yield MergeWarning(CHECK, source.file, source.id, path, message, hint, brief=brief)
+
+
+def _hint(resource: Manifest, defined: Set[str]) -> str:
+    if needs_substitution(resource, defined):
+        escape = "write `$${NAME}` for `${NAME}` and `$$$$` for `$$`"
+        remedy = f"{escape}, since the resource also uses defined variables"
+    else:
+        remedy = f"annotate the resource with {annotation_for([resource])}"
+    otherwise = "If Flux should substitute it, define the variable in `postBuild`."
+    return f"To keep the text, {remedy}. {otherwise}"
 
 
 def _listed(quotes: Sequence[str]) -> str:
@@ -174,30 +168,6 @@ def _listed(quotes: Sequence[str]) -> str:
 
 def _fields_that_gained(previous: Manifest | None, resource: Manifest, use: Use) -> list[Path]:
     """A use in a key has no field, and belongs to the whole resource."""
-    old_counts = _counts_by_field(previous, use) if previous else Counter()
-    counts = _counts_by_field(resource, use)
+    old_counts = counts_by_field(previous, use) if previous else Counter()
+    counts = counts_by_field(resource, use)
     return list(counts - old_counts or counts) or [()]
-
-
-def _quote(resource: Manifest, path: Path, use: Use) -> str:
-    """Return a use as the warning may show it. A password can contain `${`."""
-    quote = f"${{{use.text}}}" if use.is_variable else use.text
-    value = _strings(resource).get(path)
-    if use.is_variable and value == quote:
-        return f"`{quote}`"
-    shown = hide_secrets(value or use.text, path, secret_locations([resource.data]))
-    is_hidden = resource.kind == "Secret" or use.text not in shown
-    return "a part of this value" if is_hidden else f"`{quote}`"
-
-
-def _counts_by_field(resource: Manifest, use: Use) -> Counter[Path]:
-    counts: Counter[Path] = Counter()
-    for path, value in _strings(resource).items():
-        counts[path] = sum(other.text == use.text for other in find_uses(value))
-    return +counts
-
-
-@lru_cache(maxsize=16)
-def _strings(resource: Manifest) -> dict[Path, str]:
-    fields = find_fields(resource.data, "**.*")
-    return {path: value for path, value in fields if isinstance(value, str) and "$" in value}

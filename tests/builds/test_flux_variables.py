@@ -37,6 +37,12 @@ DEFINITIONS = {
         | {"clusters/prod/vars/a.env": f"REGION={CIPHERTEXT}\n"},
         SECRET,
     ),
+    "an env file that is encrypted as a whole": (
+        using("Secret")
+        | generated("secretGenerator", envs=["a.env"])
+        | {"clusters/prod/vars/a.env": f'{{"data": "{CIPHERTEXT}"}}\n'},
+        "cannot be read here",
+    ),
     "a Secret that SOPS encrypted": (
         using("Secret")
         | {"vars.yaml": document("v1", "Secret", "vars", stringData={"REGION": CIPHERTEXT})},
@@ -93,12 +99,19 @@ def test_upstream_removing_a_definition_makes_the_older_uses_undefined(site):
     assert [w[:3] for w in site.warnings()] == [("flux-substitution", "conf.yaml", "data.url")]
 
 
-def test_one_warning_names_the_field_and_all_its_names_and_shows_the_escape(site):
+def test_one_warning_names_the_field_and_all_its_names_and_advises_the_annotation(site):
     site.prepare(PACKAGE, {"conf.yaml": config(size="s", run="${A} ${B}")}, using("ConfigMap"))
     (warning,) = site.report()["warnings"]
     assert (warning["file"], warning["path"]) == ("conf.yaml", "data.run")
     assert "`${A}`" in warning["message"] and "`${B}`" in warning["message"]
-    assert "$${NAME}" in warning["hint"] and "substitute: disabled" in warning["hint"]
+    assert "$${NAME}" not in warning["hint"] and "substitute: disabled" in warning["hint"]
+
+
+def test_the_escape_is_advised_for_a_resource_that_also_uses_a_defined_name(site):
+    local = using("ConfigMap") | {"vars.yaml": config("vars", A="a")}
+    site.prepare(PACKAGE, {"conf.yaml": config(size="s", run="${A} ${B}")}, local)
+    (warning,) = site.report()["warnings"]
+    assert "$${NAME}" in warning["hint"] and "substitute: disabled" not in warning["hint"]
 
 
 def test_no_part_of_a_password_is_quoted(site):

@@ -87,6 +87,28 @@ def bootstrap(ignore="", **spec):
     return {f"{CLUSTER}/sync.yaml": text}
 
 
+def large_cluster(package, count):
+    """Many apps, each with a Kustomization to which a parent adds `postBuild`.
+
+    The folder `apps` lists those Kustomizations and the package.
+    """
+    post_build = {"substituteFrom": [{"kind": "ConfigMap", "name": "cluster-vars"}]}
+    patches = [for_all_deployers(postBuild=post_build)]
+    files = bootstrap(patches=patches) | {
+        f"{CLUSTER}/vars.yaml": config("cluster-vars", "flux-system", DOMAIN="example.org"),
+        f"{CLUSTER}/apps.yaml": deployer("apps", "apps"),
+        "apps/home.yaml": config("home", url="${DOMAIN}"),
+    }
+    names = [f"service{number}" for number in range(count)]
+    for name in names:
+        files[f"apps/{name}/kustomization.yaml"] = listing("ks.yaml")
+        files[f"apps/{name}/ks.yaml"] = deployer(name, f"apps/{name}/base")
+        files[f"apps/{name}/base/kustomization.yaml"] = listing("web.yaml")
+        files[f"apps/{name}/base/web.yaml"] = deployment(name)
+    overlay = listing(f"../{package}", "home.yaml", *names, patches=patches)
+    return files | {"apps/kustomization.yaml": overlay}
+
+
 class Update(NamedTuple):
     """The team's files, the package before, and what upstream changes in it."""
 

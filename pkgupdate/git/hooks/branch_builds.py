@@ -1,6 +1,7 @@
 """Find the builds that a branch breaks, for `pkgupdate check --build`.
 
 A build that fails on the target branch too is no finding: it would block every pull request.
+Text that Flux rejects gives a note on any branch, since no comparison would ever show it.
 """
 
 from __future__ import annotations
@@ -28,6 +29,7 @@ _TARGET_VARIABLES: Final = (
     "CI_DEFAULT_BRANCH",
 )
 _USUAL_TARGETS: Final = ("origin/HEAD", "origin/main", "origin/master", "main", "master")
+_SHOWN_NOTES: Final = (Note.NOTHING_BUILT, Note.STOPS_BUILD)
 _HINT: Final = "fix the kustomization on this branch"
 
 
@@ -40,14 +42,12 @@ def broken_builds(roots: Sequence[Path], start: Path) -> tuple[list[PackageProbl
     git = Git(top)
     base = tree_of_commit(git, _fork_point(git))
     state = MergeState(MergeCommits(Operation.UNKNOWN), index_tree(git), base, base, ())
-    if not state.touched_paths():
-        return [], []
     problems: list[PackageProblem] = []
     notes: list[str] = []
     for root in (root.resolve() for root in roots if root.resolve().is_relative_to(top)):
         package = "/".join(root.relative_to(top).parts)
         config = config_after_merge(root, build=True)
-        report = check_merged_builds(top, state, package, config, [])
+        report = check_merged_builds(top, state, package, config, [], notes_all_rejections=True)
         if report is None:
             continue
         for warning in report.warnings:
@@ -55,7 +55,7 @@ def broken_builds(roots: Sequence[Path], start: Path) -> tuple[list[PackageProbl
                 file = Path(os.path.relpath(package_path(root, warning.file), start)).as_posix()
                 problems.append(PackageProblem(Code.BUILD, file, 0, warning.message, _HINT))
         notes += (printable(f"needs a review: {reason.text}") for reason in report.review_reasons)
-        notes += (str(note) for note in report.notes if note.name is Note.NOTHING_BUILT)
+        notes += (str(note) for note in report.notes if note.name in _SHOWN_NOTES)
         unchecked = (build for build in report.builds if build.status in ("skipped", "broken"))
         notes += (printable(f"build {build.report_line}") for build in unchecked)
     # Packages share overlays.

@@ -92,7 +92,13 @@ def _find_users(
 
 
 def check_merged_builds(
-    root: Path, state: MergeState, package: str, config: Config, known: list[MergeWarning]
+    root: Path,
+    state: MergeState,
+    package: str,
+    config: Config,
+    known: list[MergeWarning],
+    *,
+    notes_all_rejections: bool = False,
 ) -> BuildReport | None:
     """Compare the builds of ours and of the index. Return None if nothing uses the package."""
     users, owner = _find_users(root, state, package, may_build=config["build"])
@@ -116,4 +122,5 @@ def check_merged_builds(
         known,
         is_enabled=config["build"],
         builds_all=config["build_all"],
+        notes_all_rejections=notes_all_rejections,
     )
