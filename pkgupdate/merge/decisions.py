@@ -266,6 +266,13 @@ class Decision(NamedTuple):
     """For colliding lines with secrets, what reports show as original, upstream and local."""
     local_edit: tuple[str, str] | None = None
     """The original and the local text of a resource that upstream deleted. Not reported."""
+    overruled: Rule | None = None
+    """The merge rule in whose place the policy or the user decided. Not reported."""
+
+    @property
+    def merge_rule(self) -> Rule:
+        """What the two sides did here, whoever picked the winner. Checks ask this, not `rule`."""
+        return self.overruled or self.rule
 
     @property
     def as_merged(self) -> Decision:
@@ -323,7 +330,11 @@ class Decision(NamedTuple):
     @property
     def is_deleted_locally(self) -> bool:
         """Whether upstream edited an entire file, resource or package that the copy lacks."""
-        return self.is_whole and self.rule is Rule.EDIT_DELETE
+        # Only the values show it for a policy's decision in a stored plan.
+        stays_deleted = self.kind is Kind.WITHHELD and self.local is MISSING
+        is_upstream_edit = self.original is not MISSING and self.upstream is not MISSING
+        is_edit_delete = self.rule is Rule.EDIT_DELETE or (stays_deleted and is_upstream_edit)
+        return self.is_whole and is_edit_delete
 
     @property
     def config_format(self) -> str:

@@ -71,6 +71,8 @@ class Case(NamedTuple):
     is_secret: bool = False
     is_comparable: bool = True
     """False if the sides' values are versions of different things."""
+    is_unedited: bool = False
+    """True if the local hash differs from the original's only by what a fetch wrote."""
 
     @property
     def is_whole_object(self) -> bool:
@@ -86,6 +88,7 @@ class Verdict(NamedTuple):
     rule: Rule
     winner: Winner | FreeValue
     ruling: Ruling | None = None
+    overruled: Rule | None = None
 
     @property
     def result(self) -> MaybeValue:
@@ -123,6 +126,7 @@ class Verdict(NamedTuple):
             new_path,
             note,
             ruling=self.ruling,
+            overruled=self.overruled,
         )
 
 
@@ -154,7 +158,7 @@ def pick_winner(
     """Pick the winner of a case. `at` is the restriction, if the caller already knows it."""
     for decide in (_by_choice, _by_path_rule, _by_protection, _by_policy_rule, _by_newer_version):
         if verdict := decide(outcome, policy, case, at):
-            return verdict
+            return verdict._replace(overruled=outcome.rule)
     return _by_default(outcome, policy, case)
 
 
@@ -279,7 +283,8 @@ def matching_policy_rule(outcome: Outcome, policy: Policy, case: Case) -> Ruling
         return None
     from pkgupdate.merge.policy_rules import Asked
 
-    ruling = policy.ruling(Asked(case.place, case.path, case.values, outcome.rule.value))
+    values = case.values._replace(local=case.values.original) if case.is_unedited else case.values
+    ruling = policy.ruling(Asked(case.place, case.path, values, outcome.rule.value))
     # If only the team changed a value, there is nothing to withhold or ask. A rule may revert it.
     if outcome.kind is Kind.KEPT and ruling and ruling.then is not Then.UPSTREAM:
         return None

@@ -30,12 +30,14 @@ class PolicyRule(NamedTuple):
     """A named condition and its action. ConditionFailed from `holds` counts as `Then.FAIL`.
 
     asks_history: the condition reads the origin.
+    may_read_path: if so, it may stop matching a value whose key is renamed.
     """
 
     name: str
     holds: Callable[[Asked], bool]
     then: Then
     asks_history: bool = False
+    may_read_path: bool = True
 
     def for_subdirectory(self, directory: str) -> PolicyRule:
         """Adapt the rule to a subdirectory, so that the condition still sees full file paths."""
@@ -80,5 +82,7 @@ def _is_changed_locally(asked: Asked) -> bool:
     return collides or local != original
 
 
-KEEP_LOCAL: Final = PolicyRule("--keep-local", _is_changed_locally, Then.WITHHOLD)
+KEEP_LOCAL: Final = PolicyRule(
+    "--keep-local", _is_changed_locally, Then.WITHHOLD, may_read_path=False
+)
 """Withholds upstream's change wherever the local value also changed."""

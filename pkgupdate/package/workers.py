@@ -211,7 +211,7 @@ def _run_worker(
         nowhere = os.open(os.devnull, os.O_WRONLY)
         os.dup2(nowhere, 1)
         os.dup2(nowhere, 2)
-        pickles = []
+        pickles: list[bytes] = []
         for results in job():
             if os.getppid() != parent:
                 break

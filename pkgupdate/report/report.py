@@ -330,6 +330,8 @@ def redact_decision(decision: Decision) -> Decision:
     """Redact the values and note of a decision."""
     from pkgupdate.secrets.documents import Mask, hide_secrets, secret_locations_of_kind
 
+    if decision.overruled:
+        decision = decision._replace(overruled=None)
     if decision.side_results or decision.enclosing_text or decision.local_edit:
         decision = decision._replace(side_results=None, enclosing_text=None, local_edit=None)
     if decision.masked_lines:

@@ -40,7 +40,10 @@ def merge(
     original: Files, upstream: Files, local: Files, policy: Policy | None = None, **options: Any
 ) -> PackageMerge:
     sides = Sides(tree(original), tree(upstream), tree(local))
-    return merge_trees(sides, policy=policy or Policy(), **options)
+    result = merge_trees(sides, policy=policy or Policy(), **options)
+    # Edits refer to parse trees, so a worker could not send this result to its parent.
+    assert not any(place.edits for d in result.decisions for place in (d, *d.parts))
+    return result
 
 
 def after(local: MemoryTree | DiskTree | Files, result: PackageMerge) -> dict[str, FileState]:

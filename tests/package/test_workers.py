@@ -78,9 +78,7 @@ def with_workers(number: int = 2) -> Iterator[None]:
 
 def assert_same(one: PackageMerge, other: PackageMerge) -> None:
     assert one.changes == other.changes
-    # Edits hold nodes, which are equal to themselves alone; what they do is in the changes.
-    first, second = ([d._replace(edits=()) for d in m.decisions] for m in (one, other))
-    assert first == second
+    assert one.decisions == other.decisions
     assert asdict(one.stats) == asdict(other.stats)
 
 
@@ -371,6 +369,31 @@ def test_results_sent_before_a_worker_is_killed_stay_intact(worker_pids: list[in
     done = map_in_workers(work, range(60), 2)
     assert 1 < len(done) < 60
     assert set(done.values()) == {bytes(50_000)}
+
+
+class FailsToLoad:
+    def __reduce__(self):
+        return int, ("not a number",)
+
+
+def test_the_parent_redoes_background_work_whose_result_does_not_load() -> None:
+    with with_workers(), workers.in_background(lambda: FailsToLoad() if in_worker() else 1) as wait:
+        assert wait() == 1
+
+
+def test_a_result_that_does_not_load_costs_only_its_own_item(worker_pids: list[int]) -> None:
+    meet, done_here = rendezvous(2), []
+
+    def work(item: int) -> object:
+        meet()
+        done_here.append(item)
+        if not in_worker():  # leave all other items to the worker
+            os.waitid(os.P_PID, worker_pids[0], os.WEXITED | os.WNOWAIT)
+        return FailsToLoad() if in_worker() and done_here == [item] else item
+
+    done = map_in_workers(work, range(6), 2)
+    assert len(done) == 5
+    assert all(result == item for item, result in done.items())
 
 
 def test_killed_worker_does_not_change_the_result(

@@ -326,7 +326,8 @@ def _wrap_merged_string(text: str, rule: Rule, decisions: list[Decision]) -> Com
         d.note or d.matched_by or (d.kind is Kind.KEPT and d.original != d.upstream)
         for d in decisions
     )
-    parts = tuple(p for d in decisions for p in d.places) if is_reported else ()
+    # Their edits are in `text`, and refer to parse trees, which a worker cannot send.
+    parts = tuple(p._replace(edits=()) for d in decisions for p in d.places) if is_reported else ()
     return Combined(text, rule, collides, "", parts, duplicates)
 
 

@@ -134,7 +134,9 @@ def merge_renamed_key(record: Record, sides: SlotSides, path: Path, keys: Sides[
         outcome = outcome._replace(rule=Rule.ITEM_RENAMED)
     place = (*path, key_text(keys.local))
     at = record.restriction_at(place, is_leaf=False)
-    if at.allowed is Allowed.PART:  # after a rename, the policy's paths would no longer match
+    rules_read_paths = any(rule.may_read_path for rule in record.policy.rules)
+    # After a rename, the policy's paths would no longer match.
+    if at.allowed is Allowed.PART and (at.rule is not Rule.POLICY_RULE or rules_read_paths):
         at = Restriction(Allowed.NOTHING, at.rule)
     verdict = record.pick_winner(outcome, record.make_case(place, Sides(*keys)), at)
     edits: tuple[SetKey, ...] = ()

@@ -232,7 +232,7 @@ def mirrors_of_left_registries(ctx: CheckContext) -> Iterator[Finding]:
     """
     reported = set()
     for decision in ctx.decisions:
-        if decision.rule is not Rule.IMAGE_PARTS:
+        if decision.merge_rule is not Rule.IMAGE_PARTS or _withholds_version(decision):
             continue
         values = decision.original, decision.upstream, decision.local, decision.result
         old, new, local, result = map(_full_image_name, values)
@@ -248,6 +248,15 @@ def mirrors_of_left_registries(ctx: CheckContext) -> Iterator[Finding]:
         )
         hint = f"Check that your mirror gets it from {new}, or change the image."
         yield Finding(Place(decision.file, decision.resource), message, decision.path, hint=hint)
+
+
+def _withholds_version(decision: Decision) -> bool:
+    """The policy or the user kept a whole reference, so the mirror needs no new image."""
+    if not (decision.overruled and decision.result == decision.local):
+        return False
+    references = (v for v in (decision.upstream, decision.local) if isinstance(v, str))
+    versions = {reference.removeprefix(image_name(reference)) for reference in references}
+    return len(versions) > 1
 
 
 def _full_image_name(value: MaybeValue) -> str:

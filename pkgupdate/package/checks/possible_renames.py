@@ -35,10 +35,10 @@ def possible_successors(ctx: CheckContext) -> Iterator[Finding]:
             if (
                 not old
                 or decision.path
-                or decision.rule not in (Rule.EDIT_DELETE, Rule.DELETE_EDIT)
+                or decision.merge_rule not in (Rule.EDIT_DELETE, Rule.DELETE_EDIT)
             ):
                 continue
-            is_local = decision.rule is Rule.EDIT_DELETE  # the side that deleted it
+            is_local = decision.merge_rule is Rule.EDIT_DELETE  # the side that deleted it
             where = "locally, without upstream's" if is_local else "upstream, without local"
             unrelated = partial(ctx.finder.are_configs_of_other_packages, is_local=is_local)
             message = _describe_successors(old, added(is_local), f"{where} changes", unrelated)
@@ -132,9 +132,13 @@ def _unmatched_resources(ctx: CheckContext, side: str) -> list[Resource]:
 
 
 def new_resources(ctx: CheckContext, is_local: bool) -> list[Resource]:
-    """Return the resources that one side added."""
-    new = _unmatched_resources(ctx, "local" if is_local else "upstream")
-    return [*new, *(ctx.finder.added_locally() if is_local else ctx.finder.added_upstream())]
+    """Return the resources that one side added, except those that the policy or user left out."""
+    if is_local:
+        return [*_unmatched_resources(ctx, "local"), *ctx.finder.added_locally()]
+    absent = (merged for merged in ctx.merged if merged.text is None)
+    left_out = {m.unit.upstream for m in absent if any(d.overruled for d in m.decisions)}
+    new = (*_unmatched_resources(ctx, "upstream"), *ctx.finder.added_upstream())
+    return [resource for resource in new if resource not in left_out]
 
 
 def _group_new_resources(ctx: CheckContext, is_local: bool) -> _Groups:

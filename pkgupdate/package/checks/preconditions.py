@@ -83,7 +83,7 @@ def _has_edits_beside(ctx: CheckContext, word: str) -> bool:
 
 def merges_image_parts(ctx: CheckContext) -> bool:
     """Require an image that both sides changed."""
-    return any(decision.rule is Rule.IMAGE_PARTS for decision in ctx.decisions)
+    return any(decision.merge_rule is Rule.IMAGE_PARTS for decision in ctx.decisions)
 
 
 def may_override_resources(ctx: CheckContext) -> bool:
@@ -169,7 +169,7 @@ def merges_resources(ctx: CheckContext) -> bool:
 
 def has_delete_edit_conflict(ctx: CheckContext) -> bool:
     """Require something that one side deleted and the other edited."""
-    return any(d.rule in (Rule.DELETE_EDIT, Rule.EDIT_DELETE) for d in ctx.decisions)
+    return any(d.merge_rule in (Rule.DELETE_EDIT, Rule.EDIT_DELETE) for d in ctx.decisions)
 
 
 def changes_deleted_secret(ctx: CheckContext) -> bool:

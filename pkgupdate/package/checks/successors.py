@@ -56,7 +56,7 @@ def superseded_resources(ctx: CheckContext) -> Iterator[Finding]:
     added = cache(partial(new_resources, ctx))
     conflicts = list(_delete_edit_conflicts(ctx))
     for old, edited, decision in conflicts:
-        is_local = decision.rule is Rule.EDIT_DELETE  # the team replaced it, not upstream
+        is_local = decision.merge_rule is Rule.EDIT_DELETE  # the team replaced it, not upstream
         if len(added(is_local)) * len(conflicts) > MAX_PAIRS:  # comparing them would take too long
             continue
         candidates = [
@@ -92,9 +92,9 @@ def _delete_edit_conflicts(ctx: CheckContext) -> Iterator[tuple[Resource, Resour
         if not old or not old.is_named:
             continue
         for decision in merged.decisions:
-            is_deleted_locally = decision.rule is Rule.EDIT_DELETE and not decision.path
+            is_deleted_locally = decision.merge_rule is Rule.EDIT_DELETE and not decision.path
             edited = merged.unit.upstream if is_deleted_locally else merged.unit.local
-            if edited and (decision.rule is Rule.DELETE_EDIT or is_deleted_locally):
+            if edited and (decision.merge_rule is Rule.DELETE_EDIT or is_deleted_locally):
                 yield old, edited, decision
 
 
@@ -133,7 +133,7 @@ def _has_containers(features: Set[Feature]) -> bool:
 
 def _replacement_warning(new: Resource, decision: Decision, edits: str | None) -> Finding:
     whose, whose_in_brief = "local", "your edits"
-    if decision.rule is Rule.EDIT_DELETE:
+    if decision.merge_rule is Rule.EDIT_DELETE:
         whose, whose_in_brief = "upstream's", "upstream's changes"
     part, related = "", decision.resource
     if decision.path:  # the new resource took over only a part, so it is no rename
@@ -164,7 +164,7 @@ def _name_edits(old: Resource, edited: Resource, decision: Decision) -> str | No
         before, after = (without_fetch_metadata(r.part.document.data) for r in (old, edited))
     except DocumentError:
         return None
-    if decision.rule is not Rule.EDIT_DELETE:
+    if decision.merge_rule is not Rule.EDIT_DELETE:
         return name_edits(before, after)
     key = document_identity(old.part)
     return name_edits(before, after, (Manifest(old.part, key), Manifest(edited.part, key)))
@@ -175,9 +175,10 @@ def _superseded_containers(merged: Merged) -> Iterator[Finding]:
     from pkgupdate.package.checks.edit_names import name_edits
 
     containers = [d for d in merged.decisions if d.path[-2:-1] in _CONTAINER_LISTS]
-    added = [d.upstream for d in containers if d.original is MISSING and d.local is MISSING]
+    additions = (d for d in containers if d.original is MISSING and d.local is MISSING)
+    added = [d.upstream for d in additions if d.result is not MISSING]
     for decision in containers:
-        if decision.rule is not Rule.DELETE_EDIT:
+        if decision.merge_rule is not Rule.DELETE_EDIT:
             continue
         old = decision.original
         for new in (new for new in added if _is_next_container(old, new)):

@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING, Final, NamedTuple
 
 from pkgupdate.document.config_files import config_format_by_name
 from pkgupdate.document.encoding import decode, decoding_problem, file_text
+from pkgupdate.document.merge_comment import is_fetched_copy
 from pkgupdate.document.stream import Stream
 from pkgupdate.document.values import MISSING, MaybeValue
 from pkgupdate.errors import DocumentError
@@ -82,7 +83,11 @@ class FileMerger:
         if outcome.rule is Rule.EDIT_EDIT:
             assert before is not None
             return self._merge_edited_on_both_sides(file, before, outcome)
-        return self._take_winning_file(file, pick_winner(outcome, self._policy, file.file_case))
+        return self._take_winning_file(file, self._judge_whole_file(file, outcome))
+
+    def _judge_whole_file(self, file: _File, outcome: Outcome) -> Verdict:
+        case = file.file_case._replace(is_unedited=outcome.rule is Rule.UPSTREAM_ONLY)
+        return pick_winner(outcome, self._policy, case)
 
     def keep_local_file(self, paths: Sides[str], note: str) -> FileMerge:
         """Keep the local file, because a protection cannot be enforced within it."""
@@ -139,9 +144,7 @@ class FileMerger:
     def take_whole_file(self, path: str, outcome: Outcome, note: str = "") -> FileMerge:
         """Take one side's whole file, given the three-way outcome."""
         file = self._load_file(Sides(path, path, path))
-        return self._take_winning_file(
-            file, pick_winner(outcome, self._policy, file.file_case), note
-        )
+        return self._take_winning_file(file, self._judge_whole_file(file, outcome), note)
 
     def merge_mode(self, path: str) -> tuple[FileKind, list[Decision]]:
         """Merge only the mode of a file."""
@@ -266,7 +269,8 @@ class FileMerger:
         if not merge.collisions:
             is_changed = merge.text != texts.local
             outcome = outcome._replace(kind=Kind.APPLIED if is_changed else Kind.AGREED)
-        whole = pick_winner(outcome, policy, file.file_case)
+        is_unedited = is_fetched_copy(texts.local, texts.original)
+        whole = pick_winner(outcome, policy, file.file_case._replace(is_unedited=is_unedited))
         if whole.rule is not Rule.TEXT:
             decisions.append(whole.decision())
             return upstream if whole.winner == "upstream" else local

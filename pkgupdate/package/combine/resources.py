@@ -329,7 +329,11 @@ class UnitMerger:
             own := self._rule_explaining_edits(unit.original, local)
         ):
             outcome = Outcome(Kind.APPLIED, own, "upstream")
-        verdict = pick_winner(outcome, self._policy, resource_case(unit, self._policy))
+        case = resource_case(unit, self._policy)
+        if self._policy.rules and original and outcome.rule is Rule.UPSTREAM_ONLY:
+            has_own_comments = bool(note_on_deleted_comments([(original.part, local.part)]))
+            case = case._replace(is_unedited=not has_own_comments)
+        verdict = pick_winner(outcome, self._policy, case)
         edit = None
         if unit.original and outcome.rule is Rule.DELETE_EDIT:
             edit = (unit.original.bare_text, local.bare_text)

@@ -9,7 +9,7 @@ from operator import attrgetter
 from typing import Final
 
 from pkgupdate.kptfile.kptfile import TRACKING_PREFIX, Kptfile
-from pkgupdate.merge.decisions import MOVED_OUT, Decision, Kind, Rule
+from pkgupdate.merge.decisions import MOVED_OUT, Decision, Kind
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.resource_id import parse_resource_id
 from pkgupdate.merge.sides import Sides
@@ -108,7 +108,7 @@ def with_moves_noted(decisions: Sequence[Decision], tracked: TrackedResources) -
             moved |= {old.file, (old.identity.kind, old.identity.name)}
 
     def is_moved(decision: Decision) -> bool:
-        if (decision.kind, decision.rule, decision.path) != (Kind.WITHHELD, Rule.EDIT_DELETE, ()):
+        if not (decision.is_deleted_locally and decision.kind is Kind.WITHHELD):
             return False
         _, kind, _, name = parse_resource_id(decision.resource)
         return ((kind, name) if name else decision.file) in moved

@@ -5,6 +5,7 @@ from __future__ import annotations
 import pytest
 
 from pkgupdate.merge.policy import Policy
+from pkgupdate.merge.policy_rules import KEEP_LOCAL
 from tests.package.support import Files, merge, resource
 
 
@@ -268,6 +269,14 @@ def test_a_mirror_of_the_registry_that_upstream_leaves_is_reported(file: str) ->
     (warning,) = merge(*({file: FORMS[file] % side} for side in sides)).warnings
     assert warning.check == "unmirrored-image"
     assert "from docker.io to ghcr.io" in warning.message
+
+
+@pytest.mark.parametrize("file", FORMS)
+def test_keep_local_reports_that_mirror_if_the_new_tag_is_applied(file: str) -> None:
+    sides = ("docker.io", "v1"), ("ghcr.io", "v2"), ("hub.corp", "v1")
+    result = merge(*({file: FORMS[file] % side} for side in sides), Policy(rules=(KEEP_LOCAL,)))
+    has_own_tag_field = file == "values.yaml"
+    assert bool(result.changes) == bool(result.warnings) == has_own_tag_field
 
 
 @pytest.mark.parametrize(("other_mirror", "count"), [("hub.corp", 0), ("hub.corp/github", 1)])
