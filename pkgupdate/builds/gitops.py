@@ -89,6 +89,10 @@ class GitOpsOverlays:
             name: d.post_build for name, d in deployers.items() if d.post_build and has_wanted(d)
         }
 
+    def has_deployers(self, read: Reader) -> bool:
+        """Return whether any may reach the package, even one that cannot be built."""
+        return bool(self._deployers(read))
+
     def reader(self, read: Reader) -> Reader:
         """Add the generated kustomizations to a version of the repository."""
 

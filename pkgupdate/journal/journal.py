@@ -50,8 +50,9 @@ from pkgupdate.journal.state import (
     require_no_unfinished_change,
     state_error,
 )
+from pkgupdate.kptfile import KPTFILE
 from pkgupdate.package.write_check import check_write
-from pkgupdate.settings.policy_file import POLICY_FILES
+from pkgupdate.settings.policy_file import POLICY_FILES, UNDEPLOYED_POLICY, declares_policy
 from pkgupdate.util.listing import abbreviate_names
 from pkgupdate.util.locks import open_file
 
@@ -262,15 +263,31 @@ def _entries_to_revert(
 
     everything: include policy files to which protections were added.
     """
-    present = (
-        (entry, folder.read_file(entry.path))
-        for entry in record.entries
-        if entry.changes_file
-        and (everything or not _protections_added_by_change(entry, folder.root))
-    )
+    entries = [entry for entry in record.entries if entry.changes_file]
+    if not everything:
+        entries = [e for e in entries if not _protections_added_by_change(e, folder.root)]
+    if not any(entry.path == UNDEPLOYED_POLICY for entry in entries):
+        entries = [_keeping_declaration(e, folder) if e.path == KPTFILE else e for e in entries]
+    present = ((entry, folder.read_file(entry.path)) for entry in entries)
     return [
         (entry, found) for entry, found in present if not is_same_file_state(found, entry.before)
     ]
+
+
+def _keeping_declaration(kptfile: PathChange, folder: Folder) -> PathChange:
+    """A `pkgupdate.policy` from during or after the update stays, and needs its declaration."""
+    before, after = kptfile.before, kptfile.after
+    if not (before and after) or declares_policy(before.content):
+        return kptfile
+    current = folder.read_file(KPTFILE) if folder.read_file(UNDEPLOYED_POLICY) else None
+    if not (current and declares_policy(current.content)):
+        return kptfile
+    from pkgupdate.package.policy_declaration import with_policy_declared
+
+    return kptfile._replace(
+        before=before._replace(content=with_policy_declared(before.content)),
+        after=after._replace(content=with_policy_declared(after.content)),
+    )
 
 
 def _edited_paths(left: Iterable[tuple[PathChange, Found | None]]) -> list[str]:

@@ -52,6 +52,11 @@ from pkgupdate.package.tree import FileKind, FileState
 from pkgupdate.planning.checkout import IGNORED, Checkout, read_status_entry
 from pkgupdate.planning.findings.deployers_on_disk import has_deployers
 from pkgupdate.planning.findings.deployment import notes_on_stopped_builds
+from pkgupdate.planning.policy.new_policy_name import (
+    HIDDEN_FROM_ARGO,
+    must_hide_new_policy,
+    with_declaration,
+)
 from pkgupdate.planning.private.staging import decide_without_inputs
 from pkgupdate.planning.update_options import RunOptions
 from pkgupdate.planning.written import Written
@@ -117,6 +122,7 @@ class _Writer:
         self._is_dry_run, self._commits = options.is_dry_run, options.commits
         self._unfinished = unfinished
         self.changes: dict[Path, list[FileChange]] = {}
+        self.notes: list[str] = []
 
     def apply(self, root: Path, changes: Sequence[FileChange]) -> None:
         changes = Checkout(root).with_line_endings(changes)
@@ -127,6 +133,17 @@ class _Writer:
             apply_changes(root, changes, amends=root in self.changes)
         if changes:
             self.changes.setdefault(root, []).extend(changes)
+
+    def apply_with_policy(
+        self, root: Path, changes: Sequence[FileChange], uncommitted: Set[str]
+    ) -> None:
+        """Also declare a new policy file that Argo CD must not read."""
+        has_policy = any(change.path == UNDEPLOYED_POLICY for change in changes)
+        if has_policy and must_hide_new_policy(root):
+            _require_committed({(root / KPTFILE).as_posix()} & uncommitted)
+            changes = with_declaration(root, changes)
+            self.notes.append(printable(f"in {root}: {HIDDEN_FROM_ARGO}"))
+        self.apply(root, changes)
 
     def revert(self) -> None:
         if self._is_dry_run:
@@ -153,7 +170,7 @@ def set_up(options: SetupOptions) -> SetupResult:
         packages = tracked_packages(writer.changes)
         stages = plan_stages(packages, uncommitted)
         for folder, change in stages.changes.items():
-            writer.apply(folder, [change])
+            writer.apply_with_policy(folder, [change], uncommitted)
         branch = find_default_branch(_TOP)
         programs, helm = _programs(packages), helm_version_for_jobs(packages)
         jobs = plan_jobs(
@@ -161,7 +178,8 @@ def set_up(options: SetupOptions) -> SetupResult:
         )
         texts = ({} if has_policy else _new_policy(prefix)) | jobs.texts
         _require_committed(texts.keys() & uncommitted)
-        writer.apply(_TOP, [_change_of(path, text) for path, text in texts.items()])
+        changes = [_change_of(path, text) for path, text in texts.items()]
+        writer.apply_with_policy(_TOP, changes, uncommitted)
     except BaseException:
         writer.revert()
         raise
@@ -176,7 +194,7 @@ def set_up(options: SetupOptions) -> SetupResult:
     planned_flags = _policy_as_flags() if options.is_dry_run and not has_policy else {}
     choose_first_updates(packages, options.run, planned_flags)
     kptfiles = {package_path(Path(package.folder), KPTFILE).as_posix() for package in packages}
-    notes = [*stages.notes, *unstaged_notes(packages, writer.changes), *jobs.notes]
+    notes = [*stages.notes, *unstaged_notes(packages, writer.changes), *jobs.notes, *writer.notes]
     notes += _ignored_file_notes(writer.changes)
     notes += _policy_notes(prefix) if has_policy else ()
     to_commit = sorted({*left_over, *(kptfiles & uncommitted)})
@@ -280,7 +298,8 @@ def _subject_prefix() -> str:
 
 def _new_policy(prefix: str) -> dict[str, str]:
     """Deployers read `pkgupdate.yaml` as a manifest, but a Kptfile decides its own name."""
-    path = policy_path(_TOP) if (_TOP / KPTFILE).exists() else _TOP / UNDEPLOYED_POLICY
+    is_hidden = not (_TOP / KPTFILE).exists() or must_hide_new_policy(_TOP)
+    path = _TOP / UNDEPLOYED_POLICY if is_hidden else policy_path(_TOP)
     # Adopting such a package may just have stored its rules there.
     start = path.read_text(encoding="utf-8") if path.exists() else NEW_POLICY
     settings = "".join(f"{key}: {value}\n" for key, value in POLICY_SETTINGS.items())

@@ -9,6 +9,7 @@ from contextlib import suppress
 from pathlib import Path
 from typing import NamedTuple
 
+from pkgupdate.advice import command
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.kptfile import normalized_source
@@ -17,6 +18,7 @@ from pkgupdate.package.changes import FileChange
 from pkgupdate.package.model.sources import is_below
 from pkgupdate.package.model.stage_folders import StageFolder, is_production, stage_folder
 from pkgupdate.package.tree import DiskTree, FileKind, FileState, Tree, read_file_state
+from pkgupdate.planning.policy.new_policy_name import must_hide_new_policy
 from pkgupdate.planning.tracking.package import LocalPackage, Package
 from pkgupdate.planning.update_options import RunOptions
 from pkgupdate.planning.versions.routes import route_of
@@ -155,15 +157,16 @@ def _policy_change(
     folder: str, paths: Sequence[str], packages: Iterable[TrackedPackage]
 ) -> FileChange:
     tree = next((p.tree for p in packages if p.folder == folder), None) or DiskTree(Path(folder))
-    name = _policy_name(tree)
+    name = _policy_name(tree, Path(folder))
     before = read_file_state(tree, name)
     text = with_follows(settings_text(before.content, name) if before else "", paths)
     return FileChange(name, before, FileState.whole(FileKind.FILE, text.encode()))
 
 
-def _policy_name(tree: Tree) -> str:
+def _policy_name(tree: Tree, root: Path) -> str:
     """Deployers read `pkgupdate.yaml` as a manifest, but a Kptfile decides its own name."""
     may_hide = KPTFILE not in tree.entries or declares_policy(tree.read(KPTFILE))
+    may_hide = may_hide or must_hide_new_policy(root)
     return find_policy_file(tree.entries) or (UNDEPLOYED_POLICY if may_hide else POLICY_FILE)
 
 
@@ -175,9 +178,11 @@ def _advice(copies: Sequence[TrackedPackage]) -> str:
     followed = posixpath.join(first.folder, *own_file)
     path = posixpath.relpath(followed, package_folder(root))
     names = abbreviate_names([package.folder for package in copies], most=3)
-    policy = package_path(root, _policy_name(last.tree))
+    policy = package_path(root, _policy_name(last.tree, root))
     header = " and ".join(f"`{line}`" for line in NEW_POLICY.split("\n")[:2])
     start = "" if policy.exists() else f", a new file that starts with {header}"
+    if must_hide_new_policy(root):
+        start += f", after `{command('protect', root, '--undeployed')}`"
     return (
         f"{names} have one upstream, and are updated together; to let one wait for another, "
         f"add a line such as `follows: {path}` to {policy}{start}"

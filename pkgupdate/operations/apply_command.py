@@ -20,11 +20,17 @@ _SERVER_SIDE: Final = ("--server-side", "--force-conflicts")
 """Fields that an earlier client-side apply set would conflict, as KEDA's do from 2.10 to 2.11."""
 
 
-def steps_after_get(folder: str, package: PackageManifests) -> Iterator[str]:
-    """Yield the commands that install a package."""
+def steps_after_get(
+    folder: str, package: PackageManifests, *, has_deployer: bool = False
+) -> Iterator[str]:
+    """Yield the commands that install a package.
+
+    has_deployer: Flux or Argo CD applies it, except for the files with install hooks.
+    """
     if not (command := _apply_command(folder, package)):
         return
-    yield f"{command}   # {_apply_effect(package)}"
+    if not has_deployer:
+        yield f"{command}   # {_apply_effect(package)}"
     if package.install_files:
         apply = _apply_words(package, package.install_hooks)
         files = _file_options(folder, package.install_files)

@@ -114,6 +114,7 @@ def _deploy_steps(root: Path, changes: Sequence[FileChange]) -> list[str]:
     if not any(change.path == BASE_FILE and change.before for change in changes):
         return []
     from pkgupdate.operations.apply_command import steps_after_update
+    from pkgupdate.planning.findings.deployers_on_disk import is_deployed_by_gitops
     from pkgupdate.planning.findings.package_manifests import PackageManifests
 
     tree = DiskTree(root)
@@ -126,6 +127,8 @@ def _deploy_steps(root: Path, changes: Sequence[FileChange]) -> list[str]:
         else:
             before.pop(change.path, None)
     with suppress(PackageError):  # the Kptfile has conflict markers, so nothing can be deployed
+        if is_deployed_by_gitops(root):
+            return []
         old, new = PackageManifests(before), PackageManifests(after)
         return list(steps_after_update(os.path.relpath(package_folder(root)), old, new))
     return []
@@ -162,10 +165,12 @@ def next_steps_after_get(plan: Plan) -> Iterator[str]:
         yield f"{add} && {git} commit --message {message}{why}"
     if is_non_git_source(plan.packages[0].repo):
         from pkgupdate.operations.apply_command import steps_after_get
+        from pkgupdate.planning.findings.deployers_on_disk import is_deployed_by_gitops
         from pkgupdate.planning.findings.package_manifests import PackageManifests
 
         files = {change.path: change.after for change in plan.changes if change.after}
-        yield from steps_after_get(str(folder), PackageManifests(files))
+        has_deployer = is_deployed_by_gitops(root)
+        yield from steps_after_get(str(folder), PackageManifests(files), has_deployer=has_deployer)
     if plan.packages[0].repo.startswith("generator::"):
         yield f"{command('update', root, '--from', '-', ref='LABEL')}   # merges the next output"
     else:

@@ -8,14 +8,14 @@ from contextlib import suppress
 from pathlib import Path
 
 from pkgupdate.advice import command, git_prefix_and_paths, shell_line
-from pkgupdate.document.encoding import decode_lenient, encode_for_file, encode_like_previous
+from pkgupdate.document.encoding import decode_lenient, encode_for_file
 from pkgupdate.errors import Location, PackageError, PkgUpdateError, PolicyError, UsageError
 from pkgupdate.git.repository.process import Git
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.kptfile import read_kptfile
-from pkgupdate.kptfile.rewrite import set_tracking
 from pkgupdate.merge.policy import Target
 from pkgupdate.operations.named_places import NamedPlaces
+from pkgupdate.package.policy_declaration import with_policy_declared
 from pkgupdate.package.tree import FileKind, FileState
 from pkgupdate.planning.checkout import IGNORED, Checkout
 from pkgupdate.planning.packages import find_updatable_packages
@@ -28,6 +28,7 @@ from pkgupdate.settings.policy_file import (
     POLICY_FILES,
     SCHEMA,
     UNDEPLOYED_POLICY,
+    declares_policy,
     folders_containing,
     policy_path,
     policy_schema_path,
@@ -82,7 +83,9 @@ def add_protection(
             hint=f"protect the list: {places.protect_command(whole)}",
         )
     warning = policy_file_warning(package)
-    (change,) = add_protection_changes(package, [], [target])
+    change, *declarations = add_protection_changes(package, [], [target])
+    for declaration in declarations:
+        write_file(package_path(package, KPTFILE), declaration.after)
     if policy is None:
         store_schema(package)
     write_file(policy_path(package), change.after)
@@ -103,11 +106,8 @@ def move_policy_out_of_manifests(package: Path, note: Note) -> None:
     old, path = policy_path(package), package_path(package, KPTFILE)
     new = package_path(package, UNDEPLOYED_POLICY)
     text = _read_policy_text(package) if read_policy_file(package) else ""
-    kptfile = read_kptfile(path.read_bytes(), str(path))
-    declared = set_tracking(kptfile, kptfile.tracking | {"policy-file": UNDEPLOYED_POLICY})
-    write_file(
-        path, FileState.whole(FileKind.FILE, encode_like_previous(path.read_bytes(), declared))
-    )
+    declared = with_policy_declared(path.read_bytes(), str(path))
+    write_file(path, FileState.whole(FileKind.FILE, declared))
     if text and old != new:
         old.rename(new)
         _write_policy_file(
@@ -159,6 +159,11 @@ def suggest_policy_commit(package: Path, title: str, note: Note, *, is_moved: bo
     others = [package_path(package, name) for name in (KPTFILE, *POLICY_FILES)]
     others.remove(policy)
     with suppress(PkgUpdateError):
+        if not is_moved and (committed := _committed_kptfile_without_declaration(package)):
+            current = read_kptfile(package_path(package, KPTFILE).read_bytes())
+            if read_kptfile(committed).lock != current.lock:
+                return  # the Kptfile belongs into one commit with the updated files
+            is_moved = True
         files = [
             file
             for file in (policy, policy_schema_path(package), *(others if is_moved else ()))
@@ -171,6 +176,14 @@ def suggest_policy_commit(package: Path, title: str, note: Note, *, is_moved: bo
             is_alone = Git(package).run("diff", "--cached", "--quiet").status == 0
             only = "" if is_alone else f" -- {names}"
             note(f"next: {git} add -- {names} && {git} commit --message {message}{only}")
+
+
+def _committed_kptfile_without_declaration(package: Path) -> bytes | None:
+    """Other clones cannot read `pkgupdate.policy` unless its declaration is committed too."""
+    if policy_path(package).name != UNDEPLOYED_POLICY:
+        return None
+    committed = Checkout(package).committed_content("HEAD", KPTFILE)
+    return None if committed and declares_policy(committed) else committed
 
 
 def _inherited_protections(package: Path) -> Iterator[tuple[Target, Path]]:

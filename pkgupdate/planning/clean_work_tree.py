@@ -8,7 +8,7 @@ from pkgupdate.errors import Location, PackageError, PkgUpdateError
 from pkgupdate.kptfile import is_kptfile
 from pkgupdate.planning.checkout import IGNORED, Checkout
 from pkgupdate.planning.refusals import format_path_list
-from pkgupdate.settings.policy_file import POLICY_FILES, SCHEMA
+from pkgupdate.settings.policy_file import POLICY_FILES, SCHEMA, declares_policy
 
 _UNMERGED = frozenset({"DD", "AU", "UD", "UA", "DU", "AA", "UU"})
 
@@ -41,8 +41,8 @@ def require_clean_work_tree(
 
         owner = Ownership.of(find_kptfile(checkout.files), checkout.site, checkout.files)
         dirty = list(filter(owner.including(written).owns, dirty))
-        if is_update:
-            dirty = [path for path in dirty if not _has_only_new_upstream(checkout, path)]
+        exempt_keys = {"upstream"} if is_update else set()
+        dirty = [path for path in dirty if not _has_only_exempt_edits(checkout, path, exempt_keys)]
     if dirty and not allow_dirty:
         raise PackageError(
             "package-dirty",
@@ -63,15 +63,22 @@ def _dirty_hint(checkout: Checkout, dirty: Sequence[str]) -> str:
     return f"{protect_uncommitted(names)}. For other work, {hint}" if names else hint
 
 
-def _has_only_new_upstream(checkout: Checkout, path: str) -> bool:
+def _has_only_exempt_edits(checkout: Checkout, path: str, exempt_keys: set[str]) -> bool:
+    """A Kptfile's declaration of the policy file is exempt, like that file."""
     from pkgupdate.kptfile.kptfile import read_kptfile
+    from pkgupdate.package.policy_declaration import with_policy_declared
 
     if not is_kptfile(path):
         return False
-    versions = checkout.committed_content("HEAD", path), checkout.uncommitted_files[path]
+    committed = checkout.committed_content("HEAD", path) or b""
+    current = checkout.uncommitted_files[path] or b""
+    is_newly_declared = declares_policy(current) and not declares_policy(committed)
     try:
-        old, new = (read_kptfile(content or b"", path).document.data for content in versions)
+        if is_newly_declared:
+            committed = with_policy_declared(committed, path)
+        old, new = (read_kptfile(content, path).document.data for content in (committed, current))
     except PkgUpdateError:
         return False
     assert isinstance(old, dict) and isinstance(new, dict)
-    return {key for key in old | new if old.get(key) != new.get(key)} == {"upstream"}
+    edited_keys = {key for key in old | new if old.get(key) != new.get(key)}
+    return edited_keys <= exempt_keys if edited_keys else is_newly_declared

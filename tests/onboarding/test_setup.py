@@ -91,6 +91,14 @@ def test_the_jobs_get_kustomize_for_a_deployer_of_plain_manifests(cluster, deplo
     assert "setup-kubectl" in UPDATES.read_text() and "setup-kubectl" in CHECK.read_text()
 
 
+def test_a_root_package_under_argo_cd_gets_a_policy_that_is_not_applied(cluster):
+    kptfile = "apiVersion: kpt.dev/v1\nkind: Kptfile\nmetadata:\n  name: all\n"
+    commit_files(cluster, {"Kptfile": kptfile} | argo(".", url=""))
+    assert "the KRM function refuses" in words(cluster.ok(*SETUP))
+    assert {"Kptfile", "pkgupdate.policy"} <= set(committed(cluster))
+    assert "Nothing to commit" in cluster.ok(*SETUP)
+
+
 def test_an_edited_workflow_is_kept_and_its_gaps_are_named(cluster):
     cluster.ok(*SETUP)
     edited = UPDATES.read_text().replace("17 6", "0 4")

@@ -41,6 +41,7 @@ from pkgupdate.planning.checkout import Checkout
 from pkgupdate.planning.customizing.package_rules import PackageRules, applied_rules, record_rules
 from pkgupdate.planning.customizing.remembering import store_rules
 from pkgupdate.planning.packages import fetched_files, own_files
+from pkgupdate.planning.policy.new_policy_name import declare_if_needed
 from pkgupdate.planning.refusals import check_package
 from pkgupdate.planning.tracking.linked_files import with_linked_files
 from pkgupdate.planning.tracking.package import LocalPackage
@@ -233,12 +234,13 @@ class LocalCopy:
         if stores_rules:  # what a stored rule explains is no local change
             original = customized_tree(original, rules)
         local_changes = diff_trees(original, local)
+        notes = [f"{name} now follows the package's customize rules" for name in customized]
         if stores_rules:
+            notes += (note.message for note in declare_if_needed(self.workspace, "", self.root))
             record_rules(self.workspace, "", applied_rules(kptfile).overridden_by(rules))
             store_rules(self.workspace, "", rules)
         root = self._final_root(files)
         package = root if self.shares_folder else self.path
-        notes = [f"{name} now follows the package's customize rules" for name in customized]
         if not (kptfile.source_type or self.shares_folder):  # kpt finds the upstream
             notes += kpt_matching_notes(as_fetched, local, local_changes)
         return Adoption(

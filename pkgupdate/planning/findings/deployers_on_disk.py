@@ -2,31 +2,68 @@
 
 from __future__ import annotations
 
-from functools import cache, partial
+from collections.abc import Mapping
+from functools import partial
 from pathlib import Path
 from typing import TYPE_CHECKING
 
 from pkgupdate.builds.gitops_search import find_gitops_files, remote_urls
-from pkgupdate.builds.usage import all_listed_paths, disk_reader
+from pkgupdate.builds.usage import (
+    Reader,
+    RepositoryFile,
+    all_listed_paths,
+    disk_reader,
+    kustomizations_using_package,
+    parse_ls_files,
+)
+from pkgupdate.package.model.ownership import ownership_on_disk
 from pkgupdate.planning.checkout import Checkout
 
 if TYPE_CHECKING:
-    pass
+    from pkgupdate.builds.gitops import GitOpsOverlays
 
 
 def has_deployers(top: Path) -> bool:
     """Return whether Flux or Argo CD deploys any folder of a repository."""
-    checkout = Checkout(top, lists_all=True)
-    files = find_gitops_files(checkout.search_output)
-    if not files:
-        return False
-    from pkgupdate.builds.gitops import is_own_url
-    from pkgupdate.builds.gitops_deployer import Repository
-    from pkgupdate.builds.gitops_reading import DeployerReader
+    overlays, read = _overlays(Checkout(top, lists_all=True), {})
+    return overlays is not None and overlays.has_deployers(read)
 
-    repository = Repository(
-        sorted(all_listed_paths(checkout.ls_files_output)), disk_reader(checkout.top)
-    )
-    remotes = cache(partial(remote_urls, checkout.search_output))
-    reader = DeployerReader(repository, files, partial(is_own_url, remotes=remotes), None)
-    return bool(reader.deployers(lambda _: True))
+
+def is_deployed_by_gitops(root: Path) -> bool:
+    """Return whether Flux or Argo CD is known to read a file of a package."""
+    checkout = Checkout(root, lists_all=True)
+    overlays, read = _overlays(checkout, {})
+    if overlays is None:
+        return False
+    owner = ownership_on_disk(root)._replace(site=checkout.site)
+    return any(any(map(owner.owns_path, inputs.files)) for _, inputs in overlays.deployers(read))
+
+
+def argo_would_apply(root: Path, name: str, content: bytes) -> bool:
+    """Return whether an Argo CD `directory` source would read such a file of a package."""
+    checkout = Checkout(root, lists_all=True)
+    path = checkout.site.path(name)
+    overlays, read = _overlays(checkout, {path: RepositoryFile(content)})
+    deployers = overlays.deployers(read) if overlays else []
+    return any(d.is_directory_source and path in inputs.resources for d, inputs in deployers)
+
+
+def _overlays(
+    checkout: Checkout, added: Mapping[str, RepositoryFile]
+) -> tuple[GitOpsOverlays | None, Reader]:
+    """Return the deployers of a checkout's folder, and the work tree with some added files."""
+    disk = disk_reader(checkout.top)
+
+    def read(path: str) -> RepositoryFile | None:
+        return added.get(path) or disk(path)
+
+    files = find_gitops_files(checkout.search_output) if checkout.repository else []
+    if not files:
+        return None, read
+    from pkgupdate.builds.gitops import GitOpsOverlays
+
+    folder, listing = checkout.site.folder, checkout.ls_files_output
+    users = kustomizations_using_package(folder, parse_ls_files(listing), [read])
+    paths = [*all_listed_paths(listing), *added]
+    remotes = partial(remote_urls, checkout.search_output)
+    return GitOpsOverlays(folder, files, paths, remotes, users=users), read

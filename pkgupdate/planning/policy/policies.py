@@ -15,13 +15,16 @@ from pkgupdate.merge.origin import Origin
 from pkgupdate.merge.policy import Policy, Target, rules_for_subdirectory
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.model.file_types import is_kustomization
+from pkgupdate.package.model.local_config import says_local_config
 from pkgupdate.package.model.ownership import ownership_on_disk
 from pkgupdate.package.tree import DiskTree, FileKind, FileState, Tree, read_file_state
 from pkgupdate.planning.checkout import Checkout
 from pkgupdate.settings.field_reader import settings_text
 from pkgupdate.settings.policy_file import (
+    NEW_POLICY,
     POLICY_FILES,
     SCHEMA,
+    UNDEPLOYED_POLICY,
     find_policy_file,
     is_policy_file,
     parse_policy,
@@ -29,7 +32,7 @@ from pkgupdate.settings.policy_file import (
     policy_path,
 )
 from pkgupdate.util.file_names import YAML_SUFFIXES
-from pkgupdate.util.package_site import package_folder, package_path
+from pkgupdate.util.package_site import package_folder
 from pkgupdate.verdict.notes import NamedNote, Note
 
 
@@ -56,10 +59,15 @@ def add_protection_changes(
     """Extend the planned changes to add protections to the package's policy file."""
     if not targets:
         return list(changes)
+    from pkgupdate.planning.policy.new_policy_name import must_hide_new_policy, with_declaration
     from pkgupdate.settings.policy_edit import with_protection
 
     planned, before, now = _planned_policy_change(root, changes)
-    name, content = policy_name(root), now.content if now else b""
+    name = planned.path if planned else policy_name(root)
+    content = now.content if now else b""
+    if planned is None and must_hide_new_policy(root):
+        name, content = UNDEPLOYED_POLICY, NEW_POLICY.encode()
+        changes = with_declaration(root, changes)
     text = settings_text(content, name)
     is_shared = ownership_on_disk(root).shares_policy_file
     for target in dict.fromkeys(targets):
@@ -84,15 +92,24 @@ def protection_notes(
 
 def policy_file_warning(root: Path) -> str:
     """Warn if a protection would put a new policy file among manifests that nothing lists."""
-    return "" if policy_path(root).exists() else _kubectl_warning(root)
+    from pkgupdate.planning.policy.new_policy_name import HIDDEN_FROM_ARGO, must_hide_new_policy
+
+    if must_hide_new_policy(root):
+        return HIDDEN_FROM_ARGO
+    if policy_path(root).exists() or not _is_among_manifests(root):
+        return ""
+    return _deployment_warning(root, NEW_POLICY)
 
 
 def new_policy_file_notes(root: Path) -> list[NamedNote]:
     """Give the same warning for a file that no committed update has met. Call it before a write."""
-    warning = _kubectl_warning(root) if policy_path(root).exists() else ""
-    if not warning or _was_there_at_last_update(Checkout(root), policy_name(root)):
+    path = policy_path(root)
+    if not (path.is_file() and _is_among_manifests(root)):
         return []
-    return [NamedNote(Note.POLICY_FILE_IS_DEPLOYED, warning)]
+    if _was_there_at_last_update(Checkout(root), policy_name(root)):
+        return []
+    warning = _deployment_warning(root, settings_text(path.read_bytes(), path.name))
+    return [NamedNote(Note.POLICY_FILE_IS_DEPLOYED, warning)] if warning else []
 
 
 def _was_there_at_last_update(checkout: Checkout, name: str) -> bool:
@@ -102,13 +119,25 @@ def _was_there_at_last_update(checkout: Checkout, name: str) -> bool:
     return has_update and checkout.committed_content(commits[0], name) is not None
 
 
-def _kubectl_warning(root: Path) -> str:
-    name = policy_name(root)
-    if not package_path(root, name).name.endswith(YAML_SUFFIXES):
-        return ""
-    if any(is_kustomization(file.name) for file in package_folder(root).iterdir()):
-        return ""
-    rename = command("protect", root, "--undeployed")
+def _is_among_manifests(root: Path) -> bool:
+    if not policy_path(root).name.endswith(YAML_SUFFIXES):
+        return False
+    return not any(is_kustomization(file.name) for file in package_folder(root).iterdir())
+
+
+def _deployment_warning(root: Path, policy: str) -> str:
+    from pkgupdate.planning.findings.deployers_on_disk import (
+        argo_would_apply,
+        is_deployed_by_gitops,
+    )
+
+    name, rename = policy_name(root), command("protect", root, "--undeployed")
+    if is_deployed_by_gitops(root):
+        if argo_would_apply(root, name, policy.encode()):
+            return f"Argo CD applies {name}, which stops every sync. Rename it: {rename}"
+        if says_local_config(policy):
+            return ""
+        return f"a deployer that reads the whole folder fails on {name}. Rename it: {rename}"
     return f"`kubectl apply -f` fails on {name}. If you deploy that way, rename it: {rename}"
 
 
@@ -162,6 +191,7 @@ def _planned_policy_change(
 ) -> tuple[FileChange | None, FileState | None, FileState | None]:
     """Return the policy file's planned change, and its state before and after."""
     name = policy_name(root)
-    planned = next((change for change in changes if change.path == name), None)
+    # `--remember` may have planned a file that the Kptfile on disk does not declare yet.
+    planned = next((c for c in changes if c.path in (name, UNDEPLOYED_POLICY)), None)
     before = planned.before if planned else read_file_state(DiskTree(root), name)
     return planned, before, planned.after if planned else before

@@ -41,7 +41,7 @@ def settle_policy_files(plan: Plan, local: Tree, package: Package, *, has_policy
     """Guard the policy files against upstream, then make our own edits to them."""
     _withhold_policy_changes(plan, local, has_policy=has_policy)
     _remove_dropped_waivers(plan, local)
-    _store_remembered_rules(plan, local)
+    _store_remembered_rules(plan, local, package)
     plan.found = replace(plan.found, policy_file=_policy_location(local, package))
 
 
@@ -85,16 +85,20 @@ def _remove_dropped_waivers(plan: Plan, local: Tree) -> None:
     plan.changes = workspace.changes()
 
 
-def _store_remembered_rules(plan: Plan, local: Tree) -> None:
+def _store_remembered_rules(plan: Plan, local: Tree, root: Package) -> None:
     """Add inferred rules to the policy files, after the guard that would withhold them."""
     if not any(package.remembered for package in plan.packages):
         return
     from pkgupdate.planning.customizing.remembering import store_rules
+    from pkgupdate.planning.policy.new_policy_name import declare_if_needed
 
     workspace = Workspace(local)
     workspace.add_changes("", plan.changes)
     for package in plan.packages:
         if package.remembered:
+            if root.top:
+                folder = root.top / root.site.address / package.directory
+                plan.notes += declare_if_needed(workspace, package.directory, folder)
             plan.notes += store_rules(workspace, package.directory, package.remembered)
     plan.changes = workspace.changes()
 

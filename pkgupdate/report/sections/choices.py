@@ -5,11 +5,13 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 from typing import Final
 
+from pkgupdate.advice import command
 from pkgupdate.report.markup import escape_prose, fold, inline_code, omitted_count_line
 from pkgupdate.report.report import Report
 from pkgupdate.report.verdict import decide_verdict, shows_verdict
 from pkgupdate.report.waivers import find_waivers, policy_lines
 from pkgupdate.secrets.printable import printable
+from pkgupdate.settings.policy_file import POLICY_FILE, UNDEPLOYED_POLICY
 from pkgupdate.verdict.decide import UpdateVerdict
 
 _MAX_REASONS: Final = 30
@@ -56,5 +58,12 @@ def _render_waivers(report: Report) -> Iterator[str]:
     if (omitted := len(entries) - _MAX_WAIVERS) > 0:
         lines.append(f"# … and {omitted} more")
     yield "\n".join(["```yaml", *map(printable, lines), "```"])
+    has_deployer = any("#" in build.path for build in report.builds)
+    if has_deployer and name == POLICY_FILE and not exists:
+        declare = command("protect", report.directory or ".", "--undeployed")
+        yield (
+            "If Argo CD deploys that folder without a kustomization, this file stops every sync. "
+            f"In that case, run {inline_code(declare)}, and name the file `{UNDEPLOYED_POLICY}`."
+        )
     yield "What you give up:"
     yield "\n".join(f"- **{reason}**: {cost}." for reason, cost in costs.items())
