@@ -1,10 +1,11 @@
-"""Count the work of four everyday commands, because a slowdown passes every other test.
+"""Count the work of everyday commands, because a slowdown passes every other test.
 
 If a number rises, avoid the new work, or change the number and give the reason in the commit.
 If it falls, lower it here, so that the gain stays.
 """
 
 import json
+import os
 import subprocess
 import sys
 from pathlib import Path
@@ -13,6 +14,8 @@ from typing import NamedTuple
 import pytest
 
 from tests.support.command_fixtures import isolated_home, run
+from tests.support.conda_programs import program
+from tests.support.flux_repositories import large_cluster, listing
 from tests.support.forks import Fork, config_map
 
 __all__ = ["isolated_home", "run"]
@@ -25,12 +28,17 @@ class Work(NamedTuple):
     renders: int = 0
     merges: int = 0
     parsed_documents: int = 0
+    kustomize_processes: int = 0
+    input_searches: int = 0
 
 
 FOLDER = Work(git_processes=6, renders=0, merges=3, parsed_documents=32)
 LARGE_FILE = Work(git_processes=6, renders=0, merges=2, parsed_documents=34)
 BLUEPRINT = Work(git_processes=6, renders=3, merges=1, parsed_documents=128)
 DRIVER = Work(git_processes=2, renders=0, merges=1, parsed_documents=4)
+FLUX = Work(
+    git_processes=10, merges=2, parsed_documents=103, kustomize_processes=4, input_searches=10
+)
 
 KPTFILE = """\
 apiVersion: kpt.dev/v1
@@ -45,6 +53,7 @@ pipeline:
 COUNTING_PROGRAM = """\
 import json, os, sys
 from collections import Counter
+from pkgupdate.builds import inputs
 from pkgupdate.cli import main
 from pkgupdate.document.parse import _TreeBuilder
 from pkgupdate.functions import rendering
@@ -59,14 +68,17 @@ def count(owner, name, event):
         return function(*arguments, **options)
     setattr(owner, name, counted)
 
-def count_git(event, details):
-    if event == "subprocess.Popen" and os.path.basename(details[0]) == "git":
-        events.append("git_processes")
+def count_process(event, details):
+    if event == "subprocess.Popen":
+        name = os.path.basename(details[0])
+        if name in ("git", "kustomize"):
+            events.append(f"{name}_processes")
 
 count(rendering, "_StepRunner", "renders")
 count(package_merge, "_run_stages", "merges")
 count(_TreeBuilder, "build", "parsed_documents")
-sys.addaudithook(count_git)
+count(inputs, "_InputCollector", "input_searches")
+sys.addaudithook(count_process)
 code = main(sys.argv[1:])
 print(json.dumps(Counter(events)))
 sys.exit(code)
@@ -118,6 +130,17 @@ def test_an_update_of_a_rendered_blueprint(fork):
     setters = {"setters.yaml": config_map("setters", owner="nobody", zone="east")}
     fork.release(setters | resources(3, size="large", owner=owner), "v1.0.1")
     assert work_of("update", "p@v1.0.1") == BLUEPRINT
+
+
+def test_an_update_among_many_flux_kustomizations(fork, monkeypatch):
+    """kustomize builds the root as written and as it patches itself, and `apps` in each version."""
+    files = resources(3, size="small")
+    fork.release(files | {"kustomization.yaml": listing(*files)}, "v1.0.0")
+    fork.get("v1.0.0", resources(1, size="small", owner="shop"))
+    fork.edit({f"../{path}": text for path, text in large_cluster("p", 20).items()})
+    fork.release(resources(2, size="large"), "v1.0.1")
+    monkeypatch.setenv("PATH", str(Path(program("kustomize")).parent), prepend=os.pathsep)
+    assert work_of("update", "p@v1.0.1", "--build") == FLUX
 
 
 def test_one_call_of_the_merge_driver(fork):

@@ -317,7 +317,8 @@ def _built_versions(
     def is_beside(other: Manifest) -> bool:
         return (other.file, other.kind) == (resource.file, resource.kind)
 
-    written = list(filter(is_beside, source_resources(inputs)))
+    own_file = replace(inputs, resources=inputs.resources & {resource.file})
+    written = list(filter(is_beside, source_resources(own_file)))
     sources = Layers([written])
     versions: dict[object, list[Manifest]] = {source.key: [] for source in written}
     for version in filter(is_beside, built):

@@ -5,7 +5,7 @@ from __future__ import annotations
 import posixpath
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import replace
-from functools import cache, cached_property, partial
+from functools import cache, cached_property, lru_cache, partial
 from typing import Final
 
 from pkgupdate.builds.flux_sources import FluxSources
@@ -60,7 +60,7 @@ class DeployerReader:
         self._repository, self._is_own_url = repository, is_own_url
         self._may_be_example = may_be_example
         self._resources = [
-            resource for path in files for resource in split_manifests(path, repository.text(path))
+            resource for path in files for resource in _documents(path, repository.text(path))
         ]
         self._parents = Parents(repository, lambda: self._written, self._as_parent, builder)
         keys = cache(partial(find_keys, repository, self._parents))
@@ -165,6 +165,11 @@ class DeployerReader:
             if any(field_values(document.data, *_SOURCE_PATHS) for document in documents):
                 return True
         return any(map(_SOURCE_FIELD.search, texts))
+
+
+@lru_cache(maxsize=2048)  # the versions of a repository have mostly the same deployers
+def _documents(path: str, text: str) -> Sequence[Manifest]:
+    return split_manifests(path, text)
 
 
 def _joined(first: Deployer, other: Deployer) -> Deployer:
