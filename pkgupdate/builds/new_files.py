@@ -8,6 +8,7 @@ from __future__ import annotations
 import posixpath
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 
+from pkgupdate.builds.argo_local_config import applied_resources, unknown_kind_warnings
 from pkgupdate.builds.flux_rejections import rejection_note
 from pkgupdate.builds.gitops import is_own_url
 from pkgupdate.builds.gitops_deployer import Deployer, Repository
@@ -65,11 +66,23 @@ def stopped_build_notes(
         add_stand_ins(old, new, changes.__contains__)
         if error := _new_error(earlier, old, new, builder):
             yield printable(f"{_problem(earlier, error)}; {_remedy(earlier, old, new)}")
+        elif later[folder].is_directory_source:
+            yield from _local_config_notes(old, new)
     for deployer in later.values():
         if not deployer.post_build:
             continue
         if note := rejection_note(inputs_of(deployer, after), builder, changes.__contains__):
             yield note
+
+
+def _local_config_notes(old: BuildInputs, new: BuildInputs) -> Iterator[str]:
+    before, after = (applied_resources(side.resources, side.files.get) for side in (old, new))
+    files = sorted({warning.file for warning in unknown_kind_warnings(before, after)})
+    if files:
+        yield printable(
+            f"Argo CD applies local config, and syncs nothing of {new.folder} if the cluster "
+            f"lacks its kind; exclude {abbreviate_names(files)} in `directory.exclude`"
+        )
 
 
 def _users_of(changed: Iterable[str], repository: Repository) -> list[str]:

@@ -2,6 +2,7 @@
 
 import pytest
 
+from pkgupdate.settings.policy_file import NEW_POLICY
 from tests.support.deployers import PLAIN, argo, flux, kustomization
 from tests.support.forks import config_map
 
@@ -21,6 +22,11 @@ def test_the_note_names_the_build_and_the_file_to_exclude(site):
     output = output_of_get(site, PLAIN | VALUES, WORKING | flux("apps"))
     assert "Flux can no longer build prod/app.yaml#app" in output
     assert "exclude apps/web/values.yaml in `.sourceignore`" in output
+
+
+def test_argo_cd_applies_local_config(site):
+    output = output_of_get(site, PLAIN | {"pkgupdate.yaml": NEW_POLICY}, argo("apps/web"))
+    assert "exclude apps/web/pkgupdate.yaml in `directory.exclude`" in output
 
 
 def test_argo_cd_refuses_a_kustomization_among_plain_manifests(site):
