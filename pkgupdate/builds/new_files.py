@@ -66,8 +66,7 @@ def stopped_build_notes(
         add_stand_ins(old, new, changes.__contains__)
         if error := _new_error(earlier, old, new, builder):
             yield printable(f"{_problem(earlier, error)}; {_remedy(earlier, old, new)}")
-        elif later[folder].is_directory_source:
-            yield from _local_config_notes(old, new)
+        yield from _local_config_notes(later[folder], old, new)
     for deployer in later.values():
         if not deployer.post_build:
             continue
@@ -75,7 +74,9 @@ def stopped_build_notes(
             yield note
 
 
-def _local_config_notes(old: BuildInputs, new: BuildInputs) -> Iterator[str]:
+def _local_config_notes(deployer: Deployer, old: BuildInputs, new: BuildInputs) -> Iterator[str]:
+    if not deployer.is_directory_source:
+        return
     before, after = (applied_resources(side.resources, side.files.get) for side in (old, new))
     files = sorted({warning.file for warning in unknown_kind_warnings(before, after)})
     if files:
