@@ -52,16 +52,17 @@ def format_report(report: Report, form: Format, policy: Policy | None = None, **
     if form == "diff":
         from pkgupdate.report.unified import REFUSED, color_diff, has_masked_hunks, render_diff
 
-        diff = render_diff(
-            report.changes, report.site.folder, is_update=True, file=report.site.file
-        )
+        site, masks = report.site, None if report.shows_secrets else report.masks
+        diff = render_diff(report.changes, site.folder, is_update=True, file=site.file, masks=masks)
         if has_masked_hunks(diff):
             console.print_note(f"{REFUSED}; {_how_to_share(report)}")
         return color_diff(diff, console.style)
     if form == "mutations":
+        from pkgupdate.report.masked import masked_report
         from pkgupdate.report.mutations import render_mutations
 
-        return render_mutations(report, policy or Policy(), style=console.style)
+        shown = masked_report(report, only_secrets=True)
+        return render_mutations(shown, policy or Policy(), style=console.style)
     end = f"{console.style(summary_line(report), 'title')}\n"
     if console.is_quiet():
         return end
@@ -83,12 +84,15 @@ def _how_to_share(report: Report) -> str:
     if not (report.dry_run and report.packages):  # `plan` would find nothing left to do
         return "to share the result, commit it"
     plan = command("plan", report.address, "--output", "plan.json", ref=report.packages[0].to_ref)
-    return f"to share the update, store a plan: {plan}"
+    unmasked = "pass --show-secrets, or " if report.command == "update" else ""
+    return f"to share the update, {unmasked}store a plan: {plan}"
 
 
 def _render_sarif(reports: Iterable[Report]) -> str:
     from pkgupdate.git.hooks.findings import render_sarif
+    from pkgupdate.report.masked import masked_report
 
+    reports = [masked_report(report, only_secrets=True) for report in reports]
     return render_sarif([], [w.at(report.site) for report in reports for w in report.warnings])
 
 

@@ -20,6 +20,7 @@ from pkgupdate.inspect.blame_files import (
 )
 from pkgupdate.merge.origin import Origin, ValueSource
 from pkgupdate.merge.policy import Target
+from pkgupdate.planning.local_masks import local_masks
 from pkgupdate.planning.origins import PackageOrigins, open_origins
 from pkgupdate.planning.packages import convert_read_errors, open_package
 from pkgupdate.planning.tracking.own_view import view_without_upstream
@@ -30,8 +31,10 @@ from pkgupdate.report.as_json import API_VERSION
 from pkgupdate.report.decision_json import commit_json
 from pkgupdate.report.display import Style, one_line, unstyled
 from pkgupdate.report.markdown import escape, inline_code, table_lines
+from pkgupdate.report.masked import masked_copy
 from pkgupdate.report.message import VALUE_WIDTH, join_location, path_text, source_text
 from pkgupdate.secrets.documents import hide_secrets, secret_locations_of_kind
+from pkgupdate.secrets.masks import Masks
 from pkgupdate.secrets.printable import printable
 from pkgupdate.settings.table import did_you_mean
 from pkgupdate.util.listing import limit_length
@@ -98,9 +101,10 @@ def blame_package(
         ]
         if target and not found:
             raise _no_match_error(root, target, origins.local.blame_lines())
+        masks = local_masks(package.checkout)
         return Blame(
             package,
-            found,
+            [value._replace(line=_without_private_values(value.line, masks)) for value in found],
             origins.local.shallow_boundary_commit,
             tuple(origins.local.unavailable_versions),
         )
@@ -205,6 +209,11 @@ def _no_match_error(root: Path, target: Target, lines: Iterable[Line]) -> Packag
         hint=printable(did_you_mean(wanted, tuple(dict.fromkeys(names))))
         or f"`{command('tree', root)}` lists the resources; * is a wildcard",
     )
+
+
+def _without_private_values(line: Line, masks: Masks) -> Line:
+    resource, path, value = masked_copy((line.resource, line.path, line.value), masks)
+    return line._replace(resource=resource, path=path, value=value)
 
 
 def _mask_secret(line: Line) -> Line:

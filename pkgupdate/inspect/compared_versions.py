@@ -7,12 +7,13 @@ from contextlib import contextmanager
 from dataclasses import dataclass, field
 from enum import StrEnum
 from pathlib import Path
-from typing import Literal, TypeAlias
+from typing import TYPE_CHECKING, Literal, TypeAlias
 
 from pkgupdate.kptfile.kptfile import Kptfile
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.tree import EMPTY_TREE, Tree
 from pkgupdate.planning.customizing.package_rules import has_rule_steps
+from pkgupdate.planning.local_masks import local_masks
 from pkgupdate.planning.packages import convert_read_errors, fetched_files, open_package, own_files
 from pkgupdate.planning.repositories import Repositories
 from pkgupdate.planning.tracking.linked_files import with_linked_files
@@ -24,9 +25,13 @@ from pkgupdate.planning.update_options import PackageSettings, UpdateRequest
 from pkgupdate.planning.versions.choice import Followed, VersionRequest, choose_version
 from pkgupdate.planning.versions.copy_state import examine_copy
 from pkgupdate.planning.versions.next_version import next_version
+from pkgupdate.secrets.masks import NO_MASKS, Masks
 from pkgupdate.settings.config import VersionSettings
 from pkgupdate.upstream.address import normalize_directory
 from pkgupdate.upstream.refs import ResolvedRef
+
+if TYPE_CHECKING:
+    from pkgupdate.sources.snapshot import Snapshot
 
 Side: TypeAlias = Literal["original", "upstream", "local"]
 
@@ -71,6 +76,7 @@ class ComparedVersions:
     left_out: list[str] = field(default_factory=list)
     rule_steps: list[str] = field(default_factory=list, kw_only=True)
     """The pipeline functions that ran on upstream's files, because the package is rendered."""
+    masks: Masks = field(default=NO_MASKS, kw_only=True)
 
 
 @contextmanager
@@ -94,8 +100,9 @@ def open_versions(
         request = request._replace(root=root, package=package)
         if request.source:
             request.source.require_applicable_options(package.kptfile.source_type)
+        snapshot = None
         if package.kptfile.stores_base:
-            trees, target = _versions_from_source(
+            trees, target, snapshot = _versions_from_source(
                 package.kptfile, local, kind, settings, request, repositories
             )
         else:
@@ -109,12 +116,13 @@ def open_versions(
         upstream_tree = trees.get("upstream", EMPTY_TREE)
         local = TrackedResources(package, trees["original"], upstream_tree, left_out).local
         local = checkout.tree_in_stored_form(local, trees["original"], upstream_tree)
+        masks = local_masks(checkout, trees["original"], trees.get("upstream"), snapshot=snapshot)
         steps: list[str] = []
         if not settings.policy.kpt_compat and has_rule_steps(local):
             trees, steps = _with_pipeline_rules(trees, local, settings.function_mirrors)
         trees["local"] = local
         yield ComparedVersions(
-            package, lock.ref, lock.commit, target, trees, left_out, rule_steps=steps
+            package, lock.ref, lock.commit, target, trees, left_out, rule_steps=steps, masks=masks
         )
 
 
@@ -196,15 +204,15 @@ def _versions_from_source(
     settings: PackageSettings,
     request: UpdateRequest,
     repositories: Repositories,
-) -> tuple[dict[Side, Tree], ResolvedRef | None]:
+) -> tuple[dict[Side, Tree], ResolvedRef | None, Snapshot | None]:
     from pkgupdate.planning.snapshots import fetch_non_git_versions
     from pkgupdate.sources.base_file import read_base_tree
 
     if kind is DiffType.LOCAL:
-        return {"original": read_base_tree(local, kptfile)}, None
+        return {"original": read_base_tree(local, kptfile)}, None, None
     ref = request.ref
     if kptfile.source_type != "generator":  # its version is only a label
         ref = _choose_target(kptfile, local, settings, request, repositories).ref
     snapshot = fetch_non_git_versions(local, kptfile, ref, settings, request, repositories)
     target = ResolvedRef(snapshot.new.content_hash, snapshot.new.version, "tag")
-    return {"original": snapshot.original, "upstream": snapshot.upstream}, target
+    return {"original": snapshot.original, "upstream": snapshot.upstream}, target, snapshot

@@ -35,6 +35,7 @@ from pkgupdate.report.display import (
     without_common_lines,
 )
 from pkgupdate.report.markdown import escape, inline_code, table_lines
+from pkgupdate.report.masked import masked_copy
 from pkgupdate.report.message import (
     VALUE_WIDTH,
     change_text,
@@ -44,6 +45,7 @@ from pkgupdate.report.message import (
     path_text,
 )
 from pkgupdate.report.report import redact_decision
+from pkgupdate.secrets.masks import Masks
 from pkgupdate.secrets.printable import printable, redact
 
 if TYPE_CHECKING:
@@ -64,6 +66,11 @@ def dropped_upstream_changes(sides: Sides[Tree]) -> list[Difference]:
         for decision in merge.decisions
         if decision.ruling
     ]
+
+
+def masked_differences(found: Iterable[Difference], masks: Masks) -> list[Difference]:
+    """Return the differences without these private values, for a renderer."""
+    return [Difference(*masked_copy((d.place, d.before, d.after), masks)) for d in found]
 
 
 def attach_commit_origins(root: Path, found: Sequence[Difference]) -> list[Difference]:

@@ -26,8 +26,10 @@ from pkgupdate.patch.directives import DELETE, PATCH, REPLACE
 from pkgupdate.patch.json_patch import pointer_path
 from pkgupdate.patch.kubernetes_data import resource_data
 from pkgupdate.patch.local import identity_fields, local_patches, to_yaml
+from pkgupdate.report.masked import masked_copy
 from pkgupdate.schema import SchemaSet
 from pkgupdate.secrets.documents import Places, hide_secrets, secret_locations
+from pkgupdate.secrets.masks import NO_MASKS, Masks
 from pkgupdate.secrets.printable import printable
 
 _LABELS = {
@@ -166,13 +168,19 @@ def _plain_data(resource: Resource) -> dict[str, Any]:
     return data if isinstance(data, dict) else {}
 
 
-def render_patches(patches: Iterable[ResourcePatch], *, show_secrets: bool = False) -> str:
+def render_patches(
+    patches: Iterable[ResourcePatch], *, show_secrets: bool = False, masks: Masks = NO_MASKS
+) -> str:
     """Format one commented document per patch. `patch apply` rejects masked values."""
-    return "".join(
-        f"---\n# {printable(patch.file)} {printable(patch.resource)}: {_LABELS[patch.type]}\n"
-        + to_yaml([_patch_document(patch, patch.patch if show_secrets else _redact_patch(patch))])
-        for patch in patches
-    )
+    texts = []
+    for patch in patches:
+        resource, document = patch.resource, _patch_document(patch, patch.patch)
+        if not show_secrets:
+            document = _patch_document(patch, _redact_patch(patch))
+            resource, document = masked_copy((resource, document), masks.of_secrets)
+        title = f"{printable(patch.file)} {printable(resource)}: {_LABELS[patch.type]}"
+        texts.append(f"---\n# {title}\n{to_yaml([document])}")
+    return "".join(texts)
 
 
 def _patch_document(patch: ResourcePatch, content: Any) -> Any:

@@ -19,6 +19,7 @@ from pkgupdate.kptfile.kptfile import GIT_FILES, Kptfile, LockSection, UpstreamS
 from pkgupdate.package.comparison import Difference, diff_trees
 from pkgupdate.package.tree import EMPTY_TREE
 from pkgupdate.planning.clean_work_tree import require_clean_work_tree
+from pkgupdate.planning.local_masks import local_masks
 from pkgupdate.planning.packages import convert_read_errors, fetched_files, open_package, own_files
 from pkgupdate.planning.repositories import Repositories, for_each_upstream
 from pkgupdate.planning.tracking.linked_files import with_linked_files
@@ -46,6 +47,7 @@ from pkgupdate.planning.versions.locks import abandoned_family_note, is_target_a
 from pkgupdate.planning.versions.next_version import follows_path_of_other_release
 from pkgupdate.planning.versions.version_range import skipped_minor_versions
 from pkgupdate.report.display import count
+from pkgupdate.secrets.masks import NO_MASKS, Masks
 from pkgupdate.settings.config import VersionSettings, load_config
 from pkgupdate.upstream.address import check_ref, normalize_directory
 from pkgupdate.upstream.refs import is_unversioned_tag, package_versions
@@ -95,6 +97,7 @@ class PackageStatus:
     is_fixed: bool = False
     commits_behind: int | None = None
     local_changes: list[Difference] | None = None
+    masks: Masks = field(default=NO_MASKS, kw_only=True)
     state: OperationState = OperationState.SETTLED
     walk: StoppedWalk | None = None
     error: PkgUpdateError | None = None
@@ -444,6 +447,7 @@ def _local_differences(status: PackageStatus, repositories: Repositories) -> lis
     commit, _ = with_linked_files(commit, EMPTY_TREE, local)
     original = fetched_files(commit, left_out, status.package.kptfile)
     local = TrackedResources(status.package, original, left_out=left_out).local
+    status.masks = local_masks(checkout, original)
     return diff_trees(original, checkout.tree_in_stored_form(local, original, EMPTY_TREE))
 
 

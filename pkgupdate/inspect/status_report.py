@@ -12,11 +12,13 @@ from pkgupdate.inspect.differences import (
     count_differences,
     difference_as_json,
     difference_lines,
+    masked_differences,
     summarize_differences,
 )
 from pkgupdate.inspect.status import PackageStatus, has_unknown_form
 from pkgupdate.journal.stopped_walk import StoppedWalk
 from pkgupdate.kptfile.kptfile import LockSection
+from pkgupdate.package.comparison import Difference
 from pkgupdate.planning.versions.answers import AS_LOCKED, CopyState
 from pkgupdate.report.as_json import API_VERSION, error_json
 from pkgupdate.report.display import Style, count, fit_table, unstyled
@@ -174,7 +176,7 @@ def _detail_lines(status: PackageStatus, style: Style, verbose: bool) -> Iterato
     if status.error:
         yield style(error_line(status), "error")
     if verbose:
-        yield from difference_lines(status.local_changes or (), style)
+        yield from difference_lines(_shown_changes(status), style)
 
 
 def _describe_edited_ref(status: PackageStatus) -> str:
@@ -240,6 +242,10 @@ def _outdated_lines(status: PackageStatus, style: Style) -> Iterator[str]:
         yield f"{name} is at {printable(lock.ref)}; {FORM_UNKNOWN}"
 
 
+def _shown_changes(status: PackageStatus) -> list[Difference]:
+    return masked_differences(status.local_changes or (), status.masks.of_secrets)
+
+
 def _status_json(status: PackageStatus) -> dict[str, Any]:
     follows, lock, changes = status.upstream_section, status.lock, status.local_changes
     return {
@@ -257,7 +263,7 @@ def _status_json(status: PackageStatus) -> dict[str, Any]:
         if changes is None
         else {
             **count_differences(changes)._asdict(),
-            "differences": [difference_as_json(d) for d in changes],
+            "differences": [difference_as_json(d) for d in _shown_changes(status)],
         },
         "state": status.state.value,
         "walk": _stepwise_update_json(status.walk),

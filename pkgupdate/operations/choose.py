@@ -149,4 +149,5 @@ def list_collisions(
         standing=standing,
         warnings=warnings,
         root=root,
+        masks=last.masks(),
     )

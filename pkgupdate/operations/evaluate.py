@@ -20,6 +20,7 @@ from pkgupdate.package.model.sources import FilteredTree
 from pkgupdate.planning.checkout import Checkout
 from pkgupdate.planning.ciphertext import refuse_copied_ciphertext
 from pkgupdate.planning.clean_work_tree import require_clean_work_tree
+from pkgupdate.planning.local_masks import local_masks
 from pkgupdate.planning.packages import own_view
 from pkgupdate.planning.private.staging import decide_without_inputs
 from pkgupdate.planning.written import Written
@@ -45,6 +46,7 @@ def evaluate_function(
         rendering = invocation.render(files, settings)
         refuse_copied_ciphertext(rendering.changes, rendering.applied_to(files))
         changes = view.changes_in_folder(rendering.changes)
+        masks = local_masks(checkout, changes=changes)
         steps: list[str] = []
         notes = list(rendering.encryption_notes)
         if changes and not dry_run:
@@ -64,6 +66,7 @@ def evaluate_function(
         (),
         changes,
         notes=notes,
+        masks=masks,
         warnings=rendering.encryption_warnings,
         next_steps=steps,
         dry_run=dry_run,

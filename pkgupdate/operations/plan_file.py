@@ -28,6 +28,8 @@ from pkgupdate.package.changes import FileChange
 from pkgupdate.package.model.ownership import without_neighbours
 from pkgupdate.package.tree import DiskTree, FileKind, FileState, blob_id, read_file_state
 from pkgupdate.package.write_check import check_write
+from pkgupdate.planning.checkout import Checkout
+from pkgupdate.planning.local_masks import local_masks
 from pkgupdate.planning.write_file import write_file
 from pkgupdate.report.as_json import API_VERSION, read_report, report_json
 from pkgupdate.settings.policy_file import folder_and_parents, policy_path, read_policy_files
@@ -199,7 +201,8 @@ def _parse_stored_plan(path: Path, data: dict[str, Any], root: Path | None) -> S
     changes = [FileChange(p, read_file_state(tree, p), after) for p, _, after in files]
     _check_policy(folder, data.get("policyHash"), changes, plan_again)
     directory = path_in_repository(folder)
-    report = read_report(data, changes, command="plan", directory=directory)
+    masks = local_masks(Checkout(folder), changes=changes)
+    report = read_report(data, changes, command="plan", directory=directory, on_disk=masks)
     report = replace(report, shares_folder=bool(site_on_disk(folder).file))
     report = with_staging(with_recovered_facts(report, data), folder)
     return StoredPlan(folder, changes, report.readdressed(folder))

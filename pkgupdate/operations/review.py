@@ -122,6 +122,7 @@ def review_update(  # noqa: C901
             shows_secrets=shows_secrets,
             is_part=bool(few.left_out),
             package=root,
+            masks=lambda: first.found.masks,
         )
 
         def preview_report(choices: Choices = start) -> Report:
@@ -230,6 +231,7 @@ def review_last_update(
     last.attach_commit_origins(first)
     with Repositories(run) as repositories:
         versions = upstream_versions(first, repositories)
+    masks = last.masks()
     decided = Review(
         last.before,
         versions,
@@ -240,6 +242,7 @@ def review_last_update(
         is_done=True,
         shows_secrets=shows_secrets,
         package=root,
+        masks=lambda: masks,
     )
 
     notes: list[str] = []

@@ -250,6 +250,11 @@ class Checkout:
         )
 
     @property
+    def may_have_private_files(self) -> bool:
+        """Whether Git may lack the plain text of a file. Raises as `git_status_codes`."""
+        return bool(self.git_status_codes or self.edited_unnoticed or self.may_have_filters)
+
+    @property
     def is_hidden_by_sparse_checkout(self) -> bool:
         """Whether a sparse checkout hides a package in or below this folder."""
         with suppress(PkgUpdateError):

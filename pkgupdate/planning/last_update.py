@@ -49,6 +49,7 @@ from pkgupdate.planning.update_options import PackageSettings, RunOptions, Updat
 from pkgupdate.planning.versions.next_version import followed_renames
 from pkgupdate.provenance.lookup import trace_package
 from pkgupdate.provenance.marks import origins_at_path
+from pkgupdate.secrets.masks import Masks
 from pkgupdate.settings.config import ACCEPT_UPSTREAM, ORIGINAL, MergeOptions
 from pkgupdate.util.lines import lines_of
 
@@ -362,6 +363,12 @@ class LastUpdate:
 
             checkout = Checkout(self._root)
             decide_staging_in_checkout(plan, checkout, describe_work)
+
+    def masks(self) -> Masks:
+        """Return what an output about the update must not show."""
+        plan = Plan(self._root)
+        self.decide_staging(plan, {}, [])
+        return plan.found.masks
 
     def _plan_with_policy(self, policy: Policy) -> Plan:
         """One command needs most plans several times, and each may run the whole pipeline."""

@@ -67,9 +67,8 @@ def decide_staging_in_checkout(plan: Plan, checkout: Checkout, work: Callable[[]
     from pkgupdate.planning.rule_files import is_rule_file
 
     may_have_private_input = (
-        bool(checkout.git_status_codes or checkout.edited_unnoticed)
+        checkout.may_have_private_files
         or any(change.path == BASE_FILE or is_rule_file(change.path) for change in plan.changes)
-        or checkout.may_have_filters
         or any(
             mentions_ciphertext(decode_lenient(c.before.content)) for c in plan.changes if c.before
         )

@@ -9,7 +9,7 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass
 from enum import StrEnum
 from itertools import dropwhile
 from typing import Annotated, NamedTuple
@@ -35,6 +35,7 @@ from pkgupdate.releases.project import (
     ReleaseNote,
     UnreadNotes,
 )
+from pkgupdate.secrets.masks import NO_MASKS, Masks, combine_masks
 from pkgupdate.settings.config import MergeOptions
 from pkgupdate.settings.policy_file import POLICY_FILE
 from pkgupdate.upstream.web_pages import comparison_url
@@ -302,6 +303,10 @@ class Staging(NamedTuple):
         return None
 
 
+def _all_masks(steps: Sequence[Step[Masks]]) -> Masks:
+    return combine_masks(step.value for step in steps)
+
+
 def _all_staging(steps: Sequence[Step[Staging | None]]) -> Staging | None:
     decided = [staging for staging in written(steps) if staging is not None]
     if not decided:
@@ -328,7 +333,7 @@ class UpdateRecord:
     undeployed_images: the new images of the files that are in no build, as `name:tag`.
     options: those that shaped the files, for the journal; None if they are unknown.
     staging: None if that was not decided, as in the plan of a release before 0.12.0.
-    private_texts: what a commit message or a pull request must not quote of the files and paths.
+    masks: what no output may show. `report/masks_json.py` stores only a part of them.
     """
 
     directory: Annotated[str, Fact(first, is_stored=False)] = ""
@@ -346,9 +351,7 @@ class UpdateRecord:
     undeployed_images: Annotated[tuple[str, ...], Fact(union)] = ()
     options: Annotated[MergeOptions | None, Fact(last)] = None
     staging: Annotated[Staging | None, Fact(_all_staging)] = None
-    private_texts: Annotated[tuple[str, ...], Fact(union_with_unwritten)] = field(
-        default=(), repr=False
-    )
+    masks: Annotated[Masks, Fact(_all_masks, is_stored=False)] = NO_MASKS
 
     @property
     def site(self) -> PackageSite:

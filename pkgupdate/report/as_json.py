@@ -7,12 +7,13 @@ from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from typing import Any
 
-from pkgupdate.document.encoding import file_text
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.merge.decisions import Kind
 from pkgupdate.package.changes import FileChange
 from pkgupdate.planning.record import UpdateRecord
 from pkgupdate.report.decision_json import decision_json, read_decision
+from pkgupdate.report.masked import masked_report
+from pkgupdate.report.masks_json import completed_masks, masks_json
 from pkgupdate.report.record_json import (
     note_names_json,
     read_note_names,
@@ -23,6 +24,7 @@ from pkgupdate.report.record_json import (
 )
 from pkgupdate.report.report import Report, StepLine, change_action
 from pkgupdate.report.verdict import decide_verdict, has_verdict
+from pkgupdate.secrets.masks import NO_MASKS, Masks
 from pkgupdate.secrets.printable import sanitize_lines
 from pkgupdate.verdict.decide import Reason, UpdateVerdict
 
@@ -37,6 +39,8 @@ def render_json(report: Report, **extra: Any) -> str:
 
 def report_json(report: Report, *, is_stored: bool = False) -> dict[str, Any]:
     """Return the report as plain data. is_stored: add what only `read_report` needs."""
+    if not is_stored:
+        report = masked_report(report, only_secrets=True)
     counts = report.counts
     data: dict[str, Any] = {
         "apiVersion": API_VERSION,
@@ -58,7 +62,7 @@ def report_json(report: Report, *, is_stored: bool = False) -> dict[str, Any]:
     }
     if is_stored:
         data["facts"]["note_names"] = note_names_json(report.notes)
-        data["facts"]["private_texts"] = _private_texts_in_plan(report, data["decisions"])
+        data["facts"] |= masks_json(report.masks, data, report.changes)
     else:  # a plan has them among its facts
         data["deletions"] = value_json(report.deletions, is_stored=False)
     if report.steps:
@@ -74,18 +78,24 @@ def report_json(report: Report, *, is_stored: bool = False) -> dict[str, Any]:
 
 
 def read_report(
-    data: Mapping[str, Any], changes: Sequence[FileChange], *, command: str, directory: str
+    data: Mapping[str, Any],
+    changes: Sequence[FileChange],
+    *,
+    command: str,
+    directory: str,
+    on_disk: Masks = NO_MASKS,
 ) -> Report:
     """Rebuild a dry-run report from a stored plan.
 
-    `changes` supplies the file contents, which the data lacks. Raises ValueError, KeyError,
-    TypeError or DocumentError for malformed data.
+    `changes` supplies the file contents, which the data lacks, and `on_disk` their masks.
+    Raises ValueError, KeyError, TypeError or DocumentError for malformed data.
     """
     if not data["packages"]:
         raise ValueError("it has no packages")
     record = replace(read_record(UpdateRecord, data), changes=tuple(changes), directory=directory)
     if "facts" in data:
         record = replace(record, notes=read_note_names(record.notes, data["facts"]["note_names"]))
+    record = replace(record, masks=completed_masks(data, changes, on_disk))
     items = tuple(map(read_decision, data["decisions"]))
     report = Report(command, **vars(record), items=items, dry_run=True)
     if "verdict" not in data:
@@ -121,12 +131,3 @@ def _step_json(step: StepLine) -> dict[str, Any]:
         "summary": {kind.value: step.counts[kind] for kind in Kind},
         "replay": step.replay and {"outcome": step.replay.outcome, "reason": step.replay.reason},
     }
-
-
-def _private_texts_in_plan(report: Report, decisions: object) -> list[str]:
-    """A stored plan lacks the files from before the update, so their secrets stay out of it."""
-    if not report.private_texts:
-        return []
-    earlier = "\n".join(file_text(change.before) for change in report.changes)
-    stored = "\n".join([repr(decisions), *(file_text(change.after) for change in report.changes)])
-    return [text for text in report.private_texts if text in stored or text not in earlier]

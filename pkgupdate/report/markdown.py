@@ -18,7 +18,8 @@ from pkgupdate.report.markup import (
     join_blocks,
     table_lines,
 )
-from pkgupdate.report.report import Report, counts_line, without_private_texts
+from pkgupdate.report.masked import masked_report
+from pkgupdate.report.report import Report, counts_line
 from pkgupdate.report.sections.actions import own_actions, render_actions, report_actions
 from pkgupdate.report.sections.all_changes import render_all_changes
 from pkgupdate.report.sections.changes import render_changes
@@ -77,13 +78,12 @@ class Sections(NamedTuple):
 
 def render_markdown(report: Report, *, has_heading: bool = True) -> str:
     """Return the report as GitHub-flavoured Markdown. A pull request has a title instead."""
-    report = report.for_pull_request()
+    report = masked_report(report.for_pull_request())
     heading = [render_heading(report)] if has_heading else []
     # Without a verdict, as after `get`, nothing else would give the outcome.
     unfolded = [] if shows_verdict(report) else _counts_and_notes(report)
     details = report_sections(report).text
-    text = join_blocks([*heading, *unfolded, details, render_choices([report])]) + "\n"
-    return without_private_texts(text, [report])
+    return join_blocks([*heading, *unfolded, details, render_choices([report])]) + "\n"
 
 
 def report_sections(report: Report) -> Sections:

@@ -17,8 +17,9 @@ from pkgupdate.report.copy_names import CopyNames
 from pkgupdate.report.display import count
 from pkgupdate.report.markdown import render_choices, report_sections
 from pkgupdate.report.markup import count_words, escape, fold, inline_code, join_blocks
+from pkgupdate.report.masked import masked_report
 from pkgupdate.report.reason_words import plain_words
-from pkgupdate.report.report import Report, without_private_texts
+from pkgupdate.report.report import Report
 from pkgupdate.report.sections.actions import render_actions
 from pkgupdate.report.sections.collisions import revise_collisions_hint
 from pkgupdate.report.sections.summary import render_verdict
@@ -47,8 +48,8 @@ class _Part(NamedTuple):
 
 def render_release(reports: Sequence[Report], most: int) -> str:
     """Render two or more reports. Details are left out beyond `most` characters."""
-    text = _ReleasePage([report.for_pull_request() for report in reports]).render(most)
-    return without_private_texts(text, reports)
+    shown = [masked_report(report.for_pull_request()) for report in reports]
+    return _ReleasePage(shown).render(most)
 
 
 class _ReleasePage:

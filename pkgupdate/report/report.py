@@ -21,6 +21,7 @@ from pkgupdate.report.content_summary import ContentSummary
 from pkgupdate.report.display import WHOLE, count, one_line
 from pkgupdate.report.message import DOCUMENT, decision_message, winner_name
 from pkgupdate.secrets.documents import HIDDEN
+from pkgupdate.secrets.masks import NO_MASKS, Masks
 from pkgupdate.secrets.printable import printable, redact
 from pkgupdate.upstream.refs import is_commit_id
 from pkgupdate.util.repository import find_repository
@@ -131,6 +132,7 @@ class Report(UpdateRecord):
     stored_verdict: that of a saved plan, which was decided by the rules of its time.
     subject_prefix: the start of its commit's subject and of its pull request's title.
     address: what the commands in its notes and hints call the package; see `readdressed`.
+    shows_secrets: its diff masks nothing, so that `git apply` accepts it.
     """
 
     command: str
@@ -148,6 +150,7 @@ class Report(UpdateRecord):
     stored_verdict: UpdateVerdict | None = None
     subject_prefix: str = ""
     address: Path | str = PKG
+    shows_secrets: bool = False
 
     @property
     def counts(self) -> Counter[Kind]:
@@ -282,16 +285,6 @@ def short_ref(ref: str) -> str:
     return ref[:_COMMIT] if is_commit_id(ref) else ref
 
 
-def without_private_texts(text: str, reports: Iterable[Report | None]) -> str:
-    """Prepare the rendered text of some reports for a commit message or a pull request."""
-    private = {each for report in reports if report for each in report.private_texts}
-    if not private:
-        return text
-    from pkgupdate.secrets.listed_texts import hide_texts
-
-    return hide_texts(text, private)
-
-
 def has_nothing_to_do(report: Report) -> bool:
     """Return whether the command found nothing to change or to report."""
     return bool(report.standing) and not (report.changes or report.items or report.totals)
@@ -374,6 +367,12 @@ def redact_decision(decision: Decision) -> Decision:
     )
 
 
+def secret_if_private(decision: Decision, masks: Masks) -> Decision:
+    """Mark a decision for redaction if one of its values is private."""
+    values = decision.original, decision.upstream, decision.local, decision.result
+    return decision.as_secret if masks.texts and masks.matcher.are_in(values) else decision
+
+
 def _with_masked_sides(decision: Decision, masked: Sequence[MaybeValue]) -> Decision:
     from pkgupdate.secrets.documents import HIDDEN
 
@@ -406,6 +405,7 @@ class ItemCache:
 
     def __init__(self, *, shows_secrets: bool = False) -> None:
         self.shows_secrets = shows_secrets
+        self.masks = NO_MASKS
         self._cache: dict[DecisionKey, tuple[Decision, tuple[Item, ...]]] = {}
 
     def items_for_decision(self, decision: Decision) -> tuple[Item, ...]:
@@ -415,7 +415,7 @@ class ItemCache:
             if self.shows_secrets:
                 items = tuple(Item(place, winner_name(place)) for place in decision.places)
             else:
-                items = tuple(report_items([decision]))
+                items = tuple(report_items([secret_if_private(decision, self.masks)]))
             self._cache[decision.key] = decision, items
         return items
 
@@ -554,6 +554,7 @@ def make_report(
     warnings: Iterable[MergeWarning] = (),
     only_counts: bool = False,
     root: Path | None = None,
+    masks: Masks = NO_MASKS,
 ) -> Report:
     """Return the report of a command that has no plan. root: its package, if it has one."""
     report = Report(
@@ -566,6 +567,7 @@ def make_report(
         next_steps=tuple(next_steps),
         dry_run=dry_run,
         standing=standing,
+        masks=masks,
     )
     report = _with_decisions(report, tuple(decisions), only_counts=only_counts)
     return _redacted(report).readdressed(root or PKG)
@@ -615,6 +617,8 @@ def _with_decisions(report: Report, decisions: Sequence[Decision], *, only_count
     decisions = expand_to_fields(decisions, stored, has_notes=not only_counts, summaries=summaries)
     if only_counts:
         return replace(report, totals=_count_kinds(p for d in decisions for p in d.places))
+    if report.masks.texts:  # the fields of a replaced resource were not seen before
+        decisions = [secret_if_private(decision, report.masks) for decision in decisions]
     items = tuple(report_items(decisions))
     grants = dict(rbac_permission_changes(decisions, stored))
 

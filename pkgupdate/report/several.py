@@ -21,6 +21,7 @@ from pkgupdate.report.display import count, fit_table
 from pkgupdate.report.fitting import Page
 from pkgupdate.report.markdown import render_details as markdown_details
 from pkgupdate.report.markup import escape, escape_html, escape_prose, inline_code, table_lines
+from pkgupdate.report.masked import masked_report
 from pkgupdate.report.report import (
     NAMES,
     UP_TO_DATE,
@@ -29,7 +30,6 @@ from pkgupdate.report.report import (
     Report,
     format_counts,
     release_notes_lines,
-    without_private_texts,
 )
 from pkgupdate.report.sections.actions import reason_actions, render_actions
 from pkgupdate.report.sections.choices import render_choices
@@ -93,8 +93,7 @@ def render_text(
         page.title(summary_line(packages)),
         "\n".join(f"next: {step}" for step in next_steps),
     ]
-    text = "\n\n".join(filter(None, blocks)) + "\n"
-    return without_private_texts(text, (package.report for package in packages))
+    return "\n\n".join(filter(None, blocks)) + "\n"
 
 
 def packages_heading(folders: Sequence[str], *, is_rest: bool = False) -> str:
@@ -199,6 +198,7 @@ def _without_fork_details(item: Item) -> Item:
 def render_markdown(packages: Sequence[PackageReport]) -> str:
     """Render a pull request body: the table first, and packages with collisions expanded."""
     packages = [p._replace(report=p.report and p.report.for_pull_request()) for p in packages]
+    packages = [p._replace(report=p.report and masked_report(p.report)) for p in packages]
     rows = [[inline_code(row[0]), *map(escape, row[1:])] for row in map(_table_row, packages)]
     verdict = _shown_verdict(packages)
     findings = (f for package in packages if package.report for f in package.report.review_reasons)
@@ -225,8 +225,7 @@ def render_markdown(packages: Sequence[PackageReport]) -> str:
         start = "<details open>" if is_urgent else "<details>"
         blocks.append(f"{start}\n<summary>{names}</summary>\n\n{rendered}\n\n</details>")
     blocks.append(render_choices(package.report for package in packages if package.report))
-    text = "\n\n".join(filter(None, blocks)) + "\n"
-    return without_private_texts(text, (package.report for package in packages))
+    return "\n\n".join(filter(None, blocks)) + "\n"
 
 
 def render_json(packages: Sequence[PackageReport]) -> str:

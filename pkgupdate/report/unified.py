@@ -1,6 +1,6 @@
 """The report as a unified diff of the files, in the form of `git diff`.
 
-Values of Secrets are masked, characters that a terminal would act on are written as escapes.
+Secrets are masked, characters that a terminal would act on are written as escapes.
 """
 
 from __future__ import annotations
@@ -18,6 +18,7 @@ from typing import TYPE_CHECKING, Final
 from pkgupdate.document.encoding import decode, decode_utf8
 from pkgupdate.package.tree import BLOB_ID_LENGTH, FileKind, FileState, blob_id
 from pkgupdate.secrets.documents import Mask
+from pkgupdate.secrets.masks import NO_MASKS, Masks
 from pkgupdate.secrets.printable import BLANKS, printable
 from pkgupdate.util.lines import lines_of
 from pkgupdate.util.package_site import PackageSite
@@ -36,7 +37,7 @@ _MODES = {
 _HUNK = regex(r"(@@ -\S+ \+\d+)(?:,(\d+))? @@\n")
 _NOT_TO_APPLY = "with hidden values or escapes: git apply refuses it"
 REFUSED: Final = (
-    "note: the diff hides values of Secrets, or characters that act on a terminal, "
+    "note: the diff hides secrets, or characters that act on a terminal, "
     "so that `git apply` refuses it"
 )
 _LENGTHS = ascii_uppercase + ascii_lowercase
@@ -51,17 +52,24 @@ _STYLES = {
 
 
 def render_diff(
-    changes: Iterable[FileChange], directory: str = "", *, is_update: bool = False, file: str = ""
+    changes: Iterable[FileChange],
+    directory: str = "",
+    *,
+    is_update: bool = False,
+    file: str = "",
+    masks: Masks | None = NO_MASKS,
 ) -> str:
     """Return the changes as one diff; empty if there are none.
 
     directory: where the package is in its repository. `git apply` counts paths from the top.
     is_update: include new binary content, which is upstream's and so holds no local secrets.
     file: as in `PackageSite`.
+    masks: only their secrets are hidden, so that a diff with a private host still applies.
+        None shows all values, even those of Secrets.
     """
     site = PackageSite(directory, file)
     placed = (change.as_stored._replace(path=site.path(change.path)) for change in changes)
-    return "".join(line for change in placed for line in _file_diff(change, is_update))
+    return "".join(line for change in placed for line in _file_diff(change, is_update, masks))
 
 
 def has_masked_hunks(diff: str) -> bool:
@@ -81,7 +89,7 @@ def _color_line(line: str, style: Style) -> str:
     return line
 
 
-def _file_diff(change: FileChange, is_update: bool) -> Iterator[str]:
+def _file_diff(change: FileChange, is_update: bool, masks: Masks | None) -> Iterator[str]:
     old_name, new_name = (_quote_path(f"{side}/{change.path}") for side in "ab")
     before, after = change.before, change.after
     yield f"diff --git {old_name} {new_name}\n"
@@ -89,14 +97,13 @@ def _file_diff(change: FileChange, is_update: bool) -> Iterator[str]:
     if (before.content if before else b"") == (after.content if after else b""):
         return
     mask = Mask()
-    old, new = (_masked_lines(state, mask) for state in (before, after))
+    old, new = (_masked_lines(state, mask, masks) for state in (before, after))
     old_name = old_name if before else "/dev/null"
     new_name = new_name if after else "/dev/null"
     if old is None or new is None:
         # By the ids, Git finds the content if it has it: the local file may hold a secret.
         yield f"index {_blob_id_or_zeros(before)}..{_blob_id_or_zeros(after)}\n"
-        # A text in another encoding may be a Secret, whose values cannot be masked.
-        if is_update and after and b"Secret" not in after.content.replace(b"\0", b""):
+        if is_update and after and not _may_have_secret(after.content, masks):
             yield from _binary_patch(after.content)
         else:
             yield f"Binary files {old_name} and {new_name} differ\n"
@@ -105,6 +112,14 @@ def _file_diff(change: FileChange, is_update: bool) -> Iterator[str]:
     known = {line for content in contents for line in lines_of(content)}
     for line in _invalidate_masked_hunks(list(unified_diff(old, new, old_name, new_name)), known):
         yield line if line.endswith("\n") else line + "\n\\ No newline at end of file\n"
+
+
+def _may_have_secret(content: bytes, masks: Masks | None) -> bool:
+    """The values of a text in another encoding cannot be masked."""
+    if masks is None:
+        return False
+    text = decode(content) or ""
+    return b"Secret" in content.replace(b"\0", b"") or masks.of_secrets.matcher.are_in(text)
 
 
 def _quote_path(path: str) -> str:
@@ -161,16 +176,16 @@ def _mode_lines(before: FileState | None, after: FileState | None) -> Iterator[s
         yield f"new mode {_MODES[after.kind]}\n"
 
 
-def _masked_lines(state: FileState | None, mask: Mask) -> list[str] | None:
+def _masked_lines(state: FileState | None, mask: Mask, masks: Masks | None) -> list[str] | None:
     """Return the masked lines; None for a binary file."""
     if state is None:
         return []
     text = decode_utf8(state.content)
-    return (
-        None
-        if text is None
-        else [_escape_invisible(line) for line in lines_of(mask.mask_text(text))]
-    )
+    if text is None:
+        return None
+    if masks is not None:
+        text = masks.of_secrets.mask_file(text, mask)
+    return [_escape_invisible(line) for line in lines_of(text)]
 
 
 def _escape_invisible(line: str) -> str:

@@ -8,11 +8,12 @@ import re
 from collections.abc import Iterable
 from typing import Final, NamedTuple
 
-from pkgupdate.field_paths import format_path
+from pkgupdate.field_paths import Pattern, format_path
 from pkgupdate.merge.decisions import Kind
 from pkgupdate.merge.protection_targets import protection_target
 from pkgupdate.report.report import Report
 from pkgupdate.report.verdict import decide_verdict
+from pkgupdate.secrets.documents import HIDDEN
 from pkgupdate.secrets.printable import redact
 from pkgupdate.settings.policy_file import POLICY_METADATA
 from pkgupdate.verdict.decide import Reason
@@ -85,7 +86,7 @@ def _policy_entries(reason: Reason, report: Report) -> list[PolicyEntry]:
             protection_target(d) for d in collided if report.package_of(d.file) == reason.package
         )
         return [
-            _entry("protect", resource=glob.escape(t.resource), path=format_path(t.path))
+            _entry("protect", resource=_resource_pattern(t.resource), path=_path_pattern(t.path))
             for t in targets
         ]
     if reason.name not in WAIVABLE:
@@ -95,7 +96,20 @@ def _policy_entries(reason: Reason, report: Report) -> list[PolicyEntry]:
 
 
 def _ignoring(check: str, place: str) -> PolicyEntry:
-    return _entry("warnings", check=check, resource=glob.escape(place), then="ignore")
+    return _entry("warnings", check=check, resource=_resource_pattern(place), then="ignore")
+
+
+def _resource_pattern(resource: str) -> str:
+    return glob.escape(resource).replace(HIDDEN, "*")
+
+
+def _path_pattern(path: Pattern) -> str:
+    """A hidden name would match nothing, and the real one must not be committed."""
+    text = ""
+    for segment in path:
+        written = format_path((segment,), is_continued=bool(text))
+        text += "[*]" if HIDDEN in written else written
+    return text
 
 
 def _entry(key: str, **fields: str) -> PolicyEntry:

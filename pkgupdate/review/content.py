@@ -132,7 +132,9 @@ class SectionContent:
         self.why = ""
         self._table: list[TableRow] = []
         longest = max(map(len, self._lines.values()), default=0)
-        if not longest:
+        if texts.is_private(paths):
+            self.why = "The file has values that Git does not store, so its text is not shown."
+        elif not longest:
             self.why = "Empty or binary file."
         elif longest > MOST_LINES:
             self.why = f"{longest:,} lines are too many to be compared here."

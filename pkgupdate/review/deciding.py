@@ -39,6 +39,7 @@ from pkgupdate.review.content import SectionContent
 from pkgupdate.review.package_texts import PackageTexts, add_local_and_result_trees
 from pkgupdate.review.questions import SIDE_NAMES, Question, questions_about
 from pkgupdate.review.sections import ReviewSection, build_sections
+from pkgupdate.secrets.masks import NO_MASKS, Masks
 
 if TYPE_CHECKING:
     from pkgupdate.package.changes import FileChange
@@ -109,7 +110,9 @@ class Review:
         is_part: bool = False,
         side_names: Sides[str] = SIDE_NAMES,
         package: Path | None = None,
+        masks: Callable[[], Masks] = lambda: NO_MASKS,
     ) -> None:
+        self._masks = masks
         self._side_names, self._package = side_names, package
         self._is_part = is_part
         self._begin_with, self._is_done = begin_with, is_done
@@ -386,6 +389,8 @@ class Review:
             if file in self._decisions:  # it keeps its position, by which prompts number decisions
                 self._decisions[file] = []
         changed = {change.path: change for change in changes}
+        # The page is not shared, and its user has to see the files.
+        self._items.masks = masks = self._masks().of_secrets
         items: list[Item] = []
         for decision in decisions:
             if decision.origin is None:
@@ -394,7 +399,7 @@ class Review:
             items += self._items.items_for_decision(decision)
         self._changes |= changed
         versions = add_local_and_result_trees(self._versions, self._changes.values(), self._local)
-        self._texts = PackageTexts(versions, shows_secrets=self._shows_secrets)
+        self._texts = PackageTexts(versions, shows_secrets=self._shows_secrets, masks=masks)
         sections = {
             place: replace(section, items=()) if section.file in files else section
             for place, section in self._sections.items()

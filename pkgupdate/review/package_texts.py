@@ -25,6 +25,7 @@ from pkgupdate.package.tree import MemoryTree, Tree
 from pkgupdate.planning.trees import CommitTree, Workspace, prefetch_changed_files
 from pkgupdate.schema.lists import is_list, item_kind
 from pkgupdate.secrets.documents import Mask
+from pkgupdate.secrets.masks import NO_MASKS, Masks
 from pkgupdate.upstream.address import normalize_directory
 from pkgupdate.util.file_names import MANIFEST_SUFFIXES
 
@@ -95,17 +96,27 @@ class PackageTexts:
     """The texts of a package's versions, read on demand.
 
     Unless `shows_secrets`, secrets become labels that are equal across versions for equal values.
+    masks: their texts become labels too, and their files are only named.
     """
 
-    def __init__(self, versions: Mapping[str, Tree], *, shows_secrets: bool = False) -> None:
+    def __init__(
+        self, versions: Mapping[str, Tree], *, shows_secrets: bool = False, masks: Masks = NO_MASKS
+    ) -> None:
+        self._masks = masks
         self._sides = {name: _VersionTexts(tree) for name, tree in versions.items()}
         self._shows_secrets = shows_secrets
+
+    def is_private(self, paths: Sequence[str]) -> bool:
+        """Return whether one of the files must not be shown."""
+        return not self._masks.files.isdisjoint(paths)
 
     def texts_by_version(self, resource: str, paths: Sequence[str]) -> dict[str, str]:
         """Return a resource's text, or else the file's, in each version that has it.
 
         paths: the files that it is in, locally or upstream.
         """
+        if self.is_private(paths):
+            return {}
         texts = {
             name: side.find_resource_text(resource, paths) for name, side in self._sides.items()
         }
@@ -117,7 +128,7 @@ class PackageTexts:
         if self._shows_secrets:
             return found
         mask = Mask()
-        shown = {text: mask.mask_text(text) for text in dict.fromkeys(found.values())}
+        shown = {text: self._masks.mask_file(text, mask) for text in dict.fromkeys(found.values())}
         return {name: shown[text] for name, text in found.items()}
 
     def is_text_after_merge(self, path: str) -> bool:
@@ -127,7 +138,7 @@ class PackageTexts:
     def merged_text(self, path: str) -> str | None:
         """Return a merged file; None if it is binary or deleted."""
         text = self._sides[RESULT].find_resource_text("", [path])
-        return text if text is None or self._shows_secrets else Mask().mask_text(text)
+        return text if text is None or self._shows_secrets else self._masks.mask_file(text, Mask())
 
 
 def _add_fetch_metadata(text: str, here: str, path: str) -> str:

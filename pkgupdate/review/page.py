@@ -112,6 +112,7 @@ def _styled_pieces(line: Text) -> StyledLine:
 def report_page(package: PackageReport) -> PackagePage:
     """Build the page for a package's report."""
     from pkgupdate.package.tree import EMPTY_TREE, DiskTree
+    from pkgupdate.report.masked import masked_report
     from pkgupdate.report.report import package_lines
     from pkgupdate.report.verdict import summary_line
     from pkgupdate.review.content import SectionContent
@@ -121,11 +122,13 @@ def report_page(package: PackageReport) -> PackagePage:
     folder, report, error, _ = package
     if report is None:
         return PackagePage(folder, folder, error.what if error else "", {}, [])
+    local = report.versions.get("local") or (DiskTree(Path(folder)) if folder else EMPTY_TREE)
+    versions = add_local_and_result_trees(report.versions, report.changes, local)
+    texts = PackageTexts(versions, masks=report.masks)
+    report = masked_report(report)
     overview = summary_blocks(report)
     for name in ("collisions", "warnings"):  # the file has them in full, with the documents
         overview.pop(name, None)
-    local = report.versions.get("local") or (DiskTree(Path(folder)) if folder else EMPTY_TREE)
-    texts = PackageTexts(add_local_and_result_trees(report.versions, report.changes, local))
     return PackagePage(
         folder,
         package_lines(report)[0] if report.packages else "Merge",
@@ -142,6 +145,7 @@ def difference_page(versions: ComparedVersions, kind: DiffType) -> PackagePage:
         comparison_title,
         count_differences,
         format_difference_counts,
+        masked_differences,
     )
     from pkgupdate.package.comparison import diff_trees
     from pkgupdate.review.content import SectionContent
@@ -150,9 +154,11 @@ def difference_page(versions: ComparedVersions, kind: DiffType) -> PackagePage:
 
     trees = versions.trees
     found = [d for old, new in kind.compared_side_pairs for d in diff_trees(trees[old], trees[new])]
+    found = masked_differences(found, versions.masks)
     sides = dict.fromkeys(side for pair in kind.compared_side_pairs for side in pair)
     texts = PackageTexts(
-        {side: trees[side] for side in sides} | {RESULT: trees[kind.compared_side_pairs[-1][1]]}
+        {side: trees[side] for side in sides} | {RESULT: trees[kind.compared_side_pairs[-1][1]]},
+        masks=versions.masks,
     )
     return PackagePage(
         str(versions.package.root),

@@ -2,9 +2,9 @@
 
 Both are compared without their spelling: escapes are decoded, and white space is left out.
 
->>> hide_texts("adds db\\\\_1.example, `db_1.ex…` and db_1.examples", ["db_1.example"])
+>>> ListedTexts(["db_1.example"]).hide("adds db\\\\_1.example, `db_1.ex…` and db_1.examples")
 'adds (hidden), `(hidden)…` and db_1.examples'
->>> hide_texts("me@&#8203;d\\n  b, <code>a&#124;b cd…</code>", ["me@db", "a|b cd e"])
+>>> ListedTexts(["me@db", "a|b cd e"]).hide("me@&#8203;d\\n  b, <code>a&#124;b cd…</code>")
 '(hidden), <code>(hidden)…</code>'
 """
 
@@ -12,7 +12,7 @@ from __future__ import annotations
 
 import html
 import re
-from collections.abc import Callable, Collection, Iterator, Sequence
+from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 from typing import Final, NamedTuple, TypeAlias
 
 from pkgupdate.secrets.documents import HIDDEN
@@ -27,11 +27,20 @@ _REFERENCE: Final = regex(r"&#\d{1,7};|&(?:amp|lt|gt);")
 _CODE_POINT: Final = regex(r"\\+(?:x[\da-fA-F]{2}|u[\da-fA-F]{4}|U000[\da-fA-F]{5})")
 _LAYOUT: Final = regex(r"[\s\u200b]+|(?<=')'|</?(?:br|code|details(?: open)?|summary)>")
 """Wrapping, what keeps a host from making a link, YAML's doubled quote, and a report's tags."""
+_QUOTED_WORD: Final = regex(r"`\w+`")
 _BACKSLASHES: Final = regex(r"\\+")
 _ESCAPED_SPACE: Final = regex(r"\\[nrt]")
 _AFTER_ESCAPED_SPACE: Final = regex(r"(?<=\\[nrt])|(?<=&#92;[nrt])")
 
 _Span: TypeAlias = tuple[int, int]
+_Decode: TypeAlias = Callable[[re.Match[str]], str]
+
+_DECODINGS: Final[tuple[tuple[re.Pattern[str], _Decode], ...]] = (
+    (_REFERENCE, lambda reference: html.unescape(reference[0])),
+    (_LAYOUT, lambda _: ""),
+    (_CODE_POINT, lambda escape: chr(int(escape[0].lstrip("\\")[1:], 16))),
+    (_BACKSLASHES, lambda _: ""),
+)
 
 
 class _Reading(NamedTuple):
@@ -42,12 +51,12 @@ class _Reading(NamedTuple):
     starts: Sequence[int]
     ends: Sequence[int]
 
-    def replace(self, pattern: re.Pattern[str], decode: Callable[[str], str]) -> _Reading:
+    def replace(self, pattern: re.Pattern[str], decode: _Decode) -> _Reading:
         """Replace each match by one character, or by nothing."""
         pieces, starts, ends, position = list[str](), list[int](), list[int](), 0
         for match in pattern.finditer(self.text):
             start, end = match.span()
-            character = decode(match[0])
+            character = decode(match)
             pieces += (self.text[position:start], character)
             starts += self.starts[position : start + len(character)]
             ends += self.ends[position:start]
@@ -79,36 +88,96 @@ class _Reading(NamedTuple):
         return first, self.ends[end - 1]
 
 
-def hide_texts(prose: str, texts: Collection[str]) -> str:
-    """Replace each text, unless it is a part of a longer word."""
-    if not (prose and texts):
-        return prose
-    reading = _read(prose)
-    forms = {form for text in texts for form in _forms_of(text)}
-    parts = (*_whole_texts(reading, forms), *_shortened_texts(reading, forms))
-    return replace_spans(prose, (reading.source_span(*part) for part in parts), lambda _: HIDDEN)
+class ListedTexts:
+    """The one matcher of private texts. A text does not count inside a longer word.
+
+    A short text counts only as an entire string, and one in backticks only as an entire quotation.
+    public_names: nor does it count inside these, as `admin` in upstream's `cluster-admin`.
+    """
+
+    def __init__(self, texts: Collection[str], public_names: Collection[str] = ()) -> None:
+        self._short = {text for text in texts if len(text) < MIN_LENGTH}
+        self._forms = {form for text in {*texts} - self._short for form in _forms_of(text)}
+        self._public_forms = {form for name in public_names for form in _forms_of(name)}
+        self._known_spans: dict[str, list[_Span]] = {}
+
+    def are_in(self, value: object) -> bool:
+        """Return whether a string, or any value of a map or list, has one of the texts."""
+        if isinstance(value, dict):
+            return any(map(self.are_in, value.values()))
+        if isinstance(value, list | tuple):
+            return any(map(self.are_in, value))
+        return bool(self._spans(str(value)))
+
+    def hide(self, prose: str, label: Callable[[str], str] = lambda _: HIDDEN) -> str:
+        """Replace each text by its label."""
+        return replace_spans(prose, self._spans(prose), label)
+
+    def hide_in_lines(self, content: str, label: Callable[[str], str]) -> str:
+        """Like `hide`, for a file, which keeps its lines."""
+        if not (forms := self._forms_in(content)):
+            return content
+        lines = content.split("\n")
+        return "\n".join(replace_spans(line, self._find(line, forms), label) for line in lines)
+
+    def _spans(self, prose: str) -> list[_Span]:
+        if prose in self._short:
+            return [(0, len(prose))]
+        if prose not in self._known_spans:
+            forms = self._forms_in(prose)
+            self._known_spans[prose] = self._find(prose, forms) if forms else []
+        return self._known_spans[prose]
+
+    def _forms_in(self, source: str) -> list[str]:
+        text = _decoded(source) if self._forms else ""
+        is_shortened = _CUT in text
+        return [form for form in self._forms if is_shortened or form in text]
+
+    def _find(self, source: str, forms: Collection[str]) -> list[_Span]:
+        reading = _read(source)
+        parts = [*_whole_texts(reading, forms), *_shortened_texts(reading, forms)]
+        public = list(_whole_texts(reading, self._public_forms)) if parts else []
+        spans = []
+        for start, end in parts:
+            if any(first <= start and end <= last for first, last in public):
+                continue
+            quotes = 1 if _QUOTED_WORD.fullmatch(reading.text, start, end) else 0
+            spans.append(reading.source_span(start + quotes, end - quotes))
+        return spans
+
+
+def texts_in(source: str, texts: Iterable[str]) -> list[str]:
+    """Return those of the texts that a source has in any spelling, even inside a word."""
+    decoded = _decoded(source)
+    return sorted(text for text in texts if any(form in decoded for form in _forms_of(text)))
 
 
 def _read(source: str) -> _Reading:
     """Decode until nothing changes: a text may itself look like an escape, which is escaped."""
     reading = _Reading(source, source, range(len(source)), range(1, len(source) + 1))
     while True:
-        decoded = (
-            reading.replace(_REFERENCE, html.unescape)
-            .replace(_LAYOUT, lambda _: "")
-            .replace(_CODE_POINT, lambda escape: chr(int(escape.lstrip("\\")[1:], 16)))
-            .replace(_BACKSLASHES, lambda _: "")
-        )
-        if decoded is reading:
+        earlier = reading
+        for pattern, decode in _DECODINGS:
+            reading = reading.replace(pattern, decode)
+        if reading is earlier:
             return reading
-        reading = decoded
+
+
+def _decoded(text: str) -> str:
+    """Return the text of `_read`, without the positions that make it slow."""
+    while True:
+        earlier = text
+        for pattern, decode in _DECODINGS:
+            text = pattern.sub(decode, text)
+        if text == earlier:
+            return text
 
 
 @once_per_text
 def _forms_of(text: str) -> frozenset[str]:
     """A reading keeps the letter of `\\t`, which may start a word, so both spellings are needed."""
     spellings = {text, printable(text), _ESCAPED_SPACE.sub(" ", text)}
-    decoded = [_read(spelling).text for spelling in spellings]
+    decoded = [_decoded(spelling) for spelling in spellings]
     # Shortening can cut an escape, whose rest then stays as it is.
     undecoded = _BACKSLASHES.sub("", "".join(printable(text).split()))
     return frozenset(filter(None, (*decoded, undecoded)))
@@ -128,7 +197,7 @@ def _shortened_texts(reading: _Reading, forms: Collection[str]) -> Iterator[_Spa
     """Yield the part of a text that ends or starts at each ellipsis."""
     if _CUT not in reading.text:
         return
-    joined = "\n".join(forms)
+    joined = "\n".join(form for form in forms if not _QUOTED_WORD.fullmatch(form))
     for cut in re.finditer(_CUT, reading.text):
         start, end = cut.span()
         yield from _longest_part(reading, start, range(start - 1, -1, -1), joined)

@@ -76,8 +76,13 @@ class KnownText:
 
     @cached_property
     def _text(self) -> str:
+        return "\n".join((*self.texts, *self.base64_contents))
+
+    @cached_property
+    def base64_contents(self) -> list[str]:
+        """What the base64 in the texts decodes to, and the base64 in that."""
         layers = ["\n".join(self.texts)]
         for _ in range(self._depth):
             encoded = dict.fromkeys(_BASE64.findall(layers[-1]))
             layers.append("\n".join(filter(None, map(decode_base64_text, encoded))))
-        return "\n".join(layers)
+        return layers[1:]

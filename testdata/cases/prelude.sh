@@ -117,6 +117,13 @@ team_with_driver() { team; quietly git enable; }
 get() { team; get_app "$1"; }
 get_with_driver() { team_with_driver; get_app "$1"; }
 get_app() { quietly get "https://git.example.com/acme/app.git/deploy@$1" app; save get; }
+# encrypt FILE...: a stand-in for git-crypt. Git stores a header and a scrambled text.
+encrypt() {
+  local scramble='tr a-zA-Z0-9 n-za-mN-ZA-M5-90-4'
+  git config filter.vault.clean "printf '\\000GITCRYPT\\000'; $scramble"
+  git config filter.vault.smudge "tail -c +11 | $scramble"
+  printf '%s filter=vault\n' "$@" >> .gitattributes
+}
 
 # Servers
 
@@ -145,4 +152,16 @@ map() {
   printf 'apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: %s\ndata:\n' "$1"
   shift
   printf '  %s\n' "$@"
+}
+# deployment NAME IMAGE: print a Deployment, after a document separator.
+deployment() {
+  printf -- '---\napiVersion: apps/v1\nkind: Deployment\nmetadata:\n  name: %s\nspec:\n' "$1"
+  printf '  selector:\n    matchLabels: {app: %s}\n' "$1"
+  printf '  template:\n    metadata:\n      labels: {app: %s}\n' "$1"
+  printf '    spec:\n      containers:\n        - name: main\n          image: %s\n' "$2"
+}
+# Print a Kptfile that applies the setters of setters.yaml.
+kptfile_with_setters() {
+  printf 'apiVersion: kpt.dev/v1\nkind: Kptfile\nmetadata:\n  name: web\npipeline:\n  mutators:\n'
+  printf '    - image: gcr.io/kpt-fn/apply-setters:v0.2\n      configPath: setters.yaml\n'
 }

@@ -222,7 +222,7 @@ WRITERS = {
     "git/hooks/hook_files.py": "hooks",
     "git/hooks/enable.py": "attributes and ignored files of Git",
     "planning/checkout.py": "where Git looks for objects, in a temporary folder",
-    "planning/private/storage.py": "rules for `git check-ignore`, in a temporary folder",
+    "planning/rule_files.py": "rules for Git to apply, in a temporary folder",
     "package/tree.py": "copies in a temporary folder, for other programs to look at",
     "package/workers.py": "pipes between processes",
     "upstream/cache.py": "the cache",

@@ -14,13 +14,17 @@ from pkgupdate.report.display import excerpt_at_position, one_line
 from pkgupdate.report.fitting import Page
 from pkgupdate.report.markup import escape, escape_html, escape_name, fold, inline_code
 from pkgupdate.report.styled import Text
-from pkgupdate.secrets.listed_texts import hide_texts
+from pkgupdate.secrets.listed_texts import ListedTexts
 from pkgupdate.secrets.printable import printable
 
 WORDS = ("Kettle", "zq81x", "Müsli", "4711")
 PUNCTUATION = (*string.punctuation, " ", "\t", "://", ".www.", "-GH-", "\\\\", "\\n")
 ESCAPED = ("&amp;", "&#64;", "\\u0026", "<br>", "''", "\x01", "e\u0301")
 """These look like an escape, or a report writes them as one."""
+
+
+def hide_texts(prose, texts):
+    return ListedTexts(texts).hide(prose)
 
 
 def secrets_with(separators):

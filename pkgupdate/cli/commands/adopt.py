@@ -20,6 +20,7 @@ from pkgupdate.errors import UsageError
 from pkgupdate.inspect.differences import (
     difference_as_json,
     difference_lines,
+    masked_differences,
     summarize_differences,
 )
 from pkgupdate.journal.journal import apply_changes
@@ -27,6 +28,7 @@ from pkgupdate.operations.adopt.copy import Adoption
 from pkgupdate.operations.adopt.package import adopt_package
 from pkgupdate.operations.adopt.repeated import plan_each_copy
 from pkgupdate.operations.source_input import source_address
+from pkgupdate.package.comparison import Difference
 from pkgupdate.planning.update_options import UpdateRequest
 from pkgupdate.report.as_json import API_VERSION
 from pkgupdate.secrets.printable import printable, redact
@@ -187,7 +189,7 @@ def _report_lines(found: Adoption, dry_run: bool, remember: bool) -> Iterator[st
         yield from (f"  {printable(redact(rule))}" for rule in found.rules.describe())
     size = summarize_differences(found.local_changes) if found.local_changes else "none"
     yield "\n" + console.style(f"Local changes: {size}", "title")
-    lines = list(difference_lines(found.local_changes, console.style))
+    lines = list(difference_lines(_shown_changes(found), console.style))
     if len(lines) > _MAX_LINES and not console.is_verbose():
         shown_by = "-v" if dry_run else f"`{command('diff', found.root)}`"
         lines[_MAX_LINES:] = [f"… {len(lines) - _MAX_LINES} more lines; {shown_by} shows all"]
@@ -219,6 +221,10 @@ def _paths_to_add(adoption: Adoption) -> list[str]:
     return [""]
 
 
+def _shown_changes(adoption: Adoption) -> list[Difference]:
+    return masked_differences(adoption.local_changes, adoption.masks.of_secrets)
+
+
 def _report_json(found: Adoption, dry_run: bool, remember: bool) -> dict[str, Any]:
     def candidate_json(each: Candidate) -> dict[str, Any]:
         return {
@@ -244,5 +250,5 @@ def _report_json(found: Adoption, dry_run: bool, remember: bool) -> dict[str, An
         "notes": found.notes,
         "customize": found.rules.sections,
         "remembered": remember and bool(found.rules) and not dry_run,
-        "localChanges": [difference_as_json(difference) for difference in found.local_changes],
+        "localChanges": [difference_as_json(difference) for difference in _shown_changes(found)],
     }

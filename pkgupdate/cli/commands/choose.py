@@ -146,6 +146,7 @@ def choose(
         next_steps=steps,
         warnings=warnings,
         root=root,
+        masks=plan.found.masks,
     )
     if not last.has_other_settings:  # which may change any decision
         chosen = tuple(item for item in report.items if item.decision.key in answers)

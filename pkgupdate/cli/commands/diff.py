@@ -85,7 +85,7 @@ def diff(
     ] = None,
     show_secrets: Annotated[
         bool,
-        typer.Option("--show-secrets", help="Show the values of Secrets (--format patches only)."),
+        typer.Option("--show-secrets", help="Show secrets, with --format patches or diff."),
     ] = False,
     keep_local: Annotated[
         bool,
@@ -198,8 +198,8 @@ def _check_options(
         raise UsageError("usage", "--stat works only with --format text")
     if diff_tool and form:
         raise UsageError("usage", "--diff-tool and --format cannot be combined")
-    if show_secrets and form is not DiffFormat.PATCHES:
-        raise UsageError("usage", "--show-secrets requires --format patches")
+    if show_secrets and form not in (DiffFormat.PATCHES, DiffFormat.DIFF):
+        raise UsageError("usage", "--show-secrets requires --format patches or diff")
     if keep_local and (diff_type or diff_tool or form not in (None, *_BY_PATH)):
         raise UsageError("usage", "--keep-local requires --format text, json or markdown")
 
@@ -281,12 +281,15 @@ def _format_field_diff(
     from pkgupdate.inspect.differences import (
         count_differences,
         format_difference_counts,
+        masked_differences,
         render_json,
         render_markdown,
         render_stat,
         render_text,
     )
 
+    masks = versions.masks if form is DiffFormat.MARKDOWN else versions.masks.of_secrets
+    changes = {pair: masked_differences(found, masks) for pair, found in changes.items()}
     if form is DiffFormat.JSON:
         text = render_json(versions, kind, changes)
     elif form is DiffFormat.MARKDOWN:
@@ -332,7 +335,7 @@ def _compare_and_format(
             console.print_note(
                 f"note: {printable(path)} differs too, and holds no resource to patch"
             )
-        text = render_patches(found.patches, show_secrets=show_secrets)
+        text = render_patches(found.patches, show_secrets=show_secrets, masks=versions.masks)
         return FormattedDiff(text, bool(found.patches or found.others))
     from pkgupdate.inspect.text_trees import trees_for_text_diff
     from pkgupdate.report.unified import REFUSED, color_diff, has_masked_hunks, render_diff
@@ -340,7 +343,9 @@ def _compare_and_format(
 
     texts = trees_for_text_diff(versions.trees)
     site = site_in_repository(versions.package.root)
-    text = render_diff(file_changes(texts[before], texts[after]), site.folder, file=site.file)
+    files = file_changes(texts[before], texts[after])
+    masks = None if show_secrets else versions.masks
+    text = render_diff(files, site.folder, file=site.file, masks=masks)
     if has_masked_hunks(text):
         console.print_note(REFUSED)
     return FormattedDiff(color_diff(text, console.style), bool(text))

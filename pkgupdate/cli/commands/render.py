@@ -92,6 +92,7 @@ def render(
         dry_run=not is_written,
         standing="" if warnings else "already rendered.",
         root=root,
+        masks=plan.found.masks,
     )
     output.print_report(report, form, config.policy())
     shows_warnings = not console.is_quiet() if form == "text" else form not in ("diff", "mutations")

@@ -17,6 +17,8 @@ from pkgupdate.merge.decisions import Choices
 from pkgupdate.merge.warnings import fatal_warning_error
 from pkgupdate.operations.next_steps import next_steps
 from pkgupdate.package.model.ownership import package_address
+from pkgupdate.planning.checkout import Checkout
+from pkgupdate.planning.local_masks import local_masks
 from pkgupdate.planning.plan import lock_and_recover
 from pkgupdate.planning.private.moves import moves_of
 from pkgupdate.planning.private.staging import decide_without_inputs
@@ -62,6 +64,7 @@ def replay(
         done = merge_with_answers(config, None, replay_with_choices)
         if refused := refusal_error(config, done.decisions) or fatal_warning_error(done.warnings):
             raise refused
+        masks = local_masks(Checkout(onto), changes=done.changes)
         if not dry_run:
             apply_changes(onto, done.changes)
     is_written = bool(done.changes) and not dry_run
@@ -79,6 +82,7 @@ def replay(
         warnings=done.warnings,
         next_steps=steps,
         dry_run=dry_run,
+        masks=masks,
         standing="the package already has these changes.",
     )
     output.print_report(report, form, config.policy())

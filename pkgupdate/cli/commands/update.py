@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from typing import Annotated, Any
 
 import typer
@@ -66,6 +67,9 @@ def update(
     moved: MovedOption = None,
     remember: RememberOption = False,
     fail_on_review: FailOnReviewOption = None,
+    show_secrets: Annotated[
+        bool, typer.Option("--show-secrets", help="Show secrets, with --format diff.")
+    ] = False,
 ) -> int:
     """Merge upstream's changes into packages and keep your own.
 
@@ -79,6 +83,8 @@ def update(
     from pkgupdate.operations.next_steps import add_real_run_command
     from pkgupdate.operations.update import PackageUpdates
 
+    if show_secrets and form is not Format.DIFF:
+        raise UsageError("usage", "--show-secrets requires --format diff")
     if dry_run:
         set_default_flag(context, "allow_dirty", True)
     load_settings(context, None)  # invalid settings are reported before invalid targets
@@ -110,6 +116,8 @@ def update(
         else updates.update_all()
     )
     steps = updates.next_steps(everywhere=everywhere) if targets.are_many else ()
+    if show_secrets:
+        done = [p._replace(report=p.report and replace(p.report, shows_secrets=True)) for p in done]
     return print_outcome(
         done, form, are_many=targets.are_many, exit_code=exit_code, next_steps=steps
     )

@@ -30,7 +30,6 @@ from pkgupdate.report.report import (
     Report,
     counts_line,
     package_line,
-    without_private_texts,
 )
 from pkgupdate.report.title import title_by_name, update_title
 from pkgupdate.secrets.printable import escape_ci_commands, printable
@@ -394,9 +393,11 @@ def _report_blocks(reports: Sequence[Report]) -> Iterator[str]:
     """Yield the report body and its one-line summary."""
     from pkgupdate.report import several
     from pkgupdate.report.fitting import Page
+    from pkgupdate.report.masked import masked_report
     from pkgupdate.report.report import PackageReport
     from pkgupdate.report.text import render_body
 
+    reports = [masked_report(report) for report in reports]
     if len(reports) > 1:
         places = [PackageReport(report.directory or ".", report) for report in reports]
         rendered = several.render_text(places, width=_WIDTH, elsewhere=_DIFF)
@@ -405,7 +406,7 @@ def _report_blocks(reports: Sequence[Report]) -> Iterator[str]:
     else:
         page, end = Page(_WIDTH), counts_line(reports[0])
         text = page.render(render_body(reports[0], page, elsewhere=_DIFF))
-    yield omit_mentions_and_references(without_private_texts(text, reports).strip("\n"))
+    yield omit_mentions_and_references(text.strip("\n"))
     yield omit_mentions_and_references(end)
 
 

@@ -47,6 +47,7 @@ from pkgupdate.planning.tracking.linked_files import with_linked_files
 from pkgupdate.planning.tracking.package import LocalPackage
 from pkgupdate.planning.tracking.tracked_resources import TrackedResources
 from pkgupdate.planning.trees import Workspace
+from pkgupdate.secrets.masks import NO_MASKS, Masks
 from pkgupdate.secrets.printable import printable
 from pkgupdate.settings.customization import NO_CUSTOMIZATION, Customization, inherited_rules
 from pkgupdate.settings.policy_file import (
@@ -99,6 +100,7 @@ class Adoption:
     """The subfolders that each hold the whole copy, if there are several."""
     exposed: list[str] = field(default_factory=list, kw_only=True)
     """The files that a commit would give to Git with their secrets."""
+    masks: Masks = field(default=NO_MASKS, kw_only=True)
     snapshot: Snapshot | None = field(default=None, kw_only=True, repr=False)
     """The download or render that the base was made from."""
     original: Tree = field(default=EMPTY_TREE, kw_only=True, repr=False, compare=False)

@@ -28,6 +28,7 @@ from pkgupdate.package.load.resource_index import file_documents
 from pkgupdate.package.model.file_types import Route, file_type
 from pkgupdate.package.model.sources import PackageVersion
 from pkgupdate.planning.checkout import IGNORED, Checkout
+from pkgupdate.planning.local_masks import local_masks
 from pkgupdate.planning.packages import convert_read_errors
 from pkgupdate.planning.repositories import Repositories
 from pkgupdate.planning.source_adapters import has_other_versions
@@ -126,6 +127,7 @@ def _decide_staging(copy: LocalCopy, adoption: Adoption, rules: VerdictRules) ->
     codes = checkout.git_status_codes
     names = codes.keys() & (adoption.files or copy.tree.entries.keys())
     added = {name for name in names if codes[name] != IGNORED}
+    adoption.masks = local_masks(checkout, adoption.original, snapshot=snapshot, added=added)
     if not (added or (snapshot and snapshot.private)):
         return
     from pkgupdate.planning.private.inputs import Work

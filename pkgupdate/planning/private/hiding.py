@@ -7,15 +7,15 @@ note keeps its words, and loses only the values:
     now gets `URL=none`, instead of your `URL=(hidden)` in ConfigMap site
 
 An answer needs the name of a list item, and a report reads more from the files, such as images. So
-the plan also lists the private texts that these have, and the finished message loses them.
+the plan also gets `Masks`, with which `report/masked.py` makes a copy for the renderers.
 """
 
 from __future__ import annotations
 
-import re
-from collections.abc import Iterable, Sequence, Set
+from collections.abc import Iterable, Iterator, Sequence, Set
 from dataclasses import replace
 from functools import cached_property, partial
+from itertools import pairwise
 from typing import TYPE_CHECKING, Final
 
 from pkgupdate.field_paths import Keyed, Path
@@ -23,8 +23,8 @@ from pkgupdate.merge.decisions import Decision, Kind
 from pkgupdate.merge.warnings import MergeWarning
 from pkgupdate.package.model.sources import path_in
 from pkgupdate.planning.private.inputs import PrivateInputs
-from pkgupdate.secrets.documents import HIDDEN
-from pkgupdate.secrets.listed_texts import MIN_LENGTH, hide_texts
+from pkgupdate.secrets.listed_texts import MIN_LENGTH, ListedTexts
+from pkgupdate.secrets.masks import Masks
 from pkgupdate.sources.known_text import WORD, KnownText
 from pkgupdate.sources.private_text import PrivateText
 from pkgupdate.util.regex import regex
@@ -35,6 +35,7 @@ if TYPE_CHECKING:
 _TOKEN: Final = regex(r"""[^\s`'"=,()\[\]…]+""")
 _PART: Final = regex(r"[^/:@]+")
 """Of an image or a URL."""
+_NAME: Final = regex(r"[\w./:-]*\w")
 
 
 class Hiding:
@@ -47,9 +48,8 @@ class Hiding:
 
     def apply_to(self, plan: Plan) -> None:
         """Hide the private fragments in all that a plan reports."""
-        if not (self._files or self._texts):
+        if not self.masks:
             return
-        quotable = self._quotable_texts(plan)
         for package in plan.packages:
             package.decisions = [self._decision(d, package.directory) for d in package.decisions]
             package.warnings = list(map(self.warning, package.warnings))
@@ -60,26 +60,40 @@ class Hiding:
             review_reasons=tuple(map(self.warning, found.review_reasons)),
             builds=tuple(b._replace(message=self.text(b.message)) for b in found.builds),
             undeployed_images=tuple(map(self.text, found.undeployed_images)),
-            private_texts=quotable,
+            masks=self.masks,
         )
 
-    def _quotable_texts(self, plan: Plan) -> tuple[str, ...]:
-        """Return the private texts in a plan's files and paths, and their private parts."""
-        states = (state for change in plan.changes for state in (change.before, change.after))
-        paths = (place.path for decision in plan.decisions for place in decision.places)
-        in_plan = KnownText.of_files(filter(None, states)) + KnownText(_strings(list(paths)))
-        texts = [text for text in self._texts if text in in_plan]
-        tokens = (token for text in texts for token in _TOKEN.findall(text))
-        parts = {part for token in tokens for part in (token, *_PART.findall(token))}
-        # An ordinary word of a longer text would be missing wherever the message uses it.
-        distinctive = (part for part in parts if not _is_word(part))
-        return tuple(sorted({*texts, *filter(self._is_part_of_private_text, distinctive)}))
+    @cached_property
+    def masks(self) -> Masks:
+        """What the renderers must not get."""
+        private = [*self._inputs.texts, *self._derived]
+        texts = {text.text for text in private}
+        texts.update(*map(self._private_parts, texts))
+        secrets = frozenset(text.text for text in private if text.is_secret)
+        return Masks(frozenset(texts), secrets, frozenset(self._files), self._public_names(texts))
+
+    def _private_parts(self, text: str) -> list[str]:
+        public = self._inputs.public.words
+        parts = (part for part in _parts_of(text) if len(part) >= MIN_LENGTH)
+        private = (part for part in parts if not set(WORD.findall(part)) <= public)
+        # An ordinary word would be missing wherever a sentence uses it.
+        return [f"`{part}`" if _is_word(part) else part for part in private]
+
+    def _public_names(self, texts: Set[str]) -> frozenset[str]:
+        """Return the paths, and the names in Git or upstream, that contain a private text."""
+        if not texts:
+            return frozenset()
+        public = self._inputs.public
+        names = set(self._inputs.paths)
+        # Only a text that consists of public words can be a part of a public name.
+        if suspects := [text for text in texts if set(WORD.findall(text)) <= public.words]:
+            known = set(_NAME.findall("\n".join(public.texts))) - texts
+            names.update(name for name in known if any(text in name for text in suspects))
+        return frozenset(filter(ListedTexts(texts).are_in, names))
 
     def text(self, message: str) -> str:
         """Return a message without private fragments, or parts of them."""
-        if not self._texts:
-            return message
-        return _TOKEN.sub(self._token, hide_texts(message, self._texts))
+        return self.masks.matcher.hide(str(message))
 
     def warning(self, warning: MergeWarning) -> MergeWarning:
         """Return a warning without private fragments."""
@@ -90,28 +104,12 @@ class Hiding:
             brief=self.text(warning.brief),
         )
 
-    def _token(self, match: re.Match[str]) -> str:
-        """A message may shorten a value, or show one part of it, such as an image's registry."""
-        token = match[0].rstrip(".:;")
-        is_quoted = match.string.count("`", 0, match.start()) % 2 == 1
-        if _is_word(token) and not is_quoted:
-            return match[0]
-        # A merge joins a private registry to upstream's path, so that no input has the whole.
-        parts = (token, *token.split("/"))
-        has_private_part = any(map(self._is_part_of_private_text, parts))
-        has_private_word = any(word in self._private_words for word in WORD.findall(token))
-        if has_private_part or has_private_word:
-            return HIDDEN + match[0][len(token) :]
-        return match[0]
-
-    def _is_part_of_private_text(self, part: str) -> bool:
-        is_public = all(word in self._inputs.public.words for word in WORD.findall(part))
-        return len(part) >= MIN_LENGTH and not is_public and part in self._joined
-
     def _decision(self, decision: Decision, directory: str) -> Decision:
         names = filter(None, (decision.file, decision.new_path))
         is_in_private_file = any(path_in(directory, name) in self._files for name in names)
-        if is_in_private_file and self._inputs.may_be_rendered:
+        # What is written was compared with the run with stand-ins; upstream's side was not.
+        is_written = decision.kind is Kind.APPLIED and decision.result == decision.upstream
+        if is_in_private_file and self._inputs.may_be_rendered and not is_written:
             decision = decision.as_secret
         return self._with_hidden_values(decision, is_in_private_file=is_in_private_file)
 
@@ -133,10 +131,7 @@ class Hiding:
 
     def _has_private_value(self, decision: Decision) -> bool:
         values = decision.original, decision.upstream, decision.local, decision.result
-        known = KnownText(_strings(values))
-        if any(text in joined and text in known for joined in known.texts for text in self._texts):
-            return True
-        return any(hide_texts(value, self._escaped_texts) != value for value in known.texts)
+        return self.masks.matcher.are_in([values, *KnownText(_strings(values)).base64_contents])
 
     def _public_part(self, path: Path) -> Path:
         """End a path before a list item that is named by a private value."""
@@ -146,26 +141,20 @@ class Hiding:
                 return path[:position]
         return path
 
-    @cached_property
-    def _texts(self) -> list[str]:
-        texts = {text.text for text in (*self._inputs.texts, *self._derived)}
-        return sorted(text for text in texts if len(text) >= MIN_LENGTH)
 
-    @cached_property
-    def _escaped_texts(self) -> list[str]:
-        """A text is spelled as its file has it, but a decision has the decoded value."""
-        return [text for text in self._texts if "\\" in text or "''" in text]
+def _parts_of(text: str) -> Iterator[str]:
+    """Yield what a message may show of a value: a word, a registry, or an image's short name.
 
-    @cached_property
-    def _joined(self) -> str:
-        return "\n".join(self._texts)
-
-    @cached_property
-    def _private_words(self) -> set[str]:
-        """Those that no message has by chance, since they mix letters, digits or cases."""
-        words = set(WORD.findall(self._joined)) - self._inputs.public.words
-        long_words = (word for word in words if len(word) >= 2 * MIN_LENGTH)
-        return {word for word in long_words if not _is_word(word)}
+    >>> sorted(set(_parts_of("hub.corp/payments/web:1")))[:5]
+    ['1', 'hub.corp', 'hub.corp/payments', 'hub.corp/payments/web:1', 'payments']
+    """
+    for token in _TOKEN.findall(text):
+        yield token
+        parts = list(_PART.finditer(token))
+        yield from (part[0] for part in parts)
+        yield from (token[first.start() : second.end()] for first, second in pairwise(parts))
+    # No message has such a word by chance.
+    yield from (word for word in WORD.findall(text) if len(word) >= 2 * MIN_LENGTH)
 
 
 def _is_word(text: str) -> bool:

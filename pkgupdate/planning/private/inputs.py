@@ -141,6 +141,17 @@ class PrivateInputs:
         """The files that the work writes."""
         return MemoryTree({name: state for name, state in self._after.items() if state})
 
+    @property
+    def files_to_hide(self) -> set[str]:
+        """The files whose local values a report hides."""
+        files = self.files.items()
+        return {n for n, privacy in files if not privacy.is_meant_for_git or self.texts_of(n)}
+
+    @property
+    def paths(self) -> set[str]:
+        """The paths by which a message may name the package, its parents and its files."""
+        return {*self._storage.paths, *self._work.before.entries, *self._after}
+
     def texts_of(self, name: str) -> list[PrivateText]:
         """Return the private fragments of a local file."""
         if name in self._local_texts:
@@ -365,7 +376,8 @@ def _is_public_by_kind(fragment: Fragment) -> bool:
     is_from_kpt = any(step.startswith(_KPT_ANNOTATIONS) for step in fragment.steps)
     is_ordinary = _ORDINARY.fullmatch(fragment.text) is not None and not fragment.is_credential
     is_sealed = fragment.steps[:2] == ("spec", "encryptedData")
-    return is_from_kpt or is_sealed or is_ordinary or is_reference(fragment.text)
+    is_type = fragment.steps in (("apiVersion",), ("kind",))
+    return is_from_kpt or is_sealed or is_type or is_ordinary or is_reference(fragment.text)
 
 
 def _with_stand_ins(

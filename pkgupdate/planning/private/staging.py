@@ -110,15 +110,19 @@ class StagingDecision:
     @cached_property
     def hiding(self) -> Hiding:
         """What a report of the work must not show."""
-        derived = [text for texts in self._dependencies.values() for text in texts]
-        files = {
-            name
-            for name, privacy in self._inputs.files.items()
-            if not privacy.is_meant_for_git or self._inputs.texts_of(name)
-        }
-        # A report breaks a replaced file or resource down later, from its text.
-        files |= {*self._ignored_new, *self._dependencies, *self._filtered}
+        dependencies = (*self._dependencies.values(), *self._unstored_dependencies().values())
+        derived = [text for texts in dependencies for text in texts]
+        files = {*self._inputs.files_to_hide, *self._ignored_new, *self._dependencies}
+        files.update(self._filtered)
         return Hiding(self._inputs, derived, files)
+
+    def _unstored_dependencies(self) -> Dependencies:
+        """Git does not get these values of the written files, but a report may show them."""
+        names = {*self._ignored_before, *self._decrypted, *self._uncovered, *self._filtered}
+        files = {
+            n: Destination(state) for n, state in self._changed.items() if state and n in names
+        }
+        return find_dependencies(self._inputs, self._work, files)
 
     @cached_property
     def _counting_exposures(self) -> list[messages.Exposure]:

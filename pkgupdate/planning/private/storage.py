@@ -12,6 +12,7 @@ from pkgupdate.advice import git_prefix_and_paths, shell_line
 from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.package.changes import FileChange
+from pkgupdate.package.model.sources import ancestors
 from pkgupdate.package.tree import FileState, Overlay, Tree, read_file_state
 from pkgupdate.planning.checkout import IGNORED, UNTRACKED, Checkout
 from pkgupdate.planning.private.filters import (
@@ -40,6 +41,8 @@ class Storage:
     is_repository = False
     has_committed_package = True
     """Whether a first commit was made, from which a file can have been left out."""
+    paths: Collection[str] = ()
+    """The package's, from the repository and from the working directory, and its parents'."""
 
     def private_files(self, before: Tree, changes: Sequence[FileChange]) -> dict[str, Privacy]:
         """Return the files that Git did not store in plain text before the changes."""
@@ -81,6 +84,8 @@ class WorkTree(Storage):
         self._checkout = checkout
         self.is_repository = checkout.repository is not None
         self.has_committed_package = checkout.git_status_codes.get(KPTFILE) != UNTRACKED
+        address = checkout.site.address
+        self.paths = {address, os.path.relpath(checkout.top / address), *ancestors(address)}
 
     def private_files(self, before: Tree, changes: Sequence[FileChange]) -> dict[str, Privacy]:
         """Return the files that Git did not store in plain text before the changes."""

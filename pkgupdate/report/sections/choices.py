@@ -65,5 +65,7 @@ def _render_waivers(report: Report) -> Iterator[str]:
             "If Argo CD deploys that folder without a kustomization, this file stops every sync. "
             f"In that case, run {inline_code(declare)}, and name the file `{UNDEPLOYED_POLICY}`."
         )
+    if report.masks.texts and any("*" in entry.item for entry in entries):
+        yield "`*` stands for a private name, so that entry also covers every other name there."
     yield "What you give up:"
     yield "\n".join(f"- **{reason}**: {cost}." for reason, cost in costs.items())

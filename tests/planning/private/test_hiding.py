@@ -12,7 +12,7 @@ from pkgupdate.planning.private.hiding import Hiding
 from pkgupdate.planning.private.inputs import PrivateInputs
 from pkgupdate.sources.private_text import Privacy, PrivateText
 from pkgupdate.verdict.notes import NamedNote, Note
-from tests.support.memory_storage import MemoryStorage, changes, kptfile, plan_of, work
+from tests.support.memory_storage import MemoryStorage, kptfile, plan_of, work
 
 HOST = "db.internal"
 PRIVATE = (
@@ -24,7 +24,7 @@ NAMED = ("hosts", Keyed((("name", HOST),)), "port")
 
 def hiding(files=(), *, texts=PRIVATE, derived=(), has_mutators=False):
     before = {"a.txt": "\n".join(texts), "Kptfile": kptfile(name="f") if has_mutators else ""}
-    storage = MemoryStorage({"a.txt": Privacy.FILTERED}, head=["team web Public123"])
+    storage = MemoryStorage({"a.txt": Privacy.FILTERED}, head=["team web Public123 cluster-admin"])
     return Hiding(PrivateInputs(storage, work(before, {})), derived, set(files))
 
 
@@ -42,15 +42,15 @@ def hiding(files=(), *, texts=PRIVATE, derived=(), has_mutators=False):
         pytest.param("is `Blue…`", "is `(hidden)…`", id="shortened"),
         pytest.param("is `Blu…`", None, id="short-part"),
         pytest.param("from reg.example:", "from (hidden):", id="registry"),
-        pytest.param("is reg.example/other:2", "is (hidden)", id="joined"),
+        pytest.param("is reg.example/other:2", "is (hidden)/other:2", id="joined"),
         pytest.param("is team/web:2 or `team`", None, id="public-parts"),
         pytest.param("is `web:1`", "is `(hidden)`", id="partly-public"),
-        pytest.param("is a-lower1234", "is (hidden)", id="letters-and-digits"),
+        pytest.param("is a-lower1234", "is a-(hidden)", id="letters-and-digits"),
         pytest.param("is x/Blu or x/nal", None, id="short-joined-part"),
         pytest.param("is MixedCase", "is (hidden)", id="no-prose"),
-        pytest.param("is a-Zq81x77Xk0Lm4", "is (hidden)", id="random-word"),
-        pytest.param("is a-MixedCase", "is (hidden)", id="mixed-case"),
-        pytest.param("is a-lowercase a-Capitals a-short1 a-Public123", None, id="common-words"),
+        pytest.param("is a-Zq81x77Xk0Lm4", "is a-(hidden)", id="random-word"),
+        pytest.param("is a-MixedCase", "is a-(hidden)", id="mixed-case"),
+        pytest.param("is a-lowercase a-Capitals a-Public123", None, id="common-words"),
     ],
 )
 def test_a_message_loses_only_private_values_and_their_parts(message, shown):
@@ -80,6 +80,9 @@ def decision(kind=Kind.COLLISION, **fields):
         ({"a": [("b", f"https://{HOST}/")]}, True),
         ({HOST: 1}, False),
         ("xPlum", False),
+        ("db://app:pin7@db", True),
+        ("abc", True),
+        ("ZGIuaW50ZXJuYWw=", True),
     ],
 )
 def test_a_decision_hides_its_values_if_one_is_private(side, value, is_secret):
@@ -96,7 +99,10 @@ def test_a_decision_hides_its_values_if_one_is_private(side, value, is_secret):
         pytest.param(decision(Kind.APPLIED), {}, False, id="upstreams-change"),
         pytest.param(decision(Kind.APPLIED, is_secret=True), {}, True, id="secret-already"),
         pytest.param(decision(Kind.APPLIED, parts=(decision(),)), {}, True, id="merged-text"),
-        pytest.param(decision(Kind.APPLIED), {"has_mutators": True}, True, id="rendered"),
+        pytest.param(decision(Kind.APPLIED), {"has_mutators": True}, False, id="written"),
+        pytest.param(
+            decision(Kind.APPLIED, upstream="a"), {"has_mutators": True}, True, id="rendered"
+        ),
         pytest.param(decision(file="c.yaml"), {"has_mutators": True}, False, id="other-file"),
     ],
 )
@@ -113,12 +119,13 @@ def test_a_path_ends_before_an_item_with_a_private_name_unless_an_answer_needs_i
     assert hidden(decision(Kind.KEPT, path=public)).path == public
 
 
-def test_a_plan_lists_the_private_texts_that_its_report_can_quote():
-    plan = plan_of(decision(path=NAMED))
-    plan.changes = changes({"a": "Blue Kettle"}, {"a": "reg.example/team/web:1", "b": "public"})
-    hiding().apply_to(plan)
-    image = "reg.example/team/web:1"
-    assert plan.found.private_texts == ("Blue Kettle", HOST, "reg.example", image)
+def test_a_name_that_git_has_keeps_a_private_word():
+    message = "binds cluster-admin to admin"
+    assert hiding(texts=["admin"]).text(message) == "binds cluster-admin to (hidden)"
+
+
+def test_the_short_name_of_a_private_image_is_hidden():
+    assert hiding(texts=["hub.corp/payments/web:1"]).text("adds payments/web") == "adds (hidden)"
 
 
 def test_every_text_of_a_plan_is_covered():

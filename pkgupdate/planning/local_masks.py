@@ -1,0 +1,59 @@
+"""The private values of a package on disk, for the commands that show it without an update."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Sequence
+from contextlib import suppress
+from typing import TYPE_CHECKING
+
+from pkgupdate.errors import PackageError
+from pkgupdate.merge.sides import Sides
+from pkgupdate.package.changes import FileChange
+from pkgupdate.package.model.subpackages import find_kptfile
+from pkgupdate.package.tree import EMPTY_TREE, Tree
+from pkgupdate.planning.checkout import Checkout
+from pkgupdate.secrets.masks import NO_MASKS, Masks
+
+if TYPE_CHECKING:
+    from pkgupdate.sources.snapshot import Snapshot
+
+
+def local_masks(
+    checkout: Checkout,
+    original: Tree = EMPTY_TREE,
+    upstream: Tree | None = None,
+    *,
+    snapshot: Snapshot | None = None,
+    changes: Sequence[FileChange] = (),
+    added: Collection[str] = (),
+) -> Masks:
+    """Return what an output must not show. The arguments are as in `Work`.
+
+    original, upstream: as fetched, before any function ran. Without them, fewer values are public.
+    changes: they are not written yet.
+    """
+    if not (checkout.may_have_private_files or (snapshot and snapshot.private)):
+        return NO_MASKS
+    from pkgupdate.planning.private.hiding import Hiding
+    from pkgupdate.planning.private.inputs import PrivateInputs, Work
+    from pkgupdate.planning.private.storage import WorkTree
+
+    files = checkout.files
+    sides = {"": Sides(original, upstream or original, files)}
+    work = Work(files, changes, sides, snapshot or _stored_snapshot(files), added=added)
+    inputs = PrivateInputs(WorkTree(checkout), work)
+    return Hiding(inputs, (), inputs.files_to_hide).masks
+
+
+def _stored_snapshot(files: Tree) -> Snapshot | None:
+    """The base of a chart or download says which of its values are private."""
+    kptfile = find_kptfile(files)
+    if not (kptfile and kptfile.stores_base):
+        return None
+    from pkgupdate.sources.base_file import read_base, read_base_tree
+    from pkgupdate.sources.snapshot import Snapshot
+
+    with suppress(PackageError):  # the commands that need the base report its damage
+        base, restored = read_base(files, kptfile), read_base_tree(files, kptfile)
+        return Snapshot(restored, restored, base, base, dict(kptfile.tracking), [])
+    return None

@@ -1,0 +1,54 @@
+"""Store in a plan what its outputs must not show, without adding a secret to the plan."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping
+from dataclasses import replace
+from typing import Any
+
+from pkgupdate.document.encoding import file_text
+from pkgupdate.package.changes import FileChange
+from pkgupdate.secrets.listed_texts import texts_in
+from pkgupdate.secrets.masks import Masks, combine_masks
+
+
+def masks_json(masks: Masks, plan: object, changes: Iterable[FileChange]) -> dict[str, list[str]]:
+    """Return the facts for a plan. They list only the texts that its data or new files have."""
+    texts = _texts_in_plan(masks, plan, changes)
+    return {
+        "private_texts": texts,
+        "secret_texts": sorted(masks.secrets.intersection(texts)),
+        "private_files": sorted(masks.files),
+        "public_names": sorted(masks.public_names),
+    }
+
+
+def completed_masks(
+    plan: Mapping[str, Any], changes: Iterable[FileChange], on_disk: Masks
+) -> Masks:
+    """Add the private values of the old files, which a diff reads from the disk.
+
+    About the texts that it has, the plan knows better: it was made with upstream's files at hand.
+    """
+    facts = plan.get("facts", {})
+    decided = set(_texts_in_plan(on_disk, plan, changes)) if "private_texts" in facts else set()
+    others = replace(on_disk, texts=on_disk.texts - decided, secrets=on_disk.secrets - decided)
+    return combine_masks([_read_masks(facts), others])
+
+
+def _texts_in_plan(masks: Masks, plan: object, changes: Iterable[FileChange]) -> list[str]:
+    if not masks.texts:
+        return []
+    stored = "\n".join([repr(plan), *(file_text(change.after) for change in changes)])
+    return texts_in(stored, masks.texts)
+
+
+def _read_masks(facts: Mapping[str, Any]) -> Masks:
+    """A plan of 0.13.0 has only the texts, of which any may be a secret."""
+    texts = facts.get("private_texts", ())
+    return Masks(
+        frozenset(map(str, texts)),
+        frozenset(map(str, facts.get("secret_texts", texts))),
+        frozenset(map(str, facts.get("private_files", ()))),
+        frozenset(map(str, facts.get("public_names", ()))),
+    )
