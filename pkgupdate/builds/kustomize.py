@@ -32,6 +32,9 @@ _ENVIRONMENT: Final = {"GIT_ALLOW_PROTOCOL": "none", "KUBERC": "off"}
 """No clone can start, and kubectl's preferences cannot add flags such as `--enable-helm`."""
 _MEMORY_LIMIT: Final = {"GOMEMLIMIT": "200MiB"}
 """A soft limit, near which Go collects garbage sooner. The user's own setting wins."""
+_FEWER_COLLECTIONS: Final = {"GOGC": "400"}
+"""Saves a quarter of a small build's time. A large one would grow to the limit."""
+_MAX_SMALL_BYTES: Final = 1_000_000
 _DEAD_PROXY: Final = "http://127.0.0.1:99999"
 """The port is out of range, so Go gives up before it opens a socket."""
 _WITHOUT_HTTP: Final = {
@@ -189,7 +192,7 @@ def _run_kustomize(
             stdin=subprocess.DEVNULL,
             capture_output=True,
             timeout=SECONDS_PER_BUILD,
-            env=_MEMORY_LIMIT | dict(os.environ) | _ENVIRONMENT | _WITHOUT_HTTP,
+            env=_memory_settings(files) | dict(os.environ) | _ENVIRONMENT | _WITHOUT_HTTP,
         )
     if not done.returncode:
         return BuildOutput(done.stdout)
@@ -197,6 +200,11 @@ def _run_kustomize(
         rf"(?:{re.escape(str(scratch))}|\.\.)/{_COPY}/?", "", done.stderr.decode(errors="replace")
     )
     return BuildOutput(error=error.strip() or f"exit code {done.returncode}")
+
+
+def _memory_settings(files: Sequence[tuple[str, RepositoryFile]]) -> dict[str, str]:
+    is_small = sum(len(file.content) for _, file in files) <= _MAX_SMALL_BYTES
+    return _MEMORY_LIMIT | _FEWER_COLLECTIONS if is_small else _MEMORY_LIMIT
 
 
 def _split_output(output: bytes) -> list[BuiltDocument]:
