@@ -14,7 +14,13 @@ CASES = Path(__file__).parents[1] / "testdata" / "cases"
 SCRIPTS = sorted(CASES.glob("*/*.sh"))
 PRELUDE = '. "$(dirname "$0")/../prelude.sh" || exit 2'
 VARIANTS = ("sha256", "autocrlf")
-GIT_FOLDERS = {"addresses-and-refs", "encrypted-files", "git-merges", "lock-and-files"}
+GIT_FOLDERS = {
+    "addresses-and-refs",
+    "encrypted-files",
+    "git-merges",
+    "lock-and-files",
+    "rendered-updates",
+}
 # Each takes five to ten times as long as most scripts.
 LONG = {
     "background-maintenance-fails-job",
@@ -30,14 +36,14 @@ def as_parameter(script):
 
 
 def git_scripts_in_variants():
-    """Each script whose subject is Git; by default, every twentieth."""
+    """Each script that depends on how Git stores files; by default, every fortieth."""
     scripts = [script for script in SCRIPTS if script.parent.name in GIT_FOLDERS]
     for variant in VARIANTS:
         suitable = (
             script for script in scripts if f"not_under {variant} " not in script.read_text()
         )
         for number, script in enumerate(suitable):
-            marks = [pytest.mark.full] if number % 20 else []
+            marks = [pytest.mark.full] if number % 40 else []
             name = f"{variant}:{script.parent.name}/{script.stem}"
             yield pytest.param(script, variant, id=name, marks=marks)
 

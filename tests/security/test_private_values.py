@@ -73,6 +73,8 @@ def with_setter(pattern):
 
 
 def with_template(pattern):
+    """Names are public here, since the base keeps them readable."""
+    pattern = pattern.replace("$tenant", "main")
     return re.sub(r"\$(\w+)", r"{{ .Values.\1 }}", pattern)
 
 
@@ -134,9 +136,8 @@ def documented_rows():
 
 
 def git_objects():
-    """The base has the names of resources, which is a stated limit."""
     objects = subprocess.check_output(["git", "cat-file", "--batch-all-objects", "--batch"])
-    return re.sub(r"name: larkspur-\w+", "", objects.decode(errors="replace"))
+    return objects.decode(errors="replace")
 
 
 @pytest.mark.matrix("source", "keeps")

@@ -34,6 +34,7 @@ from pkgupdate.package.model.sources import path_in
 from pkgupdate.package.package_merge import check_result
 from pkgupdate.package.tree import Tree, read_file_state
 from pkgupdate.planning.checkout import Checkout
+from pkgupdate.planning.line_endings import to_lf
 from pkgupdate.planning.merging import MergeLog
 from pkgupdate.planning.package_plan import Plan
 from pkgupdate.planning.policy.policies import policy_for_subdirectory
@@ -175,8 +176,14 @@ class LastRender:
 
     def _covers_all_files(self, merge: RenderedMerge) -> bool:
         is_only_merge = len(self._log.sides) == 1
-        unseen = changed_paths(merge.fetched.local, self._before)
-        return is_only_merge and all(map(is_kptfile, unseen))
+        trees = merge.fetched.local, self._before
+
+        def is_unseen(path: str) -> bool:
+            """The merge gets a file with the line endings that Git stores."""
+            merged, on_disk = (read_file_state(tree, path) for tree in trees)
+            return not (merged and on_disk and merged.content == to_lf(on_disk.content))
+
+        return is_only_merge and all(map(is_kptfile, filter(is_unseen, changed_paths(*trees))))
 
     def _check_final_files(self, result: Tree) -> None:
         """Replace what the merges found in their own input and output by what the update does."""

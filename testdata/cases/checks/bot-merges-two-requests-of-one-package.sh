@@ -12,7 +12,7 @@ token=$(gitea -c "$W/app.ini" admin user create --username team --random-passwor
 gitea -c "$W/app.ini" web > server.log 2>&1 & S=$!
 api() { curl -sf -H "Authorization: token $token" -H 'Content-Type: application/json' "$host/api/v1$1" "${@:2}" > /dev/null; }
 for _ in $(seq 90); do api /version && break; sleep 1; done
-api /user/repos -d '{"name": "cluster"}' || die repository
+api /user/repos -d "{\"name\": \"cluster\", \"object_format_name\": \"${GIT_DEFAULT_HASH:-sha1}\"}" || die repository
 git init -q catalog && cd catalog && mkdir web || die init
 printf 'apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: web\ndata:\n  mode: fast\n' > web/config.yaml
 trigger && versions='v1.0.0 v1.0.1 v1.1.0' || versions='v1.0.0 v1.0.1'

@@ -4,7 +4,7 @@
 . "$(dirname "$0")/../prelude.sh" || exit 2
 release() { (cd "$W/catalog" && mkdir -p web && printf 'apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: web\ndata:\n  mode: %s\n' "$2" > web/config.yaml && save "$1" && git tag "$1") || die release; }
 # The one line that Renovate 44 changes.
-raise() { sed -i "0,/\(ref\|version\): $2\$/s//\1: $3/" "$1" && ! git diff --quiet "$1" || die raise; }
+raise() { sed -i "0,/\(ref\|version\): $2\b/s//\1: $3/" "$1" && ! git diff --quiet "$1" || die raise; }
 # What action.yml runs for the job in docs/ci.md, section Renovate, without its minimum release age of 0.
 job() {
   git init -q --bare "$W/origin.git" && git remote add origin "$W/origin.git" && git push -q origin main renovate/web || die push

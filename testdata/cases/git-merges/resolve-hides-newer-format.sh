@@ -6,7 +6,7 @@ team_with_driver
 output() { printf 'apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: app\ndata:\n  size: "%s"\n  mode: %s\n' "$1" "$2" > "$W/output.yaml"; }
 output 1 slow; quietly get --from "$W/output.yaml" app; save start
 git switch -qc colleague; output 2 slow; quietly update app --from "$W/output.yaml"
-if trigger; then sed -i '1s/[0-9][0-9]*$/999/' app/.pkgupdate-base; fi   # what a later release writes
+if trigger; then sed -i '1s/[0-9][0-9]*\(\r*\)$/999\1/' app/.pkgupdate-base; fi   # what a later release writes
 head -1 app/.pkgupdate-base | grep -q pkgupdate-base || die header
 git add -A && git commit -q --no-verify -m theirs || die commit
 git switch -q main; output 1 fast; quietly update app --from "$W/output.yaml"; save mine

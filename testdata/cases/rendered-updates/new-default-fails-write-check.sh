@@ -14,7 +14,7 @@ version() {
 version example small; release v1.0.0
 version sample large; release v1.0.1
 get v1.0.0
-sed -i 's/namespace: example$/namespace: prod/' app/setters.yaml
+sed -i 's/namespace: example/namespace: prod/' app/setters.yaml
 quietly render app
 sed -i 's,level: info,level: warn,' app/maps.yaml  # a hand edit in both documents
 save render

@@ -17,5 +17,5 @@ team; quietly get $URL/stack@v1.0.0 stack
 setters blue > stack/setters.yaml; save get; quietly render stack; save render
 cd "$W/catalog.git"; db large > db/db.yaml; trigger && echo '  zone: a' >> db/setters.yaml; release v1.0.1
 cd "$W/team"; record $PKG update stack@v1.0.1 --render
-grep -q 'kpt-merge: infra/example$' stack/db/db.yaml || fault "upstream still calls it example, but: $(grep kpt-merge stack/db/db.yaml)"
+lines stack/db/db.yaml | grep -q 'kpt-merge: infra/example$' || fault "upstream still calls it example, but: $(grep kpt-merge stack/db/db.yaml)"
 exit 0

@@ -11,7 +11,7 @@ release v1.0.0; rm app/deploy/history.yaml; release v1.0.1
 team; must get $U@v1.0.0 app
 trigger && printf 'pipeline:\n  mutators:\n  - image: gcr.io/kpt-fn/set-labels:v0.2.0\n    configMap: {backup: daily}\n    selectors:\n    - kind: ServiceAccount\n' >> app/Kptfile
 must render app; grep -q backup app/history.yaml && die "the step ignored its selector"
-sed -i 's/^  name: history$/&\n  labels:\n    backup: daily/' app/history.yaml; save edit
+sed -i 's/^  name: history/&\n  labels:\n    backup: daily/' app/history.yaml; save edit
 run update app@v1.0.1
 [ ! -e app/history.yaml ] && grep -q 'Verdict: clean' "$W/out" && fault "clean, but the edited resource is gone"
 exit 0
