@@ -44,6 +44,7 @@ from pkgupdate.references.index import Manifest
 from pkgupdate.util.regex import regex
 
 _KEY: Final = regex(r"""(\w+)["']?\s*:""")
+_OVERRIDE: Final = regex(rf"\b(?:{'|'.join(OVERRIDING_TYPES)})\b")
 _UNKNOWN: Final = "its overrides depend on a generator or template"
 
 
@@ -61,7 +62,7 @@ class _ApplicationSet:
         # The patch is a Go template, and becomes YAML only when that has run.
         patch = str(value_at_path(self._spec, "templatePatch") or "")
         self._patched_keys = set(_KEY.findall(patch))
-        self._may_patch_overrides = any(field in patch for field in OVERRIDING_TYPES)
+        self._may_patch_overrides = bool(_OVERRIDE.search(patch))
 
     def deployers(self) -> Iterator[Deployer]:
         # Many clusters usually get the same source, and one build speaks for all.
