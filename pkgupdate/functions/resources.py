@@ -23,6 +23,7 @@ from pkgupdate.package.tree import FileKind, FileState, MemoryTree, Overlay, Tre
 from pkgupdate.patch.json_values import Data, Map, json_equal
 from pkgupdate.patch.writeback import update_document_text
 from pkgupdate.schema import SchemaSet
+from pkgupdate.secrets.locked import readable_text
 
 _ABSENT: Final = object()
 _IF_NO_MANIFEST: Final = "if the pipeline should not read this file, list it in .krmignore"
@@ -93,7 +94,7 @@ class Resources:
             route = file_type(path)
             if not entry.kind.is_file or route is Route.PLAIN or ignore.is_ignored(path):
                 continue
-            text = decode(tree.read(path))
+            text = readable_text(path, tree.read(path))
             if text is not None and (route is not Route.JSON or '"apiVersion"' in text):
                 stream = self._streams[path] = shared_stream(text, path)
                 try:

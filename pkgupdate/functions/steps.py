@@ -10,7 +10,7 @@ from pkgupdate.advice import PKG, command
 from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.document.kubernetes_values import map_at_path, scalar_text
 from pkgupdate.document.stream import shared_stream
-from pkgupdate.errors import Location, PackageError
+from pkgupdate.errors import DocumentError, Location, PackageError
 from pkgupdate.functions.failures import InvalidConfig, Unsupported
 from pkgupdate.functions.resources import FileResource, Resources, file_resources
 from pkgupdate.kptfile import KPTFILE
@@ -26,6 +26,7 @@ from pkgupdate.package.model.sources import path_in
 from pkgupdate.package.model.subpackages import kptfile_dirs
 from pkgupdate.package.tree import Tree
 from pkgupdate.patch.json_values import Map
+from pkgupdate.secrets.locked import UNLOCK, is_locked
 from pkgupdate.secrets.printable import printable
 
 _TOP_DOWN: Final = "kpt.dev/bfs-rendering"
@@ -67,7 +68,8 @@ def find_config_resource(step: PipelineStep, resources: Resources) -> FileResour
     if step.config_reference and not configs:
         raise InvalidConfig(
             f"the package lacks the resource `{step.config_reference.get('name')}`; "
-            "if Git ignores its file, copy that from the clone that has it"
+            "if Git ignores its file, copy that from the clone that has it; "
+            f"if a Git filter encrypts it, {UNLOCK}"
         )
     if len(configs) != 1:
         name = next(filter(step.entry.get, CONFIG_REFERENCES), step.config_file)
@@ -81,9 +83,17 @@ def is_input(item: FileResource, step: PipelineStep) -> bool:
 
 
 def read_items(tree: Tree, path: str) -> list[FileResource]:
-    """Return the documents of a file; none if it is missing."""
-    text = decode_lenient(tree.read(path)) if path in tree.entries else ""
-    return file_resources(shared_stream(text, path), path)
+    """Return the documents of a file; none if it is missing. Raises DocumentError."""
+    content = tree.read(path) if path in tree.entries else b""
+    if is_locked(path, content):
+        raise DocumentError(
+            "yaml-syntax",
+            "the pipeline needs a file that cannot be read",
+            where=Location(path),
+            why="it is still encrypted",
+            hint=UNLOCK,
+        )
+    return file_resources(shared_stream(decode_lenient(content), path), path)
 
 
 def steps_in_order(tree: Tree, *, with_validators: bool = False) -> list[PipelineStep]:

@@ -26,7 +26,7 @@ from typing import Final, NamedTuple
 
 from pkgupdate.advice import PKG, REF, command
 from pkgupdate.document.document import Document
-from pkgupdate.document.encoding import decode, decoding_problem
+from pkgupdate.document.encoding import decoding_problem
 from pkgupdate.document.nodes import Alias, Node, Scalar
 from pkgupdate.document.nodes import Mapping as MappingNode
 from pkgupdate.document.nodes import Sequence as ListNode
@@ -35,6 +35,7 @@ from pkgupdate.document.values import MISSING, MaybeValue, Typed, Value
 from pkgupdate.errors import DocumentError, Location, PackageError
 from pkgupdate.field_paths import Path
 from pkgupdate.kptfile import KPTFILE
+from pkgupdate.secrets.locked import UNLOCK, is_locked, readable_text
 from pkgupdate.util.limits import LIMITS, read_limited
 from pkgupdate.util.locks import open_file
 from pkgupdate.util.package_site import package_path
@@ -363,7 +364,7 @@ def read_kptfile(content: bytes, file: str = KPTFILE) -> Kptfile:
     """Parse a Kptfile. Raises PackageError `kptfile-broken` and DocumentError `too-large`."""
     if len(content) > LIMITS.max_yaml_size:  # decoding would double the memory use
         raise too_large_error(len(content), file)
-    text = decode(content)
+    text = readable_text(KPTFILE, content)
     if text is None:
         raise _undecodable_error(content, file)
     try:
@@ -449,12 +450,10 @@ def _resolve_alias(node: Node | None) -> Node | None:
 
 
 def _undecodable_error(content: bytes, file: str) -> PackageError:
-    from pkgupdate.secrets.encryption import is_from_filter
-
-    if not is_from_filter(content):
+    if not is_locked(KPTFILE, content):
         return _broken_kptfile_error(file, *decoding_problem(content))
     error = _broken_kptfile_error(file, 1, "it is still encrypted")
-    error.hint = "unlock this clone, as with `git-crypt unlock`"
+    error.hint = UNLOCK
     return error
 
 

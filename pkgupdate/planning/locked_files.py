@@ -7,8 +7,9 @@ In a clone that is not unlocked, the merge sees only a binary or unrelated file:
     has setter values, and a field gets a setter      that field keeps upstream's placeholder
     may hold a Secret that counts as deleted          that Secret misses upstream's change
 
-Setter values are just as unknown in a clone that lacks their file, because Git ignores it.
-Both also hold for the setter values of a parent package, whose private ones are never used.
+Setter values are just as unknown in a clone that lacks their file, because Git ignores it, and if
+the file holds no resource, as with a cipher that `secrets/locked.py` does not recognize.
+All this also holds for the setter values of a parent package, whose private ones are never used.
 """
 
 from __future__ import annotations
@@ -33,10 +34,10 @@ from pkgupdate.package.load.setters import FUNCTION as APPLY_SETTERS
 from pkgupdate.package.load.setters import function_config_values
 from pkgupdate.package.model.file_types import Route, file_type, is_lfs_pointer
 from pkgupdate.package.model.sources import PackageTexts, is_below, texts_of
-from pkgupdate.package.model.step_configs import config_paths, steps_of
+from pkgupdate.package.model.step_configs import config_documents, config_paths, steps_of
 from pkgupdate.package.model.subpackages import all_function_config_paths
 from pkgupdate.package.tree import DiskTree, FileState, Tree, read_file_state
-from pkgupdate.secrets.encryption import is_from_filter
+from pkgupdate.secrets.locked import UNLOCK, is_locked
 from pkgupdate.secrets.printable import printable
 from pkgupdate.util.listing import abbreviate_names
 from pkgupdate.verdict.notes import NamedNote, Note
@@ -81,18 +82,18 @@ def locked_file_notes(plan: Plan, files: Tree) -> Iterator[NamedNote]:
             yield NamedNote(Note.LFS_POINTER, printable(text), subject=name)
 
 
-def absent_config_notes(plan: Plan, files: Tree) -> Iterator[NamedNote]:
+def unknown_setter_notes(plan: Plan, files: Tree) -> Iterator[NamedNote]:
     """files: the package before the update."""
     texts = texts_of(files)
+    reported = {note.subject for note in plan.notes if note.name is Note.FILE_IS_LOCKED}
     for kptfile in sorted(filter(is_kptfile, files.entries)):
         for step in steps_of(texts, kptfile):
             if step.name != APPLY_SETTERS or not step.has_external_config:
                 continue
-            if not config_paths([step], texts).isdisjoint(files.entries):
-                continue
+            notes = _unread_config_notes(step, texts, files)
             changes = (c for c in plan.changes if is_below(c.path, step.directory))
-            if any(map(_writes_field_with_setter, changes)):
-                yield _absent_config_note(step)
+            if notes and any(map(_writes_field_with_setter, changes)):
+                yield from (note for note in notes if note.subject not in reported)
 
 
 def parent_config_notes(plan: Plan, folder: Path, texts: PackageTexts) -> Iterator[NamedNote]:
@@ -102,14 +103,31 @@ def parent_config_notes(plan: Plan, folder: Path, texts: PackageTexts) -> Iterat
         if step.name != APPLY_SETTERS or not step.has_external_config:
             continue
         files = DiskTree(folder, paths=sorted(config_paths([step], texts)))
-        locked = [name for name in files.entries if _is_locked(files, name)]
-        is_readable = files.entries and not locked
-        if is_readable or not any(map(_writes_field_with_setter, plan.changes)):
-            continue
-        if not locked:
-            yield _absent_config_note(step, folder)
-        for name in locked:
-            yield _locked_note((folder / name).as_posix(), _NO_VALUES)
+        notes = _unread_config_notes(step, texts, files, folder)
+        if notes and any(map(_writes_field_with_setter, plan.changes)):
+            yield from notes
+
+
+def _unread_config_notes(
+    step: PipelineStep, texts: PackageTexts, files: Tree, folder: Path = Path()
+) -> list[NamedNote]:
+    """Say why this clone does not know the values of an `apply-setters` step, if so."""
+    present = sorted(config_paths([step], texts) & files.entries.keys())
+    if not present:
+        return [_absent_config_note(step, folder)]
+    if locked := [name for name in present if _is_locked(files, name)]:
+        return [_locked_note((folder / name).as_posix(), _NO_VALUES) for name in locked]
+    if not step.config_file or not files.entries[present[0]].kind.is_file:
+        return []
+    configs = (config for _, config in config_documents(step, texts))
+    if any(isinstance(config, dict) and config.keys() & {"kind", "data"} for config in configs):
+        return []
+    file = (folder / step.config_file).as_posix()
+    text = (
+        f"{file} holds no resource, so {_NO_VALUES}. Undo this update, and correct the file; "
+        f"if a Git filter encrypts it, {UNLOCK}"
+    )
+    return [NamedNote(Note.CONFIG_IS_ABSENT, printable(text), subject=file)]
 
 
 def _private_setter_notes(plan: Plan, folder: Path, texts: PackageTexts) -> Iterator[NamedNote]:
@@ -179,4 +197,4 @@ def _setter_values(state: FileState | None) -> Counter[tuple[str, str]]:
 
 def _is_locked(files: Tree, name: str) -> bool:
     entry = files.entries.get(name)
-    return entry is not None and entry.kind.is_file and is_from_filter(files.read(name))
+    return entry is not None and entry.kind.is_file and is_locked(name, files.read(name))

@@ -20,7 +20,7 @@ the readable values, unless `mac_only_encrypted` is set. Each ciphertext is also
 So almost any edit makes `sops --decrypt` fail.
 
 Git filters such as git-crypt leave plain text in the work tree; `planning/private/storage.py`
-knows which files have one.
+knows which files have one, and `locked.py` which of them this clone has not decrypted.
 """
 
 from __future__ import annotations
@@ -31,7 +31,6 @@ from collections.abc import Iterator, Mapping
 from contextlib import suppress
 from typing import Any, Final, NamedTuple, TypeAlias
 
-from pkgupdate import profiles
 from pkgupdate.document.document import BOM, parse_value
 from pkgupdate.document.stream import Stream
 from pkgupdate.document.values import to_plain
@@ -166,12 +165,6 @@ def is_encrypted(text: str) -> bool:
 def has_hidden_comments(text: str) -> bool:
     """Return whether SOPS encrypted a comment of a file."""
     return ",type:comment]" in text and is_encrypted(text)
-
-
-def is_from_filter(content: bytes) -> bool:
-    """Return whether a file is what a Git filter stores, as it is in a locked clone."""
-    headers = profiles.names("privacy", "ciphertext")
-    return content.startswith(tuple(header.encode() for header in headers))
 
 
 def sops_documents(text: str) -> list[SopsDocument]:

@@ -24,7 +24,7 @@ from pkgupdate.package.upstream_paths import check_upstream_paths
 from pkgupdate.releases.project import Release
 from pkgupdate.secrets.credentials import password_name_pattern
 from pkgupdate.secrets.documents import hide_secrets
-from pkgupdate.secrets.encryption import is_from_filter
+from pkgupdate.secrets.locked import UNLOCK, is_locked
 from pkgupdate.secrets.printable import printable
 from pkgupdate.sources.addresses import SourceAddress, parse_oci
 from pkgupdate.sources.chart_projects import chart_releases
@@ -371,10 +371,8 @@ class HelmSource:
         except UpstreamError as error:
             why = re.sub("|".join(map(re.escape, names)), lambda m: names[m[0]], error.why)
             hint = "check the chart's values; if it requires an API, add --api-versions"
-            if locked := [name for name, text in self.values.items() if is_from_filter(text)]:
-                hint = printable(
-                    f"{locked[0]} is still encrypted; unlock this clone, as with `git-crypt unlock`"
-                )
+            if locked := [name for name, text in self.values.items() if is_locked(name, text)]:
+                hint = printable(f"{locked[0]} is still encrypted; {UNLOCK}")
             elif "requires kubeVersion" in why:
                 hint = printable(
                     f"pass your cluster's --kube-version instead of {options['kubeVersion']}"

@@ -6,6 +6,10 @@ import re
 from pathlib import Path
 
 from pkgupdate.util.package_site import PackageSite, package_folder, site_on_disk
+from pkgupdate.util.regex import regex
+
+SQUASHED_COMMIT = regex(r"(?m)^commit ([0-9a-f]{40,64})$")
+"""`git merge --squash` records the commits only in its message, the newest first."""
 
 
 def find_repository(root: Path) -> tuple[Path, Path] | None:

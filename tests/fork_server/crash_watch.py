@@ -14,6 +14,7 @@ from os import open as open_descriptor  # bound now, because tests replace the f
 
 LOG_VARIABLE = "TESTS_CRASH_LOG"
 _EXIT_CODES = (0, 1, 2, 3, 130, 141)  # those in docs/errors.md, except 4 for an internal error
+_DRIVER_CONFLICT = 100  # only for the command that `git enable` writes
 _DRIVER_FAILED = 129  # what Git expects of a merge driver that cannot work
 
 
@@ -36,8 +37,8 @@ def record(problem, error=None):
 
 
 def check_exit_code(words, code):
-    is_driver_failure = words[:1] == ["merge-driver"] and code == _DRIVER_FAILED
-    if code not in _EXIT_CODES and not is_driver_failure:
+    is_driver_status = words[:1] == ["merge-driver"] and code in (_DRIVER_FAILED, _DRIVER_CONFLICT)
+    if code not in _EXIT_CODES and not is_driver_status:
         record(f"`pkgupdate {' '.join(words)}` exited with {code}")
 
 

@@ -47,7 +47,7 @@ def resolve(
         done = _merge_packages(root, directory.resolve(), commits, notes)
         notes += done.notes
         files = [f for f in unresolved_files(directory, commits) if f.path not in done.postponed]
-        has_worked |= bool(done.files or done.staged or files)
+        has_worked |= bool(done.files or done.staged or done.private or files)
         if not files:
             break
         if not _ask(root, files, commits):
@@ -86,6 +86,8 @@ def _merge_packages(
         )
     for path in sorted(done.staged):
         _print_file(path, "staged as you resolved it")
+    for path in sorted(done.private):
+        _print_file(path, "resolved, but not staged: it repeats a secret of a private file")
     return done
 
 

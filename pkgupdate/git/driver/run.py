@@ -9,6 +9,7 @@ protected values: it never receives an unchecked line merge.
 
 from __future__ import annotations
 
+import os
 import signal
 import sys
 from collections.abc import Iterator, Sequence
@@ -23,6 +24,7 @@ from pkgupdate.git.repository.process import Git
 from pkgupdate.merge.decisions import Decision, Kind
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
+from pkgupdate.secrets.locked import is_locked
 from pkgupdate.settings.config import load_config
 from pkgupdate.settings.policy_file import read_policy_file
 from pkgupdate.util.file_names import YAML_SUFFIXES
@@ -38,6 +40,8 @@ if TYPE_CHECKING:
 CLEAN, CONFLICT = 0, 1
 _FAILED = 129  # a status above 128 tells Git that the driver itself failed
 _SECONDS = 60.0
+_WRAPPER_VARIABLE, _CONFLICT_FOR_WRAPPER = "IN_PKGUPDATE_WRAPPER", 100
+"""See the driver's command in `hooks/enable.py`."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -83,10 +87,19 @@ def main(words: Sequence[str]) -> int:
     status = _merge(arguments, contents, size)
     if status == CONFLICT:
         _print_message("to finish the merge, run: pkgupdate resolve")
+        if _WRAPPER_VARIABLE in os.environ:
+            return _CONFLICT_FOR_WRAPPER
     return status
 
 
 def _merge(arguments: Arguments, contents: Sides[bytes], size: int) -> int:
+    if any(is_locked(arguments.path, side) for side in (contents.local, contents.upstream)):
+        # Markers or merged lines would leave ciphertext that no key decrypts.
+        _print_message(
+            f"{arguments.path}: it is encrypted, so it has no markers, and lacks the other side's "
+            f"change; run `{command('resolve')}` instead of `git add`"
+        )
+        return CONFLICT
     is_large = size > LIMITS.max_file_size
     git = Git()
     settings = read_settings(git)
@@ -126,7 +139,7 @@ def _merge(arguments: Arguments, contents: Sides[bytes], size: int) -> int:
         return _mark_all_as_conflicts(
             git, arguments, settings, f"cannot enforce protection: {reason}"
         )
-    _print_message(f"{arguments.path}: {_describe_line_merge(contents, reason)}")
+    _print_message(f"{arguments.path}: merged by lines: {reason}")
     if by_lines and status == CLEAN and b"{{" in contents.local:
         with suppress(Exception, _OutOfTime), _time_limit(settings.seconds):  # Git's merge stands
             _check_line_merge(arguments.path, contents, by_lines)
@@ -485,17 +498,6 @@ def _time_limit(seconds: float) -> Iterator[None]:
     finally:
         signal.setitimer(signal.ITIMER_REAL, 0.0)
         signal.signal(signal.SIGALRM, before)
-
-
-def _describe_line_merge(contents: Sides[bytes], reason: str) -> str:
-    from pkgupdate.secrets.encryption import is_from_filter
-
-    if is_from_filter(contents.local):
-        return (
-            "it is encrypted, so it has no markers, and lacks the other side's change; "
-            f"run `{command('resolve')}` instead of `git add`"
-        )
-    return f"merged by lines: {reason}"
 
 
 def _describe_failure(error: Exception) -> str:

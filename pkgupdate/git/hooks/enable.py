@@ -36,15 +36,18 @@ _NAME = "structural merge of Kptfiles and YAML (pkgupdate)"
 _TOOL = ' git mergetool -- "$MERGED"'
 # Git treats a driver that cannot start as a conflict, leaving only our side in the file. So fall
 # back to a line merge if %A is unchanged. The driver replaces the file, which leaves the old
-# content readable on descriptor 3.
+# content readable on descriptor 3. It leaves an encrypted file unchanged on purpose, so here it
+# reports a conflict with the status 100: a Python that cannot import it also exits with 1.
 # Git itself quotes what it puts in for %P and the labels, so that any path is one argument. An
 # older Git leaves the labels %S, %X and %Y as they are. Only the merge can find that out, because
 # an IDE may bring a different Git than the one that ran `enable`.
 _LINE = (
-    "exec 3<%A; {program} merge-driver %O %A %B %L %P %S %X %Y 3<&- && exit;"
+    "export IN_PKGUPDATE_WRAPPER=1;"
+    " exec 3<%A; {program} merge-driver %O %A %B %L %P %S %X %Y 3<&- && exit;"
+    " test $? != 100 || exit 1;"
     ' test "$(git hash-object --no-filters %A)" = "$(git hash-object --stdin <&3)" || exit 1;'
     " echo 'pkgupdate cannot run on this file, so git merges its lines."
-    " If that leaves a conflict, edit the file, then run: git add FILE' >&2;"
+    " If that leaves conflict markers, edit the file, then run: git add FILE' >&2;"
     ' set -- %X %S %Y; test "$1" != %%X || set -- ours base theirs;'
     ' git merge-file -q --marker-size=%L -L "$1" -L "$2" -L "$3" %A %O %B || exit 1'
 )

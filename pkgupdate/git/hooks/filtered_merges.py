@@ -18,7 +18,7 @@ from pkgupdate.package.model.file_types import Route, file_type, is_lfs_pointer
 from pkgupdate.package.model.subpackages import function_config_paths
 from pkgupdate.package.tree import Tree
 from pkgupdate.planning.trees import changed_paths
-from pkgupdate.secrets.encryption import is_from_filter
+from pkgupdate.secrets.locked import is_locked
 from pkgupdate.secrets.printable import printable
 from pkgupdate.util.listing import abbreviate_names
 
@@ -49,12 +49,12 @@ def unread_file_warnings(sides: Sides[Tree], merged: Tree) -> list[MergeWarning]
 def _changed_unread_files(base: Tree, branch: Tree, merged: Tree) -> set[str]:
     names = set(changed_paths(base, branch)) & branch.entries.keys() & merged.entries.keys()
     files = (name for name in names if merged.entries[name].kind.is_file)
-    return {name for name in files if _obstacle(merged.read(name))}
+    return {name for name in files if _obstacle(name, merged.read(name))}
 
 
-def _obstacle(content: bytes) -> str:
+def _obstacle(name: str, content: bytes) -> str:
     """Say why a blob is not the content of its file; empty if it is."""
-    if is_from_filter(content):
+    if is_locked(name, content):
         return "a Git filter encrypts"
     return "Git LFS stores" if is_lfs_pointer(content) else ""
 
@@ -76,6 +76,6 @@ def _is_deleted_on_one_side(sides: Sides[Tree], name: str) -> bool:
 
 def _warning(names: set[str], merged: Tree, hint: str) -> MergeWarning:
     listed = printable(abbreviate_names(sorted(names)))
-    obstacles = sorted({_obstacle(merged.read(name)) for name in names})
+    obstacles = sorted({_obstacle(name, merged.read(name)) for name in names})
     message = f"the hook cannot read {listed}, which {' or '.join(obstacles)}"
     return MergeWarning("unchecked-merge", KPTFILE, "", (), message, hint)

@@ -25,6 +25,7 @@ from pkgupdate.git.hooks.package_warnings import (
     warnings_of_package,
 )
 from pkgupdate.git.hooks.update_warnings import unrendered_values_warnings
+from pkgupdate.git.repository.decrypted_files import stage_resolved
 from pkgupdate.git.repository.git_state import index_stages
 from pkgupdate.git.repository.merge_commits import MergeCommits, merge_in_progress
 from pkgupdate.git.repository.merge_state import MergeState, containing_package
@@ -156,7 +157,7 @@ def check_with_corrections(root: Path, commits: MergeCommits) -> HookOutcome:
     if not (corrected := named & unstaged_paths(git)):
         return outcome
     require_no_own_work(git, commits, corrected)
-    git.stage(corrected)
+    stage_resolved(git, corrected)
     return check_staged_merge(root, commits)
 
 

@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import os
-from collections.abc import Set
+from collections.abc import Iterable, Set
+from functools import partial
 from pathlib import Path
 
 from pkgupdate.advice import command
@@ -16,10 +17,12 @@ from pkgupdate.util.listing import abbreviate_names
 
 _VERSIONS = (":0", ":2", ":3")
 """The staged file, and both sides of a conflict."""
+_STASHED = (":3", "AUTO_MERGE")
+"""The stash's side of a conflict, and Git's result, which outlasts the conflict."""
 
 
 def require_not_decrypted(git: Git, unstaged: Set[str]) -> None:
-    """Call this before staging the user's edits. Raises PackageError `secret-in-commit`.
+    """Call this before reading the user's edits into Git. Raises PackageError `secret-in-commit`.
 
     git: runs at the top of the work tree.
     """
@@ -48,7 +51,40 @@ def _with_copied_secrets(git: Git, paths: Set[str]) -> list[str]:
         return []
     from pkgupdate.planning.private.uncommitted import files_with_copied_secrets, find_in_packages
 
-    return find_in_packages(Path(git.directory or ""), paths, files_with_copied_secrets)
+    top = Path(git.directory or "")
+    copies = find_in_packages(top, paths, files_with_copied_secrets)
+    if not copies or _ends_in_commit(git):
+        return copies
+    # Git's objects have a stashed secret already, and `stage_resolved` keeps it out of the index.
+    stashed = git.read_blobs(f"{version}:{path}" for path in paths for version in _STASHED)
+    find = partial(files_with_copied_secrets, stored=list(stashed.values()))
+    return find_in_packages(top, paths, find)
+
+
+def stage_resolved(git: Git, paths: Iterable[str]) -> set[str]:
+    """End the conflicts of these files, and return those that stay unstaged.
+
+    An applied stash needs no commit, so a file that repeats a secret is uncommitted work again.
+    """
+    paths, private = set(paths), set[str]()
+    if paths and not _ends_in_commit(git):
+        from pkgupdate.planning.private.uncommitted import (
+            files_with_copied_secrets,
+            paths_in_packages,
+        )
+
+        private.update(
+            paths_in_packages(Path(git.directory or ""), paths, files_with_copied_secrets)
+        )
+    git.stage(paths - private)
+    if private:
+        git.run_checked("--literal-pathspecs", "reset", "-q", "--", *sorted(private))
+    return private
+
+
+def _ends_in_commit(git: Git) -> bool:
+    commits = merge_in_progress(git)
+    return commits is not None and commits.operation is not Operation.STASH
 
 
 def decrypted_among(git: Git, paths: Set[str]) -> list[str]:

@@ -30,6 +30,7 @@ from pkgupdate.git.repository.stashes import conflicted_stash
 from pkgupdate.kptfile import BASE_FILE
 from pkgupdate.util.package_site import site_of_kptfile
 from pkgupdate.util.regex import regex
+from pkgupdate.util.repository import SQUASHED_COMMIT
 
 HOOKS = ("pre-merge-commit", "pre-commit", "prepare-commit-msg", "pre-applypatch", "post-rewrite")
 """Run for a clean merge, resolved conflicts, `rebase --continue` or a clean cherry-pick, `git am`,
@@ -45,7 +46,6 @@ It overrides display attributes such as `-diff` and `diff=sops`.
 """
 
 _GITHEAD = regex(r"GITHEAD_([0-9a-f]{40,64})")
-SQUASHED_COMMIT = regex(r"(?m)^commit ([0-9a-f]{40,64})$")
 _CLEAN_PICK, _STOPPED_PICK = "cherry-pick: ", "commit (cherry-pick): "
 _STORED_BASES = f":/*{BASE_FILE}*"
 _STASHED = "reset: moving to HEAD"

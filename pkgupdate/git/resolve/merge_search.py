@@ -10,7 +10,7 @@ from typing import Final
 
 from pkgupdate.git.driver.locked_versions import both_branches_updated, locked_commit
 from pkgupdate.git.repository.git_state import read_reflog
-from pkgupdate.git.repository.merge_commits import SQUASHED_COMMIT, MergeCommits
+from pkgupdate.git.repository.merge_commits import MergeCommits
 from pkgupdate.git.repository.moved_packages import follow_moves
 from pkgupdate.git.repository.process import Git
 from pkgupdate.git.repository.trees import tree_of_commit
@@ -21,6 +21,7 @@ from pkgupdate.package.model.sources import FilteredTree
 from pkgupdate.package.model.subpackages import find_kptfile
 from pkgupdate.package.tree import MemoryTree, Tree
 from pkgupdate.util.package_site import PackageSite
+from pkgupdate.util.repository import SQUASHED_COMMIT
 
 MAX_MERGES: Final = 20
 """How many merge commits since the lock last changed are searched for two updates."""

@@ -20,7 +20,7 @@ from pkgupdate.document.values import MISSING, MaybeValue
 from pkgupdate.document.write.joined_check import check_joined_segments
 from pkgupdate.errors import DocumentError
 from pkgupdate.field_paths import Segment
-from pkgupdate.git.repository.decrypted_files import require_not_decrypted
+from pkgupdate.git.repository.decrypted_files import require_not_decrypted, stage_resolved
 from pkgupdate.git.repository.file_texts import is_yaml
 from pkgupdate.git.repository.filters import as_checked_out, has_filter, is_untouched
 from pkgupdate.git.repository.git_state import index_stages, resolve_ref
@@ -399,7 +399,7 @@ def resolve_files(
         (root / file.path).write_bytes(encode_for_file(root / file.path, text))
         is_sound = not has_conflict_markers(text) and is_valid_resolution(file.path, text)
         (done if is_sound else broken).append(file.path)
-    git.stage(done)
+    stage_resolved(git, done)
     return broken
 
 
@@ -434,7 +434,7 @@ def _check_out_side(git: Git, root: Path, file: OpenFile, choice: Choice) -> Non
             git.run_checked("--literal-pathspecs", "checkout", "-q", "--merge", "--", file.path)
         git.run_checked("--literal-pathspecs", "checkout", "-q", f"--{side}", "--", file.path)
         require_not_decrypted(git, {file.path})
-        git.stage([file.path])
+        stage_resolved(git, [file.path])
     else:
         git.run_checked("--literal-pathspecs", "rm", "-q", "-f", "--", file.path)
         (root / file.path).unlink(missing_ok=True)
@@ -447,10 +447,9 @@ def _keep_name(git: Git, root: Path, paths: Sides[str], kept: str) -> None:
         (root / kept).parent.mkdir(parents=True, exist_ok=True)
         (root / declined).rename(root / kept)
     (root / declined).unlink(missing_ok=True)
-    resolved = [paths.original, declined]
+    git.stage([paths.original, declined], removed={paths.original})
     if not has_conflict_markers(_read_text(root / kept) or ""):
-        resolved.append(kept)
-    git.stage(resolved, removed={paths.original})
+        stage_resolved(git, [kept])
 
 
 def _is_file_unresolved(git: Git, path: str, stages: Mapping[int, str]) -> bool:

@@ -14,8 +14,7 @@ from pathlib import Path
 from tempfile import TemporaryDirectory
 from typing import NamedTuple
 
-from pkgupdate.document.encoding import decode
-from pkgupdate.git.repository.decrypted_files import require_not_decrypted
+from pkgupdate.git.repository.decrypted_files import require_not_decrypted, stage_resolved
 from pkgupdate.git.repository.file_texts import read_text, text_of, with_text
 from pkgupdate.git.repository.git_state import (
     changed_blobs,
@@ -44,6 +43,7 @@ from pkgupdate.git.resolve.open_files import OpenFile, is_valid_resolution
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.tree import FileKind, FileState, read_file_state
 from pkgupdate.secrets.encryption import is_encrypted
+from pkgupdate.secrets.locked import readable_text
 
 _MODES = {kind: mode for mode, kind in FILE_KINDS.items()}
 
@@ -87,7 +87,8 @@ def read_merge(
         has_other_id = result is not None and result.entries.get(file.path) != entry
         # A filter may store the same content differently each time.
         is_replaced = has_other_id and not file.is_filtered
-        if file.text is None and is_replaced and len(file.stages) == 3 and _can_mark(current):
+        is_whole_file = file.text is None and len(file.stages) == 3
+        if is_whole_file and is_replaced and _can_mark(file.path, current):
             continue  # as after `git checkout --theirs`
         if file.paths:
             theirs |= {file.paths.upstream: current, file.paths.local: None}
@@ -161,7 +162,7 @@ def are_written(
     """Return whether the work tree has what `write_readings` would write, as after `--fix`."""
     on_disk = read_from_disk(git, versions).only(versions)
     return all(
-        read_file_state(on_disk, path) == _file_with_markers(states, form)
+        read_file_state(on_disk, path) == _file_with_markers(path, states, form)
         for path, states in versions.items()
     )
 
@@ -179,7 +180,7 @@ def write_readings(
     stages: also stage them. A file with a conflict becomes unmerged, so Git refuses a commit.
     unstaged: those that stay out of Git.
     """
-    files = {path: _file_with_markers(states, form) for path, states in versions.items()}
+    files = {path: _file_with_markers(path, states, form) for path, states in versions.items()}
     conflicts = {path: v for path, v in versions.items() if v.upstream != v.local}
     if stages:
         for path, (original, theirs, ours) in conflicts.items():
@@ -195,7 +196,7 @@ def write_readings(
         names = b"".join(os.fsencode(f"{path}\0") for path in present)
         scratch.run_checked("checkout-index", "--force", "-z", "--stdin", stdin=names)
     if stages:
-        git.stage(files.keys() - conflicts.keys() - unstaged)
+        stage_resolved(git, files.keys() - conflicts.keys() - unstaged)
 
 
 def resolved_without_staging(git: Git, readings: Readings) -> set[str]:
@@ -206,17 +207,19 @@ def resolved_without_staging(git: Git, readings: Readings) -> set[str]:
     return {path for path in regular if is_valid_resolution(path, read_text(files, path))}
 
 
-def _file_with_markers(versions: Sides[FileState | None], form: MarkerForm) -> FileState | None:
+def _file_with_markers(
+    path: str, versions: Sides[FileState | None], form: MarkerForm
+) -> FileState | None:
     """A file that can only be chosen as a whole keeps our version, if we have one."""
     _, theirs, ours = versions
-    if theirs == ours or not (ours and _can_mark(ours) and _can_mark(theirs)):
+    if theirs == ours or not (ours and _can_mark(path, ours) and _can_mark(path, theirs)):
         return ours or theirs
     marked, _ = write_conflict_markers(versions.map(text_of), form)
     return with_text(ours, marked)
 
 
-def _can_mark(state: FileState | None) -> bool:
-    text = decode(state.content) if state and state.kind.is_file else None
+def _can_mark(path: str, state: FileState | None) -> bool:
+    text = readable_text(path, state.content) if state and state.kind.is_file else None
     return text is not None and not is_encrypted(text)
 
 

@@ -69,6 +69,7 @@ class Resolution:
     """What was done. Paths are relative to the top of the work tree.
 
     packages, files: those that were merged again. staged: files that the user had resolved.
+    private: such files that stay unstaged, because they have a stashed secret.
     postponed: conflicts that depend on an answer about a lock, a policy, values, a setter
         or a file's name.
     """
@@ -78,6 +79,7 @@ class Resolution:
     staged: set[str] = field(default_factory=set)
     postponed: set[str] = field(default_factory=set)
     notes: list[str] = field(default_factory=list)
+    private: set[str] = field(default_factory=set)
 
 
 class _AskFirst(Exception):

@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING
 
 from pkgupdate.document.encoding import file_text
 from pkgupdate.git.driver.run import read_settings
+from pkgupdate.git.repository.decrypted_files import stage_resolved
 from pkgupdate.git.repository.markers import MarkerForm
 from pkgupdate.git.repository.merge_commits import MergeCommits, merge_to_resolve
 from pkgupdate.git.repository.merge_state import MergeState
@@ -71,8 +72,9 @@ def resolve_without_questions(
         write_readings(git, versions, form, stages=stages, unstaged=resolver.kept_out_of_git)
     if stages:
         paths = resolved_without_staging(git, resolver.readings) | corrections
-        done.staged = {path for path in paths - done.files if is_wanted(root / path)}
-        git.stage(done.staged)
+        resolved = {path for path in paths - done.files if is_wanted(root / path)}
+        done.private = stage_resolved(git, resolved)
+        done.staged = resolved - done.private
     return done
 
 

@@ -40,6 +40,7 @@ from pkgupdate.planning.repositories import Repositories
 from pkgupdate.planning.tracking.package import LocalPackage
 from pkgupdate.planning.trees import changed_paths, changed_tree
 from pkgupdate.planning.update_options import RunOptions
+from pkgupdate.secrets.locked import is_locked
 
 
 class UnsettledLock(Exception):
@@ -90,7 +91,7 @@ class TwoUpdates:
             is_kept = all(read_file_state(reading, name) == own for reading in readings)
             if not (own and is_kept):
                 continue
-            if is_ciphertext_file(own.content):
+            if is_locked(name, own.content) or is_ciphertext_file(own.content):
                 outdated[name] = "is encrypted"
             elif is_lfs_pointer(own.content):
                 outdated[name] = "is in Git LFS"

@@ -30,6 +30,7 @@ from pkgupdate.package.load.normalize import has_fetch_metadata, is_file_unchang
 from pkgupdate.package.model.file_types import Content, Route, content_type, file_type
 from pkgupdate.package.model.sources import PackageVersion, PackageVersions, has_same_lines
 from pkgupdate.package.tree import FileEntry, FileKind, FileState, fingerprint
+from pkgupdate.secrets.locked import is_locked
 
 if TYPE_CHECKING:
     from pkgupdate.merge.text.diff3 import Hunk
@@ -109,7 +110,9 @@ class FileMerger:
         texts = states.map(file_text)
         is_guarded = policy.protects_inside(file.file_case.place, (), texts)
         is_text = all(
-            s.kind.is_file and content_type(s.content) is Content.TEXT for s in states if s
+            s.kind.is_file and content_type(s.content, file.path) is Content.TEXT
+            for s in states
+            if s
         )
         if is_text and (is_guarded or is_edited) and policy.refinements.merges_lines:
             from pkgupdate.package.combine.config_files import merge_config_file
@@ -215,22 +218,23 @@ class FileMerger:
         if outcome.kind is Kind.COLLISION:
             original = self._sources.original.file_state(file.paths.original)
             contents = (original.content if original else b"", upstream.content, local.content)
-            kinds = {content_type(content) for content in contents}
+            kinds = {content_type(content, file.path) for content in contents}
             if kinds <= {Content.TEXT, Content.ENCRYPTED}:
                 texts = Sides(*(decode(content) or "" for content in contents))
             if texts and Content.ENCRYPTED not in kinds:
                 return self._merge_by_lines(file, texts, upstream, local, outcome, decisions)
             outcome = outcome._replace(rule=Rule.BINARY, winner="local")
             what = next(words for kind, words in _NO_LINES.items() if kind in kinds)
-            if what == "binary" and (
+            if any(is_locked(file.path, content) for content in contents):
+                what = _NO_LINES[Content.ENCRYPTED]
+            elif what == "binary" and (
                 config_format_by_name(file.path) or file_type(file.path) is not Route.PLAIN
             ):
                 invalid = next(content for content in contents[::-1] if decode(content) is None)
                 what += f" ({decoding_problem(invalid)[1]})"
-            note = (
-                f"the file is {what} and was changed on both sides; the local one stays"
-                " (for upstream's, pass --on-conflict upstream)"
-            )
+            note = f"the file is {what} and was changed on both sides; the local one stays"
+            if not is_locked(file.path, local.content):  # upstream's would replace the secrets
+                note += " (for upstream's, pass --on-conflict upstream)"
         verdict = pick_winner(outcome, self._policy, file.file_case)
         about_keys = ""
         if texts:

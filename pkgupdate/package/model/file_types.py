@@ -7,12 +7,12 @@ from enum import Enum, auto
 from typing import NamedTuple, Self
 
 from pkgupdate.document.document import Document
-from pkgupdate.document.encoding import decode
 from pkgupdate.document.stream import Part
 from pkgupdate.document.yaml_events import scalars_before_error
 from pkgupdate.errors import DocumentError
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.secrets.encryption import is_encrypted
+from pkgupdate.secrets.locked import readable_text
 from pkgupdate.util.file_names import INSTALL_SUFFIX, YAML_SUFFIXES
 from pkgupdate.util.regex import regex
 
@@ -75,11 +75,11 @@ def is_lfs_pointer(content: bytes) -> bool:
     return content.startswith(_LFS_HEADER) and len(content) <= _LFS_MAX_SIZE
 
 
-def content_type(content: bytes) -> Content:
-    """Classify a file by its content."""
+def content_type(content: bytes, path: str = "") -> Content:
+    """Classify a file by its content. A Git filter's ciphertext is binary, even in ASCII."""
     if is_lfs_pointer(content):
         return Content.LFS_POINTER
-    text = decode(content)
+    text = readable_text(path, content)
     if text is None:
         return Content.BINARY
     return Content.ENCRYPTED if is_encrypted(text) else Content.TEXT

@@ -17,6 +17,7 @@ from pkgupdate.merge.sides import Sides
 from pkgupdate.package.changes import Stats
 from pkgupdate.package.model.file_types import Route, file_type
 from pkgupdate.package.tree import Entries, FileEntry, FileState, Tree
+from pkgupdate.secrets.locked import readable_text
 
 
 class PackageTexts(Protocol):
@@ -27,7 +28,7 @@ class PackageTexts(Protocol):
         """All files."""
 
     def text(self, path: str) -> str | None:
-        """Return a file's text; None or empty if it is absent or binary."""
+        """Return a file's text; None or empty if it is absent, binary or locked."""
 
 
 class LazyTexts:
@@ -44,9 +45,9 @@ class LazyTexts:
         return set(self._list_paths())
 
     def text(self, path: str) -> str | None:
-        """Return a file's text, or None if it is absent or binary."""
+        """Return a file's text, or None if it is absent, binary or locked."""
         content = self._read(path)
-        return None if content is None else decode(content)
+        return None if content is None else readable_text(path, content)
 
 
 def texts_of(tree: Tree) -> PackageTexts:
@@ -119,9 +120,9 @@ class PackageVersion:
         return sum(part.was_parsed for stream in streams for part in stream.parts)
 
     def text(self, path: str) -> str | None:
-        """Return a file's text, or None if it is absent or binary."""
+        """Return a file's text, or None if it is absent, binary or locked."""
         if path not in self._texts:
-            text = decode(self.read(path)) if path in self.paths else None
+            text = readable_text(path, self.read(path)) if path in self.paths else None
             if text and self._renamed and path.rpartition("/")[2] == KPTFILE:
                 text = self._with_renamed_config_paths(path, text)
             self._texts[path] = text
@@ -146,7 +147,7 @@ class PackageVersion:
         return config[1] + posixpath.relpath(f"/{path}", f"/{folder}")
 
     def document_stream(self, path: str) -> Stream | None:
-        """Return a file's documents, or None if it is absent or binary.
+        """Return a file's documents, or None if it is absent, binary or locked.
 
         Raises DocumentError `too-large`.
         """

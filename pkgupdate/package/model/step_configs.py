@@ -20,7 +20,7 @@ from pkgupdate.kptfile.functions import config_strings
 from pkgupdate.kptfile.steps import PipelineStep, read_steps
 from pkgupdate.package.model.file_types import Route, file_type
 from pkgupdate.package.model.sources import PackageTexts
-from pkgupdate.secrets.encryption import is_encrypted, is_from_filter
+from pkgupdate.secrets.encryption import is_encrypted
 
 
 def steps_of(
@@ -84,7 +84,7 @@ def _searched_files(step: PipelineStep, files: PackageTexts) -> list[str]:
 
 
 def _is_unreadable(text: str | None) -> bool:
-    return text is None or is_from_filter(text.encode()) or is_encrypted(text)
+    return text is None or is_encrypted(text)
 
 
 def _documents(files: PackageTexts, path: str) -> Iterator[Value]:

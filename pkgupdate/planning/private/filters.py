@@ -25,7 +25,8 @@ from pkgupdate.document.encoding import decode, decode_lenient
 from pkgupdate.package.model.file_types import is_lfs_pointer
 from pkgupdate.package.tree import FileKind, FileState
 from pkgupdate.planning.checkout import Checkout
-from pkgupdate.secrets.encryption import is_encrypted, is_from_filter
+from pkgupdate.secrets.encryption import is_encrypted
+from pkgupdate.secrets.locked import has_cipher_header
 from pkgupdate.sources.fragments import Fragment, find_fragments
 from pkgupdate.sources.known_text import MIN_DISTINCTIVE, WORD, KnownText
 from pkgupdate.sources.private_text import Privacy
@@ -149,7 +150,7 @@ def committed_blobs(checkout: Checkout, files: Iterable[Path]) -> dict[Path, byt
 
 def is_ciphertext_file(content: bytes) -> bool:
     """Return whether SOPS or a Git filter's program wrote a file."""
-    return is_from_filter(content) or is_encrypted(decode_lenient(content))
+    return has_cipher_header(content) or is_encrypted(decode_lenient(content))
 
 
 def path_list(checkout: Checkout, files: Iterable[Path]) -> bytes:

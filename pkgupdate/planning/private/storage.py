@@ -27,7 +27,7 @@ from pkgupdate.sources.known_text import KnownText
 from pkgupdate.sources.private_text import Privacy
 from pkgupdate.util.lines import plain_lines
 from pkgupdate.util.package_site import package_folder
-from pkgupdate.util.repository import find_repository
+from pkgupdate.util.repository import SQUASHED_COMMIT, find_repository
 
 _Rules = Mapping[str, FileState | None]
 """The content that `.gitignore` and `.gitattributes` files are assumed to have."""
@@ -164,11 +164,18 @@ class WorkTree(Storage):
         hidden = {n for n, kind in self.values_files(values).items() if kind is not Privacy.EDITED}
         files += map(self.file_from_folder, set(values) - hidden)
         paths = [file.relative_to(checkout.top).as_posix() for file in files]
-        blobs = checkout.read_blobs(f"{c}:{path}" for c in _PUBLIC_COMMITS for path in paths)
+        blobs = checkout.read_blobs(f"{c}:{path}" for c in self._public_commits() for path in paths)
         stored = [blob.decode(errors="replace") for blob in blobs.values()]
         on_disk = KnownText.of_files(_states(checkout.files, names - differing))
         unfiltered = self._left_by_filters(Overlay(checkout.files, before), filtered)
         return on_disk + KnownText([*stored, *unfiltered])
+
+    def _public_commits(self) -> list[str]:
+        """A stash is none of them: it holds work that nobody has decided to commit."""
+        assert self._checkout.repository
+        message = self._checkout.repository[1] / "SQUASH_MSG"
+        text = decode_lenient(message.read_bytes()) if message.is_file() else ""
+        return [*_PUBLIC_COMMITS, *SQUASHED_COMMIT.findall(text)[:1]]
 
     def _left_by_filters(self, files: Tree, names: Collection[str]) -> Iterator[str]:
         contents = _contents(files, self._paths(names))

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import os
-from collections.abc import Callable, Collection, Iterable
+from collections.abc import Callable, Collection, Iterable, Sequence
 from contextlib import suppress
 from pathlib import Path
 from typing import TYPE_CHECKING
@@ -31,10 +31,15 @@ def files_with_secrets(checkout: Checkout, uncommitted: Collection[str]) -> list
     return [name for name in left_out if name in uncommitted]
 
 
-def files_with_copied_secrets(checkout: Checkout, uncommitted: Collection[str]) -> list[str]:
-    """Return those of the files whose edits repeat a different file's secret, as after a render."""
+def files_with_copied_secrets(
+    checkout: Checkout, uncommitted: Collection[str], stored: Sequence[bytes] = ()
+) -> list[str]:
+    """Return those of the files whose edits repeat a different file's secret, as after a render.
+
+    stored: further files whose values do not count as secrets.
+    """
     files = checkout.files
-    work = Work(files, (), snapshot=_stored_base(files), added=uncommitted)
+    work = Work(files, (), snapshot=_stored_base(files), added=uncommitted, earlier=stored)
     inputs = PrivateInputs(WorkTree(checkout), work)
     return [
         name
@@ -48,6 +53,14 @@ def find_in_packages(
     top: Path, paths: Iterable[str], find: Callable[[Checkout, Collection[str]], list[str]]
 ) -> list[str]:
     """Ask each package around some paths of a work tree, and name its answers for the user."""
+    paths = paths_in_packages(top, paths, find)
+    return [printable(os.path.relpath(top.resolve() / path)) for path in paths]
+
+
+def paths_in_packages(
+    top: Path, paths: Iterable[str], find: Callable[[Checkout, Collection[str]], list[str]]
+) -> list[str]:
+    """Like `find_in_packages`, but return paths from the top of the work tree."""
     top = top.resolve()
     names: dict[Path, list[str]] = {}
     for path in sorted(paths):
@@ -58,7 +71,7 @@ def find_in_packages(
     files: set[Path] = set()
     for package, in_package in names.items():
         files.update(package / name for name in find(Checkout(package), in_package))
-    return [printable(os.path.relpath(file)) for file in sorted(files)]
+    return [file.relative_to(top).as_posix() for file in sorted(files)]
 
 
 def _stored_base(files: Tree) -> Snapshot | None:
