@@ -97,12 +97,15 @@ class Draft(NamedTuple):
     upstream: Mapping[str, Sides[Tree]]
     snapshot: Snapshot | None
     repeat: Repeat
+    fetched: Mapping[str, Sides[Tree]]
 
     def work(self, changes: Sequence[FileChange]) -> Work:
         """Describe the update, given its final changes."""
         from pkgupdate.planning.private.inputs import Work
 
-        return Work(self.tree, changes, self.upstream, self.snapshot, self.repeat)
+        return Work(
+            self.tree, changes, self.upstream, self.snapshot, self.repeat, fetched=self.fetched
+        )
 
 
 def draft_plan(
@@ -125,7 +128,8 @@ def draft_plan(
     protected = settings._replace(policy=add_subpackage_protections(settings.policy, tree))
     planner = Planner(Workspace(tree), repositories, protected, request, narrow)
     plan = _plan_with(planner, tree, protected, request, repositories, check_builds)
-    return Draft(plan, tree, planner.merger.log.sides, planner.snapshot, repeat)
+    log = planner.merger.log
+    return Draft(plan, tree, log.sides, planner.snapshot, repeat, log.fetched)
 
 
 def _plan_with(

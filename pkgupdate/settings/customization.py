@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
 from pkgupdate.errors import Location, PackageError
@@ -57,6 +57,13 @@ class Customization(NamedTuple):
         for name, own in self.sections.items():
             others = getattr(other, name)
             sections[name] = {key: value for key, value in own.items() if others.get(key) != value}
+        return _with_sections(sections)
+
+    def where(self, is_wanted: Callable[[str, str, str], bool]) -> Customization:
+        """Select rules by their section, key and value."""
+        sections = {}
+        for name, own in self.sections.items():
+            sections[name] = {key: own[key] for key in own if is_wanted(name, key, own[key])}
         return _with_sections(sections)
 
     def describe(self) -> Iterator[str]:

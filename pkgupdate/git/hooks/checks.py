@@ -22,7 +22,7 @@ from pkgupdate.errors import DocumentError, PackageError, PkgUpdateError, Policy
 from pkgupdate.git.hooks.duplicates import identity_problems, users_on_disk
 from pkgupdate.git.hooks.findings import SKIP_HOOKS, Code, PackageProblem
 from pkgupdate.git.hooks.raised_version import unmerged_version
-from pkgupdate.git.repository.markers import MARK, read_conflicts
+from pkgupdate.git.repository.markers import MARK, has_conflict_markers, read_conflicts
 from pkgupdate.git.repository.merge_commits import MergeCommits, merge_in_progress
 from pkgupdate.git.repository.process import Git
 from pkgupdate.git.resolve.leftovers import PendingRender, find_leftovers
@@ -44,6 +44,7 @@ from pkgupdate.package.model.subpackages import find_kptfile
 from pkgupdate.package.tree import EMPTY_TREE, DiskTree, Tree
 from pkgupdate.planning.checkout import Checkout
 from pkgupdate.planning.packages import check_follows, convert_read_errors
+from pkgupdate.secrets.locked import is_locked
 from pkgupdate.secrets.printable import printable
 from pkgupdate.settings.config import Config, load_config
 from pkgupdate.settings.policy_file import POLICY_METADATA, is_policy_file, package_roots
@@ -139,7 +140,12 @@ def _shown_site(root: Path, address: str) -> PackageSite:
 def _read_text(tree: Tree, path: str) -> str | None:
     if not tree.entries[path].kind.is_file:
         return None
-    return decode(tree.read(path))
+    content = tree.read(path)
+    text = decode(content)
+    # A line merge may have put markers into ciphertext, which then does not decrypt.
+    if text and is_locked(path, content) and not has_conflict_markers(text):
+        return None
+    return text
 
 
 def _syntax_errors(path: str, text: str) -> Iterator[PackageProblem]:

@@ -22,7 +22,6 @@ from pkgupdate.adoption.base import Candidate
 from pkgupdate.adoption.features import FeatureReader, is_manifest
 from pkgupdate.adoption.revisions import sample_evenly
 from pkgupdate.advice import command
-from pkgupdate.customize.inference import infer_rules
 from pkgupdate.customize.trees import customized_tree
 from pkgupdate.errors import PackageError, UsageError
 from pkgupdate.git.repository.process import Git
@@ -39,6 +38,7 @@ from pkgupdate.package.model.sources import FilteredTree
 from pkgupdate.package.tree import EMPTY_TREE, FileKind, FileState, MemoryTree, Tree
 from pkgupdate.planning.checkout import Checkout
 from pkgupdate.planning.customizing.package_rules import PackageRules, applied_rules, record_rules
+from pkgupdate.planning.customizing.public_rules import InferredRules, infer_public_rules
 from pkgupdate.planning.customizing.remembering import store_rules
 from pkgupdate.planning.packages import fetched_files, own_files
 from pkgupdate.planning.policy.new_policy_name import declare_if_needed
@@ -105,6 +105,8 @@ class Adoption:
     """The download or render that the base was made from."""
     original: Tree = field(default=EMPTY_TREE, kw_only=True, repr=False, compare=False)
     """The base's files."""
+    fetched: Tree = field(default=EMPTY_TREE, kw_only=True, repr=False, compare=False)
+    """The same before the new `rules`."""
 
     @property
     def is_in_doubt(self) -> bool:
@@ -231,12 +233,15 @@ class LocalCopy:
         original = fetched_files(base, self.left_out, kptfile)
         customized = self._apply_recorded_rules(base, kptfile, files)
         local = self.planned_files(original)
-        rules = self._new_rules(kptfile, original, local)
+        inferred = self._new_rules(kptfile, original, local)
+        rules = inferred.public
         stores_rules, as_fetched = self.remembers and rules, original
         if stores_rules:  # what a stored rule explains is no local change
             original = customized_tree(original, rules)
         local_changes = diff_trees(original, local)
         notes = [f"{name} now follows the package's customize rules" for name in customized]
+        if self.remembers:
+            notes += inferred.notes
         if stores_rules:
             notes += (note.message for note in declare_if_needed(self.workspace, "", self.root))
             record_rules(self.workspace, "", applied_rules(kptfile).overridden_by(rules))
@@ -257,6 +262,7 @@ class LocalCopy:
             notes=notes,
             rules=rules,
             original=original,
+            fetched=as_fetched,
         )
 
     def _final_root(self, files: Sequence[str]) -> Path:
@@ -303,10 +309,13 @@ class LocalCopy:
                 self.workspace.rewrite_file(path, after.content)
         return [changed.path for changed in change.changes]
 
-    def _new_rules(self, kptfile: Kptfile, original: Tree, local: Tree) -> Customization:
+    def _new_rules(self, kptfile: Kptfile, original: Tree, local: Tree) -> InferredRules:
         """Infer the rules that the copy follows, except those that a policy has already."""
         declared = inherited_rules(policy.customize for policy in read_policy_files(self.root))
-        return infer_rules(original, local, applied_rules(kptfile).overridden_by(declared))
+        known = applied_rules(kptfile).overridden_by(declared)
+        return infer_public_rules(
+            original, local, known, self.checkout, is_rendered=kptfile.stores_base
+        )
 
 
 def _update_command(package: Path, kptfile: Kptfile, source: str, base: Candidate) -> str:

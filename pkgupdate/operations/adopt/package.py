@@ -138,7 +138,8 @@ def _decide_staging(copy: LocalCopy, adoption: Adoption, rules: VerdictRules) ->
         return [change for change in adoption.changes if change.path not in added]
 
     upstream = {"": Sides(adoption.original, adoption.original, copy.tree)}
-    work = Work(copy.tree, adoption.changes, upstream, snapshot, repeat, added)
+    fetched = {"": Sides(adoption.fetched, adoption.fetched, copy.tree)}
+    work = Work(copy.tree, adoption.changes, upstream, snapshot, repeat, added, fetched=fetched)
     decision = StagingDecision(WorkTree(checkout), work, rules)
     adoption.exposed = list(decision.staging.left_out)
     adoption.notes += decision.notes

@@ -10,6 +10,7 @@ from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.warnings import apply_warning_rules
 from pkgupdate.package.model.file_types import is_kustomization
 from pkgupdate.package.tree import Tree
+from pkgupdate.planning.checkout import Checkout
 from pkgupdate.planning.customizing.package_rules import PackageRules, own_rules, package_rules
 from pkgupdate.planning.package_plan import PackagePlan
 from pkgupdate.planning.trees import Workspace
@@ -49,13 +50,25 @@ class CustomizingSteps:
 
     def rules_for_update(self, plan: PackagePlan, sides: Sides[Tree]) -> PackageRules:
         """Return the package's rules, with those that `--remember` finds in the local files."""
-        rules = self._package_rules(plan.directory, self._workspace.kptfile(plan.directory))
+        kptfile = self._workspace.kptfile(plan.directory)
+        rules = self._package_rules(plan.directory, kptfile)
         if self._request.remember:
-            from pkgupdate.customize.inference import infer_rules
+            from pkgupdate.planning.customizing.public_rules import infer_public_rules
 
             known = rules.applied.overridden_by(rules.wanted)
-            rules = rules.remembering(infer_rules(sides.original, sides.local, known))
-            if not rules.remembered:
+            checkout = Checkout(self._request.root) if self._request.root else None
+            inferred = infer_public_rules(
+                sides.original,
+                sides.local,
+                known,
+                checkout,
+                directory=plan.directory,
+                is_rendered=kptfile.stores_base,
+            )
+            rules = rules.remembering(inferred.public)
+            for text in inferred.notes:
+                self._note(plan, NamedNote(Note.RULES_REMEMBERED, text))
+            if not (inferred.public or inferred.private):
                 text = "the local changes follow no further rule to remember"
                 self._note(plan, NamedNote(Note.RULES_REMEMBERED, text))
         plan.remembered = rules.remembered

@@ -4,6 +4,7 @@
     filters.py    which values a Git filter keeps out of Git
     used_files.py which ignored files an update can copy or quote
     inputs.py     the private fragments of those files and of a chart's output
+    rules.py      those that `customize` rules repeat
     flow.py       which written files depend on them
     moves.py      what moves from tracked files into those that stay out of Git
     staging.py    the decision

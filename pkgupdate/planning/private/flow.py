@@ -72,7 +72,23 @@ def find_dependencies(
                 # Any private value is a secret where it ends up in a Secret.
                 text = text._replace(is_secret=fragment.is_credential)
             dependencies.setdefault(name, []).append(text._replace(field=_field(fragment, private)))
+    for name, file in files.items():
+        for fragment, value in _written_by_rules(inputs, name, file):
+            text = value._replace(field=_field(fragment, private))
+            dependencies.setdefault(name, []).append(text)
     return dependencies
+
+
+def _written_by_rules(
+    inputs: PrivateInputs, name: str, file: Destination
+) -> Iterator[tuple[Fragment, PrivateText]]:
+    """The repeated work has the real rules, so it cannot show what depends on their values."""
+    values = [v for v in inputs.rule_values if file.stored is None or file.stored.has(v.text)]
+    if not values:
+        return
+    for fragment in find_fragments(name, file.state, inputs.public.lines):
+        in_fragment = KnownText([fragment.text])
+        yield from ((fragment, value) for value in values if value.text in in_fragment)
 
 
 def _unexplained(
@@ -117,7 +133,7 @@ def _typed_later(work: Work, hidden: Collection[str]) -> Iterator[str]:
 
 
 def _new_fragments(name: str, file: Destination, known: KnownText) -> list[Fragment]:
-    if name in POLICY_FILES:  # no function writes it, and it names only fields
+    if name in POLICY_FILES:  # its only values are those of rules
         return []
     fragments = find_fragments(name, file.state, known.lines)
     if stored := file.stored:

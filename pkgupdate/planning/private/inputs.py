@@ -17,7 +17,7 @@ it. It has copies of private values if kpt has recorded a render in its `status`
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from functools import cached_property
 from itertools import chain
@@ -35,10 +35,11 @@ from pkgupdate.package.model.subpackages import all_function_config_paths
 from pkgupdate.package.tree import FileState, MemoryTree, Overlay, Tree, read_file_state
 from pkgupdate.planning.private.filters import is_ciphertext_file
 from pkgupdate.planning.private.moves import Move
+from pkgupdate.planning.private.rules import recorded_values, values_from_files
 from pkgupdate.planning.private.storage import Storage
 from pkgupdate.planning.private.used_files import used_among
 from pkgupdate.planning.trees import changed_paths, may_have_mutators
-from pkgupdate.settings.policy_file import POLICY_FILES
+from pkgupdate.settings.policy_file import POLICY_FILES, is_policy_file
 from pkgupdate.sources.fragments import Fragment, find_fragments, lines_without, replace_fragments
 from pkgupdate.sources.known_text import WORD, KnownText
 from pkgupdate.sources.private_text import (
@@ -58,6 +59,7 @@ Repeat = Callable[[Tree, "Snapshot | None"], Sequence[FileChange]]
 """Does the same work with other local files and another download. Raises PkgUpdateError."""
 
 _ORDINARY: Final = regex(r"(?i)true|false|null|~|[-+]?\d+(?:\.\d+)?")
+_ENCRYPTED: Final = (Privacy.FILTERED, Privacy.DECRYPTED)
 _KPT_COMMENTS: Final = ("kpt-merge:", "kpt-set:")
 _KPT_ANNOTATIONS: Final = ("internal.kpt.dev/", "internal.config.kubernetes.io/")
 _TOOL_ANNOTATIONS: Final = ("pkgupdate.dev/", "config.kubernetes.io/")
@@ -80,6 +82,7 @@ class Work(NamedTuple):
     earlier: files as an earlier commit stores them, from which the work restores values.
     later_edits: what the user changed after an update that the work revises.
     moves: those that the merge followed.
+    fetched: `upstream` before the `customize` rules, if any may have been applied.
     """
 
     before: Tree
@@ -91,6 +94,7 @@ class Work(NamedTuple):
     earlier: Sequence[bytes] = ()
     later_edits: Sequence[FileChange] = ()
     moves: Collection[Move] = ()
+    fetched: Mapping[str, Sides[Tree]] = {}
 
 
 class PublicInputs(NamedTuple):
@@ -107,9 +111,10 @@ class PrivateInputs:
     def __init__(self, storage: Storage, work: Work) -> None:
         self._storage, self._work = storage, work
         self._after = {change.path: change.after for change in work.changes}
+        self._privacy = storage.private_files(work.before, work.changes)
         self.files = {
             name: _privacy_of_kptfile(privacy) if is_kptfile(name) else privacy
-            for name, privacy in storage.private_files(work.before, work.changes).items()
+            for name, privacy in self._privacy.items()
             if is_kptfile(name) or not is_needed_by_every_clone(name)
             if privacy is not Privacy.UNTRACKED or self._was_left_out(name)
         }
@@ -121,7 +126,36 @@ class PrivateInputs:
     def texts(self) -> list[PrivateText]:
         """The fragments that Git does not have."""
         local = chain.from_iterable(self._local_texts.values())
-        return [*self._downloaded, *self._replaced_by_download, *local]
+        return [*self._downloaded, *self._replaced_by_download, *local, *self.rule_values]
+
+    @cached_property
+    def rule_values(self) -> list[PrivateText]:
+        """The private values of the `customize` rules that the files follow after the work."""
+        work = self._work
+        policies = (name for name in self._privacy if is_policy_file(name))
+        names = [name for name in policies if self._privacy[name] in _ENCRYPTED]
+        names += (name for name in self._used if not self._is_own(name))
+        recorded = recorded_values(Overlay(work.before, self.written)) if names else {}
+        values = {value: recorded[value] for value in recorded if value not in self.committed}
+        if not values:
+            return []
+        public = self._before_rules + self._storage.parent_policies()
+        if work.snapshot:
+            public += KnownText.of_files(work.snapshot.new.files.values())
+        values = {value: values[value] for value in values if value not in public}
+        # The namespace of a copy that is being adopted belongs in Git, as its other edits do.
+        adopted = (name for name in work.added if name in self.files and self._is_own(name))
+        in_copy = KnownText.of_files(self._read(adopted).values())
+        texts = values_from_files(values, self._read(names))
+        return [text for text in texts if text.is_secret or text.text not in in_copy]
+
+    def _read(self, names: Iterable[str]) -> dict[str, FileState]:
+        states = {}
+        for name in names:
+            with suppress(PkgUpdateError, OSError):  # then the update has not read it either
+                if state := read_file_state(self._work.before, name):
+                    states[name] = state
+        return states
 
     @cached_property
     def may_be_rendered(self) -> bool:
@@ -223,9 +257,17 @@ class PrivateInputs:
 
     @cached_property
     def _from_git_upstream(self) -> KnownText:
+        """What rules make of upstream's files is public only if all their values are."""
+        return self._before_rules if self.rule_values else self._text_of(self._work.upstream)
+
+    @cached_property
+    def _before_rules(self) -> KnownText:
+        return self._text_of(self._work.fetched or self._work.upstream)
+
+    def _text_of(self, versions: Mapping[str, Sides[Tree]]) -> KnownText:
         """Upstream's versions of the files that matter. A partial clone lacks the others."""
         states = []
-        for directory, (original, upstream, _) in self._work.upstream.items():
+        for directory, (original, upstream, _) in versions.items():
             if self._work.snapshot and not directory:
                 continue
             private = (name for name in original.entries if path_in(directory, name) in self.files)
@@ -291,9 +333,7 @@ class PrivateInputs:
         return None
 
     def _private_fragments(self, name: str) -> Iterator[Fragment]:
-        state = None
-        with suppress(PkgUpdateError, OSError):  # then the update has not read it either
-            state = read_file_state(self._work.before, name)
+        state = self._read([name]).get(name)
         if state is None or is_ciphertext_file(state.content):
             return
         for fragment in find_fragments(name, state, self.public.lines):
@@ -346,7 +386,7 @@ def is_tracking_data(name: str, fragment: Fragment) -> bool:
 
 
 def _privacy_of_kptfile(privacy: Privacy) -> Privacy:
-    return privacy if privacy in (Privacy.FILTERED, Privacy.DECRYPTED) else Privacy.EDITED
+    return privacy if privacy in _ENCRYPTED else Privacy.EDITED
 
 
 def _masked_in_base(restored: Tree, base: Base) -> list[PrivateText]:

@@ -12,7 +12,7 @@ from pkgupdate.advice import git_prefix_and_paths, shell_line
 from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.package.changes import FileChange
-from pkgupdate.package.model.sources import ancestors
+from pkgupdate.package.model.sources import ancestors, path_in
 from pkgupdate.package.tree import FileState, Overlay, Tree, read_file_state
 from pkgupdate.planning.checkout import IGNORED, UNTRACKED, Checkout
 from pkgupdate.planning.private.filters import (
@@ -23,6 +23,7 @@ from pkgupdate.planning.private.filters import (
     path_list,
 )
 from pkgupdate.planning.rule_files import is_rule_file, work_tree_with_rules
+from pkgupdate.settings.policy_file import POLICY_FILES
 from pkgupdate.sources.known_text import KnownText
 from pkgupdate.sources.private_text import Privacy
 from pkgupdate.util.lines import plain_lines
@@ -76,11 +77,17 @@ class Storage:
         """Return what Git has of the package and its values files in plain text."""
         return KnownText.of_files(_states(before, before.entries))
 
+    def parent_policies(self) -> KnownText:
+        """Return what HEAD has of the policy files that the package inherits."""
+        return KnownText(())
+
 
 class WorkTree(Storage):
     """A package on disk. Outside a repository nothing is committed or protected yet."""
 
-    def __init__(self, checkout: Checkout) -> None:
+    def __init__(self, checkout: Checkout, *, asks_for_filters: bool = False) -> None:
+        """asks_for_filters: no merge has met those of the user's own attributes file yet."""
+        self._asks_for_filters = asks_for_filters
         self._checkout = checkout
         self.is_repository = checkout.repository is not None
         self.has_committed_package = checkout.git_status_codes.get(KPTFILE) != UNTRACKED
@@ -170,6 +177,15 @@ class WorkTree(Storage):
         unfiltered = self._left_by_filters(Overlay(checkout.files, before), filtered)
         return on_disk + KnownText([*stored, *unfiltered])
 
+    def parent_policies(self) -> KnownText:
+        """Return what HEAD has of the policy files that the package inherits."""
+        if not self.is_repository:
+            return KnownText(())
+        folders = (*ancestors(self._checkout.site.address), "")
+        names = (f"HEAD:{path_in(folder, name)}" for folder in folders for name in POLICY_FILES)
+        blobs = self._checkout.read_blobs(names)
+        return KnownText(decode_lenient(blob) for blob in blobs.values() if b"customize" in blob)
+
     def _public_commits(self) -> list[str]:
         """A stash is none of them: it holds work that nobody has decided to commit."""
         assert self._checkout.repository
@@ -209,7 +225,8 @@ class WorkTree(Storage):
                 yield filters, {file: paths[file] for file in filters.names(paths)}
         else:
             filters = Filters(self._checkout)
-            filtered = filters.names(paths) if self._checkout.may_have_filters else {}
+            may_have_filters = self._asks_for_filters or self._checkout.may_have_filters
+            filtered = filters.names(paths) if may_have_filters else {}
             yield filters, {file: paths[file] for file in filtered}
 
     @contextmanager

@@ -19,7 +19,8 @@ map web "host: $field" > deploy/web.yaml; release v1.0.0
 map web "host: $field" "backup: $field" > deploy/web.yaml; release v1.0.1
 cd "$W"; team; encrypt app/setters.yaml; quietly get $U/app.git/deploy@v1.0.0 app
 sed -i s/change-me/db.example.org/ app/setters.yaml app/web.yaml; save get
-locked_clone; run update app@v1.0.1; finished
+locked_clone; run check app || fault "check calls the ciphertext invalid"
+run update app@v1.0.1; finished
 grep -q 'Verdict: clean' "$W/out" || exit 0
 grep -q 'backup: db.example.org' app/web.yaml || fault "the new field has upstream's placeholder, and the update is clean"
 exit 0
