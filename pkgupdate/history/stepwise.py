@@ -37,8 +37,9 @@ from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.model.ownership import ownership_on_disk
+from pkgupdate.package.model.sources import FilteredTree
 from pkgupdate.package.package_merge import merge_trees
-from pkgupdate.package.tree import DiskTree, Tree
+from pkgupdate.package.tree import DiskTree, Overlay, Tree
 from pkgupdate.planning.checkout import Checkout
 from pkgupdate.planning.facts import Step, combine_steps
 from pkgupdate.planning.plan import Plan, check_builds_in_checkout, plan_tree, plan_update
@@ -58,7 +59,7 @@ from pkgupdate.report.report import (
     report_plan,
 )
 from pkgupdate.secrets.printable import printable
-from pkgupdate.util.lines import plain_lines
+from pkgupdate.util.lines import plain_lines, to_lf
 from pkgupdate.util.repository import path_in_repository, site_in_repository
 from pkgupdate.verdict.notes import NamedNote
 from pkgupdate.verdict.versions import version_of
@@ -467,6 +468,13 @@ def differing_locations(squashed: Tree, walked: Tree) -> Iterator[str]:
     """Describe the fields and files in which two versions of a package differ."""
     before, after = squashed.entries, walked.entries
     files = {path for path in before.keys() | after.keys() if before.get(path) != after.get(path)}
+    in_both = (p for p in files if p in before and p in after and before[p].kind is after[p].kind)
+    regular = [path for path in in_both if before[path].kind.is_file]
+    # Only what was written has the line endings of the checkout.
+    files -= {path for path in regular if to_lf(squashed.read(path)) == to_lf(walked.read(path))}
+    walked = Overlay(
+        squashed, FilteredTree(walked, files.__contains__), without=files - after.keys()
+    )
     sides = Sides(squashed, walked, squashed)
     for decision in merge_trees(sides, policy=Policy(in_detail=True), writes=False).decisions:
         if decision.kind is not Kind.KEPT:

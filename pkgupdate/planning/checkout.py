@@ -38,9 +38,10 @@ from pkgupdate.package.tree import (
     read_file_state,
 )
 from pkgupdate.package.write_check import check_write
-from pkgupdate.planning.line_endings import has_bare_lf, paths_with_crlf, to_crlf, to_lf
+from pkgupdate.planning.line_endings import paths_with_crlf
 from pkgupdate.planning.rule_files import ATTRIBUTES, is_rule_file, work_tree_with_rules
 from pkgupdate.util.letter_case import spelled_as_on_disk
+from pkgupdate.util.lines import has_bare_lf, to_crlf, to_lf
 from pkgupdate.util.package_site import site_on_disk
 from pkgupdate.util.regex import regex
 from pkgupdate.util.repository import find_repository

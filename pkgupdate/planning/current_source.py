@@ -11,7 +11,7 @@ from pkgupdate.package.tree import MemoryTree, Tree
 from pkgupdate.planning.repositories import Repositories
 from pkgupdate.planning.source_adapters import chart_source
 from pkgupdate.planning.update_options import UpdateRequest
-from pkgupdate.sources.base_file import inputs_hash, read_base
+from pkgupdate.sources.base_file import has_recorded_inputs, inputs_hash, read_base
 from pkgupdate.sources.masking import Masker
 from pkgupdate.sources.snapshot import Snapshot
 from pkgupdate.verdict.versions import is_exact_version
@@ -34,9 +34,9 @@ def snapshot_of_current_source(
         return None
     if kptfile.source_type == "helm":
         chart = chart_source(kptfile.tracking, request, repositories)
-        inputs = inputs_hash(base, kptfile.tracking, chart.values.values())
+        has_same_inputs = has_recorded_inputs(base, kptfile.tracking, chart.values.values())
         is_replaced = chart.listed_digest(version) not in ("", kptfile.tracking.get("digest"))
-        if is_replaced or inputs != kptfile.tracking.get(INPUTS):
+        if is_replaced or not has_same_inputs:
             return None
     same = MemoryTree(Masker(base.salt).restore_secrets(base.files, local))
     return Snapshot(same, same, base, base, dict(kptfile.tracking), [])

@@ -18,6 +18,8 @@ import os
 from collections.abc import Mapping
 from typing import Final, Protocol
 
+from pkgupdate.util.lines import to_lf
+
 _UNSPECIFIED: Final = "unspecified"
 _CONTROL_CHARACTERS: Final = bytes({*range(32), 127} - set(b"\b\t\n\f\r\x1b"))
 _PRINTABLE_PER_CONTROL: Final = 128
@@ -35,21 +37,6 @@ def paths_with_crlf(contents: Mapping[str, bytes], ask: AskGit) -> set[str]:
     settings = _read_settings(ask)
     attributes = _read_attributes(contents, ask)
     return {path for path in attributes if _gets_crlf(contents[path], attributes[path], settings)}
-
-
-def to_lf(content: bytes) -> bytes:
-    """Replace each CRLF by LF."""
-    return content.replace(b"\r\n", b"\n")
-
-
-def to_crlf(content: bytes) -> bytes:
-    """End each line with CRLF."""
-    return to_lf(content).replace(b"\n", b"\r\n")
-
-
-def has_bare_lf(content: bytes) -> bool:
-    """Return whether any line ends with LF alone."""
-    return content.count(b"\n") > content.count(b"\r\n")
 
 
 def _read_settings(ask: AskGit) -> dict[str, str]:

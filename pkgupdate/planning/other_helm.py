@@ -17,10 +17,10 @@ from collections.abc import Callable, Iterator
 
 from pkgupdate.document.stream import Part
 from pkgupdate.errors import DocumentError, UpstreamError
-from pkgupdate.kptfile.kptfile import INPUTS, Kptfile
+from pkgupdate.kptfile.kptfile import Kptfile
 from pkgupdate.references.importance import important_first
 from pkgupdate.secrets.printable import printable
-from pkgupdate.sources.base_file import Base, inputs_hash
+from pkgupdate.sources.base_file import Base, has_recorded_inputs
 from pkgupdate.sources.helm import HELM_VERSION, options_without_version, parse_options
 from pkgupdate.sources.previous_values import list_resources
 from pkgupdate.sources.source import Download, Files
@@ -71,7 +71,7 @@ def other_helm_notes(
 def _has_same_inputs(kptfile: Kptfile, base: Base, download: Download) -> bool:
     tracking = kptfile.tracking
     values = (content for _, content in download.values)
-    has_same_values = tracking.get(INPUTS) == inputs_hash(base, tracking, values)
+    has_same_values = has_recorded_inputs(base, tracking, values)
     has_same_options = options_without_version(tracking["helm"]) == options_without_version(
         download.helm
     )

@@ -20,6 +20,7 @@ from pkgupdate.review.line_table import TableRow, line_table
 from pkgupdate.review.package_texts import MOST_LINES, RESULT, PackageTexts
 from pkgupdate.review.places import table_rows_by_path
 from pkgupdate.review.sections import ReviewSection
+from pkgupdate.secrets.printable import printable
 from pkgupdate.util.lines import plain_lines
 
 _COLUMNS: Final = ("original", "local", "upstream", RESULT)
@@ -134,6 +135,8 @@ class SectionContent:
         longest = max(map(len, self._lines.values()), default=0)
         if texts.is_private(paths):
             self.why = "The file has values that Git does not store, so its text is not shown."
+            if section.fields:
+                self.why += printable(f" These fields differ: {', '.join(section.fields)}.")
         elif not longest:
             self.why = "Empty or binary file."
         elif longest > MOST_LINES:

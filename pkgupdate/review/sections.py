@@ -13,6 +13,7 @@ from pkgupdate.package.changes import FileChange
 from pkgupdate.package.comparison import Difference
 from pkgupdate.package.model.file_types import Route, file_type
 from pkgupdate.report.brief import Names, resource_location
+from pkgupdate.report.message import path_text
 from pkgupdate.report.report import NAMES, Item, change_action
 from pkgupdate.secrets.printable import printable
 
@@ -25,6 +26,7 @@ class ReviewSection:
 
     number: its id on the page.
     state: the name of its most urgent kind of decision.
+    fields: in a diff, which has no items, those that differ.
     """
 
     number: int
@@ -34,6 +36,7 @@ class ReviewSection:
     resource: str
     state: str
     items: tuple[Item, ...] = ()
+    fields: tuple[str, ...] = ()
 
     @property
     def is_yaml(self) -> bool:
@@ -75,12 +78,14 @@ def sections_of_differences(differences: Sequence[Difference]) -> list[ReviewSec
     """Return a section for each resource or file that differs."""
     names = Names([Item.from_decision(difference.place) for difference in differences])
     changes: dict[tuple[str, str], dict[str, Decision]] = {}
+    fields: dict[tuple[str, str], list[str]] = {}
     for difference in differences:
         place = difference.place
         file = place.new_path or place.file
         change = "changed" if place.path else difference.change_type
         resource = "" if is_kptfile(file) else place.resource
         changes.setdefault((file, resource), {}).setdefault(change, place)
+        fields.setdefault((file, resource), []).append(path_text(place.path))
     return [
         ReviewSection(
             number,
@@ -89,6 +94,7 @@ def sections_of_differences(differences: Sequence[Difference]) -> list[ReviewSec
             "",
             resource,
             next(iter(found)),
+            fields=tuple(filter(None, fields[file, resource])),
         )
         for number, ((file, resource), found) in enumerate(sorted(changes.items()))
     ]

@@ -15,12 +15,13 @@ from pkgupdate.document.document import BOM
 from pkgupdate.document.encoding import decode
 from pkgupdate.errors import Location, PackageError, newer_format_error
 from pkgupdate.kptfile import BASE_FILE
-from pkgupdate.kptfile.kptfile import Kptfile
+from pkgupdate.kptfile.kptfile import INPUTS, Kptfile
 from pkgupdate.package.tree import FileKind, FileState, MemoryTree, Tree
 from pkgupdate.package.upstream_paths import check_upstream_paths
 from pkgupdate.sources.masking import PRIVATE_PLACEHOLDER_START, Masker
 from pkgupdate.sources.source import Files, oci_digest
 from pkgupdate.util.limits import check_size_limit
+from pkgupdate.util.lines import to_crlf, to_lf
 
 _HEADER: Final = "%pkgupdate-base "
 _FORMAT: Final = "3"
@@ -118,6 +119,21 @@ def _damaged_base_error(why: str) -> PackageError:
 
 def inputs_hash(base: Base, tracking: Mapping[str, str], values: Iterable[bytes]) -> str:
     """Hash what a chart's base was rendered from. The base's own hash includes its salt."""
+    # Clones of one commit may have different line endings.
+    return _hash_of_inputs(base, tracking, map(to_lf, values))
+
+
+def has_recorded_inputs(base: Base, tracking: Mapping[str, str], values: Iterable[bytes]) -> bool:
+    """Return whether a chart's base was rendered from these values.
+
+    Releases up to 0.13.0 hashed them with the line endings of the clone that made the update.
+    """
+    contents = list(values)
+    forms = (map(to_lf, contents), contents, map(to_crlf, contents))
+    return any(tracking.get(INPUTS) == _hash_of_inputs(base, tracking, form) for form in forms)
+
+
+def _hash_of_inputs(base: Base, tracking: Mapping[str, str], values: Iterable[bytes]) -> str:
     options = [tracking.get(key, "") for key in ("helm", "file", "files", "where")]
     data = json.dumps([base.content_hash, options, [oci_digest(content) for content in values]])
     return hashlib.sha256(data.encode()).hexdigest()[:40]

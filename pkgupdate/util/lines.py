@@ -59,3 +59,18 @@ def without_comment_lines(text: str) -> str:
 def indent_width(line: str) -> int:
     """Count the spaces at the start of a line."""
     return len(line) - len(line.lstrip(" "))
+
+
+def to_lf(content: bytes) -> bytes:
+    """Replace each CRLF by LF."""
+    return content.replace(b"\r\n", b"\n")
+
+
+def to_crlf(content: bytes) -> bytes:
+    """End each line with CRLF."""
+    return to_lf(content).replace(b"\n", b"\r\n")
+
+
+def has_bare_lf(content: bytes) -> bool:
+    """Return whether any line ends with LF alone."""
+    return content.count(b"\n") > content.count(b"\r\n")

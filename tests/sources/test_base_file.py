@@ -6,7 +6,7 @@ from pkgupdate.errors import PkgUpdateError
 from pkgupdate.kptfile import BASE_FILE
 from pkgupdate.kptfile.kptfile import read_kptfile
 from pkgupdate.package.tree import FileKind, FileState, MemoryTree
-from pkgupdate.sources.base_file import Base, read_base
+from pkgupdate.sources.base_file import Base, has_recorded_inputs, inputs_hash, read_base
 
 
 def test_base_with_a_path_outside_the_package_is_refused_despite_a_valid_id():
@@ -18,3 +18,12 @@ def test_base_with_a_path_outside_the_package_is_refused_despite_a_valid_id():
     with pytest.raises(PkgUpdateError) as caught:
         read_base(MemoryTree({BASE_FILE: base.dump()}), read_kptfile(kptfile.encode(), "Kptfile"))
     assert caught.value.code == "unsafe-path"
+
+
+@pytest.mark.parametrize("values", [b"a: 1\n", b"a: 1\r\n"])
+def test_the_inputs_are_the_same_with_either_line_ending(values):
+    base = Base("chart", "1", "salt", {})
+    from_earlier_crlf_clone = "fe858415b605b0d4ca29aec30f702285824ee11f"
+    for recorded in (inputs_hash(base, {}, [b"a: 1\r\n"]), from_earlier_crlf_clone):
+        assert has_recorded_inputs(base, {"inputs": recorded}, [values])
+        assert not has_recorded_inputs(base, {"inputs": recorded}, [b"a: 2\n"])

@@ -40,7 +40,9 @@ from pkgupdate.planning.last_update import LastUpdate
 from pkgupdate.planning.plan import lock_and_recover
 from pkgupdate.planning.policy.policies import protection_notes
 from pkgupdate.planning.previous_files import UpdateRecord, find_last_update
+from pkgupdate.planning.rendering.unrendered import PENDING_CHECK
 from pkgupdate.planning.update_options import PackageSettings
+from pkgupdate.report.masked import masked_copy
 from pkgupdate.report.report import make_report
 from pkgupdate.review.answers import edit_value_from_result
 from pkgupdate.settings.collision_handling import collision_handling
@@ -122,12 +124,11 @@ def choose(
         notes += (
             note for note in plan.notes if note.name is Note.FUNCTION_SKIPPED and made_with.render
         )
-        warnings = (
-            last.new_warnings(answers) if last.has_pipeline or last.has_other_settings else []
-        )
+        warnings = last.new_warnings(answers)
         changes = amend_last_update(root, last, answers, [*protected.values()], plan)
         notes += (note for note in plan.notes if note.name.is_about_staging)
-        warnings = caveats(is_written=bool(changes)) or warnings
+        warnings = _with_caveats(warnings, caveats(is_written=bool(changes)))
+        warnings = masked_copy(warnings, plan.found.masks)
     steps: tuple[str, ...] = ()
     if changes and last.commit:
         steps = suggest_commit_commands(plan, last)
@@ -152,6 +153,13 @@ def choose(
         chosen = tuple(item for item in report.items if item.decision.key in answers)
         report = replace(report, items=chosen)
     output.print_report(report, form)
+
+
+def _with_caveats(warnings: list[MergeWarning], caveats: list[MergeWarning]) -> list[MergeWarning]:
+    """A caveat says that the update may have rendered, and has its own advice on rendering."""
+    if not caveats:
+        return warnings
+    return [*caveats, *(warning for warning in warnings if warning.check != PENDING_CHECK)]
 
 
 def _flags_as_made_and_wanted(

@@ -41,7 +41,7 @@ def unread_file_warnings(sides: Sides[Tree], merged: Tree) -> list[MergeWarning]
         hint = f"Run `{command('render', PKG)}`, in case a new value has not reached every file."
         warnings.append(_warning(configs, merged, hint))
     if lost := {name for name in theirs & ours if _is_from_one_side(sides, merged, name)}:
-        hint = "It is one branch's version, so repeat the other branch's change in it."
+        hint = "It is one branch's version, so repeat the other branch's own edits in it, if any."
         warnings.append(_warning(lost, merged, hint))
     return warnings
 

@@ -30,7 +30,7 @@ from pkgupdate.merge.three_way import Winner
 from pkgupdate.package.model.subpackages import find_kptfile
 from pkgupdate.package.tree import FileState, MemoryTree, Overlay, Tree
 from pkgupdate.planning.snapshots import file_states
-from pkgupdate.sources.base_file import Base, inputs_hash, read_base
+from pkgupdate.sources.base_file import Base, has_recorded_inputs, read_base
 from pkgupdate.sources.helm import HELM_VERSION, parse_options, recorded_values_files
 from pkgupdate.sources.masking import find_placeholders
 from pkgupdate.sources.source import Files
@@ -163,7 +163,7 @@ class ChartMerge:
         if INPUTS not in kptfile.tracking:  # only values explain a new render of the same version
             return self.loser.base.version == self.ancestor.base.version
         values = [self.read_values(name) for name in recorded_values_files(kptfile.tracking)]
-        return inputs_hash(self.winner.base, kptfile.tracking, values) != kptfile.tracking[INPUTS]
+        return not has_recorded_inputs(self.winner.base, kptfile.tracking, values)
 
     def is_rendered(self, files: Tree) -> bool:
         """Return whether the merged values have been rendered, and gave the winner's output.

@@ -25,7 +25,7 @@ from pkgupdate.document.values import MISSING, MaybeValue
 from pkgupdate.errors import DocumentError
 from pkgupdate.field_paths import format_path
 from pkgupdate.matching.scores import Feature
-from pkgupdate.merge.decisions import Decision, Place, Rule
+from pkgupdate.merge.decisions import Decision, Kind, Place, Rule
 from pkgupdate.merge.match.same_item import shares_words
 from pkgupdate.merge.resource_id import parse_resource_id
 from pkgupdate.package.checks.context import CheckContext, Finding
@@ -181,7 +181,9 @@ def _superseded_containers(merged: Merged) -> Iterator[Finding]:
         if decision.merge_rule is not Rule.DELETE_EDIT:
             continue
         old = decision.original
-        for new in (new for new in added if _is_next_container(old, new)):
+        # A withheld deletion is no collision, so nothing else would ask for a review.
+        may_replace = _has_same_image if decision.kind is Kind.WITHHELD else _is_next_container
+        for new in (new for new in added if may_replace(old, new)):
             old_name, new_name = (value_at_path(container, "name") for container in (old, new))
             message = (
                 f"the added container `{new_name}` may replace `{old_name}`, "
@@ -199,14 +201,18 @@ def _is_next_container(old: MaybeValue, new: MaybeValue) -> bool:
 
     Calico renamed `mount-bpffs` to `ebpf-bootstrap`, and moved its image in the same release.
     """
-    old_image, new_image = (parse_image(value_at_path(c, "image")) for c in (old, new))
-    if not (old_image and new_image) or base_name(old_image.name) != base_name(new_image.name):
+    if not _has_same_image(old, new):
         return False
     before, after = (
         {f for f in string_features(value_features(c)) if f[0] not in (("name",), ("image",))}
         for c in (old, new)
     )
     return len(before & after) >= MIN_SHARE * min(len(before), len(after))
+
+
+def _has_same_image(old: MaybeValue, new: MaybeValue) -> bool:
+    old_image, new_image = (parse_image(value_at_path(c, "image")) for c in (old, new))
+    return bool(old_image and new_image and base_name(old_image.name) == base_name(new_image.name))
 
 
 def _content_features(resource: Resource) -> Set[Feature]:

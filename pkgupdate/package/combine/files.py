@@ -273,7 +273,9 @@ class FileMerger:
         if not merge.collisions:
             is_changed = merge.text != texts.local
             outcome = outcome._replace(kind=Kind.APPLIED if is_changed else Kind.AGREED)
-        is_unedited = is_fetched_copy(texts.local, texts.original)
+        # Git may have converted the line endings.
+        as_stored = texts.map(lambda text: text.replace("\r\n", "\n"))
+        is_unedited = is_fetched_copy(as_stored.local, as_stored.original)
         whole = pick_winner(outcome, policy, file.file_case._replace(is_unedited=is_unedited))
         if whole.rule is not Rule.TEXT:
             decisions.append(whole.decision())

@@ -34,7 +34,6 @@ from pkgupdate.package.model.sources import path_in
 from pkgupdate.package.package_merge import check_result
 from pkgupdate.package.tree import Tree, read_file_state
 from pkgupdate.planning.checkout import Checkout
-from pkgupdate.planning.line_endings import to_lf
 from pkgupdate.planning.merging import MergeLog
 from pkgupdate.planning.package_plan import Plan
 from pkgupdate.planning.policy.policies import policy_for_subdirectory
@@ -53,6 +52,7 @@ from pkgupdate.planning.tracking.own_view import OwnView, view_without_upstream
 from pkgupdate.planning.tracking.package import Package
 from pkgupdate.planning.trees import Workspace, changed_paths, changed_tree, changes_between
 from pkgupdate.planning.update_options import PackageSettings
+from pkgupdate.util.lines import to_lf
 
 MAX_COMMITS: Final = 10
 """How many commits are searched for the settings that wrote a value."""

@@ -2,6 +2,7 @@
 # A user expects: if a patch and a minor release of one package are both clean, the bot merges one, and its job passes.
 # This needs gitea and curl.
 . "$(dirname "$0")/../prelude.sh" || exit 2
+not_under sha256 "Gitea hosts such a repository only with Git 2.42 or later"
 need gitea
 port=$(python3 -c 'import socket; s = socket.socket(); s.bind(("127.0.0.1", 0)); print(s.getsockname()[1])') || die port
 host=http://127.0.0.1:$port
@@ -12,7 +13,7 @@ token=$(gitea -c "$W/app.ini" admin user create --username team --random-passwor
 gitea -c "$W/app.ini" web > server.log 2>&1 & S=$!
 api() { curl -sf -H "Authorization: token $token" -H 'Content-Type: application/json' "$host/api/v1$1" "${@:2}" > /dev/null; }
 for _ in $(seq 90); do api /version && break; sleep 1; done
-api /user/repos -d "{\"name\": \"cluster\", \"object_format_name\": \"${GIT_DEFAULT_HASH:-sha1}\"}" || die repository
+api /user/repos -d '{"name": "cluster"}' || die repository
 git init -q catalog && cd catalog && mkdir web || die init
 printf 'apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: web\ndata:\n  mode: fast\n' > web/config.yaml
 trigger && versions='v1.0.0 v1.0.1 v1.1.0' || versions='v1.0.0 v1.0.1'
