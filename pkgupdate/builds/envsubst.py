@@ -66,6 +66,11 @@ class Use(NamedTuple):
         """Whether `text` is a name."""
         return self.kind in (UseKind.REQUIRED, UseKind.OPTIONAL)
 
+    @property
+    def excerpt(self) -> str:
+        """What a message shows of it."""
+        return f"${{{self.text}}}" if self.is_variable else self.text
+
 
 def find_uses(text: str) -> list[Use]:
     """Return each use in a text. Unlike Flux, this goes on after an invalid one."""

@@ -61,7 +61,7 @@ def annotation_for(resources: Iterable[Manifest]) -> str:
 
 def quote(resource: Manifest, path: Path, use: Use) -> str | None:
     """Return a use as a report shows it, or None if it may be secret. A password can have `${`."""
-    text = f"${{{use.text}}}" if use.is_variable else use.text
+    text = use.excerpt
     value = _strings(resource).get(path)
     if use.is_variable and value == text:
         return f"`{text}`"

@@ -120,6 +120,20 @@ def test_no_part_of_a_password_is_quoted(site):
     assert not any(part in text for part in ("Kettle47", "Blue.9", "Teapot"))
 
 
+def test_no_part_of_an_ignored_file_is_quoted(site):
+    package = script("${DIR}") | {"web.yaml": deployment(tag="1.0.0")}
+    get(site, package, team() | {".gitignore": "own.yaml\n"})
+    site.use.commit({f"{PACKAGE}/kustomization.yaml": listing(*package, "own.yaml")})
+    private = config("own", a="Zq8${Kx7p%b}w9", b="ab${9!Tr0u-b4dor")
+    write(site.use.path / PACKAGE, {"own.yaml": private})
+    site.up.commit({"web.yaml": deployment(tag="1.0.1")}, "v1.0.1")
+    update = ("update", f"{PACKAGE}@v1.0.1", "--dry-run")
+    for words in (("check", "--build"), update, (*update, "--format=json")):
+        text = output(site, *words)
+        assert "undefined `${DIR}`" in text
+        assert not any(part in text for part in ("Kx7p", "Tr0u"))
+
+
 def flux_rejects(judge, folder, local):
     answers = judge.reconcile(folder, *Update(local, {}, {}).start())
     return bool(answers["web"]["substitutionError"])

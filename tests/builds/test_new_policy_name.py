@@ -84,3 +84,11 @@ def test_under_flux_the_usual_name_needs_no_note(site):
     site.prepare(PLAIN, NEW_TAG, flux())
     assert "note:" not in output(site, PROTECT)
     assert policy_files() == ["pkgupdate.yaml"]
+
+
+def test_an_adopted_folder_remembers_its_rules_in_the_hidden_policy(site):
+    site.up.commit({"deploy/maps.yaml": maps("shop"), "deploy/web.yaml": WEB}, "v1")
+    site.use.commit(argo() | {"base/maps.yaml": maps("team"), "base/web.yaml": WEB})
+    output(site, f"adopt base file://{site.up.path}/.git/deploy@v1 --remember")
+    assert policy_files() == ["pkgupdate.policy"]
+    assert "policy-file: pkgupdate.policy" in Path("base/Kptfile").read_text()

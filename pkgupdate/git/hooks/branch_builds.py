@@ -19,6 +19,8 @@ from pkgupdate.git.repository.merge_commits import MergeCommits, Operation
 from pkgupdate.git.repository.merge_state import MergeState
 from pkgupdate.git.repository.process import Git, work_tree_root
 from pkgupdate.git.repository.trees import index_tree, tree_of_commit
+from pkgupdate.planning.checkout import Checkout
+from pkgupdate.planning.local_masks import local_masks
 from pkgupdate.secrets.printable import printable
 from pkgupdate.util.package_site import package_path
 from pkgupdate.verdict.notes import Note
@@ -55,11 +57,19 @@ def broken_builds(roots: Sequence[Path], start: Path) -> tuple[list[PackageProbl
                 file = Path(os.path.relpath(package_path(root, warning.file), start)).as_posix()
                 problems.append(PackageProblem(Code.BUILD, file, 0, warning.message, _HINT))
         notes += (printable(f"needs a review: {reason.text}") for reason in report.review_reasons)
-        notes += (str(note) for note in report.notes if note.name in _SHOWN_NOTES)
+        notes += _masked([str(note) for note in report.notes if note.name in _SHOWN_NOTES], root)
         unchecked = (build for build in report.builds if build.status in ("skipped", "broken"))
         notes += (printable(f"build {build.report_line}") for build in unchecked)
     # Packages share overlays.
     return list(dict.fromkeys(problems)), list(dict.fromkeys(notes))
+
+
+def _masked(notes: list[str], root: Path) -> list[str]:
+    """A build also reads the package's ignored files, and a note may quote them."""
+    if not notes:
+        return []
+    matcher = local_masks(Checkout(root)).matcher
+    return [matcher.hide(note) for note in notes]
 
 
 def _fork_point(git: Git) -> str:

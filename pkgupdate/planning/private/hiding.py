@@ -18,6 +18,7 @@ from functools import cached_property, partial
 from itertools import pairwise
 from typing import TYPE_CHECKING, Final
 
+from pkgupdate.builds.envsubst import find_uses
 from pkgupdate.field_paths import Keyed, Path
 from pkgupdate.merge.decisions import Decision, Kind
 from pkgupdate.merge.warnings import MergeWarning
@@ -153,6 +154,8 @@ def _parts_of(text: str) -> Iterator[str]:
         parts = list(_PART.finditer(token))
         yield from (part[0] for part in parts)
         yield from (token[first.start() : second.end()] for first, second in pairwise(parts))
+    # A password can contain `${`, which the checks of Flux's substitution quote.
+    yield from (use.excerpt for use in find_uses(text))
     # No message has such a word by chance.
     yield from (word for word in WORD.findall(text) if len(word) >= 2 * MIN_LENGTH)
 
