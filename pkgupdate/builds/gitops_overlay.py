@@ -49,6 +49,7 @@ def overlay_of(deployer: Deployer, repository: Repository, package: str) -> Repo
         left_out=listing.left_out,
         post_build=deployer.post_build,
         edited_by=deployer.edited_by,
+        is_directory_source=deployer.is_directory_source,
     )
     if not deployer.scan:
         build = _with_edited_kustomization(build, deployer, repository)

@@ -16,6 +16,7 @@ from functools import cached_property, lru_cache
 from pathlib import Path
 from typing import Final, NamedTuple
 
+from pkgupdate.builds.argo_hook_names import with_named_hooks
 from pkgupdate.builds.inputs import REMOTE, BuildInputs, without_old_syntax
 from pkgupdate.builds.usage import RepositoryFile
 from pkgupdate.document.stream import Stream
@@ -149,6 +150,8 @@ def _folder_and_files(inputs: BuildInputs) -> tuple[str, Sequence[tuple[str, Rep
     path = f"{folder}/kustomization.yaml"
     is_generated = path in files and bool(files[path].generated_from)
     files = files | inputs.stand_ins
+    if inputs.deployer.is_directory_source:
+        files |= {name: with_named_hooks(files[name]) for name in inputs.resources}
     base = _only_base(folder, files[path]) if is_generated else None
     if base is not None and base in inputs.folders:
         folder = base

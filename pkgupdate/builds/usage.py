@@ -50,6 +50,7 @@ class DeployerBuild(NamedTuple):
     left_out: tuple[str, ...] = ()
     post_build: PostBuild | None = None
     edited_by: tuple[str, ...] = ()
+    is_directory_source: bool = False
 
 
 class RepositoryFile(NamedTuple):

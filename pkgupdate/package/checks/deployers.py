@@ -65,7 +65,7 @@ class DeployedBy(NamedTuple):
 
     def restores(self, resource: Manifest) -> bool:
         """Return whether it creates a deleted object again at once. Self-heal ignores hooks."""
-        is_hook = not self.may_edit_hooks and _is_argo_hook(resource)
+        is_hook = not self.may_edit_hooks and is_argo_hook(resource)
         return self.sync.self_heals and not is_hook
 
     def recreates(self, resource: Manifest) -> bool:
@@ -113,7 +113,8 @@ def sync_options(resource: Manifest) -> set[str]:
     return _annotation_words(resource.reduced_to(abridge_manifest(resource.text)), SYNC_OPTIONS)
 
 
-def _is_argo_hook(resource: Manifest) -> bool:
+def is_argo_hook(resource: Manifest) -> bool:
+    """Return whether Argo CD runs a resource as a hook."""
     return bool(_annotation_words(resource, *HOOK_ANNOTATIONS) - {"crd-install"})
 
 
@@ -132,7 +133,7 @@ def _is_recreated_as_argo_hook(resource: Manifest) -> bool:
     )
     # Without a policy, a hook is deleted before it is created.
     is_kept = bool(policies) and policies <= {"HookFailed", "hook-failed"}
-    return _is_argo_hook(resource) and not is_kept
+    return is_argo_hook(resource) and not is_kept
 
 
 def _annotation_words(resource: Manifest, *keys: str) -> set[str]:
