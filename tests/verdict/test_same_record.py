@@ -20,6 +20,7 @@ from pkgupdate.report import as_json
 from pkgupdate.report.decision_json import decision_json
 from pkgupdate.report.report import Report
 from pkgupdate.report.verdict import decide_verdict
+from pkgupdate.secrets.masks import Masks
 from pkgupdate.verdict.notes import Note
 from pkgupdate.verdict.versions import VersionStep
 from tests.support.example import git
@@ -27,7 +28,7 @@ from tests.support.forks import POLICY, config_map
 
 PRESENTATION = {
     *("command", "next_steps", "dry_run", "changelog", "standing", "steps", "versions"),
-    *("way_on", "subject_prefix", "address"),
+    *("way_on", "subject_prefix", "address", "shows_secrets"),
     *("items", "totals"),  # compared as decisions
     *("verdict_rules", "stored_verdict"),  # compared as the verdict
 }
@@ -114,6 +115,8 @@ def sample(hint):
         return (sample(get_args(hint)[0]),)
     if get_args(hint):
         return sample(get_args(hint)[0])
+    if hint is Masks:  # a plan stores only the texts that it has; see test_masks_json.py
+        return Masks(files=frozenset({"sample"}), public_names=frozenset({"sample"}))
     if issubclass(hint, tuple):
         return hint(*map(sample, get_type_hints(hint).values()))
     return {str: "sample", int: 7, bool: True}[hint]

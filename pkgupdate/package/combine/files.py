@@ -30,7 +30,7 @@ from pkgupdate.package.load.normalize import has_fetch_metadata, is_file_unchang
 from pkgupdate.package.model.file_types import Content, Route, content_type, file_type
 from pkgupdate.package.model.sources import PackageVersion, PackageVersions, has_same_lines
 from pkgupdate.package.tree import FileEntry, FileKind, FileState, fingerprint
-from pkgupdate.secrets.locked import is_locked
+from pkgupdate.secrets.locked import has_cipher_header, is_locked
 
 if TYPE_CHECKING:
     from pkgupdate.merge.text.diff3 import Hunk
@@ -226,7 +226,8 @@ class FileMerger:
             outcome = outcome._replace(rule=Rule.BINARY, winner="local")
             what = next(words for kind, words in _NO_LINES.items() if kind in kinds)
             if any(is_locked(file.path, content) for content in contents):
-                what = _NO_LINES[Content.ENCRYPTED]
+                is_certain = any(map(has_cipher_header, contents))
+                what = "encrypted" if is_certain else "encrypted or binary"
             elif what == "binary" and (
                 config_format_by_name(file.path) or file_type(file.path) is not Route.PLAIN
             ):
