@@ -14,13 +14,14 @@ from typing import Any, Final, TypeVar, cast
 
 from pkgupdate.builds.outcome import Build
 from pkgupdate.document.encoding import decode
+from pkgupdate.document.values import Typed
 from pkgupdate.merge.decisions import Decision
 from pkgupdate.merge.warnings import MergeWarning
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.tree import FileState
 from pkgupdate.report.report import Item, Report
 from pkgupdate.report.verdict import decide_verdict, has_verdict
-from pkgupdate.secrets.documents import Mask
+from pkgupdate.secrets.documents import HIDDEN, Mask
 from pkgupdate.secrets.masks import Masks
 from pkgupdate.verdict.decide import Reason
 from pkgupdate.verdict.notes import NamedNote
@@ -83,6 +84,8 @@ def _masked(value: Any, masks: Masks) -> Any:
             return note
         case str():
             return masks.matcher.hide(value)
+        case Typed(tag="int") if masks.matcher.are_in(value.text or value.value):
+            return HIDDEN
         case dict():
             return {_masked(key, masks): _masked(item, masks) for key, item in value.items()}
         case tuple() if hasattr(value, "_fields"):

@@ -1,9 +1,10 @@
 """A renderer's copy of a report has no private value."""
 
+from pkgupdate.document.values import Typed
 from pkgupdate.field_paths import Keyed
 from pkgupdate.merge.decisions import Decision, Kind, Rule
 from pkgupdate.merge.warnings import MergeWarning
-from pkgupdate.report.masked import masked_report
+from pkgupdate.report.masked import masked_copy, masked_report
 from pkgupdate.report.report import make_report
 from pkgupdate.secrets.masks import Masks
 from pkgupdate.verdict.notes import NamedNote, Note
@@ -34,3 +35,9 @@ def test_no_field_of_the_copy_has_a_private_value():
 def test_our_own_words_and_the_names_of_files_stay():
     report = report_with("collision", "upstream", "rename", "yaml")
     assert masked_report(report) == report
+
+
+def test_a_private_number_is_masked():
+    values = [Typed("int", 482133), Typed("int", 80)]
+    masks = Masks(frozenset({"482133"}))
+    assert masked_copy(values, masks) == ["(hidden)", Typed("int", 80)]

@@ -48,12 +48,19 @@ class _Unexplained(NamedTuple):
 
 
 def find_dependencies(
-    inputs: PrivateInputs, work: Work, files: Mapping[str, Destination]
+    inputs: PrivateInputs,
+    work: Work,
+    files: Mapping[str, Destination],
+    secrets: Sequence[PrivateText] | None = None,
 ) -> Dependencies:
-    """Follow the private inputs into files that the work writes."""
+    """Follow the private inputs into files that the work writes.
+
+    secrets: those that make a secret of what depends on them; by default, all of the inputs'.
+    """
     if not (files and inputs.texts):
         return {}
-    secrets = [text for text in inputs.texts if text.is_secret]
+    if secrets is None:
+        secrets = [text for text in inputs.texts if text.is_secret]
     of_any = of_secrets = _unexplained(inputs, work, files, inputs.texts)
     if not secrets:
         of_secrets = _Unexplained({})

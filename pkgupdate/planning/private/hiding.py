@@ -68,9 +68,10 @@ class Hiding:
     def masks(self) -> Masks:
         """What the renderers must not get."""
         private = [*self._inputs.texts, *self._derived]
-        texts = {text.text for text in private}
+        texts = {text.text for text in private} | self._inputs.long_numbers
         texts.update(*map(self._private_parts, texts))
-        secrets = frozenset(text.text for text in private if text.is_secret)
+        derived_secrets = (text for text in self._derived if text.is_secret)
+        secrets = frozenset(text.text for text in (*self._inputs.output_secrets, *derived_secrets))
         return Masks(frozenset(texts), secrets, frozenset(self._files), self._public_names(texts))
 
     def _private_parts(self, text: str) -> list[str]:

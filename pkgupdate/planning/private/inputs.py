@@ -20,7 +20,7 @@ from __future__ import annotations
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from functools import cached_property
-from itertools import chain
+from itertools import chain, filterfalse
 from typing import TYPE_CHECKING, Final, NamedTuple
 
 from pkgupdate.document.encoding import decode_lenient
@@ -59,6 +59,7 @@ Repeat = Callable[[Tree, "Snapshot | None"], Sequence[FileChange]]
 """Does the same work with other local files and another download. Raises PkgUpdateError."""
 
 _ORDINARY: Final = regex(r"(?i)true|false|null|~|[-+]?\d+(?:\.\d+)?")
+_LONG_NUMBER: Final = regex(r"\d{5,}")
 _ENCRYPTED: Final = (Privacy.FILTERED, Privacy.DECRYPTED)
 _KPT_COMMENTS: Final = ("kpt-merge:", "kpt-set:")
 _KPT_ANNOTATIONS: Final = ("internal.kpt.dev/", "internal.config.kubernetes.io/")
@@ -111,6 +112,7 @@ class PrivateInputs:
     def __init__(self, storage: Storage, work: Work) -> None:
         self._storage, self._work = storage, work
         self._after = {change.path: change.after for change in work.changes}
+        self._fragments: dict[str, list[Fragment]] = {}
         self._privacy = storage.private_files(work.before, work.changes)
         self.files = {
             name: _privacy_of_kptfile(privacy) if is_kptfile(name) else privacy
@@ -127,6 +129,32 @@ class PrivateInputs:
         """The fragments that Git does not have."""
         local = chain.from_iterable(self._local_texts.values())
         return [*self._downloaded, *self._replaced_by_download, *local, *self.rule_values]
+
+    @cached_property
+    def long_numbers(self) -> set[str]:
+        """Those that only private files have. Numbers are not followed, but may name an account."""
+        numbers = set[str]()
+        for name in filterfalse(self._is_own, self._used):
+            texts = (f.text for f in self._fragments_of(name) if not is_tracking_data(name, f))
+            numbers.update(filter(_LONG_NUMBER.fullmatch, texts))
+        return {number for number in numbers if number not in self.public}
+
+    @cached_property
+    def output_secrets(self) -> list[PrivateText]:
+        """The secrets that every format hides.
+
+        Whatever leaves an ignored file is followed as a secret, since it may have moved. But if
+        `mirror/web:1` only becomes `mirror/web:2`, hiding it would invalidate a patch for nothing.
+        """
+        replaced = set[PrivateText]()
+        for name in self._after:
+            if self.files.get(name) is Privacy.IGNORED:
+                secrets = {f.text for f in self._private_fragments(name) if _looks_secret(f)}
+                replaced.update(text for text in self.texts_of(name) if text.text not in secrets)
+        if replaced:
+            written = KnownText.of_files(filter(None, self._after.values()))
+            replaced = {text for text in replaced if text.text not in written}
+        return [text for text in self.texts if text.is_secret and text not in replaced]
 
     @cached_property
     def rule_values(self) -> list[PrivateText]:
@@ -332,11 +360,17 @@ class PrivateInputs:
                 return text
         return None
 
+    def _fragments_of(self, name: str) -> list[Fragment]:
+        """Return the fragments of a local file, except those on public lines."""
+        if name not in self._fragments:
+            state = self._read([name]).get(name)
+            if state is None or is_ciphertext_file(state.content):
+                return []
+            self._fragments[name] = list(find_fragments(name, state, self.public.lines))
+        return self._fragments[name]
+
     def _private_fragments(self, name: str) -> Iterator[Fragment]:
-        state = self._read([name]).get(name)
-        if state is None or is_ciphertext_file(state.content):
-            return
-        for fragment in find_fragments(name, state, self.public.lines):
+        for fragment in self._fragments_of(name):
             is_public_by_kind = _is_public_by_kind(fragment) or is_tracking_data(name, fragment)
             if not (is_public_by_kind or fragment.text in self.public):
                 yield fragment

@@ -122,7 +122,7 @@ class StagingDecision:
         files = {
             n: Destination(state) for n, state in self._changed.items() if state and n in names
         }
-        return find_dependencies(self._inputs, self._work, files)
+        return find_dependencies(self._inputs, self._work, files, self._inputs.output_secrets)
 
     @cached_property
     def _counting_exposures(self) -> list[messages.Exposure]:

@@ -138,3 +138,11 @@ def test_every_text_of_a_plan_is_covered():
     )
     hiding().apply_to(plan)
     assert HOST not in repr(plan) and repr(plan).count("(hidden)") == 9
+
+
+def test_a_replaced_value_of_an_ignored_file_is_a_secret_only_if_it_looks_so_or_moves():
+    key = "Qx7Lm2Vb9Tz4Kw8Rn3Hd"
+    update = work({"a.txt": f"{HOST}\n{key}\nPlum\n"}, {"a.txt": "new\n", "b.txt": "Plum\n"})
+    inputs = PrivateInputs(MemoryStorage({"a.txt": Privacy.IGNORED}), update)
+    masks = Hiding(inputs, (), set()).masks
+    assert HOST in masks.texts and masks.secrets == {key, "Plum"}
