@@ -28,6 +28,8 @@ UNLOCK: Final = "unlock this clone, as with `git-crypt unlock`"
 _NAMES_WITH_KEYS: Final = (*MANIFEST_SUFFIXES, "Kptfile", ".env")
 _LINES_WITHOUT_KEYS: Final = regex(r"(?:[\w+/:;$-]++(?<!:)={0,2}(?:[\r\n]++|\Z))++")
 """A label may precede the encoded bytes, as in `vault:v1:…`."""
+_PLACEHOLDER: Final = b"pkgupdate-"
+"""A stored base has only such a digest of a file that it masks entirely."""
 _ENCODED_BYTES: Final = regex(r"[A-Za-z0-9+/]{32}")
 _CONTROL_CHARACTER: Final = regex(r"[\x01-\x08\x0e-\x1a]")
 _MIN_CONTROL_CHARACTERS: Final = 3
@@ -40,7 +42,7 @@ def is_locked(name: str, content: bytes) -> bool:
         return False
     if has_cipher_header(content):
         return True
-    if not name.endswith(_NAMES_WITH_KEYS):
+    if not name.endswith(_NAMES_WITH_KEYS) or content.startswith(_PLACEHOLDER):
         return False
     text = decode(content)
     if text is None:
