@@ -22,6 +22,7 @@ from pkgupdate.settings.customization import REGISTRY_PLACEHOLDER, parse_record
 from pkgupdate.sources.fragments import find_credential_fragments
 from pkgupdate.sources.known_text import KnownText
 from pkgupdate.sources.private_text import PrivateText, random_words
+from pkgupdate.util.lines import plain_lines
 
 _METADATA: Final = ("labels", "annotations")
 
@@ -35,7 +36,7 @@ def texts_of_rule(section: str, key: str, value: str) -> list[str]:
     if section == "digests":
         return []
     if section in _METADATA:
-        texts = [key, *map(str.strip, value.splitlines())]
+        texts = [key, *map(str.strip, plain_lines(value))]
     else:
         texts = [part.strip("/.-") for part in value.split(REGISTRY_PLACEHOLDER)]
     return list(filter(None, texts))
