@@ -22,7 +22,9 @@ from __future__ import annotations
 import posixpath
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Mapping, Sequence
+from functools import partial
 from heapq import heappop, heappush
+from itertools import chain
 from math import inf
 from typing import Final, NamedTuple
 
@@ -65,6 +67,10 @@ class _Match(NamedTuple):
     local: _LocalDocument
     shared: int
 
+    @property
+    def explains_most_lines(self) -> bool:
+        return self.shared >= MIN_SHARED_LINES * self.local.features.masked.total()
+
 
 class _LocalIndex:
     """The copy's documents, by resource and by file name and kind."""
@@ -80,24 +86,57 @@ class _LocalIndex:
                 self._by_key[features.key].append(_LocalDocument(file, features))
                 self._by_file[bare_file_name(file), kind].append(_LocalDocument(file, features))
 
-    def closest_matches(self, name: str, documents: Iterable[Features]) -> list[_Match]:
-        """Return the closest local document for each document of the upstream file `name`."""
-        stem = bare_file_name(name)
-        closest: dict[_LocalDocument, _Match] = {}
-        for theirs in documents:
-            kind, _ = theirs.key
-            namesakes = self._by_key.get(theirs.key, []) if all(theirs.key) else []
-            matches = [
-                _Match(ours, (ours.features.masked & theirs.masked).total())
-                for ours in namesakes or self._by_file.get((stem, kind), [])
-                if ours not in closest and not _is_plain_beside_template(ours, name, theirs)
-            ]
-            if not matches:
-                continue
-            best = max(matches, key=lambda m: (m.shared, bare_file_name(m.local.file) == stem))
-            if namesakes or best.shared >= MIN_SHARED_LINES * best.local.features.masked.total():
-                closest[best.local] = best
-        return list(closest.values())
+    def candidates(self, name: str, theirs: Features) -> list[_Match]:
+        """Return the local documents that may be copies of one in the upstream file `name`."""
+        kind, _ = theirs.key
+        namesakes = self._by_key.get(theirs.key, []) if all(theirs.key) else []
+        matches = [
+            _Match(ours, (ours.features.masked & theirs.masked).total())
+            for ours in namesakes or self._by_file.get((bare_file_name(name), kind), [])
+            if not _is_plain_beside_template(ours, name, theirs)
+        ]
+        return [match for match in matches if namesakes or match.explains_most_lines]
+
+
+def _closest_matches(local: Documents, version: Documents) -> dict[str, list[_Match]]:
+    """Return the closest local document for each document of each upstream file that has any.
+
+    Variants such as `v1.19/rbac.yaml` and `v1.20/rbac.yaml` are nearly equal, and an edit can make
+    a copy closer to the wrong one. So a document belongs to the file with its folder and name.
+    """
+    index = _LocalIndex(local)
+    candidates = {
+        name: [index.candidates(name, theirs) for theirs in documents]
+        for name, documents in version.items()
+    }
+    best_depth: dict[_LocalDocument, int] = defaultdict(int)
+    for name, by_document in candidates.items():
+        for match in chain(*by_document):
+            best_depth[match.local] = max(best_depth[match.local], _shared_folders(name, match))
+
+    def rank(name: str, match: _Match) -> tuple[int, int, bool]:
+        has_same_name = bare_file_name(match.local.file) == bare_file_name(name)
+        return best_depth[match.local], match.shared, has_same_name
+
+    closest: dict[str, dict[_LocalDocument, _Match]] = {name: {} for name in candidates}
+    for name, by_document in candidates.items():
+        for matches in by_document:
+            own = (m for m in matches if _shared_folders(name, m) == best_depth[m.local])
+            if free := [match for match in own if match.local not in closest[name]]:
+                best = max(free, key=partial(rank, name))
+                closest[name][best.local] = best
+    return {name: list(matches.values()) for name, matches in closest.items() if matches}
+
+
+def _shared_folders(name: str, match: _Match) -> int:
+    """Count the innermost folders that two files of the same name have in common.
+
+    An overlay's patch may have the folder and name of a complete copy, but few of its lines.
+    """
+    if bare_file_name(name) != bare_file_name(match.local.file) or not match.explains_most_lines:
+        return 0
+    innermost_first = [path.split("/")[-2::-1] for path in (name, match.local.file)]
+    return len(posixpath.commonprefix(innermost_first))
 
 
 def _is_plain_beside_template(ours: _LocalDocument, name: str, theirs: Features) -> bool:
@@ -119,9 +158,7 @@ def find_copied_files(local: Documents, version: Documents) -> list[CopiedFile]:
 
     A resource is covered once, which excludes kustomize patches and upstream's variants of a file.
     """
-    index = _LocalIndex(local)
-    matches = {name: index.closest_matches(name, documents) for name, documents in version.items()}
-    matches = {name: of_file for name, of_file in matches.items() if of_file}
+    matches = _closest_matches(local, version)
     home = _best_folder(matches, version)
     copied: list[CopiedFile] = []
     covered_keys: set[Key] = set()

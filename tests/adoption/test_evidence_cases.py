@@ -218,3 +218,26 @@ def test_only_a_file_that_is_too_large_is_skipped(monkeypatch, code):
     finder = search({"a/web.yaml": WEB}, {"web.yaml": WEB})
     with nullcontext() if code == "too-large" else pytest.raises(UpstreamError):
         assert finder.best_matching_paths(["c"], is_file=True) == []
+
+
+@pytest.mark.parametrize("prefix", ["", "deploy/"])
+@pytest.mark.parametrize(
+    "copy",
+    [
+        pytest.param({"v1.19": "old", "v1.20": "new"}, id="unedited"),
+        pytest.param({"v1.19": "old", "v1.20": "old"}, id="one-edited-to-equal-the-other"),
+        pytest.param({"v1.19": "new", "v1.20": "old"}, id="swapped"),
+        pytest.param({"v1.20": "old"}, id="only-the-edited-one"),
+    ],
+)
+def test_a_file_with_the_same_folder_and_name_wins_over_a_closer_variant(copy, prefix):
+    def variants(modes, top=""):
+        read = FeatureReader().read_features
+        return {
+            f"{top}{folder}/web.yaml": read(resource("web", f"data:\n  {mode}: x\n").encode())
+            for folder, mode in modes.items()
+        }
+
+    local = variants(copy)
+    copied = find_copied_files(local, variants({"v1.19": "old", "v1.20": "new"}, prefix))
+    assert {f.name: f.local for f in copied} == {prefix + path: (path,) for path in local}
