@@ -42,6 +42,11 @@ class NamedFile(NamedTuple):
         """Return the referenced path relative to the package root; empty for the root."""
         return join_path(posixpath.dirname(kustomization), self.name)
 
+    @property
+    def normalized_text(self) -> str:
+        """The text in a form that is equal for `./base/` and `base`."""
+        return self.with_new_path(posixpath.normpath(self.name), keeps_key=False)
+
     def with_new_path(self, name: str, *, keeps_key: bool = True) -> str:
         """Return the entry with a different path. `keeps_key` preserves a generator's data key."""
         if not self._has_key:

@@ -141,7 +141,7 @@ class _ReferenceTargets:
         entries = [*find_file_references(part.document.root)]
         if is_kptfile(path):
             entries = [e for e in entries if len(e.path) == 4 and e.path[3] in CONFIG_PATHS]
-        listed = {(id(entry.collection), entry.text) for entry in entries}
+        listed = {(id(entry.collection), entry.normalized_text) for entry in entries}
         for entry in entries:
             text, note = self._new_entry_text(entry, path)
             if text == entry.text and not note:
@@ -150,15 +150,16 @@ class _ReferenceTargets:
                 continue
             file, ours = self._local.find_entry(entry, path) or (path, entry)
             case = Case(Place(file, str(document_identity(part) or "")), ours.path)
-            if text in (entry.text, None):
+            if text is None or text == entry.text:
                 yield note_decision(
                     case, Rule.FILE_MOVED if text else Rule.DELETE_EDIT, note
                 )._replace(check="dangling-reference")
                 continue
-            is_listed = (id(entry.collection), text) in listed
+            target = entry._replace(text=text).normalized_text
+            is_listed = target != entry.normalized_text and (id(entry.collection), target) in listed
             is_twice = is_listed and isinstance(entry.collection, nodes.Sequence)
-            new = MISSING if is_twice or text is None else text
-            listed.add((id(entry.collection), text))
+            new = MISSING if is_twice else text
+            listed.add((id(entry.collection), target))
             case = case._replace(values=Sides(entry.text, new, entry.text))
             verdict = pick_winner(Outcome(Kind.APPLIED, Rule.FILE_MOVED, "upstream"), policy, case)
             edits: tuple[Edit, ...] = ()

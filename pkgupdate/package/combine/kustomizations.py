@@ -152,6 +152,30 @@ def _locally_added_entries(original: Resource | None, local: Resource) -> Mappin
     return {place: text for place, text in new.items() if place not in old}
 
 
+def _shared_notations(original: Resource | None, local: Resource) -> Mapping[_Entry, str]:
+    """Return how all versions must write the paths whose entries local added, edited or deleted.
+
+    Otherwise `./a.yaml` and `a.yaml` would merge as two items.
+    """
+
+    def notations(resource: Resource) -> dict[_Entry, str]:
+        entries = find_file_references(resource.part.document.root)
+        return {(e.path_without_indexes, e.normalized_text): e.text for e in entries}
+
+    old = notations(original) if original else {}
+    new = notations(local)
+    return {path: text for path, text in (old | new).items() if old.get(path) != new.get(path)}
+
+
+def _with_notations(resource: Resource, notations: Mapping[_Entry, str]) -> Resource:
+    edits: list[Edit] = []
+    for entry in find_file_references(resource.part.document.root):
+        text = notations.get((entry.path_without_indexes, entry.normalized_text), entry.text)
+        if text != entry.text:
+            edits.append(SetValue(entry.collection, entry.position, FromData(text)))
+    return _edited(resource, edits)
+
+
 def _rewrite_kustomization(
     unit: Unit,
     names: Sequence[_FinalPaths],
@@ -178,6 +202,9 @@ def _rewrite_kustomization(
         )
         for (home, _), text in added.items():  # local's text is already correct
             renamed.pop((end, home, text), None)
+        notations = _shared_notations(original, local)
+        original = original and _with_notations(original, notations)
+        upstream = _with_notations(upstream, notations)
     except DocumentError:
         return unit
     return Sides(original, upstream, local)
@@ -208,13 +235,18 @@ def _rewrite_entry_paths(
         if text and fetched and fetched != text:
             renamed[end, entry.path_without_indexes, fetched] = text
             text = fetched
-        place = id(entry.collection), text
+        place = id(entry.collection), text and entry._replace(text=text).normalized_text
         if text is None or (place in listed and isinstance(entry.collection, nodes.Sequence)):
             edits.append(DeleteEntry(entry.collection, entry.position))
         elif text != entry.text:
             edits.append(SetValue(entry.collection, entry.position, FromData(text)))
         listed.add(place)
+    return _edited(resource, edits)
+
+
+def _edited(resource: Resource, edits: Sequence[Edit]) -> Resource:
     if not edits:
         return resource
-    part = Part(apply_edits(document, edits), resource.part.name, resource.part.first_line)
+    text = apply_edits(resource.part.document, edits)
+    part = Part(text, resource.part.name, resource.part.first_line)
     return Resource(resource.path, resource.index, part)
