@@ -37,7 +37,7 @@ def test_a_deleted_field_collides_only_if_more_than_a_version_changes(
 
 
 @pytest.mark.parametrize(
-    ("local", "collides"),
+    ("local", "warns"),
     [
         pytest.param("{repository: web, tag: v1.5.3}, other: a:1.5.3", True, id="split"),
         pytest.param("{repository: web, tag: 1.5.3}, other: a:1.5.3", True, id="without-v"),
@@ -47,13 +47,13 @@ def test_a_deleted_field_collides_only_if_more_than_a_version_changes(
         pytest.param("{repository: web, tag: v1.6.0}, other: a:1.5.3", False, id="new-version"),
     ],
 )
-def test_a_deleted_field_collides_if_its_old_version_moved(local, collides):
+def test_a_deleted_field_warns_if_its_old_version_moved(local, warns):
     original, upstream = (f"{{image: web:{v}}}, other: a:1.5.3" for v in ("v1.5.3", "v1.6.0"))
     result = merge_yaml(*(f"{{app: {side}}}\n" for side in (original, upstream, local)))
-    assert ("collision" in [decision.kind for decision in result.decisions]) == collides
+    assert [warning.check for warning in result.warnings] == (["moved-value"] if warns else [])
 
 
-def test_a_version_that_moved_within_a_list_item_collides():
+def test_a_version_that_moved_within_a_list_item_warns():
     images = ("image: web:1.4.0", "image: web:1.5.0", "repository: web, tag: 1.4.0")
     result = merge_yaml(*(f"parts: [{{name: web, {image}}}]\n" for image in images))
-    assert "collision" in [decision.kind for decision in result.decisions]
+    assert [warning.check for warning in result.warnings] == ["moved-value"]

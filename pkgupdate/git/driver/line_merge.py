@@ -15,7 +15,7 @@ from pkgupdate.document.document import Document
 from pkgupdate.document.stream import Stream
 from pkgupdate.document.values import MISSING, MaybeValue, Value, key_text
 from pkgupdate.errors import DocumentError
-from pkgupdate.git.driver.branch_merge import TwoWays
+from pkgupdate.git.driver.branch_merge import TwoWays, is_comment_or_order_conflict, lost_moves_in
 from pkgupdate.kptfile.kptfile import STATUS, without_fields
 from pkgupdate.merge.decisions import Decision, Kind, Rule, Subject
 from pkgupdate.merge.match import cli_flags
@@ -53,6 +53,18 @@ def is_safe_line_merge(text: str, texts: Sides[str], merged: TwoWays, path: str)
     except DocumentError:  # acceptable only if it was invalid before, and just whitespace differs
         is_same = text.split() == merged.local.split() == merged.upstream.split()
         return is_same and not _is_valid_yaml(merged.local)
+
+
+def as_line_merge(text: str, texts: Sides[str], merged: TwoWays, path: str) -> TwoWays:
+    """Return Git's merge, with those warnings of the structural merge that hold for it too."""
+    settled = [d for d in merged.decisions if d.kind in (Kind.APPLIED, Kind.KEPT)]
+    reported = [
+        d for d in settled if (d.matched_by or d.check) and not is_comment_or_order_conflict(d)
+    ]
+    if lost_moves := merged.lost_moves:  # Git may have placed the change by position
+        reported = [note for note in reported if note not in lost_moves]
+        reported += lost_moves_in(text, texts, path)
+    return TwoWays(text, text, reported, guesses=edits_placed_only_by_git(merged.decisions))
 
 
 def _decided_data(documents: list[Document], path: str) -> list[Value]:

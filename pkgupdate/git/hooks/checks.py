@@ -504,7 +504,8 @@ def merge_warnings(
     """Return the warnings about a merged package, under the policy at `root`."""
     from pkgupdate.package.package_merge import check_result
 
-    return check_result(sides, result, config_after_merge(root, fail).policy())
+    policy = replace(config_after_merge(root, fail).policy(), merges_branches=True)
+    return check_result(sides, result, policy)
 
 
 def config_after_merge(

@@ -8,9 +8,10 @@ from __future__ import annotations
 
 from collections import Counter, defaultdict
 from collections.abc import Iterable, Mapping, Set
+from dataclasses import replace
 from functools import cached_property
 from pathlib import Path
-from typing import TypeAlias
+from typing import NamedTuple, TypeAlias
 
 from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.git.driver.branch_merge import NotStructural, merge_file, merge_with_each_winner
@@ -24,6 +25,7 @@ from pkgupdate.kptfile import BASE_FILE, KPTFILE
 from pkgupdate.merge.decisions import Decision
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
+from pkgupdate.merge.warnings import MOVED_VALUE, rules_enabling_only
 from pkgupdate.package.load.normalize import count_comments
 from pkgupdate.package.model.file_types import is_kustomization
 from pkgupdate.package.model.identity import Identity
@@ -103,8 +105,7 @@ class WholeMerge:
         resolved: see `resolved_paths`. broken: the files that have findings.
         """
         sides = self._sides._replace(original=self.base)
-        needs_all = self.updates or self._former_folder or self._is_rendered_next
-        wanted = self._changed_paths if needs_all else self._paths_in_doubt(broken)
+        wanted = self._changed_paths if self._needs_all_files else self._paths_in_doubt(broken)
         paths = self._with_linked_files(wanted) - self._with_linked_files(resolved)
         if paths & self._paths_of_moved_resources:
             paths |= set(filter(is_kustomization, self._changed_paths)) - resolved
@@ -140,7 +141,7 @@ class WholeMerge:
         """
         inner = [folder.removeprefix(self._site.path("")) for folder in self._inner]
         own = packages.map(lambda package: without_directories(package, inner))
-        theirs, ours = _merge_both_ways(own, self._policy)
+        theirs, ours, _ = _merge_both_ways(own, self._policy)
         deleted = dict.fromkeys(_file_names(map(self._own_files, self._sides)))
         return {**deleted, **theirs}, {**deleted, **ours}
 
@@ -149,6 +150,15 @@ class WholeMerge:
         if self._former_folder and is_below(path, self._former_folder):
             return self._site.folder + path.removeprefix(self._former_folder)
         return path
+
+    @property
+    def _needs_all_files(self) -> bool:
+        """Whether Git merged from the wrong base, so that none of its results can stay."""
+        return bool(self.updates or self._former_folder or self._is_rendered_next)
+
+    def _files_with(self, resource_ids: Set[str]) -> set[str]:
+        by_file = self._resources_by_file
+        return {path for path in by_file if not resource_ids.isdisjoint(map(str, by_file[path]))}
 
     def _former_path(self, path: str) -> str:
         return self._former_folder + path.removeprefix(self._site.folder)
@@ -237,9 +247,12 @@ class WholeMerge:
         """Merge the package, and take these files from the result."""
         if not paths:
             return current
-        theirs, ours = _merge_both_ways(sides.map(self._own_files), self._policy)
+        theirs, ours, moved_from = _merge_both_ways(sides.map(self._own_files), self._policy)
         if self.preferred_side:
             theirs = ours = theirs if self.preferred_side == "theirs" else ours
+        elif moved_from and not self._needs_all_files:
+            # Git's conflict is all that is left of a change which this merge would lose.
+            paths -= self._with_linked_files(self._files_with(moved_from) & current.open_paths)
         before = [tree.only(paths) for tree in current]
         names = [
             name
@@ -278,13 +291,26 @@ def _comments(text: str) -> Counter[str]:
     return sum(map(count_comments, parse_documents(text)), Counter())
 
 
-def _merge_both_ways(sides: Sides[Tree], policy: Policy) -> tuple[Files, Files]:
-    """Return every file of any side, with their side winning collisions, and with ours."""
+class _BothWays(NamedTuple):
+    """Every file of any side, with their side winning collisions, and with ours.
+
+    moved_from: the resources from which one side moved a value that lacks the other's change.
+    """
+
+    theirs: Files
+    ours: Files
+    moved_from: Set[str]
+
+
+def _merge_both_ways(sides: Sides[Tree], policy: Policy) -> _BothWays:
+    moved_from: set[str] = set()
     locks = (KPTFILE, BASE_FILE)
     rest: Sides[Tree] = sides.map(lambda tree: FilteredTree(tree, lambda path: path not in locks))
 
     def merge_rest(policy: Policy) -> tuple[Files, list[Decision]]:
+        policy = replace(policy, warning_rules=rules_enabling_only(MOVED_VALUE))
         merged = merge_trees(rest, policy=policy, is_root=False)
+        moved_from.update(warning.related for warning in merged.warnings)
         return {change.path: change.after for change in merged.changes}, merged.decisions
 
     their_changes, our_changes, _ = merge_with_each_winner(merge_rest, policy)
@@ -294,7 +320,7 @@ def _merge_both_ways(sides: Sides[Tree], policy: Policy) -> tuple[Files, Files]:
     for name in locks:
         states = Sides(*(read_file_state(tree, name) for tree in sides))
         theirs[name], ours[name] = _merge_lock_file(name, states, policy)
-    return theirs, ours
+    return _BothWays(theirs, ours, moved_from)
 
 
 def _file_names(trees: Iterable[Tree]) -> set[str]:

@@ -132,6 +132,24 @@ class CheckContext:
         )
 
     @cached_property
+    def files_changed_upstream(self) -> Set[str]:
+        """The files that upstream added, edited or deleted."""
+        original, upstream, _ = self.sources
+        paths = original.paths | upstream.paths
+        return {path for path in paths if original.entry(path) != upstream.entry(path)}
+
+    @cached_property
+    def files_edited_on_both_sides(self) -> Set[str]:
+        """The original's files that both sides edited or deleted. A merge comment is no edit."""
+        changed = self.files_changed_upstream & self.original.paths
+        return {
+            path
+            for path in self.customized_files
+            if path in changed
+            and not is_fetched_copy(self.local.text(path), self.original.text(path))
+        }
+
+    @cached_property
     def files_differing_from_upstream(self) -> Sequence[str]:
         """The changed files whose result differs from upstream's in more than merge comments."""
         return [

@@ -126,6 +126,11 @@ def merges_both_sides_of_file(ctx: CheckContext) -> bool:
     return bool(ctx.files_differing_from_upstream)
 
 
+def both_sides_edit_file(ctx: CheckContext) -> bool:
+    """Require a file that both sides edited or deleted, even if the local one stays as it is."""
+    return bool(ctx.files_edited_on_both_sides)
+
+
 def restructures_resources(ctx: CheckContext) -> bool:
     """Require a change to more than labels, images and replicas."""
     return bool(ctx.restructured_resources)

@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Iterator, Sequence
 from contextlib import ExitStack
 from functools import partial
+from itertools import product
 
 from pkgupdate.merge.decisions import Decision, Kind
 from pkgupdate.merge.judge import Case, note_decision
@@ -14,6 +15,8 @@ from pkgupdate.package.checks.context import CheckContext, Finding
 from pkgupdate.package.checks.registry import CHECKS, Probe
 from pkgupdate.package.load.links import report_outside_links
 
+_Reported = tuple[str, Probe, Finding]
+
 
 def _run_detector(probe: Probe, ctx: CheckContext) -> list[Finding]:
     detect = probe.load()
@@ -22,12 +25,12 @@ def _run_detector(probe: Probe, ctx: CheckContext) -> list[Finding]:
     return found
 
 
-def _run_detectors(ctx: CheckContext) -> list[tuple[str, Probe, Finding]]:
+def _run_detectors(ctx: CheckContext) -> list[_Reported]:
     """Return each finding with its check and probe, in the order of the registry."""
-    if not ctx.results and not ctx.merged:
-        return []
     checks = (check for check in CHECKS if not is_ignored_everywhere(check, ctx.policy))
     probes = [(check, probe) for check in checks for probe in CHECKS[check]]
+    if not ctx.results and not ctx.merged:
+        probes = [(check, probe) for check, probe in probes if not probe.needs_changes]
     results: list[tuple[str, Probe, Callable[[], list[Finding]]]] = []
     with ExitStack() as workers:
         for check, probe in probes:
@@ -41,7 +44,17 @@ def _run_detectors(ctx: CheckContext) -> list[tuple[str, Probe, Finding]]:
             else:
                 result = _run_detector(probe, ctx).copy
             results.append((check, probe, result))
-        return [(check, probe, found) for check, probe, get in results for found in get()]
+        findings = [(check, probe, found) for check, probe, get in results for found in get()]
+    return list(_most_specific(findings))
+
+
+def _most_specific(findings: Sequence[_Reported]) -> Iterator[_Reported]:
+    """Apply `Probe.yields_to`. A finding about a file covers its resources."""
+    places = {(check, found.place.file, found.place.resource) for check, _, found in findings}
+    for check, probe, finding in findings:
+        file, resource, _ = finding.place
+        if places.isdisjoint(product(probe.yields_to, [file], [resource, ""])):
+            yield check, probe, finding
 
 
 def run_checks(ctx: CheckContext, stats: Stats) -> PackageMerge:

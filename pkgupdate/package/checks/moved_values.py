@@ -1,0 +1,163 @@
+"""Report a change that did not follow a value which the other side moved.
+
+    original        the editor      the mover          result
+    cpu: 500m       (deleted)       server:            server:
+                                      cpu: 500m          cpu: 500m      the deletion is lost
+
+This compares the three versions with the result, so it holds whichever rule dropped the change,
+and for a merge by Git. A change was lost if
+
+1. neither side has the old value at its original location, and no collision reports that,
+2. one side, the mover, has it at a new location, where the result has it too, and
+3. the result has it more often than the other side's copies and the mover's added ones explain.
+
+The third condition keeps a rename that the merge followed from counting as a loss.
+"""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from typing import NamedTuple
+
+from pkgupdate.document.merge_comment import is_fetched_copy
+from pkgupdate.document.values import NULL
+from pkgupdate.field_paths import Keyed, Path, format_path
+from pkgupdate.merge.decisions import Decision, Kind
+from pkgupdate.merge.sides import Sides
+from pkgupdate.package.checks.context import CheckContext, Finding, place_of
+from pkgupdate.package.checks.scalar_index import Occurrence, Scalar, ScalarIndex
+from pkgupdate.references.index import Manifest
+from pkgupdate.util.listing import abbreviate_names
+
+
+class _Version(NamedTuple):
+    """A version of the package, and where it has the texts of the displaced values."""
+
+    scalars: ScalarIndex
+    occurrences: Mapping[str, Sequence[Occurrence]]
+
+    def find(self, scalar: Scalar) -> list[Occurrence]:
+        return [other for other in self.occurrences[scalar.text] if other.scalar.may_be(scalar)]
+
+
+def changes_left_behind(ctx: CheckContext) -> Iterator[Finding]:
+    """Report each document that has a moved value without the other side's change to it."""
+    # Most merges end here, before any file that only one side changed is read.
+    if not _displaced_values(ctx, _index_sides(ctx, ctx.files_edited_on_both_sides)):
+        return
+    files = {*ctx.files_changed_upstream, *ctx.customized_files, *ctx.results}
+    sides = _index_sides(ctx, files)
+    if not (displaced := _displaced_values(ctx, sides)):  # their resources are in other files
+        return
+    texts = {scalar.text for scalar in displaced}
+    indexes = (*sides, ScalarIndex(ctx.result.for_files(files).manifests))
+    original, upstream, local, result = (_Version(i, i.by_text(texts)) for i in indexes)
+
+    for mover, editor, whose in ((upstream, local, "your"), (local, upstream, "upstream's")):
+        moves: dict[Manifest, list[tuple[Occurrence, Occurrence]]] = defaultdict(list)
+        for olds in displaced.values():
+            for old, new in _unchanged_moves(olds, original, mover, editor, result):
+                moves[new.document].append((old, new))
+        owner = "one branch's" if ctx.policy.merges_branches else whose
+        yield from (_finding(pairs, owner) for pairs in moves.values())
+
+
+def _index_sides(ctx: CheckContext, files: Iterable[str]) -> Sides[ScalarIndex]:
+    indexes = Sides(ctx.original, ctx.upstream, ctx.local)
+    return indexes.map(lambda index: ScalarIndex(index.for_files(files).manifests))
+
+
+def _displaced_values(
+    ctx: CheckContext, sides: Sides[ScalarIndex]
+) -> dict[Scalar, list[Occurrence]]:
+    """Return the original's values that both sides took from their location, unreported."""
+    original, upstream, local = sides
+    collisions: dict[str, list[Decision]] = defaultdict(list)
+    for decision in ctx.decisions:
+        if decision.kind is Kind.COLLISION:
+            collisions[decision.resource or decision.file].append(decision)
+
+    displaced = defaultdict(list)
+    for document in original.documents:
+        if document.file not in ctx.files_edited_on_both_sides:
+            continue
+        later = [d for side in (upstream, local) for d in side.counterparts(document, original)]
+        if any(is_fetched_copy(other.text, document.text) for other in later):
+            continue
+        if any(other.kind and other.value == NULL for other in later):  # a template, not a deletion
+            continue
+        names = {name for other in (document, *later) for name in (other.id, other.file)}
+        reported = [decision.path for name in names for decision in collisions[name]]
+        for old in original.occurrences(document):
+            if upstream.has(old, original) or local.has(old, original):
+                continue
+            if not any(_is_within(old.path, path) for path in reported):
+                displaced[old.scalar].append(old)
+    return displaced
+
+
+def _is_within(inner: Path, collision: Path) -> bool:
+    """A collision may also lie inside the string at `inner`, and may select items by other keys."""
+
+    def keys(path: Path) -> list[str]:
+        return [segment for segment in path if isinstance(segment, str)]
+
+    def names(path: Path) -> list[Keyed]:
+        return [s for s in path if isinstance(s, Keyed) and dict(s.pairs).keys() == {"name"}]
+
+    has_same_keys = all(a == b for a, b in zip(keys(inner), keys(collision), strict=False))
+    has_same_items = all(a == b for a, b in zip(names(inner), names(collision), strict=False))
+    return has_same_keys and has_same_items
+
+
+def _unchanged_moves(
+    olds: Sequence[Occurrence],
+    original: _Version,
+    mover: _Version,
+    editor: _Version,
+    result: _Version,
+) -> Iterator[tuple[Occurrence, Occurrence]]:
+    """Yield the old and the new location of each move that lacks the editor's change.
+
+    olds: the displaced occurrences of one scalar.
+    """
+    scalar = olds[0].scalar
+    in_original, in_result = original.find(scalar), result.find(scalar)
+    added_copies = max(0, len(mover.find(scalar)) - len(in_original))
+    surplus = len(in_result) - len(editor.find(scalar)) - added_copies
+    if surplus <= 0:
+        return
+    # A new use of an image that the original has is no move of a bare version, such as a label.
+    other_images = {old.scalar.image for old in in_original} - {scalar.image, ""}
+    news = [
+        new
+        for new in in_result
+        if new.scalar.image not in other_images
+        and mover.scalars.has(new, result.scalars)
+        and not original.scalars.has(new, result.scalars)
+        and not editor.scalars.has(new, result.scalars)
+    ]
+    for old in olds[: min(surplus, len(news))]:
+        new = _most_similar(old, news)
+        news.remove(new)
+        yield old, new
+
+
+def _most_similar(old: Occurrence, candidates: Sequence[Occurrence]) -> Occurrence:
+    """If a whole map moved, several of its fields may have the same value."""
+    segments = {old.document.name, *old.path}
+    return max(candidates, key=lambda new: len(segments & {new.document.name, *new.path}))
+
+
+def _finding(moves: Sequence[tuple[Occurrence, Occurrence]], whose: str) -> Finding:
+    """Name only locations, since a value may be secret."""
+    old, new = moves[0]
+    source = f"`{format_path(old.path)}`"
+    if place_of(old.document) != place_of(new.document):
+        source += f" of {old.document.id or old.document.file}"
+    message = f"it seems to have moved here from {source}, but lacks {whose} edit or deletion"
+    if others := dict.fromkeys(other.path for _, other in moves if other.path != new.path):
+        fields = abbreviate_names([f"`{format_path(path)}`" for path in others])
+        message += f"; also check {fields}"
+    return Finding(place_of(new.document), message, new.path, related=old.document.id)

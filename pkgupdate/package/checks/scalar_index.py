@@ -1,0 +1,150 @@
+"""Index the scalars of a package by location, in a form that a move does not change."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Collection, Iterable, Iterator, Sequence
+from functools import cache
+from typing import Final, NamedTuple
+
+from pkgupdate.document.merge_comment import read_merge_comment
+from pkgupdate.document.values import NULL, Value, key_text
+from pkgupdate.field_paths import Keyed, Path
+from pkgupdate.references.image_ref import base_name, parse_image
+from pkgupdate.references.index import Manifest
+from pkgupdate.util.regex import regex
+
+_VERSION: Final = regex(r"v?(\d+\.\d[\w.+-]*)(?:@sha\S+)?")
+_COMMON: Final = regex(r".{0,3}|true|false|none|null")
+_SETTING: Final = regex(r"""(?m)^ *([\w.-]+) ?[:=] ?["']?([^\s"']+)["']?\r?$""")
+"""A line of embedded YAML, INI, TOML, properties or environment variables."""
+_IDENTITY: Final = ("apiVersion", "kind", "name", "namespace")
+
+
+class Scalar(NamedTuple):
+    """What a move keeps of a value.
+
+    field: its key or variable, if the text alone would recur by chance, as `true` does.
+    image: the last component of the image whose version it is.
+    """
+
+    text: str
+    field: str = ""
+    image: str = ""
+
+    def may_be(self, other: Scalar) -> bool:
+        """Return whether they are equal. A version without an image may be that of any image."""
+        are_different_images = self.image and other.image and self.image != other.image
+        return (self.text, self.field) == (other.text, other.field) and not are_different_images
+
+
+class Occurrence(NamedTuple):
+    """A scalar in a document. The path has no list positions, since an insertion shifts them."""
+
+    document: Manifest
+    path: Path
+    scalar: Scalar
+
+
+class ScalarIndex:
+    """One version of some files. A document is parsed when a query needs it."""
+
+    def __init__(self, documents: Iterable[Manifest]) -> None:
+        self.documents = [document for document in documents if not document.is_list]
+        self._scalars = cache(_scalars_of_document)
+        self._by_owner: dict[tuple[str, str], dict[str, list[Manifest]]] = defaultdict(dict)
+        for document in self.documents:
+            self._by_owner[_owner(document)].setdefault(document.file, []).append(document)
+
+    def occurrences(self, document: Manifest) -> Iterator[Occurrence]:
+        """Yield the scalars of a document."""
+        return (Occurrence(document, path, scalar) for path, scalar in self._scalars(document))
+
+    def counterparts(self, document: Manifest, source: ScalarIndex) -> Sequence[Manifest]:
+        """Return this version of a document of `source`, which may be in a different file.
+
+        A namesake in a file where `source` has one too is a patch or a variant.
+        """
+        owner = _owner(document)
+        files = self._by_owner[owner]
+        if document.file in files:
+            return files[document.file]
+        new_files = (file for file in files if file not in source._by_owner[owner])
+        return [moved for file in new_files for moved in files[file]]
+
+    def has(self, occurrence: Occurrence, source: ScalarIndex) -> bool:
+        """Return whether a scalar of `source` is at the same location here."""
+        document, path, scalar = occurrence
+        counterparts = self.counterparts(document, source)
+        return any((path, scalar) in self._scalars(other) for other in counterparts)
+
+    def by_text(self, texts: Collection[str]) -> dict[str, list[Occurrence]]:
+        """Return the occurrences of each text."""
+        occurrences: dict[str, list[Occurrence]] = {text: [] for text in texts}
+        for document in self.documents:
+            for occurrence in self.occurrences(document):
+                if occurrence.scalar.text in occurrences:
+                    occurrences[occurrence.scalar.text].append(occurrence)
+        return occurrences
+
+
+def _owner(document: Manifest) -> tuple[str, str]:
+    """Identify a document across a local change of its namespace or name."""
+    _, upstream_name = read_merge_comment(document.text) or ("", "")
+    return document.kind, upstream_name or document.name or document.file
+
+
+def _scalars_of_document(document: Manifest) -> Collection[tuple[Path, Scalar]]:
+    value = document.value
+    if document.kind != "Secret" or not isinstance(value, dict):
+        return dict.fromkeys(scalars(value))
+    from pkgupdate.package.model.container_settings import data_entries
+
+    decoded = [*scalars({**value, "data": NULL})]
+    for key, (path, text) in data_entries(document).items():
+        decoded += scalars(text, path, key)
+    return dict.fromkeys(decoded)
+
+
+def scalars(value: Value, path: Path = (), field: str = "") -> Iterator[tuple[Path, Scalar]]:
+    """Yield the scalars of a value, except those that identify a resource or an item.
+
+    >>> for _, scalar in scalars({"image": "shop/web:v1.4", "app.ini": "log_all = true\\n"}):
+    ...     print(scalar)
+    Scalar(text='web', field='image', image='')
+    Scalar(text='1.4', field='', image='web')
+    Scalar(text='true', field='logall', image='')
+    """
+    if isinstance(value, dict):
+        for key, child in value.items():
+            name = value.get("name", key) if key == "value" else key
+            if key not in _IDENTITY:
+                yield from scalars(child, (*path, key_text(key)), key_text(name))
+    elif isinstance(value, list):
+        for item in value:
+            yield from scalars(item, (*path, *_item_selector(item)), field)
+    elif isinstance(value, str) and "\n" in value:
+        for key, setting in _SETTING.findall(value):
+            yield from scalars(setting, path, key)
+    elif value not in (NULL, ""):
+        yield from ((path, scalar) for scalar in _parts(key_text(value).lower(), field))
+
+
+def _item_selector(item: Value) -> Path:
+    name = item.get("name") if isinstance(item, dict) else None
+    return (Keyed((("name", name),)),) if isinstance(name, str) else ()
+
+
+def _parts(text: str, field: str) -> Iterator[Scalar]:
+    """An image's name and version count separately: a release may move it and raise it at once."""
+    image = parse_image(text)
+    if version := _VERSION.fullmatch(text):
+        yield Scalar(version[1])
+    elif image and (version := _VERSION.fullmatch(image.tag.removeprefix(":"))):
+        name = base_name(image.name)
+        yield Scalar(name, field="image")
+        yield Scalar(version[1], image=name)
+    elif _COMMON.fullmatch(text):
+        yield Scalar(text, field=field.lower().replace("_", ""))
+    else:
+        yield Scalar(text)

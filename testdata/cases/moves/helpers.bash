@@ -1,0 +1,12 @@
+# Shared by the scripts of this folder. Upstream is $URL, and `catalog` changes to it.
+URL=$U/catalog.git
+catalog() { git init -q "$W/catalog.git" && cd "$W/catalog.git" || die init; }
+release() { save "$1"; git tag "$1" || die "tag $1"; }
+team() { git init -q "$W/team" && cd "$W/team" || die init; }
+update() { run update "$@" || fault "the update failed"; updated app v1.0.1; }
+is_review() { grep -q 'Verdict: review' "$W/out"; }
+web() { printf "apiVersion: apps/v1\nkind: Deployment\nmetadata:\n  name: web\nspec:\n  selector:\n    matchLabels: {app: web}\n  template:\n    metadata:\n      labels: {app: web}\n    spec:\n      containers:\n"; }
+helm_release() { printf "apiVersion: helm.toolkit.fluxcd.io/v2\nkind: HelmRelease\nmetadata:\n  name: web\nspec:\n  interval: 1h\n"; }
+with_chart() { helm_release; printf "  chart:\n    spec:\n      chart: web\n      version: $1\n      sourceRef:\n        kind: HelmRepository\n        name: web\n"; }
+with_reference() { helm_release; printf "  chartRef:\n    kind: OCIRepository\n    name: web\n"; }
+artifact() { printf "apiVersion: source.toolkit.fluxcd.io/v1\nkind: OCIRepository\nmetadata:\n  name: web\nspec:\n  interval: 1h\n  url: oci://example.com/charts/web\n  ref:\n    tag: $1\n"; }

@@ -1,0 +1,121 @@
+"""`moved-value` reports a lost change, and nothing else. See also `test_table_of_moves.py`."""
+
+import base64
+import json
+from random import Random
+
+import pytest
+
+from pkgupdate import merge_package, merge_yaml
+from tests.support.seeds import seeds
+
+
+def config(name, data, kind="ConfigMap"):
+    return f"---\napiVersion: v1\nkind: {kind}\nmetadata:\n  name: {name}\ndata: {{{data}}}\n"
+
+
+def pod(containers, more=""):
+    spec = f"spec: {{containers: [{containers}], {more}}}\n"
+    return f"apiVersion: v1\nkind: Pod\nmetadata:\n  name: web\n{spec}"
+
+
+def moves(*versions):
+    """A version is the text of one file, or the texts by path."""
+    packages = [v if isinstance(v, dict) else {"app.yaml": v} for v in versions]
+    merged = merge_package(*({p: text.encode() for p, text in v.items()} for v in packages))
+    return [warning for warning in merged.warnings if warning.check == "moved-value"]
+
+
+WEB = "{name: web, image: 'web:1.0'}"
+LOST = {
+    "moved and raised in one release": (
+        pod(WEB + ", {name: stats, image: 'stats:2.0'}"),
+        pod(WEB, "initContainers: [{name: stats, image: 'stats:2.1'}]"),
+        pod(WEB),
+    ),
+    "into a patch of the same resource": (
+        config("web", "a: b, chart: 1.2.3"),
+        config("web", "a: b, chart: 1.2.4"),
+        {"app.yaml": config("web", "a: b"), "patch.yaml": config("web", "chart: 1.2.3")},
+    ),
+    "from a file that local deleted": (
+        config("web", "level: verbose"),
+        config("web", "level: quiet"),
+        {"values.yaml": "log: verbose\n"},
+    ),
+    "a boolean that keeps its name": ("a: 1\ntls: true\n", "a: 1\nweb: {TLS: true}\n", "a: 1\n"),
+    "beside a collision in another container": (
+        pod(WEB + ", {name: stats, image: 'stats:2.0'}"),
+        pod(WEB.replace("1.0", "1.1"), "initContainers: [{name: stats, image: 'stats:2.0'}]"),
+        pod(WEB.replace("1.0", "1.2")),
+    ),
+}
+NOT_LOST = {
+    "two images share a version": (
+        "a: 1\nb: x:1.2.3\n",
+        "a: 1\nb: x:1.2.4\n",
+        "a: 1\nc: y:1.2.3\n",
+    ),
+    "a label has the version of a reused image": (
+        "{version: 1.2.3, image: 'x:1.2.3'}",
+        "{version: 1.2.4, image: 'x:1.2.3'}",
+        "{image: 'x:1.2.3', init: 'x:1.2.3'}",
+    ),
+    "a boolean under another name": ("a: 1\ntls: true\n", "a: 1\ndebug: true\n", "a: 1\n"),
+    "both made the move": ("a: small\n", "b: small\nc: 1\n", "b: small\n"),
+    "a copy is no move": ("a: small\n", "a: large\n", "a: small\nb: small\n"),
+    "a collision reports it": ("a: small\n", "a: large\n", "b: small\n"),
+    "a followed rename, and an own resource with the old value": (
+        config("web", "size: small, zone: east, pool: blue"),
+        config("web", "size: large, zone: east, pool: blue"),
+        {
+            "app.yaml": config("shop", "size: small, zone: east, pool: blue"),
+            "own.yaml": config("own", "size: small"),
+        },
+    ),
+}
+
+
+@pytest.mark.parametrize("case", LOST)
+def test_a_lost_change_is_reported(case):
+    assert len(moves(*LOST[case])) == 1
+
+
+@pytest.mark.parametrize("case", NOT_LOST)
+def test_an_equal_value_alone_is_not_reported(case):
+    assert moves(*NOT_LOST[case]) == []
+
+
+def test_the_warning_names_both_locations_of_an_encoded_value_but_not_the_value():
+    secret = config("login", f"key: {base64.b64encode(b'blue-kettle').decode()}", "Secret")
+    (warning,) = moves(config("web", "word: blue-kettle"), config("web", "word: red"), secret)
+    assert warning.text == (
+        "Secret/login data.key: it seems to have moved here from `data.word` of ConfigMap/web, "
+        "but lacks upstream's edit or deletion"
+    )
+
+
+@pytest.mark.parametrize("mover", ["upstream", "local"])
+@pytest.mark.parametrize("seed", seeds(200, default=15))
+def test_a_deletion_is_reported_exactly_if_it_returns(seed, mover):
+    """The values repeat, so that an equal value at a new location proves nothing."""
+    random = Random(seed)
+    original = {f"key{n}": random.choice(["small", "large", "500m", 8080]) for n in range(8)}
+    moved, deleted = (set(random.sample(sorted(original), count)) for count in (3, 2))
+    with_move = {key: value for key, value in original.items() if key not in moved}
+    with_move["server"] = {key: original[key] for key in sorted(moved)}
+    with_deletion = {key: value for key, value in original.items() if key not in deleted}
+    sides = (with_move, with_deletion) if mover == "upstream" else (with_deletion, with_move)
+
+    text = " ".join(warning.text for warning in moves(*map(json.dumps, (original, *sides))))
+
+    assert {key for key in original if f"server.{key}" in text} == moved & deleted
+
+
+@pytest.mark.parametrize(("command", "count"), [("[serve]", 1), ("[chown]", 2)])
+def test_the_only_container_is_followed_if_it_keeps_its_image_and_command(command, count):
+    original = pod("{name: site, image: 'box:1', command: [serve], args: [a]}")
+    upstream = pod(f"{{name: web, image: 'box:2', command: {command}, args: [a], tty: true}}")
+    merged = merge_yaml(original, upstream, original.replace("[a]", "[b]"))
+    assert merged.text.count("image:") == count
+    assert "args: [b]" in merged.text
