@@ -16,7 +16,7 @@ import tempfile
 from pathlib import Path
 from statistics import geometric_mean
 
-from network import SlowProxy
+from slow_proxy import SlowProxy
 from synthetic import git
 from timing import Series, caches, timed
 

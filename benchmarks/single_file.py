@@ -4,8 +4,8 @@
 
 REPOSITORY is a Git repository on this machine, and OLD and NEW are its tags. The edit adds a field
 to the file's first workload. `--copies 10` repeats the other documents under new names, unchanged
-on both sides, to show what untouched documents cost. `--against PROGRAM` compares CPU time with
-another release instead.
+on both sides, to show what untouched documents cost. `--against PROGRAM` compares with another
+release instead of kpt.
 """
 
 from __future__ import annotations
@@ -17,9 +17,8 @@ import sys
 import tempfile
 from pathlib import Path
 
-from real_packages import kpt
 from synthetic import git
-from timing import interleaved
+from timing import caches, interleaved
 
 
 def untouched_copies(text: str, copies: int) -> str:
@@ -38,7 +37,8 @@ def make(data: Path, versions: list[str], copies: int) -> None:
         git(up, "add", "-A")
         git(up, "commit", "-qm", tag)
         git(up, "tag", tag)
-    kpt(data, "get", f"{up}/.git/pkg@v1", str(use / "pkg"))
+    fetch = ["kpt", "pkg", "get", f"{up}/.git/pkg@v1", str(use / "pkg")]
+    subprocess.run(fetch, check=True, capture_output=True, env=caches(data))
     file = use / "pkg/all.yaml"
     edit = "\n  minReadySeconds: 7\n  template:\n"
     file.write_text(file.read_text().replace("\n  template:\n", edit, 1))
@@ -65,10 +65,10 @@ def main() -> None:
     with tempfile.TemporaryDirectory() as folder:
         make(Path(folder), versions, options.copies)
         ours, theirs = interleaved(Path(folder), options.runs, *([*c, "pkg@v2"] for c in commands))
-    clock = "cpu" if options.against else "wall"
-    seconds = ours.median(clock)
-    ratio = seconds / theirs.median(clock)
-    print(f"{seconds:.2f} s, {ours.median('memory'):.0f} MiB, {ratio:.2f} of {other[0]}'s time")
+    print(f"{ours.median('memory'):.0f} MiB")
+    for clock in ("wall", "cpu"):
+        seconds = ours.median(clock)
+        print(f"{clock}: {seconds:.2f} s, {seconds / theirs.median(clock):.2f} of {other[0]}'s")
 
 
 if __name__ == "__main__":

@@ -90,12 +90,6 @@ class Config:
         return self.values[name].value
 
     @property
-    def protected_by_flag(self) -> tuple[Target, ...]:
-        """The protections that come from no policy file."""
-        stored = [target for policy in self.policies for target in policy.protected]
-        return tuple(target for target in self.protected if target not in stored)
-
-    @property
     def merge_options(self) -> MergeOptions:
         """What a journal records of a run, whether a flag, a variable or a file gave it."""
         names = (name for name in RECORDED_SETTINGS if self[name] is not None)
