@@ -32,12 +32,12 @@ class Work(NamedTuple):
     input_searches: int = 0
 
 
-FOLDER = Work(git_processes=6, renders=0, merges=3, parsed_documents=33)
-LARGE_FILE = Work(git_processes=6, renders=0, merges=2, parsed_documents=35)
-BLUEPRINT = Work(git_processes=6, renders=3, merges=1, parsed_documents=132)
+FOLDER = Work(git_processes=7, renders=0, merges=3, parsed_documents=33)
+LARGE_FILE = Work(git_processes=7, renders=0, merges=2, parsed_documents=35)
+BLUEPRINT = Work(git_processes=7, renders=3, merges=1, parsed_documents=132)
 DRIVER = Work(git_processes=2, renders=0, merges=1, parsed_documents=7)
 FLUX = Work(
-    git_processes=10, merges=2, parsed_documents=103, kustomize_processes=4, input_searches=10
+    git_processes=11, merges=2, parsed_documents=103, kustomize_processes=4, input_searches=10
 )
 
 KPTFILE = """\

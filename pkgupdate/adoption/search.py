@@ -17,6 +17,7 @@ from pkgupdate.adoption.revisions import Revision, sample_evenly
 from pkgupdate.adoption.scoring import Documents, Scorer, copied_files
 from pkgupdate.package.tree import blob_id
 from pkgupdate.upstream.repository import Upstream
+from pkgupdate.util.lines import to_lf
 
 MAX_EXHAUSTIVE_FILES: Final = 3000
 MAX_EXHAUSTIVE_BYTES: Final = 40 << 20
@@ -68,9 +69,7 @@ class BaseSearch:
         self._blobs: dict[bool, dict[str, list[Features]]] = {False: {}, True: {}}
         # The ids that upstream would have for an unedited file, with SHA-1 and with SHA-256.
         self._ids = {
-            blob_id(content.replace(b"\r\n", b"\n"), length)
-            for content in local.values()
-            for length in (40, 64)
+            blob_id(to_lf(content), length) for content in local.values() for length in (40, 64)
         }
 
     def rank_revisions(

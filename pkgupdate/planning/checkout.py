@@ -44,7 +44,11 @@ from pkgupdate.util.letter_case import spelled_as_on_disk
 from pkgupdate.util.lines import has_bare_lf, to_crlf, to_lf
 from pkgupdate.util.package_site import site_on_disk
 from pkgupdate.util.regex import regex
-from pkgupdate.util.repository import find_repository
+from pkgupdate.util.repository import (
+    common_git_directory,
+    find_repository,
+    user_git_config_directory,
+)
 
 if TYPE_CHECKING:
     from pkgupdate.upstream.gateway import Gateway
@@ -76,7 +80,7 @@ class Checkout:
         self.site = site._replace(folder="/".join(self._root.relative_to(self.top).parts))
         self._as_stored: dict[str, FileState] = {}
         self._with_crlf: set[str] = set()
-        self._has_met_filter = False  # one may also come from the user's own attributes
+        self._has_met_filter = False  # one may also come from the system's attributes
 
     @cached_property
     def files(self) -> Tree:
@@ -237,18 +241,27 @@ class Checkout:
 
     @property
     def may_have_filters(self) -> bool:
-        """Whether a file of the package may have a Git filter. This starts no process."""
+        """Whether a file of the package may have a Git filter. Raises as `git_status_codes`."""
         if self.repository is None:
             return False
         around = (folder for folder in self._root.parents if folder.is_relative_to(self.top))
         files = [folder / ATTRIBUTES for folder in (self._root, *around)]
-        files.append(self.repository[1] / "info" / "attributes")
+        files.append(common_git_directory(self.repository[1]) / "info" / "attributes")
+        files.append(self._attributes_of_user)
         if self._root.is_dir():
             inside = (name for name in self.files.entries if name.endswith(f"/{ATTRIBUTES}"))
             files += map(self.path_on_disk, inside)
-        return self._has_met_filter or any(
-            b"filter" in f.read_bytes() for f in files if f.is_file()
-        )
+        readable = (file for file in files if os.access(file, os.R_OK) and file.is_file())
+        return self._has_met_filter or any(b"filter" in file.read_bytes() for file in readable)
+
+    @cached_property
+    def _attributes_of_user(self) -> Path:
+        output = self._run_git("config", "--type=path", "--default=", "core.attributesFile")
+        if configured := os.fsdecode(output).removesuffix("\n"):
+            return self.top / configured
+        with suppress(RuntimeError):  # a container's user may have no home
+            return user_git_config_directory() / "attributes"
+        return Path(os.devnull)
 
     @property
     def may_have_private_files(self) -> bool:

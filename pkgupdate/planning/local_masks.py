@@ -6,7 +6,8 @@ from collections.abc import Collection, Sequence
 from contextlib import suppress
 from typing import TYPE_CHECKING
 
-from pkgupdate.errors import PackageError
+from pkgupdate.errors import PkgUpdateError
+from pkgupdate.kptfile import BASE_FILE
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.model.subpackages import find_kptfile
@@ -40,20 +41,20 @@ def local_masks(
 
     files = checkout.files
     sides = {"": Sides(original, upstream or original, files)}
-    work = Work(files, changes, sides, snapshot or _stored_snapshot(files), added=added)
+    work = Work(files, changes, sides, snapshot or stored_snapshot(files), added=added)
     inputs = PrivateInputs(WorkTree(checkout), work)
     return Hiding(inputs, (), inputs.files_to_hide).masks
 
 
-def _stored_snapshot(files: Tree) -> Snapshot | None:
+def stored_snapshot(files: Tree) -> Snapshot | None:
     """The base of a chart or download says which of its values are private."""
     kptfile = find_kptfile(files)
-    if not (kptfile and kptfile.stores_base):
+    if kptfile is None or BASE_FILE not in files.entries:
         return None
     from pkgupdate.sources.base_file import read_base, read_base_tree
     from pkgupdate.sources.snapshot import Snapshot
 
-    with suppress(PackageError):  # the commands that need the base report its damage
+    with suppress(PkgUpdateError):  # the commands that need the base report its damage
         base, restored = read_base(files, kptfile), read_base_tree(files, kptfile)
         return Snapshot(restored, restored, base, base, dict(kptfile.tracking), [])
     return None

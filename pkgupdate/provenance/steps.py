@@ -16,7 +16,7 @@ from pkgupdate.upstream.cache import CacheDamaged
 from pkgupdate.upstream.commits import FORMAT, Commit, parse_commit
 from pkgupdate.upstream.gateway import Gateway, GitFailure
 from pkgupdate.util.package_site import PackageSite, package_folder, site_of_kptfile, site_on_disk
-from pkgupdate.util.repository import find_repository
+from pkgupdate.util.repository import common_git_directory, find_repository
 
 _ABSENT_MODE: Final = "000000"
 """Git's mode for an absent file."""
@@ -227,8 +227,5 @@ def _has_commits(gateway: Gateway) -> bool:
 
 def _shallow_boundary(git_directory: Path) -> frozenset[str]:
     """Return the boundary commits of a shallow clone."""
-    common = git_directory / "commondir"  # of a worktree
-    if common.is_file():
-        git_directory = git_directory / common.read_text().strip()
-    shallow = git_directory / "shallow"
+    shallow = common_git_directory(git_directory) / "shallow"
     return frozenset(shallow.read_text().split()) if shallow.is_file() else frozenset()

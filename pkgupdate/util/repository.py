@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 import re
 from pathlib import Path
 
@@ -32,6 +33,17 @@ def path_in_repository(root: Path) -> str:
 def site_in_repository(root: Path) -> PackageSite:
     """Locate a package from the top of its repository."""
     return PackageSite(path_in_repository(package_folder(root)), site_on_disk(root).file)
+
+
+def common_git_directory(git_directory: Path) -> Path:
+    """Return the Git directory that all work trees of a repository share."""
+    link = git_directory / "commondir"
+    return git_directory / link.read_text().strip() if link.is_file() else git_directory
+
+
+def user_git_config_directory() -> Path:
+    """Return the default folder of the user's own attributes."""
+    return Path(os.environ.get("XDG_CONFIG_HOME") or Path.home() / ".config") / "git"
 
 
 def _git_directory(top: Path) -> Path | None:

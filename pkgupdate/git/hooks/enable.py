@@ -28,6 +28,7 @@ from pkgupdate.kptfile import BASE_FILE, GENERATED_BASE
 from pkgupdate.util.lines import detect_newline
 from pkgupdate.util.locks import open_file
 from pkgupdate.util.regex import regex
+from pkgupdate.util.repository import user_git_config_directory
 from pkgupdate.util.user_folders import user_folder
 
 Scope: TypeAlias = Literal["local", "global"]
@@ -281,12 +282,8 @@ def _config_file(git: Git, scope: Scope) -> Path:
         return _git_common_directory(git) / "config"
     if named := os.environ.get("GIT_CONFIG_GLOBAL"):
         return Path(named)
-    usual, other = Path.home() / ".gitconfig", _user_git_config_directory() / "config"
+    usual, other = Path.home() / ".gitconfig", user_git_config_directory() / "config"
     return other if other.exists() and not usual.exists() else usual
-
-
-def _user_git_config_directory() -> Path:
-    return Path(os.environ.get("XDG_CONFIG_HOME") or Path.home() / ".config") / "git"
 
 
 def _settings_file(git: Git, scope: Scope) -> Path:
@@ -368,7 +365,7 @@ def _attributes_file(git: Git, scope: Scope) -> Path:
         path = git.run("config", "--global", "--type=path", "core.attributesFile").text
         if path:
             return Path(path)
-        return _user_git_config_directory() / "attributes"
+        return user_git_config_directory() / "attributes"
     assert git.directory is not None
     if git.run("rev-parse", "--is-bare-repository").text == "true":
         return git.directory / "info" / "attributes"

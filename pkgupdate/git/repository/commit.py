@@ -33,6 +33,7 @@ from pkgupdate.report.report import (
 )
 from pkgupdate.report.title import title_by_name, update_title
 from pkgupdate.secrets.printable import escape_ci_commands, printable
+from pkgupdate.util.lines import to_lf
 from pkgupdate.util.package_site import package_folder, package_path, site_on_disk
 from pkgupdate.util.regex import regex
 from pkgupdate.util.subjects import with_prefix
@@ -295,7 +296,7 @@ def _partly_staged_files(
 
 def _distinct_lines(content: bytes) -> set[bytes]:
     """Return a file's distinct lines, ignoring line endings."""
-    return set(content.replace(b"\r\n", b"\n").split(b"\n"))
+    return set(to_lf(content).split(b"\n"))
 
 
 def _commit_hooks(git: Git) -> list[Path]:

@@ -18,6 +18,7 @@ from pkgupdate.package.changes import Stats
 from pkgupdate.package.model.file_types import Route, file_type
 from pkgupdate.package.tree import Entries, FileEntry, FileState, Tree
 from pkgupdate.secrets.locked import readable_text
+from pkgupdate.util.lines import to_lf
 
 
 class PackageTexts(Protocol):
@@ -197,7 +198,7 @@ def has_same_lines(
 def with_unix_line_ends(content: bytes) -> bytes:
     """Replace each CRLF by LF, unless the content is binary."""
     is_text = b"\r\n" in content and decode(content) is not None
-    return content.replace(b"\r\n", b"\n") if is_text else content
+    return to_lf(content) if is_text else content
 
 
 def is_below(path: str, directory: str) -> bool:

@@ -4,29 +4,21 @@ from __future__ import annotations
 
 import os
 from collections.abc import Callable, Collection, Iterable, Sequence
-from contextlib import suppress
 from pathlib import Path
-from typing import TYPE_CHECKING
 
-from pkgupdate.errors import PkgUpdateError
-from pkgupdate.kptfile import BASE_FILE
-from pkgupdate.package.model.subpackages import find_kptfile
-from pkgupdate.package.tree import Tree
 from pkgupdate.planning.checkout import Checkout
+from pkgupdate.planning.local_masks import stored_snapshot
 from pkgupdate.planning.private.inputs import PrivateInputs, Work
 from pkgupdate.planning.private.staging import StagingDecision
 from pkgupdate.planning.private.storage import WorkTree
 from pkgupdate.secrets.printable import printable
 from pkgupdate.util.package_site import is_package
 
-if TYPE_CHECKING:
-    from pkgupdate.sources.snapshot import Snapshot
-
 
 def files_with_secrets(checkout: Checkout, uncommitted: Collection[str]) -> list[str]:
     """Return those of the files that an earlier command held back, or would."""
     files = checkout.files
-    work = Work(files, (), snapshot=_stored_base(files), repeat=lambda *_: (), added=uncommitted)
+    work = Work(files, (), snapshot=stored_snapshot(files), repeat=lambda *_: (), added=uncommitted)
     left_out = StagingDecision(WorkTree(checkout), work).staging.left_out
     return [name for name in left_out if name in uncommitted]
 
@@ -39,7 +31,7 @@ def files_with_copied_secrets(
     stored: further files whose values do not count as secrets.
     """
     files = checkout.files
-    work = Work(files, (), snapshot=_stored_base(files), added=uncommitted, earlier=stored)
+    work = Work(files, (), snapshot=stored_snapshot(files), added=uncommitted, earlier=stored)
     inputs = PrivateInputs(WorkTree(checkout), work)
     return [
         name
@@ -72,16 +64,3 @@ def paths_in_packages(
     for package, in_package in names.items():
         files.update(package / name for name in find(Checkout(package), in_package))
     return [file.relative_to(top).as_posix() for file in sorted(files)]
-
-
-def _stored_base(files: Tree) -> Snapshot | None:
-    kptfile = find_kptfile(files)
-    if kptfile is None or BASE_FILE not in files.entries:
-        return None
-    from pkgupdate.sources.base_file import read_base, read_base_tree
-    from pkgupdate.sources.snapshot import Snapshot
-
-    with suppress(PkgUpdateError):  # the update reports a damaged base
-        base, restored = read_base(files, kptfile), read_base_tree(files, kptfile)
-        return Snapshot(restored, restored, base, base, dict(kptfile.tracking), [])
-    return None

@@ -23,6 +23,7 @@ from pkgupdate.planning.tracking.definitions import (
 )
 from pkgupdate.planning.tracking.surroundings import Surroundings
 from pkgupdate.planning.tracking.team_repository import NOW, Revision, TeamRepository
+from pkgupdate.util.lines import to_lf
 from pkgupdate.util.package_site import site_of_kptfile
 
 SHALLOW: Final = "the clone is shallow"
@@ -224,7 +225,7 @@ class ResourceHistory:
         path = owner.site.path(KPTFILE)
         is_present = revision == NOW
         content = self._present.read(path) if is_present else self._repository.read(path, revision)
-        return content and content.replace(b"\r\n", b"\n")
+        return content and to_lf(content)
 
     def _definitions(self, revision: str, path: str) -> Sequence[Definition]:
         if (revision, path) not in self._known:
