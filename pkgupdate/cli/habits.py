@@ -28,7 +28,9 @@ _ONLY_IN_KPT: Final = {
     "live": "pkgupdate contacts no cluster; keep using `kpt live`",
 }
 _BY_KPT: Final = "pkgupdate has no such option; for this, run the function with kpt"
+_NULL_OPTIONS: Final = ("--preserve-explicit-null", "--preserve-nulls")
 _KPT_OPTIONS: Final = {
+    **dict.fromkeys(_NULL_OPTIONS, "omit it; nulls always stay"),
     "--output": "this changes the files in place; to preview, add `--dry-run -o diff`",
     "--results-dir": "for the results as data, add `-o json`",
     "--truncate-output": "omit it; pkgupdate prints every result",
@@ -45,8 +47,8 @@ _KPT_OPTIONS: Final = {
         _BY_KPT,
     ),
 }
-"""The options of `kpt fn render` and `kpt fn eval` that ours lack."""
-_ALSO_OF_KPT_PKG: Final = ("--truncate-output", "--debug")
+"""The options of `kpt fn render`, `kpt fn eval` and `kpt pkg` that ours lack."""
+_ALSO_OF_KPT_PKG: Final = ("--truncate-output", "--debug", *_NULL_OPTIONS)
 _VERSION_OPTIONS: Final = ("--ref", "--version", "--tag", "--to")
 _TARGET_OF: Final = {
     "get": "REPO.git/DIR",

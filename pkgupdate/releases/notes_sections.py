@@ -12,6 +12,7 @@ from pkgupdate.releases.notes_step import (
     Numbers,
     Relation,
     starts_with_version,
+    version_numbers_in,
     without_links,
 )
 from pkgupdate.releases.vocabulary import says
@@ -73,7 +74,7 @@ def split_sections(
     whole = Heading(Title(0, 0, ""), around, version)
     path: list[Heading] = []
     entries: list[Entry] = []
-    is_bare = False
+    is_bare, last_named = False, version
     for block in (*parse_blocks(markdown), Title(0, 0, "")):
         if isinstance(block, Entry):
             entries.append(block)
@@ -92,8 +93,21 @@ def split_sections(
         while path and not is_subtitle and _ends(path[-1], block, step):
             path.pop()
         if block.text:
-            path.append(_read_heading(block, path[-1] if path else whole, step))
+            above = path[-1] if path else whole
+            heading = _read_heading(block, above, step)
+            if says("subtitle", block.text) and (origins := version_numbers_in(block.text)):
+                heading = _with_release_after(heading, origins[0], last_named)
+                last_named = origins[0]
+            elif heading.version != above.version:
+                last_named = heading.version
+            path.append(heading)
         entries, is_bare = [], bool(block.text)
+
+
+def _with_release_after(heading: Heading, origin: Numbers, last_named: Numbers) -> Heading:
+    """The heading "Changelog since v1.0.0" is about the release named before it, if any."""
+    is_between = origin < last_named < heading.version[: len(last_named)]
+    return heading._replace(version=last_named) if is_between else heading
 
 
 def _is_own_entry(heading: Heading) -> bool:
@@ -147,5 +161,6 @@ def _may_name_release(title: Title, above: Heading, step: NotesStep) -> bool:
     if above.relation is Relation.NONE or starts_with_version(title.text):
         return True
     is_whole_line = len(above.version) < 3
-    has_own_major = step.version_in(title.text)[:1] in (step.old[:1], step.new[:1])
+    own_majors = [version[:1] for version in (step.old, step.new, above.version) if version]
+    has_own_major = step.version_in(title.text)[:1] in own_majors
     return is_whole_line and has_own_major and (title.level <= 2 or not above.text)

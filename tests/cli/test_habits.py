@@ -38,6 +38,7 @@ def fork(tmp_path, run, monkeypatch):
         ("render --image-prefix a.io", "KPT_IMAGE_PREFIX"),
         ("eval --fn-config a.yaml", "KEY=VALUE"),
         ("eval --mount a", "with kpt"),
+        ("update --preserve-explicit-null", "nulls always stay"),
         ("update --truncate-output=false", "omit it"),
         ("updaet", "'update'"),
     ],
@@ -97,3 +98,8 @@ def test_an_unknown_ref_leads_to_the_tags_of_that_version(typed, meant):
 def test_an_address_without_a_host_is_explained(fork, run):
     assert "start with its host" in run("get", "acme/shop/deploy@v1").err
     assert "start with its host" not in run("get", "infra/metallb@v9", "copy").err
+
+
+def test_status_in_an_untracked_repository_points_to_setup(tmp_path, run, monkeypatch):
+    monkeypatch.chdir(Fork(tmp_path, run).local)
+    assert "pkgupdate setup" in run("status").err

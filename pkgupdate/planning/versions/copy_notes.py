@@ -4,11 +4,12 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Iterator
+from contextlib import suppress
 from pathlib import Path
 from typing import TYPE_CHECKING, NamedTuple
 
 from pkgupdate.advice import command, shell_line
-from pkgupdate.errors import PackageError
+from pkgupdate.errors import PackageError, PkgUpdateError
 from pkgupdate.merge.decisions import Decision, Kind, Rule
 from pkgupdate.planning.versions.answers import CopyState
 from pkgupdate.planning.versions.copy_state import is_at_commit, is_chart
@@ -210,10 +211,16 @@ def earlier_program_notes(
             and compare_versions(running, program) < 0
         ):
             tag = _release_of_program(upstream, locked, running.number)
-            merge = command("update", package, "--original", tag, ref=step.to_ref)
+            merge = command("update", package, "--original", tag or "VERSION", ref=step.to_ref)
+            finding = f"your image is that of {tag}, before the locked {locked.tag}"
+            if not tag:
+                finding = (
+                    f"your image is older than that of the locked {locked.tag}, "
+                    "and no release was found with its tag"
+                )
             text = (
-                f"your image is that of {tag}, before the locked {locked.tag}. If the files are "
-                f"a copy of {tag}, this update takes their old parts for your edits. "
+                f"{finding}. If the files are a copy of {tag or 'an earlier release'}, "
+                "this update takes their old parts for your edits. "
                 f"In that case, run this instead: `{merge}`"
             )
             yield NamedNote(Note.PROGRAM_IS_BEHIND, printable(text))
@@ -222,12 +229,16 @@ def earlier_program_notes(
 
 def _release_of_program(upstream: Upstream, locked: Version, number: str) -> str:
     if upstream.program_number(locked) == locked.number:
-        return locked.tag.replace(locked.number, number)
+        tag = locked.tag.replace(locked.number, number)
+        with suppress(PkgUpdateError):  # offline, or for a plain URL, the releases are unknown
+            if tags := upstream.refs().tags:
+                return tag if any(f"/{name}".endswith(f"/{tag}") for name in tags) else ""
+        return tag
     from pkgupdate.planning.versions.programs import first_release_with
 
     releases = package_versions(upstream.refs(), "/", locked.tag)
     release = first_release_with(upstream, releases, number)
-    return release.tag if release else "VERSION"
+    return release.tag if release else ""
 
 
 def _has_number(value: object, number: str) -> bool:
