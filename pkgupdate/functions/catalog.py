@@ -19,7 +19,12 @@ from pkgupdate.document.write.apply import apply_edits
 from pkgupdate.document.write.edits import FromData, SetValue
 from pkgupdate.errors import UpstreamError
 from pkgupdate.functions import labels, namespace
-from pkgupdate.functions.failures import InvalidConfig, Unsupported, require_known_fields
+from pkgupdate.functions.failures import (
+    InvalidConfig,
+    SetterIsNoList,
+    Unsupported,
+    require_known_fields,
+)
 from pkgupdate.functions.replacements import apply_replacements
 from pkgupdate.functions.resources import FileResource
 from pkgupdate.kptfile.function_identity import function_short_name
@@ -91,7 +96,7 @@ def requested_version(entry: Map) -> str:
 
 
 def substitute_version(entry: Map) -> str | None:
-    """Return the built-in version that may run for `latest`, a range or a later patch version."""
+    """Return the built-in version that may run for `latest`, a range or a later version."""
     name = function_short_name({"image": entry.get("image", "")})
     rows = [row for row in profiles.rows("functions", "version") if row["name"] == name]
     tags: list[str] = [tag for row in rows for tag in row["tags"]]
@@ -99,7 +104,12 @@ def substitute_version(entry: Map) -> str | None:
     if wanted in tags:
         return None
     releases = (tag for tag in reversed(tags) if tag.count(".") == 2)
-    return next((tag for tag in releases if _can_stand_in(tag, wanted)), None)
+    if release := next((tag for tag in releases if _can_stand_in(tag, wanted)), None):
+        return release
+    for row in rows:
+        if any(_can_stand_in(later, wanted) for later in row.get("stands_in_for", ())):
+            return str(row["tags"][-1])
+    return None
 
 
 @cache
@@ -200,7 +210,7 @@ def _apply_setters(document: Document, values: Mapping[str, str], supplied: Supp
         if undefined:
             raise InvalidConfig(f"a pattern needs values for {', '.join(undefined)}")
         if isinstance(value, Missing) and isinstance(slot.node.data, list):
-            raise InvalidConfig(f"the value of {setter_pattern(slot)} must be a list")
+            raise SetterIsNoList(f"the value of {setter_pattern(slot)} must be a list")
         if not isinstance(value, Missing) and value != slot.node.data:
             edits.append(SetValue(slot.collection, slot.position, FromData(value)))
     return apply_edits(document, edits) if edits else document.text

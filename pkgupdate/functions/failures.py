@@ -19,6 +19,17 @@ class Unsupported(Exception):
 class InvalidConfig(Exception):
     """The real function would fail too."""
 
+    hint = "compare it with the function's documentation"
+
+
+class SetterIsNoList(InvalidConfig):
+    """A setter marks a list, but its value is none. An update keeps the team's earlier value."""
+
+    hint = (
+        'write the value in that file as a quoted list, such as "[a, b]"\n'
+        "if an update makes the setter a list, commit that edit and repeat the update"
+    )
+
 
 class ScriptFailed(Exception):
     """A script raised an error, or passed a limit."""

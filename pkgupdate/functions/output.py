@@ -61,7 +61,7 @@ class PipelineOutput:
             return []
         # A step that acts on its own output changes a rendered file too.
         second = render(first.applied_to(self.files), best_effort=True, mirrors=self.mirrors)
-        return sorted(path for path in self.pending - second.changed_paths if not is_kptfile(path))
+        return sorted(p for p in self.unrendered - second.changed_paths if not is_kptfile(p))
 
     @cached_property
     def may_be_rendered(self) -> bool | None:
@@ -105,6 +105,7 @@ class PipelineOutput:
         """
         pending = self.pending - self.changed_by_every_render
         rendered = self._files_to_render - pending
+        pending &= self.unrendered
         if pending and (first_files := self._first_files()) is not None:
             pending &= first_files  # a plain update adds files as they are, also to a rendered copy
         if rendered:
@@ -159,6 +160,11 @@ class PipelineOutput:
     def pending(self) -> set[str]:
         """The files that a render would change."""
         return self.run_on_files.changed_paths
+
+    @property
+    def unrendered(self) -> set[str]:
+        """The pending files that a render by any version of kpt would change too."""
+        return self.pending - self.run_on_files.self_edited_configs
 
     @cached_property
     def original(self) -> Tree:

@@ -102,6 +102,12 @@ class Rendering:
         """The files that the mutators add, change or remove."""
         return {change.path for change in self.changes}
 
+    @property
+    def self_edited_configs(self) -> set[str]:
+        """The config files that only their own steps changed. kpt 1.0 leaves them as they are."""
+        edited = {edit.after.path for edit in self.edits}
+        return edited - {e.after.path for e in self.edits if not e.step.is_own_config(e.after.path)}
+
     def applied_to(self, tree: Tree) -> Tree:
         """Return the files that were rendered, with the changes."""
         return replace_files(
@@ -282,10 +288,18 @@ class _StepRunner:
             raise PackageError(
                 "function-config",
                 f"the config of {step.name} is invalid",
-                where=Location(step.kptfile),
+                where=Location(self._config_path(step, resources)),
                 why=str(error),
-                hint="compare it with the function's documentation",
+                hint=error.hint,
             ) from error
+
+    def _config_path(self, step: PipelineStep, resources: Resources) -> str:
+        with suppress(InvalidConfig):  # then the step's reference is what is wrong
+            if config := find_config_resource(
+                step, self._other_configs(step, resources) or resources
+            ):
+                return config.path
+        return step.kptfile
 
     def _other_configs(self, step: PipelineStep, resources: Resources) -> Resources | None:
         """Return the package that defines a step, unless that is the one being rendered."""
@@ -356,7 +370,8 @@ class _StepRunner:
         _reject_runtime_annotations(step.entry | {step.inline_field: None})
         items = _selected_items(step, resources)
         for condition in step.conditions:
-            if not evaluate_when_condition(condition, [item.read() for item in items]):
+            visible = [item.read() for item in items if not step.is_own_config(item.path)]
+            if not evaluate_when_condition(condition, visible):
                 return None
         version = supported_version(with_image_prefix(step.entry), self.mirrors)
         if fields := fields_not_built_in(step.entry):

@@ -190,7 +190,7 @@ class StaleFields:
         for step, assignments in zip(self._change.steps, self._new_assignments, strict=True):
             if assignments is not None:
                 assigned += (a.field for a in assignments if a.resource == resource.position)
-            elif is_input(resource, step):
+            elif self._still_gets(step, resource):
                 edits = (edit for edit in self._new_edits if edit.step == step)
                 by_scripts |= {key for key, _ in _written_values(edits)}
         remaining = (field for field in fields if without_items(field) not in by_scripts)
@@ -198,7 +198,15 @@ class StaleFields:
 
     def _successor_for(self, step: PipelineStep, resource: FileResource) -> PipelineStep | None:
         successor = self._change.successor(step)
-        return successor if successor and is_input(resource, successor) else None
+        return successor if successor and self._still_gets(successor, resource) else None
+
+    def _still_gets(self, step: PipelineStep, resource: FileResource) -> bool:
+        """A selector with an unknown key may have narrowed a step, unless it is as before."""
+        if step.is_undecided_for(resource.read()):
+            namesakes = (old for old in self._change.old_steps if old.name == step.name)
+            if all(old.selector_lists != step.selector_lists for old in namesakes):
+                return False
+        return is_input(resource, step)
 
     @cached_property
     def _new_assignments(self) -> list[list[Assignment] | None]:

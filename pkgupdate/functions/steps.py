@@ -78,7 +78,7 @@ def find_config_resource(step: PipelineStep, resources: Resources) -> FileResour
 
 
 def is_input(item: FileResource, step: PipelineStep) -> bool:
-    """Return whether a step gets a resource, if it runs."""
+    """Return whether a step may get a resource, if it runs."""
     return step.may_select(item.path, item.read())
 
 

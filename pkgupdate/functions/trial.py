@@ -60,7 +60,7 @@ class Trial:
             if has_other_steps:  # a step that repeats itself would hide the work of a new one
                 unrelated -= output.changed_by_every_render
             return sorted(pending - unrelated), list(dict.fromkeys(untried))
-        if not pending or output.pending:
+        if not pending or output.unrendered:
             return [], []
         # The functions had nothing to do so far, as when upstream commits their output too.
         old_functions = {step.name for step in self._pipeline.old_steps}
@@ -115,10 +115,11 @@ class Trial:
         return any(is_input(item, step) for item in Resources(self._before).items)
 
     def _selects_a_change(self, step: PipelineStep) -> bool:
-        def selected(tree: Tree) -> Iterator[Map]:
+        def selected(tree: Tree) -> Iterator[tuple[str, Map]]:
             for item in Resources(only_files(tree, self._changed)).items:
                 if item.path in self._changed and is_input(item, step):
-                    yield item.read()
+                    # An unknown key may select by file, so that a move is a change too.
+                    yield item.path if step.unknown else "", item.read()
 
         return list(selected(self._before)) != list(selected(self._after))
 

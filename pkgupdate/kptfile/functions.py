@@ -42,7 +42,8 @@ Role: TypeAlias = Literal[
 
 STRINGS: Final = {"*": str}
 _REFERENCE: Final = dict.fromkeys(("apiVersion", "kind", "name", "namespace"), str)
-_SELECTORS: Final = [{**_REFERENCE, "labels": STRINGS, "annotations": STRINGS}]
+SELECTOR_KEYS: Final = {**_REFERENCE, "labels": STRINGS, "annotations": STRINGS}
+_SELECTORS: Final = [SELECTOR_KEYS]
 
 
 class StepField(NamedTuple):
@@ -139,7 +140,7 @@ def config_strings(data: MaybeValue | None) -> Mapping[str, str]:
 
 
 def matches_config_ref(resource: MaybeValue, reference: Mapping[str, str]) -> bool:
-    """Return whether a resource matches every field of a `configRef`."""
+    """Return whether a resource matches a `configRef`. An unknown key may match anything."""
     if not isinstance(resource, dict):
         return False
     metadata = resource.get("metadata")
@@ -150,7 +151,7 @@ def matches_config_ref(resource: MaybeValue, reference: Mapping[str, str]) -> bo
         parent = metadata if key in ("name", "namespace") else resource
         return key_text(parent.get(key, ""))
 
-    return all(field(key) == wanted for key, wanted in reference.items() if wanted)
+    return all(field(key) == reference[key] for key in _REFERENCE if reference.get(key))
 
 
 def owning_package_directory(path: str, paths: Container[str]) -> str:

@@ -1,14 +1,25 @@
-"""Match a resource's plain data against the selectors of a pipeline's step, as kpt does."""
+"""Match a resource's plain data against the selectors of a pipeline's step, as kpt does.
+
+All keys of a selector must match. One that is unknown, such as `resourceFileRegexp`, may or may
+not, so there are two answers:
+
+    >>> step, job = {"exclude": [{"kind": "Job", "resourceFileRegexp": "db/.*"}]}, {"kind": "Job"}
+    >>> may_be_selected(job, step), is_surely_selected(job, step)
+    (True, False)
+    >>> is_surely_selected({"kind": "Service"}, step)
+    True
+"""
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from typing import Any, TypeAlias
 
 from pkgupdate.document.kubernetes_values import map_at_path, scalar_text
-from pkgupdate.kptfile.functions import Role, fields_with_role
+from pkgupdate.kptfile.functions import SELECTOR_KEYS, Role, fields_with_role, given_fields
 
 _Map: TypeAlias = "dict[str, Any]"
+_Matcher: TypeAlias = "Callable[[_Map, _Map], bool]"
 
 
 def identifying_fields(resource: _Map) -> dict[str, str]:
@@ -24,15 +35,22 @@ def matches_identifiers(actual: Mapping[str, str], selector: Mapping[str, Any]) 
     return all(scalar_text(selector.get(key)) in ("", value) for key, value in actual.items())
 
 
-def is_selected(resource: _Map, entry: _Map) -> bool:
-    """Apply the selectors and exclusions of a pipeline entry. An empty exclusion is ignored."""
+def may_be_selected(resource: _Map, entry: _Map) -> bool:
+    """Apply a step's selectors and exclusions, if unknown keys select all and exclude nothing."""
+    return _is_selected(resource, entry, selects=_may_match, excludes=_surely_matches)
+
+
+def is_surely_selected(resource: _Map, entry: _Map) -> bool:
+    """Return whether they admit a resource, whatever their unknown keys mean."""
+    return _is_selected(resource, entry, selects=_surely_matches, excludes=_may_match)
+
+
+def _is_selected(resource: _Map, entry: _Map, *, selects: _Matcher, excludes: _Matcher) -> bool:
     selectors = _selectors(entry, "selectors")
-    if selectors and not any(_matches_selector(resource, selector) for selector in selectors):
+    if selectors and not any(selects(resource, selector) for selector in selectors):
         return False
-    exclusions = (
-        selector for selector in _selectors(entry, "exclusions") if any(selector.values())
-    )
-    return not any(_matches_selector(resource, selector) for selector in exclusions)
+    exclusions = filter(given_fields, _selectors(entry, "exclusions"))  # kpt ignores an empty one
+    return not any(excludes(resource, selector) for selector in exclusions)
 
 
 def _selectors(entry: _Map, role: Role) -> list[_Map]:
@@ -43,8 +61,13 @@ def _selectors(entry: _Map, role: Role) -> list[_Map]:
     return selectors
 
 
-def _matches_selector(resource: _Map, selector: _Map) -> bool:
-    return matches_identifiers(identifying_fields(resource), selector) and all(
+def _surely_matches(resource: _Map, selector: _Map) -> bool:
+    return given_fields(selector).keys() <= SELECTOR_KEYS.keys() and _may_match(resource, selector)
+
+
+def _may_match(resource: _Map, selector: _Map) -> bool:
+    known = {key: value for key, value in selector.items() if key in SELECTOR_KEYS}
+    return matches_identifiers(identifying_fields(resource), known) and all(
         key in (own := map_at_path(resource, "metadata", field))
         and scalar_text(own[key]) == scalar_text(value)
         for field in ("labels", "annotations")

@@ -28,7 +28,7 @@ from pkgupdate.kptfile.functions import (
     owning_package_directory,
     pipeline_functions,
 )
-from pkgupdate.kptfile.selectors import is_selected
+from pkgupdate.kptfile.selectors import is_surely_selected, may_be_selected
 
 
 class PipelineStep(NamedTuple):
@@ -101,13 +101,29 @@ class PipelineStep(NamedTuple):
         return not self.config_reference or matches_config_ref(document, self.config_reference)
 
     def may_select(self, path: str, resource: dict[str, Any]) -> bool:
-        """Return whether its selectors admit a resource. A condition may still skip the step."""
+        """Return whether its selectors may admit a resource. A condition may still skip it."""
         is_in_package = not self.directory or path.startswith(f"{self.directory}/")
-        return is_in_package and is_selected(resource, self.entry)
+        return is_in_package and may_be_selected(resource, self.entry)
 
     def surely_selects(self, path: str, resource: dict[str, Any]) -> bool:
         """Return whether it gets a resource as input in every render."""
-        return has_only_selectors(self.entry) and self.may_select(path, resource)
+        is_decided = has_only_selectors(self.entry) and not self.is_undecided_for(resource)
+        return is_decided and self.may_select(path, resource)
+
+    def is_undecided_for(self, resource: dict[str, Any]) -> bool:
+        """Return whether an unknown key of a selector decides if it gets a resource."""
+        return may_be_selected(resource, self.entry) != is_surely_selected(resource, self.entry)
+
+    @property
+    def selector_lists(self) -> list[Any]:
+        """Its selectors and its exclusions."""
+        return [
+            self.entry.get(field) or [] for field in fields_with_role("selectors", "exclusions")
+        ]
+
+    def is_own_config(self, path: str) -> bool:
+        """Return whether kpt 1.0 withholds a file from it. Earlier versions, and we, do not."""
+        return path == self.config_file
 
     def _first_given(self, fields: Iterable[str]) -> Any:
         return next(filter(None, map(self.entry.get, fields)), None)

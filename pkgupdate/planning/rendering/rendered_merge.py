@@ -285,7 +285,8 @@ def _was_never_rendered(files: Tree, original: RenderedVersion, history: CopyHis
 
     A plain update adds files as they are, also to a rendered copy. So those prove nothing.
     """
-    to_render = (change.path for change in original.run.changes if change.before)
+    to_render = {change.path for change in original.run.changes if change.before}
+    to_render -= original.run.self_edited_configs
     as_fetched = {path for path in to_render if _have_same_data(original.source, files, [path])}
     if not as_fetched or changed_paths(files, without_output(files, original)):
         return False
