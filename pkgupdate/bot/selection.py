@@ -180,6 +180,7 @@ class Selection:
     ) -> None:
         status = self._statuses[outcome.folder]
         assert status.package
+        status.package.locate_upstream(repositories.open)
         package = status.followed.for_update(status.package, status.settings, repositories)
         outcome.depth = 0
         if earlier := package.earlier_stages:

@@ -3,12 +3,15 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
+from pathlib import Path
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
+from pkgupdate.advice import fill_in
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.fleet.overview import format_location, render_name_table, short_names, version_text
 from pkgupdate.fleet.targets import fetch_histories
 from pkgupdate.kptfile.kptfile import format_upstream, normalized_source
+from pkgupdate.planning.locked_directory import path_in_locked_commit
 from pkgupdate.report.as_json import API_VERSION, error_json
 from pkgupdate.report.display import count
 from pkgupdate.upstream.address import normalize_directory
@@ -79,7 +82,15 @@ def fleet_status(
         files = package.fork.selected, package.fork.pending_files
         groups.setdefault((normalized_source(follows), *at, target, *files), []).append(package)
     fetch_histories((first for first, *_ in groups.values()), repositories)
-    versions = [_fork_version(members, short, repositories) for members in groups.values()]
+    versions = []
+    for members in groups.values():
+        try:
+            behind = _count_commits_behind(members[0], repositories)
+        except PkgUpdateError as error:
+            behind = None
+            fill_in(error, Path(members[0].fork.directory))  # its hint is for someone in a clone
+            errors += ((_package_label(member, short), error) for member in members)
+        versions.append(_fork_version(members, short, behind))
     versions.sort(key=lambda v: (v.upstream, v.behind is None, v.behind, v.ref))
     return FleetVersions(tuple(versions), tuple(without), tuple(errors))
 
@@ -92,7 +103,7 @@ def _package_label(package: Package, short: Mapping[str, str]) -> str:
 
 
 def _fork_version(
-    members: Sequence[Package], short: Mapping[str, str], repositories: Repositories
+    members: Sequence[Package], short: Mapping[str, str], behind: int | None
 ) -> ForkVersion:
     first = members[0]
     follows, lock = first.fork.follows, first.fork.lock
@@ -101,13 +112,14 @@ def _fork_version(
         format_upstream(follows._replace(ref="")),
         lock.ref or lock.commit if lock else "",
         first.target.ref if first.target else "",
-        _count_commits_behind(first, repositories),
+        behind,
         tuple(_package_label(member, short) for member in members),
         first.fork.pending_files,
     )
 
 
 def _count_commits_behind(package: Package, repositories: Repositories) -> int | None:
+    """Return None if that is unknown. Raises UpstreamError `directory-missing`."""
     follows, lock, target = package.fork.follows, package.fork.lock, package.target
     if package.is_at_target_version:
         return 0
@@ -118,9 +130,13 @@ def _count_commits_behind(package: Package, repositories: Repositories) -> int |
         if package.fork.selected:
             return len(commits_to_files(upstream, package.fork.selected, target.commit))
         directory = normalize_directory(follows.directory)
-        return len(upstream.history(lock.commit, target.commit, directory))
-    except PkgUpdateError:
+        commits = upstream.history(lock.commit, target.commit, directory)
+        path_in_locked_commit(upstream, lock, target.commit)
+    except PkgUpdateError as error:
+        if error.code == "directory-missing":
+            raise
         return None
+    return len(commits)
 
 
 def status_rows(standing: FleetVersions, *, all_names: bool = False) -> list[tuple[str, ...]]:

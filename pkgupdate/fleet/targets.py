@@ -8,8 +8,10 @@ from contextlib import ExitStack, suppress
 from dataclasses import replace
 from functools import cached_property, lru_cache
 from itertools import groupby
+from pathlib import Path
 from typing import TYPE_CHECKING, NamedTuple
 
+from pkgupdate.advice import fill_in
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.fleet.inventory import Fleet, PackageGroup, matches_directory
 from pkgupdate.fleet.member_repository import source_at_commit
@@ -137,6 +139,7 @@ def find_fleet_packages(
     chosen = [_assign_group(package, fleet.groups) for package in packages.values()]
     follows = {p.fork.follows.repo: None for p in chosen if p.fork.follows}
     _prefetch_refs(repositories, follows)
+    chosen = [_with_whole_directory(package, repositories) for package in chosen]
     choices: dict[tuple[object, ...], VersionChoice | PkgUpdateError] = {}
     merge_times = MergeTimes(may_record=not is_dry_run)
     targeted = []
@@ -184,6 +187,21 @@ class _MemberStages:
 
     def _merge_time(self, arrival: Arrival) -> int:
         return self._merge_times.of(self._repository, self._survey, arrival.commit, arrival.time)
+
+
+def _with_whole_directory(package: Package, repositories: Repositories) -> Package:
+    fork = package.fork
+    if package.error or not fork.followed:
+        return package
+    try:
+        followed = fork.followed.located(repositories.open(fork.followed.follows.repo))
+    except PkgUpdateError as error:
+        fill_in(error, Path(fork.directory))  # its hint is for someone in a clone
+        return package._replace(error=error)
+    if followed is fork.followed:
+        return package
+    fork = replace(fork, followed=followed, follows=followed.follows, lock=followed.lock)
+    return package._replace(fork=fork)
 
 
 def _with_copy_state(package: Package, repositories: Repositories) -> Package:

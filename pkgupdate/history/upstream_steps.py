@@ -8,11 +8,12 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from pkgupdate.errors import PkgUpdateError, UpstreamError
 from pkgupdate.functions.invocation import trailer_values
-from pkgupdate.kptfile.kptfile import Kptfile
+from pkgupdate.kptfile.kptfile import GIT_FILES, Kptfile
 from pkgupdate.merge.decisions import Kind
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.package_merge import merge_trees
+from pkgupdate.planning.locked_directory import located_kptfile, path_in_locked_commit
 from pkgupdate.planning.trees import CommitTree, changed_tree
 from pkgupdate.upstream.address import check_ref, normalize_directory
 from pkgupdate.upstream.refs import Refs, fetched_tag, package_versions
@@ -96,6 +97,7 @@ def find_upstream_steps(
     `upstream-missing` or `lock-missing`, and the errors of `Upstream.resolve`.
     resolved: the target, if it is already resolved.
     """
+    kptfile = located_kptfile(kptfile, repositories.open)
     follows, lock = kptfile.require_upstream(), kptfile.require_lock()
     directory = normalize_directory(follows.directory)
     upstream = repositories.open(follows.repo)
@@ -110,6 +112,8 @@ def find_upstream_steps(
     commits = upstream.history(
         fetched.commit, resolved.commit, directory, first_parents=pace is not Pace.ALL
     )[::-1]
+    if start is None and kptfile.source_type != GIT_FILES:
+        path_in_locked_commit(upstream, lock, resolved.commit)  # a wrong path has no steps
     fork = upstream.merge_base(fetched.commit, resolved.commit) if pace is Pace.ALL else ""
     if fork and not _is_package_identical(upstream, fetched.commit, fork, directory):
         commits[:0] = upstream.commits_by_id([fork])  # reverts the release branch's own changes

@@ -94,6 +94,7 @@ def open_versions(
     """
     package = open_package(root)
     lock = package.require_lock()
+    package.locate_upstream(repositories.open)
     with convert_read_errors(root):
         checkout = package.checkout
         local, left_out = own_files(checkout)

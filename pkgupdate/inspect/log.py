@@ -57,9 +57,10 @@ def package_log(
     Raises PackageError (`kptfile-missing`, `upstream-missing`, `lock-missing`, …), UpstreamError.
     """
     package = open_package(root)
-    lock, follows = package.require_lock(), package.kptfile.require_upstream()
-    directory = normalize_directory(follows.directory)
     with Repositories(run) as repositories:
+        package.locate_upstream(repositories.open)
+        lock, follows = package.require_lock(), package.kptfile.require_upstream()
+        directory = normalize_directory(follows.directory)
         upstream = repositories.open(follows.repo)
         upstream.require_history()
         find = upstream.newest_ref if ref is None else upstream.resolve

@@ -302,7 +302,9 @@ class _StatusCollector:
         if not self._statuses[0].stores_base:
             self._prefetch_likely_versions(upstream)
         for status in self._statuses:
+            assert status.package
             try:
+                status.package.locate_upstream(self._repositories.open)
                 status.examine_copy(self._repositories)
                 self._find_newest(upstream, status)
             except PkgUpdateError as e:
@@ -434,9 +436,10 @@ def _commits_to_release_path(upstream: Upstream, lock: LockSection, newest: Reso
 
 
 def _local_differences(status: PackageStatus, repositories: Repositories) -> list[Difference]:
+    assert status.package
+    status.package.locate_upstream(repositories.open)
     _, lock = _upstream_and_lock(status)
     upstream = repositories.open(lock.repo)
-    assert status.package
     checkout = status.package.checkout
     local, left_out = own_files(checkout)
     commit = locked_tree(upstream, lock, status.package.kptfile)

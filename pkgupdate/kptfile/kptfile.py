@@ -86,7 +86,7 @@ GIT_TYPES: Final = (GIT_FILE, GIT_FILES, GIT_JOINED)
 _API_VERSION = "kpt.dev/v1"
 _V1ALPHA1 = "kpt.dev/v1alpha1"
 _OLD_VERSIONS = (_V1ALPHA1, "kpt.dev/v1alpha2")
-_PORCH_TAG = regex(r"(?!refs/|drafts/|proposed/)(.+)/v[0-9]+")
+_PORCH_TAG = regex(r"(?!refs/|drafts/|proposed/)(.+)/v[0-9]+(?:\.[0-9]+\.[0-9]+(?:[-+][\w.+-]+)?)?")
 _PORCH_UNPUSHED = "not-pushed"
 _HINT = "a Kptfile is one YAML document with apiVersion: kpt.dev/v1 and kind: Kptfile"
 
@@ -115,14 +115,19 @@ class Kptfile:
     Sections are read lazily, so that an invalid one affects only its users. Reading raises
     PackageError `kptfile-broken`, or `kptfile-version` for the upstream or lock of an unknown
     version.
+
+    whole_directories: what the relative upstream directories in its text stand for.
     """
 
-    def __init__(self, document: Document, file: str) -> None:
+    def __init__(
+        self, document: Document, file: str, whole_directories: dict[str, str] | None = None
+    ) -> None:
         if not isinstance(document.root, MappingNode):
             raise _broken_kptfile_error(file, 1, "it is not a map")
         self.document = document
         self.file = file
         self._root = document.root
+        self._whole_directories = whole_directories or {}
 
     @property
     def name(self) -> str:
@@ -238,6 +243,11 @@ class Kptfile:
             self._scalar_text(git, "commit"),
         )
 
+    @property
+    def written_directory(self) -> str:
+        """`upstream.git.directory` as the text has it, which may be relative."""
+        return self._scalar_text(_child(_child(self._root, "upstream"), "git"), "directory") or "/"
+
     def check_version(self) -> None:
         """Raise PackageError `kptfile-version` unless a release of kpt writes this version."""
         if self.api_version == _API_VERSION or self.has_old_format:
@@ -315,7 +325,8 @@ class Kptfile:
     def _upstream_directory(self, git: MappingNode) -> str:
         locked = git_section_fields(self.document.data, "upstreamLock").get("ref")
         ref = locked if isinstance(locked, str) else self._scalar_text(git, "ref")
-        return complete_porch_directory(self._scalar_text(git, "directory") or "/", ref)
+        directory = complete_porch_directory(self._scalar_text(git, "directory") or "/", ref)
+        return self._whole_directories.get(directory, directory)
 
     def _git_section(self, section: MappingNode) -> MappingNode:
         kind = self._scalar_text(section, "type")
@@ -378,7 +389,8 @@ def read_kptfile(content: bytes, file: str = KPTFILE) -> Kptfile:
 def complete_porch_directory(directory: str, ref: str) -> str:
     """Complete a directory that Porch wrote relative to the one registered for its repository.
 
-    Heuristic: it has no leading slash, unlike kpt's, and the tag is `PREFIX/DIRECTORY/vNUMBER`.
+    Heuristic: it has no leading slash, unlike kpt's, and the tag is `PREFIX/DIRECTORY/v3` or
+    `PREFIX/DIRECTORY/v2.0.0`. For other refs, see `planning/locked_directory.py`.
     """
     if directory.startswith("/"):
         return directory

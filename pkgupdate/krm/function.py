@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
+from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from typing import TYPE_CHECKING, Final
 
@@ -270,6 +271,8 @@ class _FunctionRun:
         from pkgupdate.planning.versions.copy_state import examine_copy
 
         package = Package.in_memory(self._local)
+        with suppress(UpstreamError):  # the update reports a lock that it needs
+            package.locate_upstream(repositories.open)
         if not (lock := package.kptfile.lock):
             return
         state = examine_copy(package, lock, repositories, UpdateRequest())

@@ -16,6 +16,7 @@ from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.kptfile import GIT_FILES, Kptfile, read_kptfile
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.tree import DiskTree, Tree
+from pkgupdate.planning.locked_directory import located_kptfile
 from pkgupdate.planning.repositories import Repositories, for_each_upstream, public_repo
 from pkgupdate.planning.tracking.package import LocalPackage
 from pkgupdate.planning.tracking.selected_files import selected_files
@@ -163,6 +164,8 @@ def _choose(
     request = VersionRequest(None, LATEST, is_unattended=True, may_step=True)
     for package, settings in group:
         try:
+            package.kptfile = located_kptfile(package.kptfile, repositories.open)
+            package.followed = package.followed.located(upstream)
             root = Path(package.folder)
             copy = LocalPackage(root).with_files(package.tree)
             state = examine_copy(

@@ -33,6 +33,7 @@ from pkgupdate.operations.review_gate import has_private_values, may_commit, rev
 from pkgupdate.operations.target import PackageTarget, Targets
 from pkgupdate.planning.checkout import Checkout
 from pkgupdate.planning.clean_work_tree import require_clean_work_tree
+from pkgupdate.planning.locked_directory import located_kptfile
 from pkgupdate.planning.plan import Plan, lock_and_recover, plan_update
 from pkgupdate.planning.refusals import check_package, collisions_error
 from pkgupdate.planning.repositories import Repositories
@@ -218,6 +219,7 @@ def _choose_target(
 ) -> VersionChoice:
     upstream = opened.open(kptfile.require_upstream().repo)
     upstream.require_history()
+    kptfile = located_kptfile(kptfile, opened.open)
     package = Followed.from_kptfile(
         kptfile, kptfile.require_lock(), lambda name: package_path(root, name).read_bytes()
     )

@@ -17,12 +17,12 @@ from typing import TYPE_CHECKING, Final
 from pkgupdate.document.config_files.parse import parse_config
 from pkgupdate.document.document import Document
 from pkgupdate.document.values import MISSING, MaybeValue, Missing, Value
-from pkgupdate.errors import DocumentError, PackageError
+from pkgupdate.errors import DocumentError, PackageError, PkgUpdateError
 from pkgupdate.field_paths import Path as FieldPath
 from pkgupdate.field_paths import positional_segments
 from pkgupdate.journal.journal import last_update_contents
 from pkgupdate.kptfile import KPTFILE
-from pkgupdate.kptfile.kptfile import read_kptfile
+from pkgupdate.kptfile.kptfile import Kptfile, read_kptfile
 from pkgupdate.merge.decisions import FreeValue, Kind, Rule, Subject
 from pkgupdate.merge.policy import OnConflict, Policy
 from pkgupdate.merge.sides import Sides
@@ -37,6 +37,7 @@ from pkgupdate.package.model.subpackages import find_kptfile
 from pkgupdate.package.package_merge import merge_trees
 from pkgupdate.package.tree import DiskTree, MemoryTree, Tree, read_file_state
 from pkgupdate.planning.checkout import Checkout
+from pkgupdate.planning.locked_directory import located_kptfile
 from pkgupdate.planning.origins import attach_origin
 from pkgupdate.planning.package_plan import Plan
 from pkgupdate.planning.planned_tree import decide_staging_in_checkout, draft_plan, plan_tree
@@ -93,17 +94,24 @@ class LastUpdate:
         recorded = dict(options or ())
         self.before = changed_tree(self._now, changes)
         kptfile = read_kptfile(self._now.read(KPTFILE))
-        moved = followed_renames(find_kptfile(self.before), kptfile)
         self._settings = settings
         self._run = run._replace(offline=run.offline or not self.commit)
         self._request = UpdateRequest(
             root=root,
             ref=kptfile.require_lock().commit,
             recorded=self._now,
-            moved=moved,
+            moved=self._followed_renames(kptfile),
             original=recorded.get(ORIGINAL),
             accept_upstream=ACCEPT_UPSTREAM in recorded,
         )
+
+    def _followed_renames(self, after: Kptfile) -> dict[str, str]:
+        before = find_kptfile(self.before)
+        # The update may have repaired the earlier lock.
+        with Repositories(self._run) as repositories, suppress(PkgUpdateError):
+            after = located_kptfile(after, repositories.open)
+            before = before and located_kptfile(before, repositories.open)
+        return followed_renames(before, after)
 
     def with_settings(self, settings: PackageSettings) -> LastUpdate:
         """Return the update as other settings make it. Its changes include that difference."""

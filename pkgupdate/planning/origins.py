@@ -26,6 +26,7 @@ from pkgupdate.package.tree import (
     read_file_state,
 )
 from pkgupdate.planning.checkout import Checkout
+from pkgupdate.planning.locked_directory import whole_directory
 from pkgupdate.planning.repositories import Repositories
 from pkgupdate.planning.tracking.linked_files import with_linked_files
 from pkgupdate.planning.tracking.selected_files import locked_tree
@@ -96,10 +97,8 @@ class PackageOrigins:
 
     def _trace_upstream(self, lock: LockSection) -> Provenance:
         assert self._repositories
-        upstream, directory = (
-            self._repositories.open(lock.repo),
-            normalize_directory(lock.directory),
-        )
+        upstream = self._repositories.open(lock.repo)
+        directory = normalize_directory(whole_directory(upstream, lock))
         upstream.cache_history([lock.commit])
         steps = package_history(upstream.git, PackageSite(directory.strip("/")), lock.commit)
         upstream.ensure_all((step.commit.commit, directory) for step in steps)

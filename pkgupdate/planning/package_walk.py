@@ -106,7 +106,7 @@ class NestedPackages:
     ) -> None:
         if len(self.plans) >= MAX_PACKAGES:
             raise PackageError("too-many-packages", f"there are more than {MAX_PACKAGES} packages")
-        follows = self._planner.kptfile(directory).require_upstream()
+        follows = self._whole_upstream(directory)
         left_out = partial(self._excluded_subpackages, directory, follows)
         try:
             plan = self._planner.fetch_and_merge(
@@ -157,12 +157,20 @@ class NestedPackages:
         elif kptfile.lock is not None and on_disk is None:
             self._merge_subpackages(directory, (*around, _ParentPackage(follows, follows.ref)))
         else:
+            follows = self._whole_upstream(directory)
             parent = next(
                 (outer for outer in reversed(around) if outer.subpackage_gets_new_ref(follows)),
                 None,
             )
             ref, strategy = (parent.new_ref, self._strategy) if parent else (None, None)
             self._merge_package(directory, ref, strategy, around)
+
+    def _whole_upstream(self, directory: str) -> UpstreamSection:
+        try:
+            return self._planner.located_kptfile(directory).require_upstream()
+        except PkgUpdateError as error:
+            error.hint = readdress(error.hint, subpackage(directory))
+            raise
 
     def _note_skipped(
         self, directory: str, why: str, name: Note = Note.SUBPACKAGE_NOT_FETCHED

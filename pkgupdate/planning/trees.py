@@ -26,6 +26,7 @@ from pkgupdate.package.tree import (
 )
 from pkgupdate.package.upstream_paths import check_upstream_paths
 from pkgupdate.package.write_check import check_write
+from pkgupdate.planning.locked_directory import whole_directory
 from pkgupdate.upstream.address import normalize_directory
 
 if TYPE_CHECKING:
@@ -73,11 +74,12 @@ def fetched_trees(
         places = [(lock.commit, normalize_directory(lock.directory)) for lock in versions]
         with suppress(UpstreamError):
             repositories.open(repo).ensure_all(places)
-        for lock, (commit, directory) in zip(versions, places, strict=True):
+        for lock in versions:
             with suppress(UpstreamError):
                 upstream = repositories.open(repo)
-                upstream.cache_commits([commit], directory)
-                tree = CommitTree(upstream, commit, directory)
+                directory = normalize_directory(whole_directory(upstream, lock))
+                upstream.cache_commits([lock.commit], directory)
+                tree = CommitTree(upstream, lock.commit, directory)
                 if tree.entries is not None:  # raises where the commit has no such directory
                     found[lock] = tree
     for (lock, one), (next_lock, other) in pairwise(found.items()):

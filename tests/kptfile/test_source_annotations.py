@@ -31,6 +31,8 @@ def test_a_revision_that_only_porch_has_is_no_lock(lock):
     ("directory", "ref", "completed"),
     [
         ("base", "infra/base/v1", "/infra/base"),
+        ("base", "infra/base/v2.0.0", "/infra/base"),
+        ("base", "drafts/base/v2.0.0", "base"),
         ("/base", "infra//base/v1", "/base"),
         ("base", "infra/other/v1", "base"),
     ],

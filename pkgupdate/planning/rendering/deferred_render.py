@@ -39,6 +39,7 @@ from pkgupdate.package.package_merge import merge_trees
 from pkgupdate.package.tree import Tree
 from pkgupdate.planning.checkout import Checkout
 from pkgupdate.planning.last_update import LastUpdate
+from pkgupdate.planning.locked_directory import located_kptfile
 from pkgupdate.planning.package_plan import Plan
 from pkgupdate.planning.previous_files import UpdateRecord, find_last_update, parse_lock
 from pkgupdate.planning.rendering.rendered_merge import CHECK
@@ -117,7 +118,7 @@ def apparent_edits(
     Raises UpstreamError if that version is not available, and PackageError if it does not render.
     """
     assert settings.render
-    lock = read_kptfile(files.read(KPTFILE)).require_lock()
+    lock = located_kptfile(read_kptfile(files.read(KPTFILE)), repositories.open).require_lock()
     upstream, directory = repositories.open(lock.repo), normalize_directory(lock.directory)
     upstream.cache_commits([lock.commit], directory)
     fetched = CommitTree(upstream, lock.commit, directory)

@@ -14,6 +14,7 @@ from pkgupdate.package.model.ownership import Ownership
 from pkgupdate.package.model.sources import is_below, path_in
 from pkgupdate.package.tree import Tree
 from pkgupdate.planning.checkout import Checkout
+from pkgupdate.planning.locked_directory import located_kptfile
 from pkgupdate.planning.refusals import refuse_part_of_parent
 from pkgupdate.settings.policy_file import POLICY_FILES
 from pkgupdate.util.file_names import YAML_SUFFIXES
@@ -23,6 +24,7 @@ from pkgupdate.util.repository import listed_paths_with
 
 if TYPE_CHECKING:
     from pkgupdate.planning.tracking.team_repository import TeamRepository
+    from pkgupdate.upstream.repository import Upstream
 
 _POLICY_NAME: Final = regex(r"pkgupdate\.[^/\x00]+\x00")
 
@@ -59,6 +61,10 @@ class Package:
     def kptfile(self) -> Kptfile:
         """Raises PackageError `kptfile-broken`."""
         return read_kptfile(self.folder.read(KPTFILE))
+
+    def locate_upstream(self, open_upstream: Callable[[str], Upstream]) -> None:
+        """Give `kptfile` the whole upstream directory. Raises as `located_kptfile`."""
+        self.kptfile = located_kptfile(self.kptfile, open_upstream)
 
     @cached_property
     def ownership(self) -> Ownership:

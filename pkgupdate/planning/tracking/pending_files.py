@@ -15,6 +15,7 @@ from pkgupdate.errors import Location, PackageError
 from pkgupdate.kptfile.kptfile import PENDING, TRACKING_PREFIX, Kptfile, LockSection
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.tree import EMPTY_TREE, Tree, read_file_state
+from pkgupdate.planning.locked_directory import whole_directory
 from pkgupdate.planning.tracking.selected_files import locked_tree
 from pkgupdate.planning.trees import changed_tree
 from pkgupdate.upstream.address import normalize_directory
@@ -34,8 +35,10 @@ def apply_pending_bases(
     for (commit, path), files in _parse_pending_annotation(kptfile).items():
         earlier: Tree = EMPTY_TREE
         if commit:
-            upstream.cache_commits([commit], normalize_directory(path))
-            earlier = locked_tree(upstream, lock._replace(commit=commit, directory=path), kptfile)
+            base = lock._replace(commit=commit, directory=path)
+            directory = whole_directory(upstream, base)
+            upstream.cache_commits([commit], normalize_directory(directory))
+            earlier = locked_tree(upstream, base._replace(directory=directory), kptfile)
         if "file" in kptfile.tracking:  # the tree still has upstream's name for the file
             return earlier
         changes = (

@@ -18,6 +18,7 @@ from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.kptfile import GIT_FILES, GIT_JOINED, TRACKING_PREFIX
 from pkgupdate.package.tree import FileKind, FileState, MemoryTree, Tree, read_file_state
 from pkgupdate.package.upstream_paths import check_upstream_paths
+from pkgupdate.planning.locked_directory import path_in_locked_commit
 from pkgupdate.planning.trees import CommitTree
 from pkgupdate.upstream.address import normalize_directory
 from pkgupdate.upstream.refs import is_commit_id
@@ -188,6 +189,7 @@ def pending_commits(upstream: Upstream, kptfile: Kptfile, target: str) -> list[C
     directory = normalize_directory(kptfile.require_upstream().directory)
     locked = kptfile.require_lock().commit
     commits = upstream.history(locked, target, directory)
+    path_in_locked_commit(upstream, kptfile.require_lock(), target)  # a wrong path has no commits
     linked = _linked_upstream_paths(upstream, locked, directory)
     if not linked:
         return commits

@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING, NamedTuple
 from pkgupdate.advice import PKG
 from pkgupdate.errors import UpstreamError
 from pkgupdate.kptfile.kptfile import CUSTOMIZED, Kptfile, LockSection, UpstreamSection
+from pkgupdate.planning.locked_directory import whole_directory
 from pkgupdate.planning.policy.upstream_age import enforced_minimum_age
 from pkgupdate.planning.tracking.selected_files import upstream_paths
 from pkgupdate.planning.versions.answers import AS_LOCKED, CopyState, VersionChoice
@@ -86,6 +87,18 @@ class Followed(NamedTuple):
             kptfile.has_one_ref,
             upstream_paths(kptfile),
         )
+
+    def located(self, upstream: Upstream) -> Followed:
+        """Do what `located_kptfile` does, for a caller that has not kept the Kptfile."""
+        if self.lock is None:
+            return self
+        whole = whole_directory(upstream, self.lock)
+        if whole == self.lock.directory:
+            return self
+        package = self._replace(lock=self.lock._replace(directory=whole))
+        if self.follows.directory != self.lock.directory:
+            return package
+        return package._replace(follows=self.follows._replace(directory=whole), paths=(whole,))
 
     def with_earlier_stages(
         self, copy: Package, settings: VersionSettings, repositories: Repositories

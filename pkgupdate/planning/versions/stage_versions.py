@@ -14,10 +14,13 @@ If there are several copies, each must have kept a version, with the same downlo
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from contextlib import suppress
 from dataclasses import dataclass
 from functools import cache, cached_property, partial
 from typing import TYPE_CHECKING, NamedTuple
 
+from pkgupdate.errors import UpstreamError
+from pkgupdate.planning.locked_directory import whole_directory
 from pkgupdate.planning.versions.answers import StageChange, StageRun
 from pkgupdate.planning.versions.copy_state import is_chart
 from pkgupdate.planning.versions.locks import is_downgrade
@@ -146,7 +149,9 @@ class StageVersions:
         this_and_skipped = kept[kept.index(period) :]
         changes = (change for own in this_and_skipped for change in _changes(own, builds))
         later = (state for own in period.later_ones() for state in own.states(builds))
-        is_same_path = period.lock.directory == self.lock.directory
+        is_same_path = False
+        with suppress(UpstreamError):  # the earlier stage reports its own lock
+            is_same_path = whole_directory(self._upstream, period.lock) == self.lock.directory
         return StageRun(
             copy.address,
             period.states(builds)[-1].deployed,

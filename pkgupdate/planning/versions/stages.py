@@ -27,6 +27,7 @@ from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.kptfile import UpstreamSection, normalized_source
 from pkgupdate.package.model.sources import is_below
 from pkgupdate.package.model.stage_folders import stage_folder
+from pkgupdate.planning.locked_directory import may_be_same_directory
 from pkgupdate.planning.repositories import Repositories
 from pkgupdate.planning.tracking.package import Package
 from pkgupdate.planning.update_options import RunOptions
@@ -118,7 +119,7 @@ class Stages:
         if not places:
             return None
         upstream = package.kptfile.require_upstream()
-        source = _Source(upstream.repo, copied_source(upstream))
+        source = _Source(upstream.repo, copied_source(upstream), upstream.directory)
         copies = (copy for place in places for copy in self._copies_in(place, site, source))
         sites = tuple(dict.fromkeys(copies))
         stage = stage_name(site.address, places[0])
@@ -271,7 +272,7 @@ class Stages:
                 return _Candidate(site, ending, may_be_copy, error)
             return None
         if is_inside:
-            return _Candidate(site, ending, is_copy=copied_source(upstream) == source.key)
+            return _Candidate(site, ending, is_copy=source.may_be(upstream))
         if posixpath.basename(place) in kptfile.listed_files:
             return _Candidate(site, ending, is_copy=True)
         return None
@@ -282,6 +283,13 @@ class _Source(NamedTuple):
 
     repo: str
     key: Hashable
+    directory: str
+
+    def may_be(self, other: UpstreamSection) -> bool:
+        """Compare it with a package of the same repository, whose path Porch may have shortened."""
+        return copied_source(other) == self.key or may_be_same_directory(
+            self.directory, other.directory
+        )
 
 
 class _Candidate(NamedTuple):
