@@ -107,10 +107,11 @@ class BaseFinder:
         local: Mapping[str, bytes],
         original: ResolvedRef | None,
         progress: Callable[[str], None] | None = None,
+        own_folder: str = "",
     ) -> None:
         self._upstream, self._address, self._local = upstream, address, local
         self._original = original
-        self._search = BaseSearch(upstream, local, progress)
+        self._search = BaseSearch(upstream, local, progress, own_folder)
 
     def find_base(self, until: float, coverage: Coverage) -> FoundBase:
         """Search the versions up to a time. Raises UpstreamError, such as `directory-missing`."""

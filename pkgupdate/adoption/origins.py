@@ -114,16 +114,19 @@ def _closest_matches(local: Documents, version: Documents) -> dict[str, list[_Ma
         for match in chain(*by_document):
             best_depth[match.local] = max(best_depth[match.local], _shared_folders(name, match))
 
-    def rank(name: str, match: _Match) -> tuple[int, int, bool]:
+    def rank(name: str, match: _Match) -> tuple[bool, int, bool, int]:
+        depth = best_depth[match.local]
+        belongs_here = 0 < depth == _shared_folders(name, match)
         has_same_name = bare_file_name(match.local.file) == bare_file_name(name)
-        return best_depth[match.local], match.shared, has_same_name
+        return belongs_here, match.shared, has_same_name, depth
 
     closest: dict[str, dict[_LocalDocument, _Match]] = {name: {} for name in candidates}
     for name, by_document in candidates.items():
         for matches in by_document:
-            own = (m for m in matches if _shared_folders(name, m) == best_depth[m.local])
-            if free := [match for match in own if match.local not in closest[name]]:
-                best = max(free, key=partial(rank, name))
+            free = (match for match in matches if match.local not in closest[name])
+            best = max(free, key=partial(rank, name), default=None)
+            # The runner-up would be a second copy of the file to which the best one belongs.
+            if best and _shared_folders(name, best) == best_depth[best.local]:
                 closest[name][best.local] = best
     return {name: list(matches.values()) for name, matches in closest.items() if matches}
 
@@ -153,10 +156,14 @@ def _is_plain_beside_template(ours: _LocalDocument, name: str, theirs: Features)
     return has_tags(theirs) and not has_tags(ours.features)
 
 
-def find_copied_files(local: Documents, version: Documents) -> list[CopiedFile]:
+def find_copied_files(
+    local: Documents, version: Documents, own_folder: str = ""
+) -> list[CopiedFile]:
     """Cover the local documents with upstream files, taking the best fit first.
 
     A resource is covered once, which excludes kustomize patches and upstream's variants of a file.
+    own_folder: the name of the copy's folder. It only decides between nearly equal variants,
+        since a team also calls a folder `manifests` or `aws` for reasons of its own.
     """
     matches = _closest_matches(local, version)
     home = _best_folder(matches, version)
@@ -184,6 +191,8 @@ def find_copied_files(local: Documents, version: Documents) -> list[CopiedFile]:
         rank = -file.fit
         if posixpath.dirname(name) == home:
             rank -= SAME_FOLDER_BONUS
+        if own_folder and name.split("/")[-2:-1] == [own_folder]:
+            rank -= SAME_NAME_BONUS
         if rank > earlier_rank:  # its place in the heap was too good, so another may be the best
             heappush(queue, (rank, name))
             continue

@@ -63,7 +63,9 @@ class BaseSearch:
         upstream: Upstream,
         local: Mapping[str, bytes],
         progress: Callable[[str], None] | None = None,
+        own_folder: str = "",
     ) -> None:
+        self._own_folder = own_folder
         self._upstream, self._local, self._progress = upstream, local, progress
         self._readers = {parses: FeatureReader(parses=parses) for parses in (False, True)}
         self._blobs: dict[bool, dict[str, list[Features]]] = {False: {}, True: {}}
@@ -149,7 +151,7 @@ class BaseSearch:
     def copied_files(self, revision: Revision) -> list[CopiedFile]:
         """Determine which files of a folder's revision were copied."""
         version = self._read_revision_documents([revision])[revision]
-        return find_copied_files(self._local_documents(self._local), version)
+        return find_copied_files(self._local_documents(self._local), version, self._own_folder)
 
     def guess_base_by_file_hashes(self, revisions: Sequence[Revision]) -> Revision:
         """Guess the base without reading any file: the newest with the most identical files."""

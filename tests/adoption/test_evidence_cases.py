@@ -241,3 +241,17 @@ def test_a_file_with_the_same_folder_and_name_wins_over_a_closer_variant(copy, p
     local = variants(copy)
     copied = find_copied_files(local, variants({"v1.19": "old", "v1.20": "new"}, prefix))
     assert {f.name: f.local for f in copied} == {prefix + path: (path,) for path in local}
+
+
+@pytest.mark.parametrize("folder", ["v1.19", "v1.20"])
+def test_the_name_of_the_adopted_folder_decides_between_equal_variants(folder):
+    web = FeatureReader().read_features(WEB.encode())
+    upstream = {"v1.19/web.yaml": web, "v1.20/web.yaml": web}
+    (copied,) = find_copied_files({"web.yaml": web}, upstream, folder)
+    assert copied.name == f"{folder}/web.yaml"
+
+
+def test_a_second_copy_of_a_variant_is_not_tied_to_a_different_one():
+    web = FeatureReader().read_features(WEB.encode())
+    local, upstream = (dict.fromkeys([f"{f}/web.yaml", "metal/web.yaml"], web) for f in "ab")
+    assert [file.name for file in find_copied_files(local, upstream)] == ["metal/web.yaml"]

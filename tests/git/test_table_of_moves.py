@@ -150,3 +150,13 @@ def test_the_hooks_report_what_the_driver_cannot_see(move, merge_by_file):
         return files, {warning.check for warning in warnings}
 
     assert "-" not in row(move, merge_and_check)
+
+
+def test_a_lost_move_hides_no_collision_that_gits_lines_would_miss(merge_by_file, tmp_path):
+    base = b"a: 1\nb: 2\nc: 3\nsize: small\n"
+    theirs = b"db: one\n" + base.replace(b"size: small\n", b"")
+    ours = base.replace(b"b: 2\n", b"b: 2\ndb: two\n").replace(b"size", b"class")
+    files, messages = merge_by_file(Sides(*({"a.yaml": text} for text in (base, theirs, ours))))
+    assert files is None
+    assert any("moved-value" in message for message in messages)
+    assert "db: two\n=======\ndb: one" in (tmp_path / "local").read_text()

@@ -243,6 +243,8 @@ class Resolver:
         findings = self._findings(self.readings.ours, package, inner)
         broken = {site.path(f.file) for f in findings if f.code is not Code.DUPLICATE_RESOURCE}
         before, self.readings = self.readings, merge.result(self._resolved, broken)
+        for warning in merge.conflicts_over_moves:
+            self._warn(package, f"{warning.file}: {warning.text}. {warning.hint}")
         if not merge.updates:
             return
         _, losing, winning = merge.updates.versions

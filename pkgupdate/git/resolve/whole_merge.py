@@ -25,7 +25,7 @@ from pkgupdate.kptfile import BASE_FILE, KPTFILE
 from pkgupdate.merge.decisions import Decision
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
-from pkgupdate.merge.warnings import MOVED_VALUE, rules_enabling_only
+from pkgupdate.merge.warnings import MOVED_VALUE, MergeWarning, rules_enabling_only
 from pkgupdate.package.load.normalize import count_comments
 from pkgupdate.package.model.file_types import is_kustomization
 from pkgupdate.package.model.identity import Identity
@@ -66,6 +66,7 @@ class WholeMerge:
         self._root, self._package, self._inner = root, package, inner
         self._sides, self._current, self._policy, self._winner = sides, current, policy, winner
         self._site = site_among(package, sides.local.entries)
+        self.conflicts_over_moves: list[MergeWarning] = []  # those that `result` leaves open
 
     @cached_property
     def updates(self) -> TwoUpdates | None:
@@ -156,9 +157,9 @@ class WholeMerge:
         """Whether Git merged from the wrong base, so that none of its results can stay."""
         return bool(self.updates or self._former_folder or self._is_rendered_next)
 
-    def _files_with(self, resource_ids: Set[str]) -> set[str]:
+    def _files_with(self, resource_id: str) -> set[str]:
         by_file = self._resources_by_file
-        return {path for path in by_file if not resource_ids.isdisjoint(map(str, by_file[path]))}
+        return {path for path in by_file if resource_id in map(str, by_file[path])}
 
     def _former_path(self, path: str) -> str:
         return self._former_folder + path.removeprefix(self._site.folder)
@@ -247,12 +248,16 @@ class WholeMerge:
         """Merge the package, and take these files from the result."""
         if not paths:
             return current
-        theirs, ours, moved_from = _merge_both_ways(sides.map(self._own_files), self._policy)
+        theirs, ours, lost_moves = _merge_both_ways(sides.map(self._own_files), self._policy)
         if self.preferred_side:
             theirs = ours = theirs if self.preferred_side == "theirs" else ours
-        elif moved_from and not self._needs_all_files:
+        elif lost_moves and not self._needs_all_files:
             # Git's conflict is all that is left of a change which this merge would lose.
-            paths -= self._with_linked_files(self._files_with(moved_from) & current.open_paths)
+            settled = {self._site.path(name) for name in ours if theirs[name] == ours[name]}
+            for warning in lost_moves:
+                if conflicts := self._files_with(warning.related) & current.open_paths:
+                    self.conflicts_over_moves.append(warning)
+                    paths -= self._with_linked_files(conflicts & settled)
         before = [tree.only(paths) for tree in current]
         names = [
             name
@@ -292,25 +297,22 @@ def _comments(text: str) -> Counter[str]:
 
 
 class _BothWays(NamedTuple):
-    """Every file of any side, with their side winning collisions, and with ours.
-
-    moved_from: the resources from which one side moved a value that lacks the other's change.
-    """
+    """Every file of any side, with their side winning collisions, and with ours."""
 
     theirs: Files
     ours: Files
-    moved_from: Set[str]
+    lost_moves: list[MergeWarning]
 
 
 def _merge_both_ways(sides: Sides[Tree], policy: Policy) -> _BothWays:
-    moved_from: set[str] = set()
+    lost_moves: list[MergeWarning] = []
     locks = (KPTFILE, BASE_FILE)
     rest: Sides[Tree] = sides.map(lambda tree: FilteredTree(tree, lambda path: path not in locks))
 
     def merge_rest(policy: Policy) -> tuple[Files, list[Decision]]:
         policy = replace(policy, warning_rules=rules_enabling_only(MOVED_VALUE))
         merged = merge_trees(rest, policy=policy, is_root=False)
-        moved_from.update(warning.related for warning in merged.warnings)
+        lost_moves.extend(warning for warning in merged.warnings if warning not in lost_moves)
         return {change.path: change.after for change in merged.changes}, merged.decisions
 
     their_changes, our_changes, _ = merge_with_each_winner(merge_rest, policy)
@@ -320,7 +322,7 @@ def _merge_both_ways(sides: Sides[Tree], policy: Policy) -> _BothWays:
     for name in locks:
         states = Sides(*(read_file_state(tree, name) for tree in sides))
         theirs[name], ours[name] = _merge_lock_file(name, states, policy)
-    return _BothWays(theirs, ours, moved_from)
+    return _BothWays(theirs, ours, lost_moves)
 
 
 def _file_names(trees: Iterable[Tree]) -> set[str]:

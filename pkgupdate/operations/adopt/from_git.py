@@ -208,14 +208,16 @@ def _search_at(
         address, rivals = _locate_upstream_path(copy, upstream, address, original, progress)
         if address.directory != "/":
             notes.append(f"found the copy at {address.directory}")
-    finder = BaseFinder(upstream, address, copy.contents, original, progress)
+    own_folder = copy.checkout.site.folder.rpartition("/")[2]
+    finder = BaseFinder(upstream, address, copy.contents, original, progress, own_folder)
     found = finder.find_base(copy.last_commit_time(), coverage)
     is_pasted = bool(text and from_web_url(text)) and f"@{address.ref}" not in (text or "")
     asks_for_branch = address.ref in upstream.refs().branches and not is_pasted
     if not (original or asks_for_branch or copy.is_addition):
         _name_base_by_other_tags(copy, upstream, address, found)
         if release := _earlier_chart_release(copy, upstream, found.candidates[0]):
-            found = BaseFinder(upstream, address, copy.contents, release).find_base(inf, coverage)
+            at_release = BaseFinder(upstream, address, copy.contents, release, None, own_folder)
+            found = at_release.find_base(inf, coverage)
     base, source = found.candidates[0], address._replace(ref="").redacted()
     is_extended = _extends_named_release(copy, upstream, found)
     doubts = (

@@ -8,7 +8,7 @@ This compares the three versions with the result, so it holds whichever rule dro
 and for a merge by Git. A change was lost if
 
 1. neither side has the old value at its original location, and no collision reports that,
-2. one side, the mover, has it at a new location, where the result has it too, and
+2. one side, the mover, removed it there, and has it at a new location, as the result does, and
 3. the result has it more often than the other side's copies and the mover's added ones explain.
 
 The third condition keeps a rename that the merge followed from counting as a loss.
@@ -17,8 +17,9 @@ The third condition keeps a rename that the merge followed from counting as a lo
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Iterable, Iterator, Mapping, Sequence
-from typing import NamedTuple
+from collections.abc import Iterable, Iterator, Mapping, Sequence, Set
+from functools import cache, partial
+from typing import Final, NamedTuple
 
 from pkgupdate.document.merge_comment import is_fetched_copy
 from pkgupdate.document.values import NULL
@@ -29,6 +30,9 @@ from pkgupdate.package.checks.context import CheckContext, Finding, place_of
 from pkgupdate.package.checks.scalar_index import Occurrence, Scalar, ScalarIndex
 from pkgupdate.references.index import Manifest
 from pkgupdate.util.listing import abbreviate_names
+
+MAX_EQUAL_VALUES: Final = 100
+"""Locate at most this many moves of one value, since each is compared with all candidates."""
 
 
 class _Version(NamedTuple):
@@ -50,15 +54,20 @@ def changes_left_behind(ctx: CheckContext) -> Iterator[Finding]:
     sides = _index_sides(ctx, files)
     if not (displaced := _displaced_values(ctx, sides)):  # their resources are in other files
         return
-    texts = {scalar.text for scalar in displaced}
-    indexes = (*sides, ScalarIndex(ctx.result.for_files(files).manifests))
-    original, upstream, local, result = (_Version(i, i.by_text(texts)) for i in indexes)
+    merged = ScalarIndex(ctx.result.for_files(files).manifests)
+    texts = _texts_at_new_locations({scalar.text for scalar in displaced}, sides.original, merged)
+    if not texts:
+        return
+    original, upstream, local, result = (_Version(i, i.by_text(texts)) for i in (*sides, merged))
 
     for mover, editor, whose in ((upstream, local, "your"), (local, upstream, "upstream's")):
+        edited_fields = cache(partial(_fields_of_same_size, original.scalars, mover.scalars))
         moves: dict[Manifest, list[tuple[Occurrence, Occurrence]]] = defaultdict(list)
-        for olds in displaced.values():
-            for old, new in _unchanged_moves(olds, original, mover, editor, result):
-                moves[new.document].append((old, new))
+        for scalar, olds in displaced.items():
+            removed = [old for old in olds if old.path not in edited_fields(old.document)]
+            if removed and scalar.text in texts:
+                for old, new in _unchanged_moves(removed, original, mover, editor, result):
+                    moves[new.document].append((old, new))
         owner = "one branch's" if ctx.policy.merges_branches else whose
         yield from (_finding(pairs, owner) for pairs in moves.values())
 
@@ -111,6 +120,28 @@ def _is_within(inner: Path, collision: Path) -> bool:
     return has_same_keys and has_same_items
 
 
+def _texts_at_new_locations(
+    texts: Set[str], original: ScalarIndex, result: ScalarIndex
+) -> set[str]:
+    """Spare parsing every changed file for a deleted resource whose version upstream raises."""
+    first_words = {text.partition(" ")[0] for text in texts}  # YAML may fold a line at a space
+    moved = set()
+    for document in result.documents:
+        lower = document.text.lower()
+        is_encoded = document.kind == "Secret"
+        if is_encoded or any(word in lower for word in first_words):
+            equal = (new for new in result.occurrences(document) if new.scalar.text in texts)
+            moved |= {new.scalar.text for new in equal if not original.has(new, result)}
+    return moved
+
+
+def _fields_of_same_size(original: ScalarIndex, side: ScalarIndex, document: Manifest) -> Set[Path]:
+    """Return the fields in which a side at most replaced values, so that it moved none away."""
+    before = original.count_by_path([document])
+    after = side.count_by_path(side.counterparts(document, original))
+    return {path for path in before if before[path] == after[path]}
+
+
 def _unchanged_moves(
     olds: Sequence[Occurrence],
     original: _Version,
@@ -130,15 +161,18 @@ def _unchanged_moves(
         return
     # A new use of an image that the original has is no move of a bare version, such as a label.
     other_images = {old.scalar.image for old in in_original} - {scalar.image, ""}
+    # Nor is a field that other resources have too, such as a label that was copied from them.
+    usual_paths = {old.path for old in in_original if mover.scalars.has(old, original.scalars)}
     news = [
         new
         for new in in_result
         if new.scalar.image not in other_images
+        and new.path not in usual_paths
         and mover.scalars.has(new, result.scalars)
         and not original.scalars.has(new, result.scalars)
         and not editor.scalars.has(new, result.scalars)
     ]
-    for old in olds[: min(surplus, len(news))]:
+    for old in olds[: min(surplus, len(news), MAX_EQUAL_VALUES)]:
         new = _most_similar(old, news)
         news.remove(new)
         yield old, new

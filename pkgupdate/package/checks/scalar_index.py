@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections import defaultdict
+from collections import Counter, defaultdict
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from functools import cache
 from typing import Final, NamedTuple
@@ -78,6 +78,10 @@ class ScalarIndex:
         counterparts = self.counterparts(document, source)
         return any((path, scalar) in self._scalars(other) for other in counterparts)
 
+    def count_by_path(self, documents: Iterable[Manifest]) -> Counter[Path]:
+        """Count the scalars of each field. A list or an embedded file can have many."""
+        return Counter(path for document in documents for path, _ in self._scalars(document))
+
     def by_text(self, texts: Collection[str]) -> dict[str, list[Occurrence]]:
         """Return the occurrences of each text."""
         occurrences: dict[str, list[Occurrence]] = {text: [] for text in texts}
@@ -117,9 +121,9 @@ def scalars(value: Value, path: Path = (), field: str = "") -> Iterator[tuple[Pa
     """
     if isinstance(value, dict):
         for key, child in value.items():
-            name = value.get("name", key) if key == "value" else key
             if key not in _IDENTITY:
-                yield from scalars(child, (*path, key_text(key)), key_text(name))
+                name = _setting_name(key_text(key), value, field)
+                yield from scalars(child, (*path, key_text(key)), name)
     elif isinstance(value, list):
         for item in value:
             yield from scalars(item, (*path, *_item_selector(item)), field)
@@ -128,6 +132,13 @@ def scalars(value: Value, path: Path = (), field: str = "") -> Iterator[tuple[Pa
             yield from scalars(setting, path, key)
     elif value not in (NULL, ""):
         yield from ((path, scalar) for scalar in _parts(key_text(value).lower(), field))
+
+
+def _setting_name(key: str, fields: dict[Value, Value], parent: str) -> str:
+    """`value` and `enabled` do not say what they set."""
+    if key == "value":
+        return key_text(fields.get("name", key))
+    return parent + key if key == "enabled" else key
 
 
 def _item_selector(item: Value) -> Path:

@@ -10,7 +10,7 @@ for file in release source; do
   git switch -qc $file main
   with_reference > app/release.yaml; { echo ---; artifact 3.4.0; } >> app/$file.yaml; save move
   record git merge raise && fault "the driver dropped the new version"
-  run resolve
+  run resolve; says 'OCIRepository/web spec.ref.tag'
   [ -n "$(git ls-files --unmerged)" ] || fault "resolve dropped the new version"
   has app/release.yaml 3.4.1
   git checkout -q --ours app/release.yaml; git add app; record git commit --no-edit

@@ -62,6 +62,13 @@ NOT_LOST = {
         "{image: 'x:1.2.3', init: 'x:1.2.3'}",
     ),
     "a boolean under another name": ("a: 1\ntls: true\n", "a: 1\ndebug: true\n", "a: 1\n"),
+    "another feature's switch": ("a: 1\nb: {enabled: true}", "a: 1\nc: {enabled: true}", "a: 1"),
+    "both raised it": ("{a: 128Mi, b: 64Mi}", "{a: 256Mi, b: 128Mi}", "{a: 256Mi, b: 64Mi}"),
+    "an own resource has a field that all have": (
+        config("web", "release: 1.2.3") + config("db", "release: 1.2.3"),
+        config("web", "release: 1.2.4") + config("db", "release: 1.2.4"),
+        config("web", "release: 1.2.3") + config("own", "release: 1.2.3", "Budget"),
+    ),
     "both made the move": ("a: small\n", "b: small\nc: 1\n", "b: small\n"),
     "a copy is no move": ("a: small\n", "a: large\n", "a: small\nb: small\n"),
     "a collision reports it": ("a: small\n", "a: large\n", "b: small\n"),
@@ -119,3 +126,10 @@ def test_the_only_container_is_followed_if_it_keeps_its_image_and_command(comman
     merged = merge_yaml(original, upstream, original.replace("[a]", "[b]"))
     assert merged.text.count("image:") == count
     assert "args: [b]" in merged.text
+
+
+def test_two_shells_with_different_scripts_are_different_containers():
+    original = pod("{name: chown, image: box, command: [sh, -c], args: [chown 1 /data]}")
+    upstream = pod("{name: wait, image: box, command: [sh, -c], args: [sleep 5]}")
+    merged = merge_yaml(original, upstream, original.replace("box", "box, tty: true"))
+    assert merged.text.count("image:") == 2
