@@ -18,6 +18,8 @@ _VERSION: Final = regex(r"v?(\d+\.\d[\w.+-]*)(?:@sha\S+)?")
 _COMMON: Final = regex(r".{0,3}|true|false|none|null")
 _SETTING: Final = regex(r"""(?m)^ *([\w.-]+) ?[:=] ?["']?([^\s"']+)["']?\r?$""")
 """A line of embedded YAML, INI, TOML, properties or environment variables."""
+_ASSIGNMENT: Final = regex(r"-{0,2}(\w[\w.-]*)=([^=].*)")
+"""A flag, or a literal of a kustomize generator."""
 _IDENTITY: Final = ("apiVersion", "kind", "name", "namespace")
 
 
@@ -148,6 +150,8 @@ def _item_selector(item: Value) -> Path:
 
 def _parts(text: str, field: str) -> Iterator[Scalar]:
     """An image's name and version count separately: a release may move it and raise it at once."""
+    if assignment := _ASSIGNMENT.fullmatch(text):
+        field, text = assignment.groups()
     image = parse_image(text)
     if version := _VERSION.fullmatch(text):
         yield Scalar(version[1])
@@ -156,6 +160,6 @@ def _parts(text: str, field: str) -> Iterator[Scalar]:
         yield Scalar(name, field="image")
         yield Scalar(version[1], image=name)
     elif _COMMON.fullmatch(text):
-        yield Scalar(text, field=field.lower().replace("_", ""))
+        yield Scalar(text, field=field.lower().replace("_", "").replace("-", ""))
     else:
         yield Scalar(text)

@@ -26,6 +26,7 @@ def last_scalar(scalars):
         ("image: shop/web:1.4", "image: mirror.example.com/web:1.4", True),
         ("image: shop/web:1.4", "image: shop/db:1.4", False),
         ("env: [{name: LOG_ALL, value: 'true'}]", "logAll: true", True),
+        ("args: [--log-all=true]", "literals: [LOG_ALL=true]", True),
         ("replicas: 1", "shards: 1", False),
         ("level: info", 'app.ini: "[log]\\r\\nlevel = info\\r\\n"', True),
     ],
