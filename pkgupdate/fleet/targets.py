@@ -139,7 +139,7 @@ def find_fleet_packages(
     chosen = [_assign_group(package, fleet.groups) for package in packages.values()]
     follows = {p.fork.follows.repo: None for p in chosen if p.fork.follows}
     _prefetch_refs(repositories, follows)
-    chosen = [_with_whole_directory(package, repositories) for package in chosen]
+    chosen = [_with_whole_directory(package, fleet, repositories) for package in chosen]
     choices: dict[tuple[object, ...], VersionChoice | PkgUpdateError] = {}
     merge_times = MergeTimes(may_record=not is_dry_run)
     targeted = []
@@ -189,7 +189,8 @@ class _MemberStages:
         return self._merge_times.of(self._repository, self._survey, arrival.commit, arrival.time)
 
 
-def _with_whole_directory(package: Package, repositories: Repositories) -> Package:
+def _with_whole_directory(package: Package, fleet: Fleet, repositories: Repositories) -> Package:
+    """Complete Porch's short directory. A different group may then select the package."""
     fork = package.fork
     if package.error or not fork.followed:
         return package
@@ -201,7 +202,7 @@ def _with_whole_directory(package: Package, repositories: Repositories) -> Packa
     if followed is fork.followed:
         return package
     fork = replace(fork, followed=followed, follows=followed.follows, lock=followed.lock)
-    return package._replace(fork=fork)
+    return _assign_group(package._replace(fork=fork), fleet.groups)
 
 
 def _with_copy_state(package: Package, repositories: Repositories) -> Package:

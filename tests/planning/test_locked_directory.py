@@ -126,3 +126,34 @@ def test_a_later_stage_waits_for_a_copy_with_a_short_directory(fork):
     staging = {f"../staging/other/{name}": fork.read(name) for name in ("Kptfile", "a.yaml")}
     fork.edit(staging | {"pkgupdate.yaml": POLICY})
     assert "staging/other" in fork.ok("outdated", "p")
+
+
+@pytest.mark.parametrize("has_lock", [True, False], ids=["another base", "no lock"])
+def test_adopt_records_a_base_and_keeps_the_short_directory(fork, has_lock):
+    base = clone(fork)
+    if has_lock:
+        fork.ok("adopt", "p", "--original", base)
+    else:
+        fork.edit({"Kptfile": fork.read("Kptfile").replace(base, "not-pushed")})
+        assert "pkgupdate adopt p" in fork.run("update", "p").err
+        fork.ok("adopt", "p")
+    assert base in fork.read("Kptfile")
+    fork.edit({"notes.txt": "adopted"})
+    fork.ok("update", "p")
+    assert_updated(fork, "web")
+
+
+def test_a_fleet_group_selects_by_the_whole_directory(fork, tmp_path):
+    clone(fork)
+    fleet = {
+        "apiVersion": "pkgupdate.dev/v1alpha1",
+        "kind": "Fleet",
+        "repositories": [{"url": Path.cwd().as_uri()}],
+        "groups": [{"name": "edge", "select": {"directory": "/p/edge/*"}}],
+    }
+    inventory = tmp_path / "fleet.yaml"
+    inventory.write_text(yaml.safe_dump(fleet))
+    preview = ("fleet", "update", "--fleet", str(inventory), "--dry-run")
+    short = fork.ok(*preview)
+    write_directory(fork, WHOLE)
+    assert short == fork.ok(*preview)

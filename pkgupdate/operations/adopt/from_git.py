@@ -35,6 +35,12 @@ from pkgupdate.operations.adopt.copy import MIN_EXPLAINED, Adoption, LocalCopy, 
 from pkgupdate.operations.adopt.joined import joining_files
 from pkgupdate.operations.adopt.known import recognize_in_repository
 from pkgupdate.package.comparison import Difference, diff_trees
+from pkgupdate.planning.locked_directory import (
+    directory_to_record,
+    is_relative,
+    located_kptfile,
+    whole_directory,
+)
 from pkgupdate.planning.packages import fetched_files
 from pkgupdate.planning.repositories import Repositories
 from pkgupdate.planning.strategies import DEFAULT_STRATEGY
@@ -187,7 +193,25 @@ def _search_and_record(
     base_ref: str | None,
     coverage: Coverage,
 ) -> Adoption:
-    return _search_at(copy, git_address(copy, text), text, repositories, base_ref, coverage)
+    address = git_address(copy, text)
+    if not text and not copy.kptfile.source_type:
+        directory = _followed_directory(copy.kptfile, repositories, base_ref)
+        address = address._replace(directory=normalize_directory(directory))
+    return _search_at(copy, address, text, repositories, base_ref, coverage)
+
+
+def _followed_directory(kptfile: Kptfile, repositories: Repositories, base_ref: str | None) -> str:
+    """Complete Porch's short directory from the lock, else from the given base or followed ref."""
+    with suppress(PkgUpdateError):  # the lock is being replaced, so it may be wrong
+        kptfile = located_kptfile(kptfile, repositories.open)
+    follows = kptfile.require_upstream()
+    if is_relative(follows.directory):
+        upstream = repositories.open(follows.repo)
+        with suppress(UpstreamError):  # the search follows a rename, or reports it
+            version = upstream.resolve(check_ref(base_ref or follows.ref), follows.directory)
+            lock = LockSection(follows.repo, follows.directory, version.ref, version.commit)
+            return whole_directory(upstream, lock)
+    return follows.directory
 
 
 def _search_at(
@@ -233,7 +257,7 @@ def _search_at(
         joining = joining_files(copy, upstream, found, coverage)
         address = address._replace(ref=ref)
         files = _write_upstream_and_lock(copy, upstream, address, found, joining, notes)
-    kptfile = read_kptfile(copy.workspace.read(KPTFILE))
+    kptfile = located_kptfile(read_kptfile(copy.workspace.read(KPTFILE)), repositories.open)
     lock = kptfile.require_lock()
     if kptfile.source_type != GIT_FILES:
         upstream.cache_commits([lock.commit], lock.directory)
@@ -592,6 +616,9 @@ def _write_upstream_and_lock(
     strategy = "" if copy.kptfile.upstream else DEFAULT_STRATEGY
     follows = UpstreamSection(address.public_repo, path, address.ref, strategy)
     lock = LockSection(address.public_repo, base.path, address.ref, base.commit)
+    if path == base.path and not files:
+        path = directory_to_record(upstream, copy.kptfile.written_directory, lock)
+        follows, lock = follows._replace(directory=path), lock._replace(directory=path)
     copy.workspace.rewrite_file(KPTFILE, record_git_upstream(copy.kptfile, follows, lock, tracking))
     return files
 
