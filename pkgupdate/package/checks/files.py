@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Iterator, Mapping
+from typing import Final
 
 from pkgupdate.matching.scores import Features, similarity
 from pkgupdate.matching.thresholds import SIMILAR_CONTENT
@@ -14,6 +15,12 @@ from pkgupdate.package.match.paths import are_environment_variants
 from pkgupdate.package.model.file_types import Route, file_type
 from pkgupdate.package.model.identity import Identity
 from pkgupdate.package.model.sources import old_path
+from pkgupdate.util.listing import abbreviate_names
+
+_ONE_COPY: Final = (
+    "Repeat the change in each copy. Updates reach only one, "
+    "so use overlays, or a separate package for each."
+)
 
 
 def stale_copies(ctx: CheckContext) -> Iterator[Finding]:
@@ -41,6 +48,27 @@ def stale_copies(ctx: CheckContext) -> Iterator[Finding]:
         if copies:
             note = f"upstream's changes were not applied to a possible copy: {', '.join(copies)}"
             yield Finding(Place(path), note)
+
+
+def unmatched_copies(ctx: CheckContext) -> Iterator[Finding]:
+    """Report a changed resource that counts as deleted locally, because several files have it now.
+
+    A team moves `web.yaml` to both `dev/` and `prod/`, and neither is the better match.
+    """
+    units = [merged.unit for merged in ctx.merged]
+    matched = {(u.local.path, u.local.identity) for u in units if u.original and u.local}
+    for original, upstream, local in units:
+        if local or not (original and original.identity and original.is_named):
+            continue
+        if upstream and upstream.bare_text == original.bare_text:
+            continue
+        namesakes = ctx.finder.find_by_identity(original.identity)
+        copies = [copy for copy in namesakes if (copy.path, copy.identity) not in matched]
+        if len(copies) > 1:
+            change = "changed" if upstream else "removed"
+            files = abbreviate_names([copy.path for copy in copies])
+            message = f"upstream {change} it, but its copies stay as they are: {files}"
+            yield Finding(Place(original.path, str(original.identity)), message, hint=_ONE_COPY)
 
 
 def _path_variants(path: str) -> Iterator[tuple[str, str]]:

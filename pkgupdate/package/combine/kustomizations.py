@@ -75,8 +75,8 @@ def rewrite_kustomization_paths(
         if original and local:
             path = upstream.path if upstream else None
             files.append(_FilePaths(original.path, path, local.path, place(unit)))
-        elif upstream:
-            later[upstream.path].add(upstream.path)
+        elif upstream:  # if local added it too, it may stay in a file with a different name
+            later[upstream.path].add(place(unit) if local else upstream.path)
     for file in files:
         if file.upstream:
             later[file.upstream].add(file.end)
