@@ -32,7 +32,7 @@ from pkgupdate.merge.warnings import MergeWarning, apply_warning_rules
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.model.sources import path_in
 from pkgupdate.package.package_merge import check_result
-from pkgupdate.package.tree import Tree, read_file_state
+from pkgupdate.package.tree import FileState, Tree, read_file_state
 from pkgupdate.planning.checkout import Checkout
 from pkgupdate.planning.merging import MergeLog
 from pkgupdate.planning.package_plan import Plan
@@ -169,19 +169,25 @@ class LastRender:
             if not self._log.was_merged_with_parent(directory):  # or the parent has its original
                 _replace_package(original, directory, sides.local, sides.original)
             _replace_package(upstream, directory, sides.local, sides.upstream)
-        fetched = Sides(original.tree(""), upstream.tree(""), self._before)
+        fetched = Sides(original.tree(""), upstream.tree(""), self._before_as_merged())
         local = render_local(fetched.original, fetched.local, self._render, self._log.history)
         rendered = RenderedVersion.render_if_possible(fetched.upstream, self._render, self._merged)
         return RenderedMerge(fetched, local, rendered, None)
+
+    def _before_as_merged(self) -> Tree:
+        """The merges get the local files with the line endings that Git stores."""
+        workspace = Workspace(self._before)
+        for path, merged, _ in self._log.merged:
+            if _is_stored_form(merged, read_file_state(self._before, path)):
+                workspace.set_file(path, merged)
+        return workspace.tree("")
 
     def _covers_all_files(self, merge: RenderedMerge) -> bool:
         is_only_merge = len(self._log.sides) == 1
         trees = merge.fetched.local, self._before
 
         def is_unseen(path: str) -> bool:
-            """The merge gets a file with the line endings that Git stores."""
-            merged, on_disk = (read_file_state(tree, path) for tree in trees)
-            return not (merged and on_disk and merged.content == to_lf(on_disk.content))
+            return not _is_stored_form(*(read_file_state(tree, path) for tree in trees))
 
         return is_only_merge and all(map(is_kptfile, filter(is_unseen, changed_paths(*trees))))
 
@@ -238,6 +244,10 @@ class LastRender:
         """Return what the package owns of its folder after some changes."""
         view = self._view(changes)
         return view.with_function_configs(view.tree)
+
+
+def _is_stored_form(merged: FileState | None, on_disk: FileState | None) -> bool:
+    return bool(merged and on_disk and merged.content == to_lf(on_disk.content))
 
 
 def _unsafe_warning(repetition: Repetition) -> MergeWarning:
