@@ -59,6 +59,7 @@ class Note(Enum):
     FILTER_BYPASSED = "filter-bypassed", ReasonName.NOT_CHECKED
     CHANGES_FILTERED = "changes-filtered", _INFORMATION
     VERSION_LABEL_STALE = "version-label-stale", ReasonName.NOT_APPLIED
+    KEPT_WHOLE = "kept-whole", ReasonName.NOT_APPLIED
     LFS_POINTER = "lfs-pointer", ReasonName.NOT_APPLIED
 
     # Subpackages

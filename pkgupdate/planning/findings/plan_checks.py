@@ -160,6 +160,10 @@ def _check_changes(
     local = workspace.on_disk
     plan.notes += lfs_notes(plan.changes)
     plan.notes += ineffective_policy_notes(local, plan.changes, plan.decisions, settings, request)
+    if settings.policy.rules:
+        from pkgupdate.planning.findings.kept_local import notes_on_kept_values
+
+        plan.notes += notes_on_kept_values(plan.decisions)
     if plan.changes_content:
         from pkgupdate.planning.findings.object_changes import object_changes
 

@@ -1,0 +1,53 @@
+"""Ask for a review if `--keep-local` withholds more than the team's edit overlaps.
+
+The option keeps an edited value whole, while the rest of the package advances:
+
+    local edits             upstream changes     what is withheld too
+    an image's registry     its tag              the new version
+    one line of a text      other lines          those lines
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+
+from pkgupdate.field_paths import format_path
+from pkgupdate.merge.decisions import Decision, Kind, Rule
+from pkgupdate.merge.policy_rules import KEEP_LOCAL
+from pkgupdate.references.image_ref import parse_image, split_prefixed_image
+from pkgupdate.verdict.notes import NamedNote, Note
+
+
+def notes_on_kept_values(decisions: Iterable[Decision]) -> Iterator[NamedNote]:
+    """Name the images and texts that stay at the earlier version."""
+    for decision in decisions:
+        is_by_option = decision.ruling is not None and decision.ruling.name == KEEP_LOCAL.name
+        if not is_by_option or decision.kind is not Kind.WITHHELD:
+            continue
+        where = f"{decision.resource or decision.file} {format_path(decision.path)}".strip()
+        if _keeps_unedited_version(decision):
+            lost = "its new version"
+        elif _is_text(decision):
+            lost = "all of upstream's changes to it"
+        else:
+            continue
+        yield NamedNote(
+            Note.KEPT_WHOLE,
+            f"{where}: --keep-local withholds {lost}; an update without that option combines both",
+            subject=decision.file,
+        )
+
+
+def _keeps_unedited_version(decision: Decision) -> bool:
+    texts = map(str, (decision.original, decision.upstream, decision.local))
+    original, upstream, local = (parse_image(split_prefixed_image(t)[1] or t) for t in texts)
+    if not (original and upstream and local):
+        return False
+    return local.version == original.version and upstream.version != original.version
+
+
+def _is_text(decision: Decision) -> bool:
+    if decision.is_whole:
+        return decision.merge_rule is Rule.TEXT
+    values = decision.original, decision.upstream, decision.local
+    return all(isinstance(value, str) and "\n" in value.strip() for value in values)
