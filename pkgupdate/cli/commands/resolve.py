@@ -14,7 +14,7 @@ from pkgupdate.cli.ask import Dialog, prompt_for_decisions, terminal_dialog
 from pkgupdate.errors import PkgUpdateError, UsageError
 from pkgupdate.git.hooks.conflicted_locks import conflicted_lock_warnings
 from pkgupdate.git.hooks.findings import Code, how_to_skip_hooks, render_text
-from pkgupdate.git.hooks.run import check_staged_merge, check_with_corrections
+from pkgupdate.git.hooks.run import HookOutcome, check_staged_merge, check_with_corrections
 from pkgupdate.git.repository.git_state import index_stages
 from pkgupdate.git.repository.merge_commits import MergeCommits, Operation, merge_to_resolve
 from pkgupdate.git.repository.merge_state import branch_names, continue_command, git_side_names
@@ -22,6 +22,7 @@ from pkgupdate.git.repository.process import Git, work_tree_root
 from pkgupdate.git.resolve.open_files import OpenFile, resolve_files, unresolved_files
 from pkgupdate.git.resolve.resolver import Resolution
 from pkgupdate.git.resolve.run import resolve_without_questions
+from pkgupdate.merge.warnings import MOVED_VALUE
 from pkgupdate.secrets.printable import printable
 from pkgupdate.settings.config import load_config
 from pkgupdate.util.listing import abbreviate_names
@@ -154,7 +155,8 @@ def _print_next_step(root: Path, commits: MergeCommits | None, *, has_worked: bo
             _print_file(path, "not valid YAML, not staged")
         console.print_note(_CORRECT)
         raise typer.Exit(1)
-    if commits and (findings := check_with_corrections(root, commits).findings):
+    outcome = check_with_corrections(root, commits) if commits else HookOutcome()
+    if commits and (findings := outcome.findings):
         console.print_result(render_text(findings))
         if any(finding.code is not Code.PENDING_RENDER for finding in findings):
             console.print_note(_CORRECT)
@@ -162,7 +164,11 @@ def _print_next_step(root: Path, commits: MergeCommits | None, *, has_worked: bo
                 skip_hooks = how_to_skip_hooks(git)
                 console.print_note(f"if the files are as you want them, commit with {skip_hooks}")
         raise typer.Exit(1)
-    if commits and (warnings := conflicted_lock_warnings(root, commits)):
+    # A hook prints the other warnings, but a change that was lost may leave nothing to commit.
+    warnings = [warning for warning in outcome.warnings if warning.check == MOVED_VALUE]
+    if commits:
+        warnings += conflicted_lock_warnings(root, commits)
+    if warnings:
         console.print_result(render_text([], warnings))
     if not has_worked:
         console.print_note("nothing to resolve")

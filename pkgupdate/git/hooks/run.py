@@ -24,6 +24,7 @@ from pkgupdate.git.hooks.package_warnings import (
     staged_pipeline_warnings,
     warnings_of_package,
 )
+from pkgupdate.git.hooks.replayed_moves import replayed_move_warnings
 from pkgupdate.git.hooks.update_warnings import unrendered_values_warnings
 from pkgupdate.git.repository.decrypted_files import stage_resolved
 from pkgupdate.git.repository.git_state import index_stages
@@ -111,6 +112,9 @@ def check_staged_merge(root: Path, commits: MergeCommits) -> HookOutcome:
         findings, warnings = _check_package(root, state, package, inner, outcome.notes)
         if not findings and state.sides_of(package) and not commits.may_include_staged_changes:
             warnings += warnings_of_package(root, state, package, inner, outcome.notes)
+        if not findings:
+            moves = replayed_move_warnings(root, state, package, inner)
+            warnings += [warning for warning in moves if warning not in warnings]
         outcome.findings += [finding for finding in findings if finding not in outcome.findings]
         outcome.warnings += _not_reported_yet(warnings, outcome)
     if not (outcome.findings or commits.may_include_staged_changes):

@@ -14,6 +14,7 @@ from pkgupdate.git.driver.branch_merge import adapt_rules_to_branch_merge
 from pkgupdate.git.driver.run import Settings, read_settings
 from pkgupdate.git.hooks.checks import check_merge, located_warnings, path_for_user
 from pkgupdate.git.hooks.findings import Code, PackageProblem, render_text
+from pkgupdate.git.repository.merge_commits import Operation
 from pkgupdate.git.repository.merge_state import MergeState
 from pkgupdate.git.repository.process import Git
 from pkgupdate.git.repository.trees import GitTree, differing_paths
@@ -184,6 +185,7 @@ def whole_merge_of(
         settings.winner,
         former_folder=state.former_folders.get(package, ""),
         is_rendered_next=is_rendered_next,
+        is_stash=state.commits.operation is Operation.STASH,
     )
 
 

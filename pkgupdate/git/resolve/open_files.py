@@ -135,7 +135,8 @@ class OpenFile:
         conflicts = list(read_conflicts(self.text))
         known: list[str | None] = [None] * len(conflicts)
         if self.base is not None:
-            known = original_texts(self.text, self.base, is_yaml=is_yaml(self.path))
+            with_same_endings = match_line_endings(self.text, self.base)
+            known = original_texts(self.text, with_same_endings, is_yaml=is_yaml(self.path))
         places = list(self._conflict_locations(self.text, conflicts))
         lines, spans = lines_of_side(self.text, self.names.local)
         local = "".join(lines)

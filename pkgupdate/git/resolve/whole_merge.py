@@ -61,7 +61,9 @@ class WholeMerge:
         *,
         former_folder: str = "",
         is_rendered_next: bool = False,
+        is_stash: bool = False,
     ) -> None:
+        self._is_stash = is_stash
         self._former_folder, self._is_rendered_next = former_folder, is_rendered_next
         self._root, self._package, self._inner = root, package, inner
         self._sides, self._current, self._policy, self._winner = sides, current, policy, winner
@@ -105,7 +107,7 @@ class WholeMerge:
 
         resolved: see `resolved_paths`. broken: the files that have findings.
         """
-        sides = self._sides._replace(original=self.base)
+        sides = Sides(self.base, self._their_files(), self._sides.local)
         wanted = self._changed_paths if self._needs_all_files else self._paths_in_doubt(broken)
         paths = self._with_linked_files(wanted) - self._with_linked_files(resolved)
         if paths & self._paths_of_moved_resources:
@@ -156,6 +158,14 @@ class WholeMerge:
     def _needs_all_files(self) -> bool:
         """Whether Git merged from the wrong base, so that none of its results can stay."""
         return bool(self.updates or self._former_folder or self._is_rendered_next)
+
+    def _their_files(self) -> GitTree:
+        """A stash lacks the files that its update added, unless they were staged: no deletion."""
+        original, theirs, ours = self._sides
+        if not self._is_stash:
+            return theirs
+        added = self.base.entries.keys() - original.entries.keys() - theirs.entries.keys()
+        return theirs.with_files_of(self.base, added & ours.entries.keys())
 
     def _files_with(self, resource_id: str) -> set[str]:
         by_file = self._resources_by_file

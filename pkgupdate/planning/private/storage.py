@@ -33,7 +33,7 @@ from pkgupdate.util.repository import SQUASHED_COMMIT, find_repository
 _Rules = Mapping[str, FileState | None]
 """The content that `.gitignore` and `.gitattributes` files are assumed to have."""
 
-_PUBLIC_COMMITS: Final = ("HEAD", "MERGE_HEAD", "CHERRY_PICK_HEAD", "REBASE_HEAD")
+_PUBLIC_COMMITS: Final = ("HEAD", "MERGE_HEAD", "CHERRY_PICK_HEAD", "REBASE_HEAD", "REVERT_HEAD^")
 
 
 class Storage:
