@@ -56,6 +56,11 @@ __all__ = ["MAX_BUILDS", "BuildReport", "RepositoryUpdate", "check_builds"]
 MAX_BUILDS: Final = 100
 _CRD: Final = "CustomResourceDefinition"
 
+_NOT_SCANNED: Final = (
+    "For an Argo CD directory source, check `directory.recurse` and `directory.include`. "
+    "Otherwise list it in a kustomization, or delete it."
+)
+
 
 def check_builds(
     update: RepositoryUpdate,
@@ -503,6 +508,8 @@ def _unlisted_new_files(update: RepositoryUpdate, targets: Targets) -> Iterator[
         is_new = full_path not in reached and not update.before(full_path)
         if is_new and _read_resources(update.after, full_path):
             added.append(path)
+    is_scanned = any(target.after.deployer.is_directory_source for target in targets.all)
+    hint = _NOT_SCANNED if is_scanned else ""
     for path in new_files_not_listed(added, update.files.entries.keys(), listed):
         full_path = join_path(update.package, path)
-        yield MergeWarning("unlisted-file", full_path, "", (), NOT_LISTED.format(path))
+        yield MergeWarning("unlisted-file", full_path, "", (), NOT_LISTED.format(path), hint)

@@ -85,7 +85,7 @@ def _how_to_share(report: Report) -> str:
         return "to share the result, commit it"
     plan = command("plan", report.address, "--output", "plan.json", ref=report.packages[0].to_ref)
     unmasked = "pass --show-secrets, or " if report.command == "update" else ""
-    return f"to share the update, {unmasked}store a plan: {plan}"
+    return f"for the update with its secrets in plain text, {unmasked}store a plan: {plan}"
 
 
 def _render_sarif(reports: Iterable[Report]) -> str:

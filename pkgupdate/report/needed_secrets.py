@@ -35,7 +35,7 @@ class NeededSecret(NamedTuple):
         """The remedy."""
         if self.former:
             return "Point it at your Secret, or create the new one."
-        return "Create it, unless you or a controller already do."
+        return "Create it, unless another file or a controller already does."
 
 
 def newly_needed_secrets(record: UpdateRecord) -> Iterator[NeededSecret]:

@@ -168,4 +168,4 @@ def _unexpanded_in_container(container: Any, at: Path) -> Iterator[_Unexpanded]:
             if variable in names:
                 yield _Unexpanded(path, variable, "is defined only later")
             elif not value_at_path(container, "envFrom"):  # which may define anything
-                yield _Unexpanded(path, variable, "is no longer defined")
+                yield _Unexpanded(path, variable, "is not defined")

@@ -65,6 +65,8 @@ def _are_key_names_related(one: _Keys, other: _Keys) -> bool:
 
 def unused_values(ctx: CheckContext) -> Iterator[Finding]:
     """Report local values that a chart's defaults and templates both stop mentioning."""
+    has_moves = any(detector is moved_values for detector, _ in ctx.reported)
+    moved = {(f.place.file, f.path) for f in moved_values(ctx)} if has_moves else set()
     for chart in sorted(parent_folders(ctx.results)):
         defaults = path_in(chart, _DEFAULTS)
         removed = _removed_keys(ctx, chart) if defaults in ctx.upstream.paths else set()
@@ -77,7 +79,9 @@ def unused_values(ctx: CheckContext) -> Iterator[Finding]:
             for path, value in _file_values(ctx.result, file).items():
                 if path[: len(prefix)] != prefix or original.get(path) == value:
                     continue
-                if _is_unread(path[len(prefix) :], removed, still_read):
+                if (file, path) not in moved and _is_unread(
+                    path[len(prefix) :], removed, still_read
+                ):
                     message = (
                         f"has no effect: upstream removed it from {defaults} and the templates"
                     )
@@ -117,7 +121,7 @@ def _override_files(ctx: CheckContext, chart: str) -> Iterator[tuple[str, _Keys]
         posixpath.dirname(p) for p in ctx.upstream.paths if posixpath.basename(p) == _DEFAULTS
     }
     for file in ctx.customized_files:
-        if "values" not in file or (moved_values, file) in ctx.reported:
+        if "values" not in file:
             continue
         owner = max((c for c in charts if is_below(file, c)), key=len, default=None)
         if path_in(posixpath.dirname(file), "charts") == posixpath.dirname(chart):
