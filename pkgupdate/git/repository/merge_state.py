@@ -11,7 +11,6 @@ from pkgupdate.git.repository.git_state import (
     is_applying_mail,
     read_state_file,
     rebase_folder,
-    resolve_ref,
 )
 from pkgupdate.git.repository.markers import GIT_SIDES
 from pkgupdate.git.repository.merge_commits import MergeCommits, Operation, Replay, merge_to_resolve
@@ -60,10 +59,6 @@ class MergeState:
         first = commits.replay.ours if commits.replay else commits.start
         start = tree(first) if first else None
         base, ours, theirs = tree(commits.base), tree(commits.ours), [*map(tree, commits.theirs)]
-        if commits.operation is Operation.STASH and theirs:
-            # `git stash -u` keeps untracked files apart. Those that we track are part of the merge.
-            untracked = tree(resolve_ref(git, f"{commits.theirs[0]}^3") or "")
-            theirs = [theirs[0].with_files_of(untracked, untracked.entries.keys() & ours.entries)]
         state = cls(commits, index_tree(git), base, ours, tuple(theirs), start, replays)
         return state._with_moves_followed()
 

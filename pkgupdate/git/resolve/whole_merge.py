@@ -107,7 +107,9 @@ class WholeMerge:
 
         resolved: see `resolved_paths`. broken: the files that have findings.
         """
-        sides = Sides(self.base, self._their_files(), self._sides.local)
+        # Against the new base, a file that the stash lacks would look like a deletion.
+        theirs = self._sides.upstream.with_files_of(self.base, self.untracked_in_stash)
+        sides = Sides(self.base, theirs, self._sides.local)
         wanted = self._changed_paths if self._needs_all_files else self._paths_in_doubt(broken)
         paths = self._with_linked_files(wanted) - self._with_linked_files(resolved)
         if paths & self._paths_of_moved_resources:
@@ -159,13 +161,14 @@ class WholeMerge:
         """Whether Git merged from the wrong base, so that none of its results can stay."""
         return bool(self.updates or self._former_folder or self._is_rendered_next)
 
-    def _their_files(self) -> GitTree:
-        """A stash lacks the files that its update added, unless they were staged: no deletion."""
+    @property
+    def untracked_in_stash(self) -> set[str]:
+        """The files that both updates added, but that were not staged before `git stash`."""
         original, theirs, ours = self._sides
         if not self._is_stash:
-            return theirs
+            return set()
         added = self.base.entries.keys() - original.entries.keys() - theirs.entries.keys()
-        return theirs.with_files_of(self.base, added & ours.entries.keys())
+        return added & ours.entries.keys()
 
     def _files_with(self, resource_id: str) -> set[str]:
         by_file = self._resources_by_file

@@ -15,7 +15,6 @@ from pkgupdate.package.match.paths import are_environment_variants
 from pkgupdate.package.model.file_types import Route, file_type
 from pkgupdate.package.model.identity import Identity
 from pkgupdate.package.model.sources import old_path
-from pkgupdate.util.listing import abbreviate_names
 
 _ONE_COPY: Final = (
     "Repeat the change in each copy. Updates reach only one, "
@@ -64,11 +63,15 @@ def unmatched_copies(ctx: CheckContext) -> Iterator[Finding]:
             continue
         namesakes = ctx.finder.find_by_identity(original.identity)
         copies = [copy for copy in namesakes if (copy.path, copy.identity) not in matched]
-        if len(copies) > 1:
-            change = "changed" if upstream else "removed"
-            files = abbreviate_names([copy.path for copy in copies])
-            message = f"upstream {change} it, but its copies stay as they are: {files}"
-            yield Finding(Place(original.path, str(original.identity)), message, hint=_ONE_COPY)
+        if len(copies) < 2:
+            continue
+        change = "changed" if upstream else "removed"
+        message = (
+            f"upstream {change} it in {original.path}, but you have {len(copies)} copies of it"
+        )
+        for copy in copies:
+            if not upstream or copy.bare_text != upstream.bare_text:
+                yield Finding(Place(copy.path, str(copy.identity)), message, hint=_ONE_COPY)
 
 
 def _path_variants(path: str) -> Iterator[tuple[str, str]]:

@@ -10,12 +10,15 @@ The option keeps an edited value whole, while the rest of the package advances:
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
+from typing import Final
 
 from pkgupdate.field_paths import format_path
 from pkgupdate.merge.decisions import Decision, Kind, Rule
 from pkgupdate.merge.policy_rules import KEEP_LOCAL
 from pkgupdate.references.image_ref import parse_image, split_prefixed_image
 from pkgupdate.verdict.notes import NamedNote, Note
+
+_REMEDY: Final = "to keep only what collides, undo the update and use --on-conflict local instead"
 
 
 def notes_on_kept_values(decisions: Iterable[Decision]) -> Iterator[NamedNote]:
@@ -33,12 +36,14 @@ def notes_on_kept_values(decisions: Iterable[Decision]) -> Iterator[NamedNote]:
             continue
         yield NamedNote(
             Note.KEPT_WHOLE,
-            f"{where}: --keep-local withholds {lost}; an update without that option combines both",
+            f"{where}: --keep-local withholds {lost}; {_REMEDY}",
             subject=decision.file,
         )
 
 
 def _keeps_unedited_version(decision: Decision) -> bool:
+    if decision.merge_rule is not Rule.IMAGE_PARTS:
+        return False
     texts = map(str, (decision.original, decision.upstream, decision.local))
     original, upstream, local = (parse_image(split_prefixed_image(t)[1] or t) for t in texts)
     if not (original and upstream and local):

@@ -15,6 +15,7 @@ git stash -q; git clean -qf; git merge -q colleague
 record git stash pop && die "no conflict"
 [ -f app/extra.yaml ] || die "Git lost the file"
 echo l | script -qec "$PKG resolve" /dev/null > "$W/out"
+trigger && says 'does not track app/extra.yaml'
 record git commit -qam mine
 update_committed app $theirs
 committed app/extra.yaml
