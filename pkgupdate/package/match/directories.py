@@ -31,7 +31,10 @@ _WORD: Final = regex(r"[\w./-]+")
 
 
 def find_additions_to_move(loaded: Loaded) -> list[Move]:
-    """Move local additions along with upstream's renames; from the root, only referenced files."""
+    """Move local additions along with upstream's renames.
+
+    If the root moved, only those move that it references, or that are in a folder which moved too.
+    """
     original, upstream, local = loaded.sources
     added = sorted(local.paths - original.paths - upstream.paths)
     side = Successors(loaded, upstream)
@@ -42,6 +45,7 @@ def find_additions_to_move(loaded: Loaded) -> list[Move]:
             for path in _root_yaml_files(original, loaded.is_plain_file) & local.paths
         )
         named = {word.removeprefix("./") for text in in_root for word in _WORD.findall(text or "")}
+        named |= parent_folders(original.paths) - parent_folders(upstream.paths) - {""}
         added = [path for path in added if not named.isdisjoint((path, *ancestors(path)))]
     moves = [(path, new) for path in added if (new := new_path(path, renamed)) != path]
     return [

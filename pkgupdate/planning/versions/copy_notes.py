@@ -221,7 +221,7 @@ def earlier_program_notes(
             text = (
                 f"{finding}. If the files are a copy of {tag or 'an earlier release'}, "
                 "this update takes their old parts for your edits. "
-                f"In that case, run this instead: `{merge}`"
+                f"In that case, undo it if it is written, and run this instead: `{merge}`"
             )
             yield NamedNote(Note.PROGRAM_IS_BEHIND, printable(text))
             return
