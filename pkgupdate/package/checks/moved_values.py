@@ -18,13 +18,12 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Sequence, Set
-from functools import cache, partial
+from itertools import chain, product
 from typing import Final, NamedTuple
 
-from pkgupdate.document.merge_comment import is_fetched_copy
 from pkgupdate.document.values import NULL
 from pkgupdate.field_paths import Keyed, Path, format_path
-from pkgupdate.merge.decisions import Decision, Kind
+from pkgupdate.merge.decisions import Kind
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.checks.context import CheckContext, Finding, place_of
 from pkgupdate.package.checks.scalar_index import Occurrence, Scalar, ScalarIndex
@@ -61,10 +60,13 @@ def changes_left_behind(ctx: CheckContext) -> Iterator[Finding]:
     original, upstream, local, result = (_Version(i, i.by_text(texts)) for i in (*sides, merged))
 
     for mover, editor, whose in ((upstream, local, "your"), (local, upstream, "upstream's")):
-        edited_fields = cache(partial(_fields_of_same_size, original.scalars, mover.scalars))
         moves: dict[Manifest, list[tuple[Occurrence, Occurrence]]] = defaultdict(list)
         for scalar, olds in displaced.items():
-            removed = [old for old in olds if old.path not in edited_fields(old.document)]
+            removed = [
+                old
+                for old in olds
+                if not _is_replaced_in_place(old, original.scalars, mover.scalars)
+            ]
             if removed and scalar.text in texts:
                 for old, new in _unchanged_moves(removed, original, mover, editor, result):
                     moves[new.document].append((old, new))
@@ -82,42 +84,52 @@ def _displaced_values(
 ) -> dict[Scalar, list[Occurrence]]:
     """Return the original's values that both sides took from their location, unreported."""
     original, upstream, local = sides
-    collisions: dict[str, list[Decision]] = defaultdict(list)
-    for decision in ctx.decisions:
-        if decision.kind is Kind.COLLISION:
-            collisions[decision.resource or decision.file].append(decision)
-
+    collisions = _collision_paths(ctx)
     displaced = defaultdict(list)
-    for document in original.documents:
-        if document.file not in ctx.files_edited_on_both_sides:
+    for group in original.groups():
+        first = group.documents[0]
+        if first.file not in ctx.files_edited_on_both_sides:
             continue
-        later = [d for side in (upstream, local) for d in side.counterparts(document, original)]
-        if any(is_fetched_copy(other.text, document.text) for other in later):
+        versions = [side.counterparts(first, original) for side in (upstream, local)]
+        if any(group.bare_texts <= version.bare_texts for version in versions):
             continue
+        later = [document for version in versions for document in version.documents]
         if any(other.kind and other.value == NULL for other in later):  # a template, not a deletion
             continue
-        names = {name for other in (document, *later) for name in (other.id, other.file)}
-        reported = [decision.path for name in names for decision in collisions[name]]
-        for old in original.occurrences(document):
+        names = {name for other in (*group.documents, *later) for name in (other.id, other.file)}
+        reported = {_keys_and_names(path) for name in names for path in collisions[name]}
+        for old in chain(*map(original.occurrences, group.documents)):
             if upstream.has(old, original) or local.has(old, original):
                 continue
-            if not any(_is_within(old.path, path) for path in reported):
+            if reported.isdisjoint(_enclosing_fields(old.path)):
                 displaced[old.scalar].append(old)
     return displaced
 
 
-def _is_within(inner: Path, collision: Path) -> bool:
-    """A collision may also lie inside the string at `inner`, and may select items by other keys."""
+def _collision_paths(ctx: CheckContext) -> Mapping[str, Set[Path]]:
+    """Index the collisions by resource or file, and by the original id of a renamed resource."""
+    decisions = [(decision.resource or decision.file, decision) for decision in ctx.decisions]
+    for merged in ctx.merged:
+        if (original := merged.unit.original) and merged.decisions and original.is_named:
+            decisions += ((str(original.identity), decision) for decision in merged.decisions)
+    paths = defaultdict(set)
+    for name, decision in decisions:
+        if decision.kind is Kind.COLLISION:
+            paths[name].add(decision.path)
+    return paths
 
-    def keys(path: Path) -> list[str]:
-        return [segment for segment in path if isinstance(segment, str)]
 
-    def names(path: Path) -> list[Keyed]:
-        return [s for s in path if isinstance(s, Keyed) and dict(s.pairs).keys() == {"name"}]
+def _keys_and_names(path: Path) -> tuple[Path, Path]:
+    """Leave out the positions and other merge keys by which a collision may select an item."""
+    keys = tuple(segment for segment in path if isinstance(segment, str))
+    names = tuple(s for s in path if isinstance(s, Keyed) and dict(s.pairs).keys() == {"name"})
+    return keys, names
 
-    has_same_keys = all(a == b for a, b in zip(keys(inner), keys(collision), strict=False))
-    has_same_items = all(a == b for a, b in zip(names(inner), names(collision), strict=False))
-    return has_same_keys and has_same_items
+
+def _enclosing_fields(path: Path) -> Iterable[tuple[Path, Path]]:
+    """Return the `_keys_and_names` that a collision around this path may have."""
+    keys, names = ([part[:n] for n in range(len(part) + 1)] for part in _keys_and_names(path))
+    return product(keys, names)
 
 
 def _texts_at_new_locations(
@@ -135,11 +147,10 @@ def _texts_at_new_locations(
     return moved
 
 
-def _fields_of_same_size(original: ScalarIndex, side: ScalarIndex, document: Manifest) -> Set[Path]:
-    """Return the fields in which a side at most replaced values, so that it moved none away."""
-    before = original.count_by_path([document])
-    after = side.count_by_path(side.counterparts(document, original))
-    return {path for path in before if before[path] == after[path]}
+def _is_replaced_in_place(old: Occurrence, original: ScalarIndex, side: ScalarIndex) -> bool:
+    """Return whether a side has as many values in the field as before, and so moved none away."""
+    before, after = (index.counterparts(old.document, original) for index in (original, side))
+    return before.count_by_path[old.path] == after.count_by_path[old.path]
 
 
 def _unchanged_moves(

@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 from collections import Counter, defaultdict
-from collections.abc import Collection, Iterable, Iterator, Sequence
-from functools import cache
+from collections.abc import Callable, Collection, Iterable, Iterator, Sequence, Set
+from functools import cache, cached_property
 from typing import Final, NamedTuple
 
-from pkgupdate.document.merge_comment import read_merge_comment
+from pkgupdate.document.merge_comment import read_merge_comment, strip_merge_comment
 from pkgupdate.document.values import NULL, Value, key_text
 from pkgupdate.field_paths import Keyed, Path
 from pkgupdate.references.image_ref import base_name, parse_image
@@ -48,41 +48,71 @@ class Occurrence(NamedTuple):
     scalar: Scalar
 
 
+_Scalars = Collection[tuple[Path, Scalar]]
+
+
+class Namesakes:
+    """The documents that share an identity. Usually there is one, but a file may repeat it."""
+
+    def __init__(self, documents: Sequence[Manifest], read: Callable[[Manifest], _Scalars]) -> None:
+        self.documents, self._read = documents, read
+
+    @cached_property
+    def bare_texts(self) -> Set[str]:
+        """Their texts without merge comments."""
+        return {strip_merge_comment(document.text) for document in self.documents}
+
+    @cached_property
+    def scalars(self) -> _Scalars:
+        """The scalars of all of them."""
+        return {scalar for document in self.documents for scalar in self._read(document)}
+
+    @cached_property
+    def count_by_path(self) -> Counter[Path]:
+        """The number of scalars in each field. A list or an embedded file can have many."""
+        return Counter(path for path, _ in self.scalars)
+
+
 class ScalarIndex:
     """One version of some files. A document is parsed when a query needs it."""
 
     def __init__(self, documents: Iterable[Manifest]) -> None:
         self.documents = [document for document in documents if not document.is_list]
         self._scalars = cache(_scalars_of_document)
+        self._owners = {document: _owner(document) for document in self.documents}
         self._by_owner: dict[tuple[str, str], dict[str, list[Manifest]]] = defaultdict(dict)
-        for document in self.documents:
-            self._by_owner[_owner(document)].setdefault(document.file, []).append(document)
+        for document, owner in self._owners.items():
+            self._by_owner[owner].setdefault(document.file, []).append(document)
+        self._in_file, self._moved = cache(self._find_in_file), cache(self._find_moved)
+
+    def groups(self) -> Iterable[Namesakes]:
+        """Return the documents by identity and file."""
+        return dict.fromkeys(self.counterparts(document, self) for document in self.documents)
 
     def occurrences(self, document: Manifest) -> Iterator[Occurrence]:
         """Yield the scalars of a document."""
         return (Occurrence(document, path, scalar) for path, scalar in self._scalars(document))
 
-    def counterparts(self, document: Manifest, source: ScalarIndex) -> Sequence[Manifest]:
-        """Return this version of a document of `source`, which may be in a different file.
+    def counterparts(self, document: Manifest, source: ScalarIndex) -> Namesakes:
+        """Return this version of a document of `source`, which may be in a different file."""
+        owner = source._owners[document]
+        if document.file in self._by_owner[owner]:
+            return self._in_file(owner, document.file)
+        return self._moved(owner, source)
 
-        A namesake in a file where `source` has one too is a patch or a variant.
-        """
-        owner = _owner(document)
+    def _find_in_file(self, owner: tuple[str, str], file: str) -> Namesakes:
+        return Namesakes(self._by_owner[owner][file], self._scalars)
+
+    def _find_moved(self, owner: tuple[str, str], source: ScalarIndex) -> Namesakes:
+        """A namesake in a file where `source` has one too is a patch or a variant."""
         files = self._by_owner[owner]
-        if document.file in files:
-            return files[document.file]
         new_files = (file for file in files if file not in source._by_owner[owner])
-        return [moved for file in new_files for moved in files[file]]
+        return Namesakes([moved for file in new_files for moved in files[file]], self._scalars)
 
     def has(self, occurrence: Occurrence, source: ScalarIndex) -> bool:
         """Return whether a scalar of `source` is at the same location here."""
         document, path, scalar = occurrence
-        counterparts = self.counterparts(document, source)
-        return any((path, scalar) in self._scalars(other) for other in counterparts)
-
-    def count_by_path(self, documents: Iterable[Manifest]) -> Counter[Path]:
-        """Count the scalars of each field. A list or an embedded file can have many."""
-        return Counter(path for document in documents for path, _ in self._scalars(document))
+        return (path, scalar) in self.counterparts(document, source).scalars
 
     def by_text(self, texts: Collection[str]) -> dict[str, list[Occurrence]]:
         """Return the occurrences of each text."""
@@ -100,7 +130,7 @@ def _owner(document: Manifest) -> tuple[str, str]:
     return document.kind, upstream_name or document.name or document.file
 
 
-def _scalars_of_document(document: Manifest) -> Collection[tuple[Path, Scalar]]:
+def _scalars_of_document(document: Manifest) -> _Scalars:
     value = document.value
     if document.kind != "Secret" or not isinstance(value, dict):
         return dict.fromkeys(scalars(value))

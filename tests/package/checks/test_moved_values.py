@@ -69,6 +69,10 @@ NOT_LOST = {
         config("web", "release: 1.2.4") + config("db", "release: 1.2.4"),
         config("web", "release: 1.2.3") + config("own", "release: 1.2.3", "Budget"),
     ),
+    "a collision inside a string reports it": tuple(
+        config("web", data)
+        for data in (r'a: "x=1\ny=small\n"', r'a: "x=1\ny=large\n"', r'a: "x=1\n", b: small')
+    ),
     "both made the move": ("a: small\n", "b: small\nc: 1\n", "b: small\n"),
     "a copy is no move": ("a: small\n", "a: large\n", "a: small\nb: small\n"),
     "a collision reports it": ("a: small\n", "a: large\n", "b: small\n"),
