@@ -141,11 +141,11 @@ class CheckContext:
     @cached_property
     def files_edited_on_both_sides(self) -> Set[str]:
         """The original's files that both sides edited or deleted. A merge comment is no edit."""
-        changed = self.files_changed_upstream & self.original.paths
+        original, _, local = self.sources
         return {
             path
-            for path in self.customized_files
-            if path in changed
+            for path in self.files_changed_upstream & original.paths  # no other file is hashed
+            if original.entry(path) != local.entry(path)
             and not is_fetched_copy(self.local.text(path), self.original.text(path))
         }
 
