@@ -86,7 +86,7 @@ def test_git_processes_do_not_grow_with_the_package(up: Repo, use: Repo, number:
     log: list[str] = []
     plan = plan_folder(fork(up, use, number, 1, 1), ref="v2", log=log.append)
     assert [change.path for change in plan.changes] == ["r0.yaml", "Kptfile"]
-    assert subcommands(log) == ["config", "fetch", "cat-file", "config"]
+    assert subcommands(log) == ["config", "fetch", "cat-file"]
 
 
 def test_warm_cache_avoids_downloading_again(up: Repo, use: Repo) -> None:
@@ -94,7 +94,7 @@ def test_warm_cache_avoids_downloading_again(up: Repo, use: Repo) -> None:
     plan_folder(package, ref="v2")
     log: list[str] = []
     plan_folder(package, ref="v2", log=log.append)
-    assert subcommands(log) == ["config", "fetch", "cat-file", "config"]
+    assert subcommands(log) == ["config", "fetch", "cat-file"]
 
 
 def test_up_to_date_commit_starts_no_git_process(up: Repo, use: Repo) -> None:
