@@ -53,7 +53,7 @@ def infer_public_rules(
     from pkgupdate.planning.private.storage import WorkTree
     from pkgupdate.sources.known_text import KnownText
 
-    storage = WorkTree(checkout)
+    storage = WorkTree(checkout, asks_for_filters=True)
     privacy = storage.private_files(checkout.files, ())
     kept_out = {name for name in privacy if not privacy[name].is_meant_for_git}
     plain = FilteredTree(local, lambda name: path_in(directory, name) not in kept_out)

@@ -85,7 +85,9 @@ class Storage:
 class WorkTree(Storage):
     """A package on disk. Outside a repository nothing is committed or protected yet."""
 
-    def __init__(self, checkout: Checkout) -> None:
+    def __init__(self, checkout: Checkout, *, asks_for_filters: bool = False) -> None:
+        """asks_for_filters: no merge has met those of the system's attributes file yet."""
+        self._asks_for_filters = asks_for_filters
         self._checkout = checkout
         self.is_repository = checkout.repository is not None
         self.has_committed_package = checkout.git_status_codes.get(KPTFILE) != UNTRACKED
@@ -223,7 +225,8 @@ class WorkTree(Storage):
                 yield filters, {file: paths[file] for file in filters.names(paths)}
         else:
             filters = Filters(self._checkout)
-            filtered = filters.names(paths) if self._checkout.may_have_filters else {}
+            may_have_filters = self._asks_for_filters or self._checkout.may_have_filters
+            filtered = filters.names(paths) if may_have_filters else {}
             yield filters, {file: paths[file] for file in filtered}
 
     @contextmanager
