@@ -148,9 +148,10 @@ def _texts_at_new_locations(
 
 
 def _is_replaced_in_place(old: Occurrence, original: ScalarIndex, side: ScalarIndex) -> bool:
-    """Return whether a side has as many values in the field as before, and so moved none away."""
+    """Return whether a side has as many values for the setting as before, and so moved none."""
     before, after = (index.counterparts(old.document, original) for index in (original, side))
-    return before.count_by_path[old.path] == after.count_by_path[old.path]
+    setting = old.path, old.setting
+    return before.count_by_setting[setting] == after.count_by_setting[setting]
 
 
 def _unchanged_moves(

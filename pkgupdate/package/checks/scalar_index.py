@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import Counter, defaultdict
-from collections.abc import Callable, Collection, Iterable, Iterator, Sequence, Set
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence, Set
 from functools import cache, cached_property
 from typing import Final, NamedTuple
 
@@ -41,14 +41,19 @@ class Scalar(NamedTuple):
 
 
 class Occurrence(NamedTuple):
-    """A scalar in a document. The path has no list positions, since an insertion shifts them."""
+    """A scalar in a document. The path has no list positions, since an insertion shifts them.
+
+    setting: its flag or embedded key, or else its field's name.
+    """
 
     document: Manifest
     path: Path
     scalar: Scalar
+    setting: str
 
 
-_Scalars = Collection[tuple[Path, Scalar]]
+_Scalars = Mapping[tuple[Path, Scalar], str]
+"""The `Occurrence.setting` of each scalar at a path."""
 
 
 class Namesakes:
@@ -65,12 +70,12 @@ class Namesakes:
     @cached_property
     def scalars(self) -> _Scalars:
         """The scalars of all of them."""
-        return {scalar for document in self.documents for scalar in self._read(document)}
+        return dict(item for document in self.documents for item in self._read(document).items())
 
     @cached_property
-    def count_by_path(self) -> Counter[Path]:
-        """The number of scalars in each field. A list or an embedded file can have many."""
-        return Counter(path for path, _ in self.scalars)
+    def count_by_setting(self) -> Counter[tuple[Path, str]]:
+        """The number of scalars of each setting. A list or an embedded file can repeat one."""
+        return Counter((path, setting) for (path, _), setting in self.scalars.items())
 
 
 class ScalarIndex:
@@ -91,7 +96,8 @@ class ScalarIndex:
 
     def occurrences(self, document: Manifest) -> Iterator[Occurrence]:
         """Yield the scalars of a document."""
-        return (Occurrence(document, path, scalar) for path, scalar in self._scalars(document))
+        for (path, scalar), setting in self._scalars(document).items():
+            yield Occurrence(document, path, scalar, setting)
 
     def counterparts(self, document: Manifest, source: ScalarIndex) -> Namesakes:
         """Return this version of a document of `source`, which may be in a different file."""
@@ -111,7 +117,7 @@ class ScalarIndex:
 
     def has(self, occurrence: Occurrence, source: ScalarIndex) -> bool:
         """Return whether a scalar of `source` is at the same location here."""
-        document, path, scalar = occurrence
+        document, path, scalar, _ = occurrence
         return (path, scalar) in self.counterparts(document, source).scalars
 
     def by_text(self, texts: Collection[str]) -> dict[str, list[Occurrence]]:
@@ -133,19 +139,21 @@ def _owner(document: Manifest) -> tuple[str, str]:
 def _scalars_of_document(document: Manifest) -> _Scalars:
     value = document.value
     if document.kind != "Secret" or not isinstance(value, dict):
-        return dict.fromkeys(scalars(value))
+        return dict(scalars(value))
     from pkgupdate.package.model.container_settings import data_entries
 
     decoded = [*scalars({**value, "data": NULL})]
     for key, (path, text) in data_entries(document).items():
         decoded += scalars(text, path, key)
-    return dict.fromkeys(decoded)
+    return dict(decoded)
 
 
-def scalars(value: Value, path: Path = (), field: str = "") -> Iterator[tuple[Path, Scalar]]:
-    """Yield the scalars of a value, except those that identify a resource or an item.
+def scalars(
+    value: Value, path: Path = (), field: str = ""
+) -> Iterator[tuple[tuple[Path, Scalar], str]]:
+    """Yield the items of a value's `_Scalars`, except those that identify a resource or an item.
 
-    >>> for _, scalar in scalars({"image": "shop/web:v1.4", "app.ini": "log_all = true\\n"}):
+    >>> for (_, scalar), _ in scalars({"image": "shop/web:v1.4", "app.ini": "log_all = true\\n"}):
     ...     print(scalar)
     Scalar(text='web', field='image', image='')
     Scalar(text='1.4', field='', image='web')
@@ -163,7 +171,11 @@ def scalars(value: Value, path: Path = (), field: str = "") -> Iterator[tuple[Pa
         for key, setting in _SETTING.findall(value):
             yield from scalars(setting, path, key)
     elif value not in (NULL, ""):
-        yield from ((path, scalar) for scalar in _parts(key_text(value).lower(), field))
+        text = key_text(value).lower()
+        if assignment := _ASSIGNMENT.fullmatch(text):
+            field, text = assignment.groups()
+        for scalar in _parts(text, field):
+            yield (path, scalar), field
 
 
 def _setting_name(key: str, fields: dict[Value, Value], parent: str) -> str:
@@ -180,8 +192,6 @@ def _item_selector(item: Value) -> Path:
 
 def _parts(text: str, field: str) -> Iterator[Scalar]:
     """An image's name and version count separately: a release may move it and raise it at once."""
-    if assignment := _ASSIGNMENT.fullmatch(text):
-        field, text = assignment.groups()
     image = parse_image(text)
     if version := _VERSION.fullmatch(text):
         yield Scalar(version[1])

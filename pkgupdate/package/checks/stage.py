@@ -9,7 +9,13 @@ from itertools import product
 
 from pkgupdate.merge.decisions import Decision, Kind
 from pkgupdate.merge.judge import Case, note_decision
-from pkgupdate.merge.warnings import MergeWarning, apply_warning_rules, is_ignored_everywhere
+from pkgupdate.merge.policy import Policy
+from pkgupdate.merge.warnings import (
+    MergeWarning,
+    apply_warning_rules,
+    is_ignored_everywhere,
+    warning_action,
+)
 from pkgupdate.package.changes import PackageMerge, Stats
 from pkgupdate.package.checks.context import CheckContext, Finding
 from pkgupdate.package.checks.registry import CHECKS, Probe
@@ -45,15 +51,20 @@ def _run_detectors(ctx: CheckContext) -> list[_Reported]:
                 result = _run_detector(probe, ctx).copy
             results.append((check, probe, result))
         findings = [(check, probe, found) for check, probe, get in results for found in get()]
-    return list(_most_specific(findings))
+    return list(_most_specific(findings, ctx.policy))
 
 
-def _most_specific(findings: Sequence[_Reported]) -> Iterator[_Reported]:
-    """Apply `Probe.yields_to`. A finding about a file covers its resources."""
+def _most_specific(findings: Sequence[_Reported], policy: Policy) -> Iterator[_Reported]:
+    """Apply `Probe.yields_to`. A finding about a file covers its resources.
+
+    A finding yields only to one that is as strict, so a rule for one check weakens no other.
+    """
     places = {(check, found.place.file, found.place.resource) for check, _, found in findings}
     for check, probe, finding in findings:
         file, resource, _ = finding.place
-        if places.isdisjoint(product(probe.yields_to, [file], [resource, ""])):
+        rivals = places.intersection(product(probe.yields_to, [file], [resource, ""]))
+        actions = {warning_action(*rival, policy) for rival in rivals}
+        if actions.isdisjoint({"fail", warning_action(check, file, resource, policy)}):
             yield check, probe, finding
 
 

@@ -7,6 +7,7 @@ from random import Random
 import pytest
 
 from pkgupdate import merge_package, merge_yaml
+from pkgupdate.merge.policy import Policy, Target, WarningRule
 from tests.support.seeds import seeds
 
 
@@ -19,10 +20,11 @@ def pod(containers, more=""):
     return f"apiVersion: v1\nkind: Pod\nmetadata:\n  name: web\n{spec}"
 
 
-def moves(*versions):
+def moves(*versions, **options):
     """A version is the text of one file, or the texts by path."""
     packages = [v if isinstance(v, dict) else {"app.yaml": v} for v in versions]
-    merged = merge_package(*({p: text.encode() for p, text in v.items()} for v in packages))
+    encoded = ({path: text.encode() for path, text in files.items()} for files in packages)
+    merged = merge_package(*encoded, **options)
     return [warning for warning in merged.warnings if warning.check == "moved-value"]
 
 
@@ -44,6 +46,16 @@ LOST = {
         {"values.yaml": "log: verbose\n"},
     ),
     "a boolean that keeps its name": ("a: 1\ntls: true\n", "a: 1\nweb: {TLS: true}\n", "a: 1\n"),
+    "from a flag, whose place a different flag takes": (
+        pod("{name: web, args: [--level=verbose, --port=80]}"),
+        pod("{name: web, args: [--port=80, --config=/etc/web]}") + config("web", "log: verbose"),
+        pod("{name: web, args: [--port=80]}"),
+    ),
+    "from an embedded file that gains a different setting": (
+        config("web", r'app.ini: "level=verbose\na=1\nb=2\n"'),
+        config("web", r'app.ini: "a=1\nb=2\nzone=east\n", LEVEL: verbose'),
+        config("web", r'app.ini: "a=1\nb=2\n"'),
+    ),
     "beside a collision in another container": (
         pod(WEB + ", {name: stats, image: 'stats:2.0'}"),
         pod(WEB.replace("1.0", "1.1"), "initContainers: [{name: stats, image: 'stats:2.0'}]"),
@@ -64,6 +76,11 @@ NOT_LOST = {
     "a boolean under another name": ("a: 1\ntls: true\n", "a: 1\ndebug: true\n", "a: 1\n"),
     "another feature's switch": ("a: 1\nb: {enabled: true}", "a: 1\nc: {enabled: true}", "a: 1"),
     "both raised it": ("{a: 128Mi, b: 64Mi}", "{a: 256Mi, b: 128Mi}", "{a: 256Mi, b: 64Mi}"),
+    "both raised a flag": (
+        "{args: [--heap=128Mi], b: 64Mi}",
+        "{args: [--heap=256Mi], b: 128Mi}",
+        "{args: [--heap=256Mi], b: 64Mi}",
+    ),
     "an own resource has a field that all have": (
         config("web", "release: 1.2.3") + config("db", "release: 1.2.3"),
         config("web", "release: 1.2.4") + config("db", "release: 1.2.4"),
@@ -95,6 +112,18 @@ def test_a_lost_change_is_reported(case):
 @pytest.mark.parametrize("case", NOT_LOST)
 def test_an_equal_value_alone_is_not_reported(case):
     assert moves(*NOT_LOST[case]) == []
+
+
+@pytest.mark.parametrize(
+    ("check", "then"), [("deleted-returns", "ignore"), ("moved-value", "fail")]
+)
+def test_a_more_specific_warning_replaces_it_only_if_that_is_as_strict(check, then):
+    original = config("web", "level: verbose, zone: east, pool: blue")
+    versions = original, original.replace("web", "web-settings"), config("own", "a: b", "Budget")
+    rule = WarningRule(check, then, Target("ConfigMap/web-settings"))
+
+    assert moves(*versions) == []
+    assert len(moves(*versions, policy=Policy(warning_rules=(rule,)))) == 1
 
 
 def test_the_warning_names_both_locations_of_an_encoded_value_but_not_the_value():
