@@ -8,6 +8,7 @@ from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence, Set
 from functools import cached_property
 from typing import Final, NamedTuple
 
+from pkgupdate import profiles
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.matching.engine import Matcher, Pairs, Pass
 from pkgupdate.matching.thresholds import MAJORITY
@@ -21,6 +22,7 @@ from pkgupdate.package.model.sources import (
     PackageVersion,
     ancestors,
     files_by_directory,
+    is_below,
     new_path,
     old_path,
     parent_folders,
@@ -31,27 +33,42 @@ _WORD: Final = regex(r"[\w./-]+")
 
 
 def find_additions_to_move(loaded: Loaded) -> list[Move]:
-    """Move local additions along with upstream's renames.
-
-    If the root moved, only those move that it references, or that are in a folder which moved too.
-    """
+    """Move local additions along with upstream's renames."""
     original, upstream, local = loaded.sources
     added = sorted(local.paths - original.paths - upstream.paths)
     side = Successors(loaded, upstream)
     renamed = side.renamed_ancestors(added) if added else {}
     if "" in renamed:
-        in_root = (
-            local.text(path)
-            for path in _root_yaml_files(original, loaded.is_plain_file) & local.paths
-        )
-        named = {word.removeprefix("./") for text in in_root for word in _WORD.findall(text or "")}
-        named |= parent_folders(original.paths) - parent_folders(upstream.paths) - {""}
-        added = [path for path in added if not named.isdisjoint((path, *ancestors(path)))]
+        following = _paths_following_root(loaded, renamed)
+        added = [path for path in added if not following.isdisjoint((path, *ancestors(path)))]
     moves = [(path, new) for path in added if (new := new_path(path, renamed)) != path]
     return [
         Move(Sides(old, new, old), new, enclosing_directory_match(new, side.guesses))
         for old, new in moves
     ]
+
+
+def _paths_following_root(loaded: Loaded, renamed: Mapping[str, str]) -> set[str]:
+    """Return the folders that moved with the root, and the paths that its files may read.
+
+    Anything else stays, since an overlay beside those files has relative paths of its own.
+    """
+    original, upstream, local = loaded.sources
+    new_folders = parent_folders(upstream.paths)
+    vacated = parent_folders(original.paths) - new_folders
+    paths = {folder for folder in vacated if new_path(folder, renamed) in new_folders}
+    readers = _root_yaml_files(original, loaded.is_plain_file) & local.paths
+    if "Chart.yaml" in readers:
+        paths.update(profiles.names("file_references", "chart_folder"))
+        templates = (local.text(path) for path in local.paths if is_below(path, "templates"))
+        reading_files = (text for text in templates if text and ".Files" in text)
+        # A template may read a glob, such as `files/*.conf`.
+        paths.update(word.partition("/")[0] for word in _words(reading_files))
+    return (paths | _words(map(local.text, readers))) - {""}
+
+
+def _words(texts: Iterable[str | None]) -> set[str]:
+    return {word.removeprefix("./") for text in texts for word in _WORD.findall(text or "")}
 
 
 def enclosing_directory_match(path: str, guesses: Mapping[str, MatchedBy]) -> MatchedBy | None:

@@ -15,10 +15,11 @@ from typing import Final
 from pkgupdate.field_paths import format_path
 from pkgupdate.merge.decisions import Decision, Kind, Rule
 from pkgupdate.merge.policy_rules import KEEP_LOCAL
+from pkgupdate.references.image_fields import image_keys
 from pkgupdate.references.image_ref import parse_image, split_prefixed_image
 from pkgupdate.verdict.notes import NamedNote, Note
 
-_REMEDY: Final = "to keep only what collides, undo the update and use --on-conflict local instead"
+_RETRY: Final = "undo the update and use --on-conflict local instead"
 
 
 def notes_on_kept_values(decisions: Iterable[Decision]) -> Iterator[NamedNote]:
@@ -30,22 +31,28 @@ def notes_on_kept_values(decisions: Iterable[Decision]) -> Iterator[NamedNote]:
         where = f"{decision.resource or decision.file} {format_path(decision.path)}".strip()
         if _keeps_unedited_version(decision):
             lost = "its new version"
+            remedy = f"set that by hand, or if you only changed the registry, {_RETRY}"
         elif _is_text(decision):
             lost = "all of upstream's changes to it"
+            remedy = f"to keep only what collides, {_RETRY}"
         else:
             continue
         yield NamedNote(
             Note.KEPT_WHOLE,
-            f"{where}: --keep-local withholds {lost}; {_REMEDY}",
+            f"{where}: --keep-local withholds {lost}; {remedy}",
             subject=decision.file,
         )
 
 
 def _keeps_unedited_version(decision: Decision) -> bool:
-    if decision.merge_rule is not Rule.IMAGE_PARTS:
+    texts = [str(value) for value in (decision.original, decision.upstream, decision.local)]
+    has_image_key = bool(decision.path) and decision.path[-1] in image_keys()
+    # Elsewhere an image needs a registry, since `db:80` is a host and a port.
+    is_image = has_image_key or decision.merge_rule is Rule.IMAGE_PARTS
+    qualified = [split_prefixed_image(text)[1] for text in texts]
+    if not (is_image or all(qualified)):
         return False
-    texts = map(str, (decision.original, decision.upstream, decision.local))
-    original, upstream, local = (parse_image(split_prefixed_image(t)[1] or t) for t in texts)
+    original, upstream, local = map(parse_image, qualified if all(qualified) else texts)
     if not (original and upstream and local):
         return False
     return local.version == original.version and upstream.version != original.version

@@ -462,6 +462,27 @@ def test_files_referenced_from_the_root_follow_an_upstream_move() -> None:
     assert texts(local, result) == kept | beside
 
 
+def test_what_a_chart_reads_follows_it_out_of_the_root() -> None:
+    chart = {"Chart.yaml": "apiVersion: v2\nname: web\n", "templates/a.yaml": resource("a")}
+    own = {
+        "templates/own.yaml": '{{ (.Files.Glob "files/*.conf").AsConfig }}\n',
+        "templates/_stage.tpl": '{{ eq .Values.stage "prod" }}\n',
+        "files/own.conf": "own\n",
+        "crds/own.yaml": resource("own"),
+    }
+    beside = {"prod/values.yaml": "x: 1\n"}
+    local = chart | own | beside
+    result = merge(chart, {f"web/{path}": text for path, text in chart.items()}, local)
+    assert texts(local, result).keys() == {f"web/{path}" for path in chart | own} | beside.keys()
+
+
+def test_a_folder_that_upstream_deletes_does_not_follow_the_root() -> None:
+    upstream = folder("base", "a", "b")
+    original = moved(upstream, "base/", "") | folder("extras", "c")
+    own = {"extras/prod/own.yaml": resource("own")}
+    assert texts(original | own, merge(original, upstream, original | own)) == upstream | own
+
+
 @pytest.mark.parametrize("kind", ["List", "RoleList", "Policy", "KubeletConfiguration"])
 @pytest.mark.parametrize("is_edited", [True, False])
 def test_unnamed_resource_is_followed_to_its_local_folder(kind: str, is_edited: bool) -> None:

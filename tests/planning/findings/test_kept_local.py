@@ -14,6 +14,8 @@ LINES = ("one\ntwo\nthree\n", "one\ntwo\n3\n", "1\ntwo\nthree\n")
     [
         pytest.param("a.yaml", "image: {}", ("a/x:1", "a/x:2", "m.corp/a/x:1"), 1, id="mirror"),
         pytest.param("a.yaml", "image: {}", ("a/x:1", "a/x:2", "a/x:3"), 0, id="own-version"),
+        pytest.param("a.yaml", "image: {}", ("a/x:1", "b.io/a/x:2", "m.io/y:1"), 1, id="renamed"),
+        pytest.param("a.yaml", "arg: --i={}", ("a.io/x:1", "b.io/x:2", "m.io/y:1"), 1, id="flag"),
         pytest.param("a.yaml", "address: {}", ("db:80", "db:81", "own:80"), 0, id="port"),
         pytest.param("a.yaml", "size: {}", ("small", "large", "huge"), 0, id="one-word"),
         pytest.param("a.yaml", 'script: "{!r}"', LINES, 1, id="string"),
