@@ -379,6 +379,38 @@ def test_blocks_beside_one_that_was_resolved_by_hand_are_still_settled(fork, use
     assert not user.questions
 
 
+def decide_differently(fork, later):
+    """An earlier edit of `size` is overwritten by the update of `other`, and kept on `main`."""
+    for number, size in enumerate(("small", "large", "large"), 1):
+        fork.release({"a.yaml": config_map(image=number, a=0, size=size)}, f"v{number}.0.0")
+    fork.get("v1.0.0")
+    fork.edit({"a.yaml": fork.read("a.yaml").replace("small", "own")})
+    git(fork.local, "switch", "-qc", "other")
+    fork.ok("update", "p@v2.0.0", "--commit", "--on-conflict", "upstream")
+    git(fork.local, "switch", "-q", "main")
+    fork.ok("update", f"p@{later}", "--commit", "--on-conflict", "local")
+
+
+@pytest.mark.parametrize("command", ["merge", "rebase"])
+@pytest.mark.parametrize(("answer", "size"), [("l", "own"), ("u", "large")])
+def test_edit_that_only_the_earlier_update_overwrote_is_asked_about(
+    fork, user, command, answer, size
+):
+    decide_differently(fork, "v3.0.0")
+    try_git(command, "other")
+    user.answer = "s"
+    fork.run("resolve")
+    user.answer = answer
+    user.git(*user.resolve())
+    assert len(user.questions) == 2
+    assert fork.read("a.yaml").endswith(f"image: 3\n  a: 0\n  size: {size}\n")
+
+
+def test_rebase_warns_if_the_same_update_overwrites_an_edit_that_was_kept(fork, user):
+    decide_differently(fork, "v2.0.0")
+    assert "both branches took the same update" in try_git("rebase", "main", "other")[1]
+
+
 def test_resource_that_one_branch_declined_does_not_come_back(fork, user):
     versions = [THREE[0], {"new.yaml": config_map("new", k=1)}, {"b.yaml": config_map("b", k=1)}]
     update_twice(fork, versions, after_theirs={"new.yaml": None})

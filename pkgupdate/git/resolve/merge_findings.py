@@ -106,7 +106,9 @@ def same_update_warnings(root: Path, state: MergeState, package: str, inner: Set
         paths = [site_among(package, state.index.entries).folder]  # any file may be affected
     else:
         # A file with a collision was the user's to decide.
-        paths = sorted(result.paths_changed_in(readings) - readings.open_paths)
+        unseen = merge.paths_decided_differently if merge else set()
+        decided = readings.open_paths - unseen
+        paths = sorted(result.paths_changed_in(readings) - decided)
     if not paths:
         return []
     diff = shell_line("git", "diff", state.commits.theirs[0][:12], "HEAD", "--")

@@ -59,6 +59,10 @@ class Readings(NamedTuple):
         """The files with an open conflict."""
         return differing_paths(self.theirs, self.ours)
 
+    def only(self, path: str) -> Readings:
+        """Return both readings of one file."""
+        return Readings(self.theirs.only([path]), self.ours.only([path]))
+
     def paths_changed_in(self, other: Readings) -> set[str]:
         """Return the files that differ in either reading."""
         return differing_paths(self.theirs, other.theirs) | differing_paths(self.ours, other.ours)
@@ -125,8 +129,21 @@ def resolved_paths(git: Git, state: MergeState, current: GitTree, readings: Read
     untracked = {path for path in absent if os.path.lexists(Path(git.directory or "", path))}
     resolved = answered | untracked | (differing_paths(result, current) if result else set())
     if result is None or state.commits.may_include_staged_changes:
-        resolved.update(unexplained_paths(git, sides, *readings))
+        # A replay may align lines differently than Git did, so prefer Git's own record.
+        recorded = _conflicts_between(git, sides) if result else set()
+        resolved |= {*unexplained_paths(git, sides, *readings)} - recorded
     return resolved
+
+
+def _conflicts_between(git: Git, sides: Sides[GitTree]) -> set[str]:
+    """Return the unmerged files that had no staged change before the merge."""
+    trees = {1: sides.original, 2: sides.local, 3: sides.upstream}
+
+    def expected_stages(path: str) -> dict[int, str]:
+        return {n: tree.git_entries[path].oid for n, tree in trees.items() if path in tree.entries}
+
+    unmerged = index_stages(git, "--unmerged")
+    return {path for path in unmerged if unmerged[path] == expected_stages(path)}
 
 
 def _automatic_result(git: Git, state: MergeState) -> GitTree | None:

@@ -8,16 +8,15 @@ from functools import cache
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-from pkgupdate.advice import shell_line
 from pkgupdate.errors import PkgUpdateError, WriteCheckError
 from pkgupdate.git.driver.run import read_settings
 from pkgupdate.git.hooks.checks import apply_finding_rules
 from pkgupdate.git.hooks.findings import Code, PackageProblem
 from pkgupdate.git.repository.filtered_files import FilteredFiles
-from pkgupdate.git.repository.git_state import index_stages, resolve_ref
+from pkgupdate.git.repository.git_state import index_stages
 from pkgupdate.git.repository.merge_state import MergeState
 from pkgupdate.git.repository.process import Git
-from pkgupdate.git.repository.trees import GitTree, differing_paths, tree_of_commit
+from pkgupdate.git.repository.trees import GitTree, differing_paths
 from pkgupdate.git.resolve.chart_values import ValuesInConflict, unrendered_values
 from pkgupdate.git.resolve.kept_resources import update_kept_resources
 from pkgupdate.git.resolve.leftovers import two_updates_note
@@ -49,6 +48,7 @@ from pkgupdate.git.resolve.undone_deletions import (
     with_deletions,
     with_originals,
 )
+from pkgupdate.git.resolve.untracked_stash import stash_warnings
 from pkgupdate.git.resolve.whole_merge import Files
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.merge.policy import Policy
@@ -246,10 +246,10 @@ class Resolver:
         before, self.readings = self.readings, merge.result(self._resolved, broken)
         for warning in merge.conflicts_over_moves:
             self._warn(package, f"{warning.file}: {warning.text}. {warning.hint}")
+        for text in stash_warnings(self._git, self.state, site, merge):
+            self._warn(package, text)
         if not merge.updates:
             return
-        if untracked := merge.untracked_in_stash:
-            self._warn_of_unmerged_stash(package, untracked, merge.base)
         _, losing, winning = merge.updates.versions
         self._find_untracked(package, losing.entries.keys() & changed_paths(losing, winning))
         packages = [reading.subtree(package) for reading in self.readings]
@@ -262,18 +262,6 @@ class Resolver:
         )
         if before.paths_changed_in(self.readings):
             self.done.notes.append(two_updates_note(package, merge.updates.packages))
-
-    def _warn_of_unmerged_stash(self, package: str, paths: Set[str], base: GitTree) -> None:
-        """`git stash -u` keeps these in a third parent. That may hold secrets, so it stays out."""
-        commit = resolve_ref(self._git, f"{self.state.commits.theirs[0]}^3") or ""
-        stashed = tree_of_commit(self._git, commit).entries
-        for path in sorted(paths):
-            text = f"the stash does not track {path}, so repeat any edit or deletion of it"
-            if path not in stashed:
-                self._warn(package, text)
-            elif stashed[path] not in (base.entries[path], self.readings.ours.entries.get(path)):
-                show = shell_line("git", "show", f"{commit[:12]}:{path}")
-                self._warn(package, f"{text}; for your version, run `{show}`")
 
     def _find_untracked(self, package: str, outdated: Iterable[str]) -> None:
         """Note the files that need an update, but that no merge reads, since Git lacks them."""

@@ -4,6 +4,10 @@
               └─▶ 1.2 and edits                     └─▶ the same: 1.1 → 1.2, and its edits
 
 With the base on the right, upstream's values never collide with each other.
+
+Suppose that the base has an edit which 1.1 overwrote, and which the branch with 1.2 kept. The kept
+value looks like a new edit in that picture, so it would win unseen. A second base still has the
+edit, so the overwrite wins there. Where the two results differ, the user is asked.
 """
 
 from __future__ import annotations
@@ -12,6 +16,7 @@ from collections.abc import Sequence
 from contextlib import suppress
 from dataclasses import dataclass
 from pathlib import Path
+from typing import NamedTuple
 
 from pkgupdate.document.values import Value
 from pkgupdate.errors import PkgUpdateError
@@ -47,30 +52,44 @@ class UnsettledLock(Exception):
     """Neither lock is the later one, so the user has to choose."""
 
 
+class BaseChanges(NamedTuple):
+    """The changes to the merge base, by the branch whose decisions win against that base."""
+
+    for_winner: dict[str, FileState | None]
+    for_loser: dict[str, FileState | None]
+
+
 @dataclass(frozen=True, slots=True)
 class TwoUpdates:
     """The package at the merge base, on the branch whose lock lost, and on the other one.
 
     versions: the upstream files that each of them locks. kptfile: that of the winner.
+    winner: its side in Git's merge, where `local` is ours.
     """
 
     package: LocalPackage
     packages: Sides[Tree]
     versions: Sides[Tree]
     kptfile: Kptfile
+    winner: Winner
 
-    def changes_to_base(self) -> dict[str, FileState | None]:
+    def changes_to_base(self) -> BaseChanges:
         """Return the files that update the merge base to the version that lost."""
-        base, loser, _ = self.packages
+        base, loser, winner = self.packages
         package, (old, new, _) = self.package.with_files(base), self.versions
         with_edits, without_edits = (
-            changed_tree(base, changes_between_versions(package, old, new, winner))
-            for winner in (OnConflict.LOCAL, OnConflict.UPSTREAM)
+            changed_tree(base, changes_between_versions(package, old, new, on_conflict))
+            for on_conflict in (OnConflict.LOCAL, OnConflict.UPSTREAM)
         )
         # Decide each collision of that update as its branch did, so that it is no new edit.
         updated = decided_as(loser, default=with_edits, other=without_edits)
-        files = {path: read_file_state(updated, path) for path in changed_paths(base, updated)}
-        return files | with_lock_of(updated, loser)
+        with_kept_edits = decided_as(winner, default=updated, other=with_edits)
+
+        def changes_to(target: Tree) -> dict[str, FileState | None]:
+            files = {path: read_file_state(target, path) for path in changed_paths(base, target)}
+            return files | with_lock_of(target, loser)
+
+        return BaseChanges(changes_to(updated), changes_to(with_kept_edits))
 
     def changes_to_lock(self, files: Tree) -> dict[str, FileState | None]:
         """Return the Kptfile and the stored base of a result, with the lock that won."""
@@ -132,7 +151,8 @@ def find_two_updates(
     if winner == "upstream":
         packages = Sides(packages.original, packages.local, packages.upstream)
     kptfile = theirs if winner == "upstream" else ours
-    return TwoUpdates(LocalPackage(root), packages, require_versions(packages, readings), kptfile)
+    versions = require_versions(packages, readings)
+    return TwoUpdates(LocalPackage(root), packages, versions, kptfile, winner)
 
 
 def took_same_update(packages: Sides[Tree]) -> bool:

@@ -14,9 +14,10 @@ from pathlib import Path
 from typing import NamedTuple, TypeAlias
 
 from pkgupdate.document.encoding import decode_lenient
+from pkgupdate.errors import DocumentError
 from pkgupdate.git.driver.branch_merge import NotStructural, merge_file, merge_with_each_winner
 from pkgupdate.git.driver.line_merge import has_same_documents, parse_documents
-from pkgupdate.git.repository.file_texts import is_yaml, text_of, with_text
+from pkgupdate.git.repository.file_texts import is_yaml, read_text, text_of, with_text
 from pkgupdate.git.repository.trees import GitTree, differing_paths
 from pkgupdate.git.resolve.linked_paths import with_linked
 from pkgupdate.git.resolve.readings import Readings
@@ -96,11 +97,29 @@ class WholeMerge:
         )
         return {path_in(self._site.folder, folder) for folder in folders}
 
-    @cached_property
+    @property
     def base(self) -> GitTree:
         """The merge base, as if the update whose lock lost had come before the branches."""
-        changes = self.updates.changes_to_base() if self.updates else {}
-        return self._with_files(self._sides.original, changes)
+        is_their_lock = self.updates and self.updates.winner == "upstream"
+        return self._bases.theirs if is_their_lock else self._bases.ours
+
+    @cached_property
+    def _bases(self) -> Readings:
+        """The base of each reading. They differ if only one update overwrote an earlier edit."""
+        original = self._sides.original
+        if not self.updates:
+            return Readings(original, original)
+        for_winner, for_loser = (
+            self._with_files(original, changes) for changes in self.updates.changes_to_base()
+        )
+        if self.updates.winner == "upstream":
+            return Readings(theirs=for_winner, ours=for_loser)
+        return Readings(theirs=for_loser, ours=for_winner)
+
+    @property
+    def paths_decided_differently(self) -> set[str]:
+        """The files with an edit that only one update overwrote. Git sees no conflict in that."""
+        return self._bases.open_paths
 
     def result(self, resolved: Set[str], broken: Set[str] = frozenset()) -> Readings:
         """Return the new readings. Raises as `updates`.
@@ -109,12 +128,12 @@ class WholeMerge:
         """
         # Against the new base, a file that the stash lacks would look like a deletion.
         theirs = self._sides.upstream.with_files_of(self.base, self.untracked_in_stash)
-        sides = Sides(self.base, theirs, self._sides.local)
+        branches = Readings(theirs, self._sides.local)
         wanted = self._changed_paths if self._needs_all_files else self._paths_in_doubt(broken)
         paths = self._with_linked_files(wanted) - self._with_linked_files(resolved)
         if paths & self._paths_of_moved_resources:
             paths |= set(filter(is_kustomization, self._changed_paths)) - resolved
-        readings = self._merge_files(sides, paths, self._current)
+        readings = self._merge_files(self._bases, branches, paths, self._current)
         if self._former_folder:  # Git leaves a file there if it does not recognize its move
             moved = dict.fromkeys({*map(self._former_path, paths)} - resolved)
             readings = Readings(*(tree.with_files(moved) for tree in readings))
@@ -122,10 +141,11 @@ class WholeMerge:
             return readings
         readings = self._with_lock(readings, self.updates)
         # The new base also decides the open blocks of a file in which the user resolved others.
+        # That needs fields: a line merge may add the text that both readings share twice.
         for path in readings.open_paths & self._changed_paths - paths:
-            partly_resolved = Sides(*(tree.only([path]) for tree in (self.base, *readings)))
-            if all(path in tree.entries for tree in partly_resolved):
-                readings = self._merge_files(partly_resolved, {path}, readings)
+            bases, partly_resolved = self._bases.only(path), readings.only(path)
+            if all(_has_fields(tree, path) for tree in (*bases, *partly_resolved)):
+                readings = self._merge_files(bases, partly_resolved, {path}, readings)
         return Readings(*(self._without_leftovers(tree, self.updates) for tree in readings))
 
     @property
@@ -257,11 +277,13 @@ class WholeMerge:
                 links.append(set().union(*removed, *added))
         return with_linked(paths, links)
 
-    def _merge_files(self, sides: Sides[GitTree], paths: Set[str], current: Readings) -> Readings:
+    def _merge_files(
+        self, bases: Readings, branches: Readings, paths: Set[str], current: Readings
+    ) -> Readings:
         """Merge the package, and take these files from the result."""
         if not paths:
             return current
-        theirs, ours, lost_moves = _merge_both_ways(sides.map(self._own_files), self._policy)
+        theirs, ours, lost_moves = self._merge_from_each(bases, branches)
         if self.preferred_side:
             theirs = ours = theirs if self.preferred_side == "theirs" else ours
         elif lost_moves and not self._needs_all_files:
@@ -284,6 +306,17 @@ class WholeMerge:
         changes = ({name: files[name] for name in names} for files in (theirs, ours))
         return Readings(*map(self._with_files, current, changes))
 
+    def _merge_from_each(self, bases: Readings, branches: Readings) -> _BothWays:
+        def merge_from(base: GitTree) -> _BothWays:
+            return _merge_both_ways(Sides(base, *branches).map(self._own_files), self._policy)
+
+        merged = merge_from(bases.ours)
+        if not bases.open_paths:
+            return merged
+        theirs = merge_from(bases.theirs).theirs
+        deleted = dict.fromkeys((*theirs, *merged.ours))
+        return merged._replace(theirs={**deleted, **theirs}, ours={**deleted, **merged.ours})
+
     def _own_files(self, tree: GitTree) -> Tree:
         return tree.own_files(self._package, self.separate_subpackages)
 
@@ -291,6 +324,17 @@ class WholeMerge:
         for name, state in files.items():
             check_write(name, state)
         return tree.with_files({self._site.path(name): state for name, state in files.items()})
+
+
+def _has_fields(tree: GitTree, path: str) -> bool:
+    """A Helm template is named like YAML, but merges by line."""
+    if path not in tree.entries or not is_yaml(path):
+        return False
+    try:
+        parse_documents(read_text(tree, path))
+    except DocumentError:
+        return False
+    return True
 
 
 def _is_same_clean_result(
