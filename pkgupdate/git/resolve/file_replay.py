@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Set
 from contextlib import suppress
 from pathlib import Path
 from tempfile import TemporaryDirectory
@@ -10,6 +10,9 @@ from tempfile import TemporaryDirectory
 from pkgupdate.git.driver.branch_merge import NotStructural, merge_file
 from pkgupdate.git.driver.line_merge import has_same_documents
 from pkgupdate.git.repository.file_texts import read_text
+from pkgupdate.git.repository.git_state import index_stages
+from pkgupdate.git.repository.merge_commits import Operation
+from pkgupdate.git.repository.merge_state import MergeState
 from pkgupdate.git.repository.process import Git
 from pkgupdate.git.repository.trees import GitTree, differing_paths, tree_of_commit
 from pkgupdate.merge.sides import Sides
@@ -34,6 +37,33 @@ def unexplained_paths(
             is_explained = readings == branches or texts in _merges(git, sides, path)
         if not is_explained:
             yield path
+
+
+def merged_without_staged_changes(
+    git: Git, state: MergeState, result: GitTree, paths: Set[str]
+) -> set[str]:
+    """Return those of the files that Git's `result` got from the two sides alone.
+
+    `unexplained_paths` can miss them: `git merge-file` aligns lines differently than a merge does.
+    """
+    trees = dict(enumerate((state.base, state.ours, state.theirs[0]), start=1))
+
+    def stages_of_sides(path: str) -> dict[int, str]:
+        return {n: tree.git_entries[path].oid for n, tree in trees.items() if path in tree.entries}
+
+    unmerged = index_stages(git, "--unmerged")
+    explained = {path for path in paths if unmerged.get(path) == stages_of_sides(path)}
+    clean = {
+        path for path in paths - unmerged.keys() if len({*stages_of_sides(path).values()}) == 3
+    }
+    if clean and state.commits.operation is Operation.STASH:
+        # Before Git 2.38 this prints nothing, so the files stay as Git merged them.
+        replay = git.run("merge-tree", "--write-tree", "-z", "HEAD", state.commits.theirs[0])
+        if replay.output_names:
+            explained |= clean - differing_paths(
+                result, tree_of_commit(git, replay.output_names[0])
+            )
+    return explained
 
 
 def is_contained_in_head(git: Git, commit: str) -> bool:

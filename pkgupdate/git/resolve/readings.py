@@ -38,7 +38,7 @@ from pkgupdate.git.repository.trees import (
     index_tree,
     tree_of_commit,
 )
-from pkgupdate.git.resolve.file_replay import unexplained_paths
+from pkgupdate.git.resolve.file_replay import merged_without_staged_changes, unexplained_paths
 from pkgupdate.git.resolve.open_files import OpenFile, is_valid_resolution
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.tree import FileKind, FileState, read_file_state
@@ -129,21 +129,11 @@ def resolved_paths(git: Git, state: MergeState, current: GitTree, readings: Read
     untracked = {path for path in absent if os.path.lexists(Path(git.directory or "", path))}
     resolved = answered | untracked | (differing_paths(result, current) if result else set())
     if result is None or state.commits.may_include_staged_changes:
-        # A replay may align lines differently than Git did, so prefer Git's own record.
-        recorded = _conflicts_between(git, sides) if result else set()
-        resolved |= {*unexplained_paths(git, sides, *readings)} - recorded
+        unexplained = {*unexplained_paths(git, sides, *readings)} - resolved
+        if result and unexplained:
+            unexplained -= merged_without_staged_changes(git, state, result, unexplained)
+        resolved |= unexplained
     return resolved
-
-
-def _conflicts_between(git: Git, sides: Sides[GitTree]) -> set[str]:
-    """Return the unmerged files that had no staged change before the merge."""
-    trees = {1: sides.original, 2: sides.local, 3: sides.upstream}
-
-    def expected_stages(path: str) -> dict[int, str]:
-        return {n: tree.git_entries[path].oid for n, tree in trees.items() if path in tree.entries}
-
-    unmerged = index_stages(git, "--unmerged")
-    return {path for path in unmerged if unmerged[path] == expected_stages(path)}
 
 
 def _automatic_result(git: Git, state: MergeState) -> GitTree | None:
