@@ -379,24 +379,27 @@ def test_blocks_beside_one_that_was_resolved_by_hand_are_still_settled(fork, use
     assert not user.questions
 
 
-def decide_differently(fork, later):
+def decide_differently(fork, overwriting, keeping):
     """An earlier edit of `size` is overwritten by the update of `other`, and kept on `main`."""
     for number, size in enumerate(("small", "large", "large"), 1):
         fork.release({"a.yaml": config_map(image=number, a=0, size=size)}, f"v{number}.0.0")
     fork.get("v1.0.0")
     fork.edit({"a.yaml": fork.read("a.yaml").replace("small", "own")})
     git(fork.local, "switch", "-qc", "other")
-    fork.ok("update", "p@v2.0.0", "--commit", "--on-conflict", "upstream")
+    fork.ok("update", f"p@v{overwriting}.0.0", "--commit", "--on-conflict", "upstream")
     git(fork.local, "switch", "-q", "main")
-    fork.ok("update", f"p@{later}", "--commit", "--on-conflict", "local")
+    fork.ok("update", f"p@v{keeping}.0.0", "--commit", "--on-conflict", "local")
 
 
-@pytest.mark.parametrize("command", ["merge", "rebase"])
+@pytest.mark.parametrize(
+    ("command", "versions"),
+    [("merge", (2, 3)), ("merge", (3, 2)), ("merge", (3, 3)), ("rebase", (2, 3))],
+)
 @pytest.mark.parametrize(("answer", "size"), [("l", "own"), ("u", "large")])
-def test_edit_that_only_the_earlier_update_overwrote_is_asked_about(
-    fork, user, command, answer, size
+def test_edit_that_only_one_update_overwrote_is_asked_about(
+    fork, user, command, versions, answer, size
 ):
-    decide_differently(fork, "v3.0.0")
+    decide_differently(fork, *versions)
     try_git(command, "other")
     user.answer = "s"
     fork.run("resolve")
@@ -407,7 +410,7 @@ def test_edit_that_only_the_earlier_update_overwrote_is_asked_about(
 
 
 def test_rebase_warns_if_the_same_update_overwrites_an_edit_that_was_kept(fork, user):
-    decide_differently(fork, "v2.0.0")
+    decide_differently(fork, 2, 2)
     assert "both branches took the same update" in try_git("rebase", "main", "other")[1]
 
 

@@ -5,9 +5,9 @@
 
 With the base on the right, upstream's values never collide with each other.
 
-Suppose that the base has an edit which 1.1 overwrote, and which the branch with 1.2 kept. The kept
-value looks like a new edit in that picture, so it would win unseen. A second base still has the
-edit, so the overwrite wins there. Where the two results differ, the user is asked.
+Suppose that the base has an edit which one update overwrote, and the other kept. If the new base
+has one branch's decision, the other's looks like a change, and wins unseen. So each reading gets
+the base against which its own branch wins, and the user is asked where the readings differ.
 """
 
 from __future__ import annotations
@@ -53,10 +53,15 @@ class UnsettledLock(Exception):
 
 
 class BaseChanges(NamedTuple):
-    """The changes to the merge base, by the branch whose decisions win against that base."""
+    """Three ways to update the merge base. They are equal if both updates decided alike.
 
-    for_winner: dict[str, FileState | None]
-    for_loser: dict[str, FileState | None]
+    common: keeps each edit that either update kept.
+    for_theirs, for_ours: that side's decisions win against this base.
+    """
+
+    common: dict[str, FileState | None]
+    for_theirs: dict[str, FileState | None]
+    for_ours: dict[str, FileState | None]
 
 
 @dataclass(frozen=True, slots=True)
@@ -82,14 +87,16 @@ class TwoUpdates:
             for on_conflict in (OnConflict.LOCAL, OnConflict.UPSTREAM)
         )
         # Decide each collision of that update as its branch did, so that it is no new edit.
-        updated = decided_as(loser, default=with_edits, other=without_edits)
-        with_kept_edits = decided_as(winner, default=updated, other=with_edits)
+        as_loser = decided_as(loser, default=with_edits, other=without_edits)
+        common = decided_as(winner, default=as_loser, other=with_edits)
+        as_winner = decided_as(winner, default=common, other=without_edits)
 
         def changes_to(target: Tree) -> dict[str, FileState | None]:
             files = {path: read_file_state(target, path) for path in changed_paths(base, target)}
             return files | with_lock_of(target, loser)
 
-        return BaseChanges(changes_to(updated), changes_to(with_kept_edits))
+        by_side = (as_loser, as_winner) if self.winner == "upstream" else (as_winner, as_loser)
+        return BaseChanges(changes_to(common), *map(changes_to, by_side))
 
     def changes_to_lock(self, files: Tree) -> dict[str, FileState | None]:
         """Return the Kptfile and the stored base of a result, with the lock that won."""

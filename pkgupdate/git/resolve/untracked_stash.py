@@ -14,6 +14,7 @@ from pkgupdate.git.repository.merge_state import MergeState
 from pkgupdate.git.repository.process import Git
 from pkgupdate.git.repository.trees import differing_paths, tree_of_commit
 from pkgupdate.git.resolve.whole_merge import WholeMerge
+from pkgupdate.package.model.file_types import file_type
 from pkgupdate.package.model.sources import is_below
 from pkgupdate.util.listing import abbreviate_names
 from pkgupdate.util.package_site import PackageSite
@@ -50,11 +51,12 @@ def _possible_renames(git: Git, state: MergeState, folder: str) -> Iterator[str]
     if not paths:
         return
     listing = ("--literal-pathspecs", "ls-files", "-z", "--others", "--exclude-standard", "--")
-    if not (untracked := git.run_checked(*listing, folder or ".").output_names):
-        return
+    untracked = git.run_checked(*listing, folder or ".").output_names
+    base = git.run_checked("rev-parse", "--short=12", state.commits.base).text
     for path in paths:
-        diff = shell_line("git", "diff", state.commits.base[:12], "HEAD", "--", f":/{path}")
-        yield (
-            f"if you moved {path} to an untracked file ({abbreviate_names(untracked)}), "
-            f"repeat these changes there: `{diff}`"
-        )
+        if candidates := [other for other in untracked if file_type(other) is file_type(path)]:
+            diff = shell_line("git", "diff", base, "HEAD", "--", f":/{path}")
+            yield (
+                f"if you moved {path} to an untracked file ({abbreviate_names(candidates)}), "
+                f"repeat these changes there: `{diff}`"
+            )

@@ -21,7 +21,7 @@ from pkgupdate.git.repository.file_texts import is_yaml, read_text, text_of, wit
 from pkgupdate.git.repository.trees import GitTree, differing_paths
 from pkgupdate.git.resolve.linked_paths import with_linked
 from pkgupdate.git.resolve.readings import Readings
-from pkgupdate.git.resolve.two_updates import TwoUpdates, find_two_updates
+from pkgupdate.git.resolve.two_updates import BaseChanges, TwoUpdates, find_two_updates
 from pkgupdate.kptfile import BASE_FILE, KPTFILE
 from pkgupdate.merge.decisions import Decision
 from pkgupdate.merge.policy import Policy
@@ -97,24 +97,25 @@ class WholeMerge:
         )
         return {path_in(self._site.folder, folder) for folder in folders}
 
-    @property
+    @cached_property
     def base(self) -> GitTree:
         """The merge base, as if the update whose lock lost had come before the branches."""
-        is_their_lock = self.updates and self.updates.winner == "upstream"
-        return self._bases.theirs if is_their_lock else self._bases.ours
+        return self._with_files(self._sides.original, self._base_changes.common)
 
     @cached_property
     def _bases(self) -> Readings:
         """The base of each reading. They differ if only one update overwrote an earlier edit."""
+        common, for_theirs, for_ours = self._base_changes
+        if common == for_theirs == for_ours:
+            return Readings(self.base, self.base)
         original = self._sides.original
-        if not self.updates:
-            return Readings(original, original)
-        for_winner, for_loser = (
-            self._with_files(original, changes) for changes in self.updates.changes_to_base()
+        return Readings(
+            self._with_files(original, for_theirs), self._with_files(original, for_ours)
         )
-        if self.updates.winner == "upstream":
-            return Readings(theirs=for_winner, ours=for_loser)
-        return Readings(theirs=for_loser, ours=for_winner)
+
+    @cached_property
+    def _base_changes(self) -> BaseChanges:
+        return self.updates.changes_to_base() if self.updates else BaseChanges({}, {}, {})
 
     @property
     def paths_decided_differently(self) -> set[str]:

@@ -8,6 +8,8 @@ mv app/web.yaml app/workload.yaml
 trigger || git add -A
 git stash -qu; git merge -q main; git stash pop > /dev/null 2>&1
 echo l | script -qec "$PKG resolve" /dev/null > "$W/out"
-git add -A; record git commit -qm rename
-grep -q workload.yaml "$W/out" || committed app/workload.yaml web:1.1
+trigger || { has app/workload.yaml web:1.1; exit 0; }
+says workload.yaml
+advice=$(tr -s ' \r\n' ' ' < "$W/out" | grep -o 'git diff [^`]*') || fault "no diff is advised"
+record $advice; says '^-.*web:1.0'
 exit 0
