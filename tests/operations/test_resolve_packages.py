@@ -409,6 +409,20 @@ def test_edit_that_only_one_update_overwrote_is_asked_about(
     assert fork.read("a.yaml").endswith(f"image: 3\n  a: 0\n  size: {size}\n")
 
 
+def test_question_about_a_file_that_one_update_restored_says_what_deletes_it(fork, user):
+    for number in (1, 2):
+        fork.release({"a.txt": f"{number}\n", "b.yaml": config_map(k=1)}, f"v{number}.0.0")
+    fork.get("v1.0.0")
+    fork.edit({"a.txt": None})
+    git(fork.local, "branch", "other")
+    for branch, winner in (("other", "upstream"), ("main", "local")):
+        git(fork.local, "switch", "-q", branch)
+        fork.ok("update", "p@v2.0.0", "--commit", "--on-conflict", winner)
+    user.git("merge", "other")
+    assert "l deletes it" in user.questions[0]
+    assert not Path("p/a.txt").exists()
+
+
 def test_rebase_warns_if_the_same_update_overwrites_an_edit_that_was_kept(fork, user):
     decide_differently(fork, 2, 2)
     assert "both branches took the same update" in try_git("rebase", "main", "other")[1]

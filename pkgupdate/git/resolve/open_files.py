@@ -65,6 +65,7 @@ from pkgupdate.util.regex import regex
 
 _STAGES = {"base": 1, "ours": 2, "theirs": 3}
 _MARKER_OF_UPDATE = regex(rf"(?m)^{MARK}+ local\r?$")
+_DELETED_UNCHANGED = "one branch deleted it, and the other has it unchanged"
 _ENCRYPTED = (
     "SOPS encrypted this file, and one checksum covers all its values, so they cannot be mixed; "
     "take one side, then repeat the other's change with sops"
@@ -237,10 +238,10 @@ class OpenFile:
         elif self.is_filtered:
             note = _FILTERED
         surviving_id = ids.upstream or ids.local
-        if rule is Rule.DELETE_EDIT and surviving_id and surviving_id == ids.original:
+        if rule is Rule.DELETE_EDIT and surviving_id and ids.original in ("", surviving_id):
             keeps, deletes = "ul" if ids.upstream else "lu"
-            note = f"one branch deleted it, and the other has it unchanged; {keeps} keeps it, "
-            note += f"and {deletes} deletes it"
+            situation = _DELETED_UNCHANGED if ids.original else "only one branch has it"
+            note = f"{situation}; {keeps} keeps it, and {deletes} deletes it"
         return _unresolved_collision(rule, case)._replace(note=note)
 
 
