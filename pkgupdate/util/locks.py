@@ -22,7 +22,12 @@ _thread_state = local()
 
 def open_file(path: Path | str, flags: int = 0) -> BinaryIO:
     """Open a file to read it. Raises OSError, also for a pipe or device, which might never end."""
-    file = os.fdopen(os.open(path, os.O_RDONLY | os.O_NONBLOCK | flags), "rb")
+    descriptor = os.open(path, os.O_RDONLY | os.O_NONBLOCK | flags)
+    try:
+        file = os.fdopen(descriptor, "rb")
+    except OSError:  # Python refuses a folder, but does not close it
+        os.close(descriptor)
+        raise
     if stat.S_ISREG(os.fstat(file.fileno()).st_mode):
         return file
     file.close()
