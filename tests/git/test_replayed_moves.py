@@ -2,26 +2,26 @@
 
 import pytest
 
+from tests.support.forks import config_map
+
 KPTFILE = "apiVersion: kpt.dev/v1\nkind: Kptfile\nmetadata:\n  name: app\n"
 
 
-def config(name, *entries):
-    data = "".join(f"  {entry}\n" for entry in entries)
-    text = f"apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: {name}\ndata:\n{data}"
-    return {f"app/{name}.yaml": text}
+def config(name, **data):
+    return {f"app/{name}.yaml": config_map(name, **data)}
 
 
-DELETION = config("web", "zone: east")
+DELETION = config("web", zone="east")
 
 
 @pytest.fixture
 def branch(repository):
     """The branch `mine`, from before `main` moved `level` to a different file."""
     assert repository.pkgupdate("git", "enable").returncode == 0
-    original = config("web", "zone: east", "level: verbose")
-    repository.commit("Add", {"app/Kptfile": KPTFILE, **original, **config("db", "size: small")})
+    original = config("web", zone="east", level="verbose")
+    repository.commit("Add", {"app/Kptfile": KPTFILE, **original, **config("db", size="small")})
     repository.git("branch", "mine")
-    repository.commit("Move", DELETION | config("logging", "level: verbose"))
+    repository.commit("Move", DELETION | config("logging", level="verbose"))
     repository.git("switch", "-q", "mine")
     return repository
 
@@ -43,7 +43,7 @@ def test_resolve_warns_if_the_rebase_drops_every_commit(branch):
 
 
 def test_resolve_warns_after_a_stash_with_another_edit(branch):
-    branch.write(DELETION | config("db", "size: large"))
+    branch.write(DELETION | config("db", size="large"))
     branch.git("stash")
     branch.git("merge", "main")
     branch.git("stash", "pop")
@@ -52,7 +52,7 @@ def test_resolve_warns_after_a_stash_with_another_edit(branch):
 
 def test_a_deletion_that_the_user_drops_gives_no_warning(branch):
     branch.commit("Delete", DELETION)
-    branch.commit("Resize", config("db", "size: large"))
+    branch.commit("Resize", config("db", size="large"))
     rebase = branch.run("git", "rebase", "-i", "main", GIT_SEQUENCE_EDITOR="sed -i 1s/pick/drop/")
     assert rebase.returncode == 0
     assert not warns(rebase)

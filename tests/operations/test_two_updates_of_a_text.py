@@ -56,3 +56,32 @@ def test_the_result_is_the_later_version(fork, monkeypatch, seed, route):
     assert fork.read("run.sh") == versions[2].replace("info", level)
     assert not user.questions
     fork.ok("check")
+
+
+@pytest.mark.parametrize("is_staged_first", [True, False])
+def test_an_edit_that_is_staged_beside_a_stash_stays(fork, monkeypatch, is_staged_first):
+    def script(version):
+        return f"{HEAD}version={version}\nfour\nfive\nsix\nsize=small\n"
+
+    def edit(old, new):
+        Path("p/run.sh").write_text(fork.read("run.sh").replace(old, new))
+        git(fork.local, "add", "p/run.sh")
+
+    for number, version in enumerate(("old", "new", "new"), 1):
+        fork.release({"run.sh": script(version), "VERSION": f"{number}\n"}, f"v{number}.0.0")
+    fork.ok("git", "enable")
+    fork.get("v1.0.0")
+    fork.ok("update", "p@v2.0.0")
+    edit("info", "debug")
+    git(fork.local, "stash")
+    fork.ok("update", "p@v3.0.0", "--commit")
+    if is_staged_first:
+        edit("small", "large")
+    try_git("stash", "pop")
+    if not is_staged_first:
+        edit("small", "large")
+
+    Follower(fork.run, monkeypatch).resolve()
+
+    assert fork.read("run.sh") == script("new").replace("info", "debug").replace("small", "large")
+    assert fork.read("VERSION") == "3\n"

@@ -134,7 +134,9 @@ def chart_releases(random, *, generates, has_secret=True):
         "data:\n  source: {{ quote . }}\n{{- end }}\n"
     )
     if generates:
-        maker = random.choice(("randAlphaNum 20", "randAlphaNum 20 | sha1sum"))
+        # A number counts as public, so no prefix of the password may be one by chance.
+        hexadecimal = 'randAlphaNum 20 | sha1sum | trunc 39 | printf "a%s"'
+        maker = random.choice(("randAlphaNum 20", hexadecimal))
         files["_pw.tpl"] = GENERATED.replace("RANDOM", maker)
     annotations = (
         '        checksum/db: {{ include (print $.Template.BasePath "/db.yaml") . | sha256sum }}\n'

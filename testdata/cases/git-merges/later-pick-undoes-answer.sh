@@ -16,4 +16,4 @@ for stop in 1 2; do
   record git $route --continue && break
 done
 committed app/web.yaml 4Gi
-exit 0
+! trigger || update_committed app v1.2.0
