@@ -46,6 +46,7 @@ data:
   zone: {{ .Values.zone }}
   own: default
   other: default
+  memory: {{ eq .Chart.Version "1.0.0" | ternary "2Gi" "4Gi" }}
 """
 
 
@@ -157,6 +158,21 @@ def test_generated_branches(chart, fork, user, seed, monkeypatch):
     chart.assert_is_rendered(max(versions), passwords[0] | passwords[1], ("own", "other"))
     assert len(user.questions) == len(their_passwords.keys() & our_passwords.keys())
     assert not git(fork.local, "status", "-s")
+
+
+@pytest.mark.parametrize("seed", seeds(8, default=1))
+def test_earlier_edit_is_asked_about_if_only_one_update_kept_it(chart, fork, user, seed):
+    keep, overwrite = "--keep-local", "--accept-upstream"
+    pairs = [(overwrite, keep), (keep, overwrite), (keep, keep), (overwrite, overwrite)]
+    theirs, ours = pairs[seed % 4]
+    versions = random.Random(seed).choice([(2, 3), (3, 2), (3, 3)])
+    fork.edit({"web.yaml": fork.read("web.yaml").replace("2Gi", "edited")})
+    chart.branch("other", versions[0], [theirs], zone="west")
+    chart.branch("own", versions[1], [ours], size="large")
+    user.answer, chosen = [("l", ours), ("u", theirs)][seed // 4]
+    user.git("merge", "other")
+    chart.assert_is_rendered(3, {}, edits=["memory"] if chosen == keep else [])
+    assert len(user.questions) == (theirs != ours)
 
 
 def start_at(chart, fork, version, **values):

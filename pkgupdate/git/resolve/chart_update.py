@@ -175,13 +175,19 @@ class _ChartUpdate:
         loser_gives_way = loser.without_edits(loser.collisions.keys() - decided_by_winner)
         winner_gives_way = winner.without_edits(winner.collisions.keys() - old_on_winner)
 
-        def merge(copies: Pair[Tree]) -> Pair[Changes]:
-            sides = Sides(ancestor.with_edits, *chart.theirs_and_ours(copies))
+        # If both branches decided it, each reading starts from the other's decision. So different
+        # decisions become a question, as in a merge that needs no render.
+        decided_by_both = ancestor.collisions.keys() - {*loser.collisions, *winner.collisions}
+        overwritten = ancestor.without_edits(decided_by_both)
+
+        def merge(copies: Pair[Tree], other_branch: CopyUpdate) -> Pair[Changes]:
+            base = decided_as(other_branch.with_edits, ancestor.with_edits, overwritten)
+            sides = Sides(base, *chart.theirs_and_ours(copies))
             return chart.by_lock(*branches.merge(sides))
 
         files = Pair(
-            loser=merge(Pair(loser.with_edits, winner_gives_way)).loser,
-            winner=merge(Pair(loser_gives_way, winner.with_edits)).winner,
+            loser=merge(Pair(loser.with_edits, winner_gives_way), other_branch=winner).loser,
+            winner=merge(Pair(loser_gives_way, winner.with_edits), other_branch=loser).winner,
         )
         if branches.preferred:
             theirs, ours = chart.theirs_and_ours(files)

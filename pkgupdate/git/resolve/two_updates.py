@@ -53,7 +53,7 @@ class UnsettledLock(Exception):
 
 
 class BaseChanges(NamedTuple):
-    """Three ways to update the merge base. They are equal if both updates decided alike.
+    """Three ways to update the merge base. They differ if the updates decided differently.
 
     common: keeps each edit that either update kept.
     for_theirs, for_ours: that side's decisions win against this base.
