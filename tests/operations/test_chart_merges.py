@@ -12,7 +12,7 @@ from tests.support.conda_programs import program
 from tests.support.example import git
 from tests.support.forks import config_map
 from tests.support.merging_user import Follower, try_git
-from tests.support.seeds import seeds
+from tests.support.seeds import full_only, seeds
 from tests.support.upstream_repo import write_files
 from tests.support.web_server import web_server
 
@@ -178,6 +178,24 @@ def test_earlier_edit_is_asked_about_if_only_one_update_kept_it(chart, fork, use
 def start_at(chart, fork, version, **values):
     chart.branch("start", version, **values)
     git(fork.local, "branch", "-f", "main", "start")
+
+
+@pytest.mark.parametrize("answer", ["l", *full_only("u")])
+def test_question_about_a_file_that_one_render_deleted_shows_the_earlier_edit(
+    chart, fork, user, answer
+):
+    start_at(chart, fork, 1, db=True)
+    passwords = chart.passwords()
+    git(fork.local, "switch", "-q", "main")
+    fork.edit({"db.yaml": fork.read("db.yaml").replace("chart: v1.0.0", "chart: edited")})
+    chart.branch("other", 2, ["--on-conflict=upstream"], db=False, zone="west")
+    chart.branch("own", 3, ["--on-conflict=local"], db=False, size="large")
+    user.answer = answer
+    user.git("merge", "other")
+    (question,) = user.questions
+    assert "+    chart: edited" in question
+    assert passwords["db"] not in question
+    assert chart.passwords() == (passwords if answer == "l" else {})
 
 
 def test_rollback_beside_new_values_is_kept(chart, fork, user):

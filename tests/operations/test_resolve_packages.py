@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import shutil
+from itertools import product
 from pathlib import Path
 
 import pytest
@@ -10,6 +11,7 @@ import pytest
 from tests.support.example import git
 from tests.support.forks import POLICY, config_map
 from tests.support.merging_user import Follower, try_git
+from tests.support.seeds import seeds
 
 KPTFILE = "apiVersion: kpt.dev/v1\nkind: Kptfile\nmetadata:\n  name: p\n"
 OTHERS = "---\n".join(config_map(name, k=name) for name in "abcdefgh")
@@ -407,6 +409,31 @@ def test_edit_that_only_one_update_overwrote_is_asked_about(
     user.git(*user.resolve())
     assert len(user.questions) == 2
     assert fork.read("a.yaml").endswith(f"image: 3\n  a: 0\n  size: {size}\n")
+
+
+@pytest.mark.parametrize("seed", seeds(8, default=1))
+def test_question_about_a_file_that_one_update_deleted_shows_the_earlier_edit(fork, user, seed):
+    cases = product("lu", ("merge", "rebase"), ((2, 3), (3, 2)))
+    answer, command, (deleting, keeping) = [*cases][seed]
+    fork.release({"a.yaml": config_map("a", size="small"), "b.txt": "1\n"}, "v1.0.0")
+    fork.release({"a.yaml": None, "b.txt": "2\n"}, "v2.0.0")
+    fork.release({"b.txt": "3\n"}, "v3.0.0")
+    fork.get("v1.0.0")
+    edited = fork.read("a.yaml").replace("small", "own")
+    fork.edit({"a.yaml": edited})
+    git(fork.local, "switch", "-qc", "other")
+    fork.ok("update", f"p@v{deleting}.0.0", "--commit", "--on-conflict", "upstream")
+    git(fork.local, "switch", "-q", "main")
+    fork.ok("update", f"p@v{keeping}.0.0", "--commit", "--on-conflict", "local")
+    try_git(command, "other")
+    user.answer = "s"
+    fork.run("resolve")
+    user.answer = answer
+    user.git(*user.resolve())
+    skipped, answered = user.questions
+    assert "+  size: own" in skipped and "+  size: own" in answered
+    kept = [file.read_text() for file in Path("p").glob("*.yaml")]
+    assert kept == ([edited] if answer == "l" else [])
 
 
 def test_question_about_a_file_that_one_update_restored_says_what_deletes_it(fork, user):

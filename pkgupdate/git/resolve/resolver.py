@@ -54,7 +54,7 @@ from pkgupdate.kptfile import KPTFILE
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.three_way import Winner
-from pkgupdate.package.tree import Tree, read_file_state
+from pkgupdate.package.tree import FileState, MemoryTree, Tree, read_file_state
 from pkgupdate.planning.checkout import Checkout
 from pkgupdate.planning.trees import changed_paths
 from pkgupdate.secrets.printable import printable
@@ -106,6 +106,7 @@ class Resolver:
         self.kept_out_of_git: set[str] = set()
         self.untracked: set[str] = set()
         self.base = state.base if state.sides else state.first_base
+        self.shown_originals: dict[str, FileState] = {}  # where `base` would hide an edit
         self.done = Resolution()
         self._merged_with_parent: set[str] = set()
 
@@ -225,6 +226,8 @@ class Resolver:
             rendered = {site.path(name): state for name, state in copy.base.files.items()}
             without_base = (self.readings.open_paths & rendered.keys()) - self.base.entries.keys()
             self.base = self.base.with_files({path: rendered[path] for path in without_base})
+        first_render = MemoryTree(chart.ancestor.base.files)
+        self._show_earlier_edits(package, self.readings.open_paths, first_render)
         self.kept_out_of_git |= {*map(site.path, updated.private)}
         self._find_untracked(package, updated.outdated)
         self.done.notes += chart_findings(updated, self._root / package, package)
@@ -250,7 +253,7 @@ class Resolver:
             self._warn(package, text)
         if not merge.updates:
             return
-        _, losing, winning = merge.updates.versions
+        first, losing, winning = merge.updates.versions
         self._find_untracked(package, losing.entries.keys() & changed_paths(losing, winning))
         packages = [reading.subtree(package) for reading in self.readings]
         for name, obstacle in merge.updates.outdated_unread_files(packages).items():
@@ -260,8 +263,22 @@ class Resolver:
         self.base = self.base.with_files_of(
             merge.base, differing_paths(self.state.base, merge.base)
         )
+        self._show_earlier_edits(package, merge.paths_decided_differently, first)
         if before.paths_changed_in(self.readings):
             self.done.notes.append(two_updates_note(package, merge.updates.packages))
+
+    def _show_earlier_edits(self, package: str, paths: Set[str], upstream: Tree) -> None:
+        """Compare a file that only one update deleted with upstream's file at the merge base.
+
+        The edit at stake is older than the branches, so the file would look unchanged.
+        """
+        site = site_among(package, self.readings.ours.entries)
+        for name in upstream.entries:
+            path = site.path(name)
+            kept = [tree.entries[path] for tree in self.readings if path in tree.entries]
+            looks_unchanged = path in paths and kept == [self.base.entries.get(path)]
+            if looks_unchanged and (original := read_file_state(upstream, name)):
+                self.shown_originals[path] = original
 
     def _find_untracked(self, package: str, outdated: Iterable[str]) -> None:
         """Note the files that need an update, but that no merge reads, since Git lacks them."""

@@ -62,7 +62,8 @@ def resolve_without_questions(
                 resolver.resolve_package(package, inner)
         require_no_own_work(git, commits, resolver.untracked - resolver.done.files)
         done = resolver.done
-        versions = file_versions(resolver.base, resolver.readings, done.files)
+        originals = resolver.base.with_files(resolver.shown_originals)
+        versions = file_versions(originals, resolver.readings, done.files)
         edited = unstaged_among(git, done.files - resolver.open_at_start) - corrections
         if not edited or are_written(git, versions, form):
             break
