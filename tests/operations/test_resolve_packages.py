@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import shutil
-from itertools import product
 from pathlib import Path
 
 import pytest
@@ -11,7 +10,6 @@ import pytest
 from tests.support.example import git
 from tests.support.forks import POLICY, config_map
 from tests.support.merging_user import Follower, try_git
-from tests.support.seeds import seeds
 
 KPTFILE = "apiVersion: kpt.dev/v1\nkind: Kptfile\nmetadata:\n  name: p\n"
 OTHERS = "---\n".join(config_map(name, k=name) for name in "abcdefgh")
@@ -411,10 +409,13 @@ def test_edit_that_only_one_update_overwrote_is_asked_about(
     assert fork.read("a.yaml").endswith(f"image: 3\n  a: 0\n  size: {size}\n")
 
 
-@pytest.mark.parametrize("seed", seeds(8, default=1))
-def test_question_about_a_file_that_one_update_deleted_shows_the_earlier_edit(fork, user, seed):
-    cases = product("lu", ("merge", "rebase"), ((2, 3), (3, 2)))
-    answer, command, (deleting, keeping) = [*cases][seed]
+@pytest.mark.sweep(1)
+@pytest.mark.parametrize("answer", ["l", "u"])
+@pytest.mark.parametrize("command", ["merge", "rebase"])
+@pytest.mark.parametrize(("deleting", "keeping"), [(2, 3), (3, 2)])
+def test_question_about_a_file_that_one_update_deleted_shows_the_earlier_edit(
+    fork, user, answer, command, deleting, keeping
+):
     fork.release({"a.yaml": config_map("a", size="small"), "b.txt": "1\n"}, "v1.0.0")
     fork.release({"a.yaml": None, "b.txt": "2\n"}, "v2.0.0")
     fork.release({"b.txt": "3\n"}, "v3.0.0")
