@@ -15,6 +15,7 @@ from tests.support.conda_programs import program
 from tests.support.example import git
 from tests.support.merging_user import Follower, try_git
 from tests.support.seeds import seeds
+from tests.support.upstream_repo import write_files
 
 OPERATIONS = ("merge", "rebase", "cherry-pick", "stash")
 FILES = ("one.yaml", "two.yaml", "three.yaml")
@@ -43,6 +44,27 @@ def write_package(folder, package):
         file.unlink()
     for file, text in texts_of(package).items():
         (folder / file).write_text(text)
+
+
+def kustomize_files(version, namespace="default"):
+    """Each version has a file that the next one drops. Versions 3 and 4 warn of a new selector."""
+    labels = f"{{app: web-{max(version, 2)}}}"
+    listed = f"- web.yaml\n- v{version}.yaml\n"
+    return {
+        "kustomization.yaml": f"namespace: {namespace}\nresources:\n{listed}",
+        "web.yaml": (
+            "apiVersion: apps/v1\nkind: Deployment\nmetadata:\n  name: web\nspec:\n"
+            f"  selector:\n    matchLabels: {labels}\n  template:\n"
+            f"    metadata:\n      labels: {labels}\n"
+            "    spec:\n      containers:\n      - {name: web, image: 'web:1'}\n"
+        ),
+        f"v{version}.yaml": config_map(f"only-{version}", {}),
+    }
+
+
+def write_kustomize_folder(package_folder, files):
+    shutil.rmtree(package_folder / "app", ignore_errors=True)
+    write_files(package_folder / "app", files)
 
 
 def read_package(folder=Path("p")):
@@ -128,13 +150,16 @@ class Team:
 def start_team(fork, rng, versions):
     kind = rng.choice(["git", "git", "generator"])
     for number, package in versions.items():
-        write_package(fork.local.parent / str(number), package)
-        write_package(fork.upstream / "p", package)
+        for folder in (fork.local.parent / str(number), fork.upstream / "p"):
+            write_package(folder, package)
+            write_kustomize_folder(folder, kustomize_files(number))
         fork.release({}, f"v{number}.0.0")
     source = [f"{fork.address}@v1.0.0", "p"] if kind == "git" else ["--from=../1", "p@v1.0.0"]
     fork.ok("get", *source)
     fork.ok("git", "enable")
-    fork.edit({})
+    fork.edit(
+        {"app/kustomization.yaml": fork.read("app/kustomization.yaml").replace("default", "shop")}
+    )
     return Team(fork, rng, kind)
 
 
@@ -190,6 +215,10 @@ def test_commit_has_the_locked_version_and_the_edits_of_both_branches(
     fork.ok("check", "--fail-on-warning")
     version = max(targets.values())
     assert f"v{version}.0.0" in fork.read("Kptfile")
+    kustomization = fork.read("app/kustomization.yaml")
+    expected = kustomize_files(version, "shop")
+    assert yaml.safe_load(kustomization) == yaml.safe_load(expected["kustomization.yaml"])
+    assert {file.name for file in Path("p/app").iterdir()} == expected.keys()
     result, asked = read_package(), "\n".join(user.questions)
     values, locked = values_of(result), values_of(versions[version])
     edits = {branch: values_of(tip) for branch, tip in tips.items()}

@@ -71,7 +71,7 @@ def _find_users(
                 return None if path in entries else file
             if file and blob_id(file.content, len(entry.oid)) == entry.oid:
                 return file
-            content = Git(root).read_blobs([entry.oid])[entry.oid]
+            content = tree.only([path]).read(path)  # a repaired file exists only in memory
             return RepositoryFile(content, entry.kind is FileKind.LINK)
 
         return read_merged_file
