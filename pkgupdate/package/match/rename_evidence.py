@@ -65,17 +65,20 @@ def contradicts_rename(around: MatchContext, old: Resource, new: Resource) -> bo
     # Charts give one name to a Deployment, its Service and its ServiceAccount. If only the
     # Deployment is renamed, the remaining uses mean the others, and its selector shows who it is.
     kinds_with_old_name = {key[1].kind for key in _referrers_with_name(users, metadata_name(old))}
-    if kinds_with_old_name and _is_workload_with_same_selector(old, new):
+    if kinds_with_old_name and _is_workload_with_same_pods(old, new):
         return bool(old.identity and old.identity.kind in kinds_with_old_name)
     return bool(users)
 
 
-def _is_workload_with_same_selector(old: Resource, new: Resource) -> bool:
+def _is_workload_with_same_pods(old: Resource, new: Resource) -> bool:
+    """A selector may gain or lose labels, since one version then selects the other's pods."""
+
     def selector(resource: Resource) -> set[Feature]:
         return {(path, text) for path, text in resource.features if "matchLabels" in path[:3]}
 
     runs_image = any(path[-1:] == ("image",) for path, _ in old.key_strings)
-    return runs_image and bool(selector(old)) and selector(old) == selector(new)
+    shorter, longer = sorted((selector(old), selector(new)), key=len)
+    return runs_image and bool(shorter) and shorter <= longer
 
 
 def metadata_name(resource: Resource) -> str:

@@ -26,11 +26,21 @@ spec:
 EDIT = "        - {name: REGION, value: north}\n"
 
 
-@pytest.mark.parametrize(("selected", "is_followed"), [("shop", True), ("front", False)])
-def test_rename_is_followed_only_if_the_selector_stays(selected, is_followed):
+@pytest.mark.parametrize(
+    ("before", "after", "is_followed"),
+    [
+        pytest.param("app: shop", "app: shop", True, id="same"),
+        pytest.param("app: shop", "app: shop, shard: a", True, id="gains a label"),
+        pytest.param("app: shop, shard: a", "app: shop", True, id="loses a label"),
+        pytest.param("app: shop", "app: front", False, id="different"),
+        pytest.param("app: shop, part: web", "app: shop, part: mail", False, id="overlapping"),
+    ],
+)
+def test_rename_is_followed_only_if_one_selector_includes_the_other(before, after, is_followed):
+    web = WEB.replace("app: shop", before)
     renamed = WEB.replace("name: shop", "name: front").replace("web:1", "web:2")
-    renamed = renamed.replace("app: shop", f"app: {selected}")
-    sides = ({"s.yaml": SERVICE.encode(), "w.yaml": t.encode()} for t in (WEB, renamed, WEB + EDIT))
+    renamed = renamed.replace("app: shop", after)
+    sides = ({"s.yaml": SERVICE.encode(), "w.yaml": t.encode()} for t in (web, renamed, web + EDIT))
     (change,) = merge_package(*sides).changes
     assert (change.after.content.decode() == renamed + EDIT) == is_followed
 
