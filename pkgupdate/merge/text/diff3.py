@@ -2,17 +2,19 @@
 
 Edits of different lines combine, even adjacent ones. Insertions at one point, and edits that
 overlap or touch an insertion, form a hunk. A colliding hunk is split at lines that can be matched
-by their key, and only the parts that both sides changed collide.
+by their key, and only the parts that both sides changed collide. Parts that are valid only together
+stay one: a rewritten line and its new block, a pair of brackets, or a template's `if` and `end`.
 """
 
 from __future__ import annotations
 
 import json
 from collections import Counter
-from collections.abc import Iterable, Iterator, Sequence
-from itertools import chain
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from itertools import chain, islice
 from typing import TYPE_CHECKING, Final, Literal, NamedTuple, TypeAlias
 
+from pkgupdate.document.template_tags import count_closed_and_open_blocks
 from pkgupdate.document.values import MISSING, Missing
 from pkgupdate.merge.decisions import FreeValue, Kind
 from pkgupdate.merge.policy import OnConflict
@@ -28,6 +30,7 @@ from pkgupdate.merge.text.diff import (
     shift_ambiguous_edits,
     split_edit,
 )
+from pkgupdate.merge.text.nesting import starts_nested
 from pkgupdate.merge.three_way import Winner, decide_three_way, includes_changes
 from pkgupdate.util.lines import detect_newline, lines_of
 from pkgupdate.util.regex import regex
@@ -36,6 +39,8 @@ if TYPE_CHECKING:
     from pkgupdate.merge.text.additions import TextAdditions
 
 MarkerStyle: TypeAlias = Literal["merge", "diff3", "zdiff3"]
+_Balance: TypeAlias = Callable[[Iterable[str]], Counter[str]]
+"""Counts what some lines open, minus what they close."""
 
 _LABELS = Sides("original", "upstream", "local")
 _COMMA: Final = regex(r"(,?)(?=\s*\Z)")
@@ -145,7 +150,8 @@ def _merge_text_lines(
 ) -> TextMerge:
     regions = _regions_with_fewest_conflicts(original, upstream, local)
     if markers is None:
-        regions = _balance_brackets(original, regions)
+        for balance in (_bracket_balance, _template_block_balance):
+            regions = _balance_regions(original, regions, balance)
     pieces = [*_merged_text_segments(original, _merge_trailing_commas(regions), adds_beside)]
     if additions:
         pieces = additions.apply_addition_rule(pieces, Sides(original, upstream, local))
@@ -265,16 +271,41 @@ def _changed_regions(
             yield region
             continue
         by_line = ([part for edit in side for part in split_edit(original, edit)] for side in hunk)
-        before: _Region | None = None
-        for part in _group_overlapping_edits(*by_line):
-            region = _make_region(original, *part)
-            if before and before.end == region.start and before.collides and region.collides:
-                region = _join_regions(before, region)
-            elif before:
-                yield before
-            before = region
-        if before:
-            yield before
+        parts: list[_Region] = []
+        for edits in _group_overlapping_edits(*by_line):
+            region = _make_region(original, *edits)
+            if parts and _is_block_of_rewritten_line(original, parts[-1], region, edits):
+                region = _join_regions(parts.pop(), region)
+            if parts and parts[-1].end == region.start and parts[-1].collides and region.collides:
+                region = _join_regions(parts.pop(), region)
+            parts.append(region)
+        yield from parts
+
+
+def _is_block_of_rewritten_line(
+    original: list[str], above: _Region, region: _Region, edits: Sequence[list[LineEdit]]
+) -> bool:
+    """Return whether a collision would separate a rewritten line from its new or removed block.
+
+    If upstream turns `args: [a]` into `args:` and `- a`, a local `args: [b]` must not get the item.
+
+    edits: upstream's and the local ones in `region`.
+    """
+    is_agreed = above.sides.upstream == above.sides.local
+    if above.end != region.start or is_agreed or not (above.collides or region.collides):
+        return False
+    if not above.sides.original:
+        return False
+    old_line = above.sides.original[-1]
+    if starts_nested(old_line, islice(original, region.end, None)):  # a part of the block stays
+        return False
+    had_block = starts_nested(old_line, region.sides.original)
+    for lines, block, own in zip(above.sides[1:], region.sides[1:], edits, strict=True):
+        is_rewritten = bool(lines) and lines[-1] != old_line
+        replaces_block = any(not edit.is_known for edit in own)
+        if is_rewritten and replaces_block and (had_block or starts_nested(lines[-1], block)):
+            return True
+    return False
 
 
 def _make_region(original: list[str], upstream: list[LineEdit], local: list[LineEdit]) -> _Region:
@@ -284,10 +315,14 @@ def _make_region(original: list[str], upstream: list[LineEdit], local: list[Line
     return _Region(start, end, Sides(tuple(original[start:end]), *sides))
 
 
-def _balance_brackets(original: list[str], regions: list[_Region]) -> list[_Region]:
-    """Join regions so that brackets stay balanced whichever side wins a collision."""
+def _balance_regions(
+    original: list[str], regions: list[_Region], balance: _Balance
+) -> list[_Region]:
+    """Join regions so that the text stays balanced whichever side wins a collision."""
+    if not any(region.collides for region in regions):
+        return regions
     found = regions.copy()
-    while run := _regions_to_join_for_brackets(found):
+    while run := _regions_to_join(found, balance):
         first, *others = found[run.start : run.stop]
         for region in others:
             between = tuple(original[first.end : region.start])
@@ -297,13 +332,13 @@ def _balance_brackets(original: list[str], regions: list[_Region]) -> list[_Regi
     return found
 
 
-def _regions_to_join_for_brackets(regions: Sequence[_Region]) -> range | None:
+def _regions_to_join(regions: Sequence[_Region], balance: _Balance) -> range | None:
     """Return the shortest balanced run of regions around the first unbalanced collision."""
     depths = [Counter[str]()]
     for _, _, (_, upstream, local) in regions:
         depths.append(Counter(depths[-1]))
-        depths[-1].update(_bracket_balance(upstream))
-        depths[-1].subtract(_bracket_balance(local))
+        depths[-1].update(balance(upstream))
+        depths[-1].subtract(balance(local))
     if depths[-1] != depths[0]:  # the inputs themselves are unbalanced
         return None
     for number, region in enumerate(regions):
@@ -322,6 +357,12 @@ def _bracket_balance(lines: Iterable[str]) -> Counter[str]:
     """Count opening minus closing brackets of each kind."""
     counts = Counter(chain.from_iterable(lines))
     return Counter({pair: counts[pair[0]] - counts[pair[1]] for pair in ("{}", "[]", "()")})
+
+
+def _template_block_balance(lines: Iterable[str]) -> Counter[str]:
+    """Count tags such as `{{ if }}` minus their `{{ end }}`."""
+    closed, opened = count_closed_and_open_blocks("".join(lines))
+    return Counter(blocks=opened - closed)
 
 
 def _merge_trailing_commas(regions: list[_Region]) -> list[_Region]:
