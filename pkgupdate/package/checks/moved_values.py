@@ -18,10 +18,10 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Sequence, Set
-from itertools import chain, product
+from itertools import chain, islice, product
 from typing import Final, NamedTuple
 
-from pkgupdate.document.values import NULL
+from pkgupdate.document.values import NULL, key_text
 from pkgupdate.field_paths import Keyed, Path, format_path
 from pkgupdate.merge.decisions import Kind
 from pkgupdate.merge.sides import Sides
@@ -29,9 +29,53 @@ from pkgupdate.package.checks.context import CheckContext, Finding, place_of
 from pkgupdate.package.checks.scalar_index import Occurrence, Scalar, ScalarIndex
 from pkgupdate.references.index import Manifest
 from pkgupdate.util.listing import abbreviate_names
+from pkgupdate.util.regex import regex
 
 MAX_EQUAL_VALUES: Final = 100
 """Locate at most this many moves of one value, since each is compared with all candidates."""
+_WORD: Final = regex(r"[A-Z]?[a-z]+|[A-Z]+(?![a-z])|\d+")
+
+
+class _Move(NamedTuple):
+    """Where a value was, and where it is now; None if several locations are equally likely."""
+
+    old: Occurrence
+    new: Occurrence | None
+
+
+class _Words(NamedTuple):
+    """The words in the names that describe a location. `LOG_LEVEL` has those of `logLevel`.
+
+    owners: of the names of its resource, or else its file, and of the list items around it.
+    """
+
+    setting: Set[str]
+    owners: Set[str]
+    fields: Set[str]
+    document: Manifest
+
+    @classmethod
+    def of(cls, occurrence: Occurrence) -> _Words:
+        document, path, _, setting = occurrence
+        items = [key_text(segment.pairs[0][1]) for segment in path if isinstance(segment, Keyed)]
+        keys = [segment for segment in path if isinstance(segment, str)]
+        owner = document.name or document.file
+        return cls(_words(setting), _words(owner, *items), _words(*keys), document)
+
+    def rank(self, other: _Words) -> tuple[int, ...]:
+        """Rate another location as the successor of this one. Earlier evidence counts more."""
+        return (
+            self.setting == other.setting,
+            len(self.setting & other.setting),
+            len((self.owners | self.fields) & other.owners),
+            len((self.owners | self.fields) & other.fields),
+            self.document.name == other.document.name,
+            self.document.kind == other.document.kind,
+        )
+
+
+def _words(*names: str) -> set[str]:
+    return {word.lower() for name in names for word in _WORD.findall(name)}
 
 
 class _Version(NamedTuple):
@@ -61,6 +105,7 @@ def changes_left_behind(ctx: CheckContext) -> Iterator[Finding]:
 
     for mover, editor, whose in ((upstream, local, "your"), (local, upstream, "upstream's")):
         moves: dict[Manifest, list[tuple[Occurrence, Occurrence]]] = defaultdict(list)
+        unlocated: dict[Manifest, list[Occurrence]] = defaultdict(list)
         for scalar, olds in displaced.items():
             removed = [
                 old
@@ -69,9 +114,17 @@ def changes_left_behind(ctx: CheckContext) -> Iterator[Finding]:
             ]
             if removed and scalar.text in texts:
                 for old, new in _unchanged_moves(removed, original, mover, editor, result):
-                    moves[new.document].append((old, new))
+                    if new:
+                        moves[new.document].append((old, new))
+                    else:
+                        unlocated[old.document].append(old)
         owner = "one branch's" if ctx.policy.merges_branches else whose
         yield from (_finding(pairs, owner) for pairs in moves.values())
+        # Another part of the value, such as an image's name, may have shown where it went.
+        located = {(old.document, old.path) for old, _ in chain(*moves.values())}
+        for document, olds in unlocated.items():
+            if rest := [old for old in olds if (document, old.path) not in located]:
+                yield _unlocated_finding(rest, owner)
 
 
 def _index_sides(ctx: CheckContext, files: Iterable[str]) -> Sides[ScalarIndex]:
@@ -160,7 +213,7 @@ def _unchanged_moves(
     mover: _Version,
     editor: _Version,
     result: _Version,
-) -> Iterator[tuple[Occurrence, Occurrence]]:
+) -> Iterator[_Move]:
     """Yield the old and the new location of each move that lacks the editor's change.
 
     olds: the displaced occurrences of one scalar.
@@ -184,16 +237,45 @@ def _unchanged_moves(
         and not original.scalars.has(new, result.scalars)
         and not editor.scalars.has(new, result.scalars)
     ]
-    for old in olds[: min(surplus, len(news), MAX_EQUAL_VALUES)]:
-        new = _most_similar(old, news)
-        news.remove(new)
-        yield old, new
+    yield from islice(_match_locations(olds[:MAX_EQUAL_VALUES], news), surplus)
 
 
-def _most_similar(old: Occurrence, candidates: Sequence[Occurrence]) -> Occurrence:
-    """If a whole map moved, several of its fields may have the same value."""
-    segments = {old.document.name, *old.path}
-    return max(candidates, key=lambda new: len(segments & {new.document.name, *new.path}))
+def _match_locations(olds: Sequence[Occurrence], news: Sequence[Occurrence]) -> Iterator[_Move]:
+    """Give each old location the new one that is most similar, starting with the clearest.
+
+    If a whole map moved, several of its fields may have the same value.
+    """
+    # An image and its bare version may both be at one location.
+    free = {(new.document, new.path): _Words.of(new) for new in news}
+    occurrences = {(new.document, new.path): new for new in news}
+    ranks = {}
+    for old in olds:
+        words = _Words.of(old)
+        ranks[old] = {location: words.rank(other) for location, other in free.items()}
+    by_clarity = sorted(ranks, key=lambda old: max(ranks[old].values(), default=()), reverse=True)
+    for old in by_clarity[: len(free)]:
+        best = max(ranks[old][location] for location in free)
+        first, *rivals = (location for location in free if ranks[old][location] == best)
+        if rivals:
+            yield _Move(old, None)
+        else:
+            del free[first]
+            yield _Move(old, occurrences[first])
+
+
+def _unlocated_finding(olds: Sequence[Occurrence], whose: str) -> Finding:
+    """Report at the old location, since a wrong new one would get the user's edit or deletion."""
+    message = f"its value seems to have moved without {whose} edit or deletion"
+    message += ", and several new fields have it"
+    message += _also_check(olds)
+    hint = "Find the field that took its place, and repeat the change there."
+    return Finding(place_of(olds[0].document), message, olds[0].path, hint=hint)
+
+
+def _also_check(occurrences: Sequence[Occurrence]) -> str:
+    _, *others = dict.fromkeys(occurrence.path for occurrence in occurrences)
+    fields = [f"`{format_path(path)}`" for path in others]
+    return f"; also check {abbreviate_names(fields)}" if fields else ""
 
 
 def _finding(moves: Sequence[tuple[Occurrence, Occurrence]], whose: str) -> Finding:
@@ -203,7 +285,5 @@ def _finding(moves: Sequence[tuple[Occurrence, Occurrence]], whose: str) -> Find
     if place_of(old.document) != place_of(new.document):
         source += f" of {old.document.id or old.document.file}"
     message = f"it seems to have moved here from {source}, but lacks {whose} edit or deletion"
-    if others := dict.fromkeys(other.path for _, other in moves if other.path != new.path):
-        fields = abbreviate_names([f"`{format_path(path)}`" for path in others])
-        message += f"; also check {fields}"
+    message += _also_check([other for _, other in moves])
     return Finding(place_of(new.document), message, new.path, related=old.document.id)

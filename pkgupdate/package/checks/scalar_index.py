@@ -10,12 +10,13 @@ from typing import Final, NamedTuple
 from pkgupdate.document.merge_comment import read_merge_comment, strip_merge_comment
 from pkgupdate.document.values import NULL, Value, key_text
 from pkgupdate.field_paths import Keyed, Path
-from pkgupdate.references.image_ref import base_name, parse_image
+from pkgupdate.merge.versions import find_versions, is_image_key
+from pkgupdate.references.image_ref import base_name, parse_image, split_prefixed_image
 from pkgupdate.references.index import Manifest
 from pkgupdate.util.regex import regex
 
-_VERSION: Final = regex(r"v?(\d+\.\d[\w.+-]*)(?:@sha\S+)?")
-_COMMON: Final = regex(r".{0,3}|true|false|none|null")
+_COMMON: Final = regex(r"(?!\d\.\d).{0,3}|true|false|none|null")
+_LEADING_V: Final = regex(r"\Av(?=\d)")
 _SETTING: Final = regex(r"""(?m)^ *([\w.-]+) ?[:=] ?["']?([^\s"']+)["']?\r?$""")
 """A line of embedded YAML, INI, TOML, properties or environment variables."""
 _ASSIGNMENT: Final = regex(r"-{0,2}(\w[\w.-]*)=([^=].*)")
@@ -155,6 +156,7 @@ def scalars(
 
     >>> for (_, scalar), _ in scalars({"image": "shop/web:v1.4", "app.ini": "log_all = true\\n"}):
     ...     print(scalar)
+    Scalar(text='shop/web:v1.4', field='', image='')
     Scalar(text='web', field='image', image='')
     Scalar(text='1.4', field='', image='web')
     Scalar(text='true', field='logall', image='')
@@ -170,6 +172,8 @@ def scalars(
     elif isinstance(value, str) and "\n" in value:
         for key, setting in _SETTING.findall(value):
             yield from scalars(setting, path, key)
+        for scalar in _versions(_SETTING.sub("", value).lower(), field):
+            yield (path, scalar), field
     elif value not in (NULL, ""):
         text = key_text(value).lower()
         if assignment := _ASSIGNMENT.fullmatch(text):
@@ -191,15 +195,28 @@ def _item_selector(item: Value) -> Path:
 
 
 def _parts(text: str, field: str) -> Iterator[Scalar]:
-    """An image's name and version count separately: a release may move it and raise it at once."""
-    image = parse_image(text)
-    if version := _VERSION.fullmatch(text):
-        yield Scalar(version[1])
-    elif image and (version := _VERSION.fullmatch(image.tag.removeprefix(":"))):
-        name = base_name(image.name)
-        yield Scalar(name, field="image")
-        yield Scalar(version[1], image=name)
-    elif _COMMON.fullmatch(text):
+    """A version also counts by itself, since a move may split it from its image or URL.
+
+    So does an image's name: a release may move the image and raise it at once.
+    """
+    if _COMMON.fullmatch(text):
         yield Scalar(text, field=field.lower().replace("_", "").replace("-", ""))
     else:
-        yield Scalar(text)
+        yield Scalar(_LEADING_V.sub("", text))
+    _, qualified = split_prefixed_image(text)
+    image = parse_image(qualified or text)
+    # In `db:5432`, the number is a port. No port has a dot.
+    if image and (qualified or is_image_key(field) or "." in image.tag):
+        name = base_name(image.name)
+        if versions := [*_versions(image.tag.removeprefix(":"), "tag", name)]:
+            yield Scalar(name, field="image")
+            yield from versions
+    else:
+        yield from _versions(text, field)
+
+
+def _versions(text: str, key: str, image: str = "") -> Iterator[Scalar]:
+    """Yield each version with and without its suffix: `15-alpine` may be split into two fields."""
+    for number, suffix in find_versions(text, key):
+        for version in (number + suffix, number):
+            yield Scalar(version.removeprefix("v"), image=image)

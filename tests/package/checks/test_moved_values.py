@@ -2,6 +2,7 @@
 
 import base64
 import json
+from itertools import permutations
 from random import Random
 
 import pytest
@@ -73,6 +74,7 @@ NOT_LOST = {
         "{version: 1.2.4, image: 'x:1.2.3'}",
         "{image: 'x:1.2.3', init: 'x:1.2.3'}",
     ),
+    "a port is no version": ("a: 1\nb: db:5432\n", "a: 1\nc: cache:5432\n", "a: 1\n"),
     "a boolean under another name": ("a: 1\ntls: true\n", "a: 1\ndebug: true\n", "a: 1\n"),
     "another feature's switch": ("a: 1\nb: {enabled: true}", "a: 1\nc: {enabled: true}", "a: 1"),
     "both raised it": ("{a: 128Mi, b: 64Mi}", "{a: 256Mi, b: 128Mi}", "{a: 256Mi, b: 64Mi}"),
@@ -133,6 +135,59 @@ def test_the_warning_names_both_locations_of_an_encoded_value_but_not_the_value(
         "Secret/login data.key: it seems to have moved here from `data.word` of ConfigMap/web, "
         "but lacks upstream's edit or deletion"
     )
+
+
+@pytest.mark.parametrize("version", ["{}", "v{}", "{}-alpine", "{}.1", "v{}.1.0", "{}.1.0.2"])
+@pytest.mark.parametrize(
+    "field",
+    [
+        "image: 'db:@'",
+        "sidecarImage: 'example.com/db:@@sha256:ab12'",
+        "ref: 'example.com/db:@'",
+        "flag: '--image=example.com/db:@'",
+        "chartVersion: '@'",
+        "url: 'https://example.com/@/install.yaml'",
+        r'script: "set -e\nfetch example.com/@/tool\n"',
+    ],
+)
+def test_a_raised_version_is_not_lost_when_it_is_split_from_its_field(field, version):
+    """Whatever the merge takes for a version, and so does not collide on, must be noticed here."""
+    old, new = version.format(15), version.format(16)
+    original, upstream = (f"a: 1\n{field.replace('@', v, 1)}\n" for v in (old, new))
+    for split in (f"tag: '{old}'", f"version: '{old.removesuffix('-alpine')}', variant: alpine"):
+        merged = merge_yaml(original, upstream, f"a: 1\nown: {{{split}}}\n")
+        collides = any(decision.kind == "collision" for decision in merged.decisions)
+        assert collides or [warning.check for warning in merged.warnings] == ["moved-value"]
+
+
+def claims(*names):
+    return {f"{name}.yaml": config(name, "storage: 10Gi", "Claim") for name in names}
+
+
+def delete_renamed_claim(*new_names):
+    """Upstream renames two claims and joins their files, and local deleted the second."""
+    upstream = "".join(claims(*new_names).values())
+    return moves(claims("shop-db-pvc", "shop-cache-pvc"), upstream, claims("shop-db-pvc"))
+
+
+@pytest.mark.parametrize("names", [*permutations(["db-disk", "cache-disk"])])
+def test_the_words_of_its_name_show_where_a_value_went(names):
+    assert [warning.resource for warning in delete_renamed_claim(*names)] == ["Claim/cache-disk"]
+
+
+def test_no_new_location_is_named_if_several_are_equally_likely():
+    (warning,) = delete_renamed_claim("shop-one", "shop-other-one")
+    assert warning.text == (
+        "Claim/shop-cache-pvc data.storage: its value seems to have moved without your edit or "
+        "deletion, and several new fields have it"
+    )
+
+
+@pytest.mark.parametrize("keys", [*permutations(["LOG_LEVEL", "TRACE_LEVEL"])])
+def test_the_words_of_its_setting_show_where_a_value_went(keys):
+    upstream = config("web", ", ".join(f"{key}: verbose" for key in keys))
+    (warning,) = moves(config("web", "logLevel: verbose"), upstream, config("web", ""))
+    assert warning.path == ("data", "LOG_LEVEL")
 
 
 @pytest.mark.parametrize("mover", ["upstream", "local"])
