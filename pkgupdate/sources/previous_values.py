@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import base64
 from collections.abc import Callable, Iterator, Sequence
 from typing import Final, NamedTuple
 
@@ -13,8 +14,12 @@ from pkgupdate.matching.engine import Key, Matcher, Pairs, Pass
 from pkgupdate.merge.match.two_way import match_positions
 from pkgupdate.package.model.identity import Identity, document_identity
 from pkgupdate.package.model.job_names import match_renamed_jobs
-from pkgupdate.sources.scalars import split_into_documents
+from pkgupdate.secrets.encryption import is_ciphertext
+from pkgupdate.sources.masking import PLACEHOLDER
+from pkgupdate.sources.scalars import decode_base64_text, split_into_documents, walk_scalars
 from pkgupdate.sources.source import Files
+
+_OTHER_SECRET_FIELD: Final = {"data": "stringData", "stringData": "data"}
 
 
 class _Located(NamedTuple):
@@ -87,6 +92,29 @@ def matching_scalars(
                 yield rivals[0], found[0]
         for j, i in pairs.items():
             yield from matching_scalars(ours[j], theirs[i], wanted)
+
+
+def moved_secret_entries(new: Document, old: Document) -> dict[nodes.Scalar, nodes.Scalar]:
+    """Map the entries of a Secret that changed between `data` and `stringData` to the old ones."""
+    now, before = dict(walk_scalars(new.root)), dict(walk_scalars(old.root))
+    moved = {}
+    for (field, *key), scalar in now.items():
+        old_steps = _OTHER_SECRET_FIELD.get(field, ""), *key
+        if old_steps in before and (field, *key) not in before:
+            moved[scalar] = before[old_steps]
+    return moved
+
+
+def recode_secret_entry(text: str, field: str) -> str:
+    """Return an entry of a Secret's other field as `field` spells it; empty if it cannot.
+
+    The digest of an entry that the team edited stays behind: the merge would write it as the value.
+    """
+    if PLACEHOLDER.search(text) or is_ciphertext(text):
+        return ""
+    if field == "data":
+        return base64.b64encode(text.encode()).decode()
+    return decode_base64_text("".join(text.splitlines()))  # the API server ignores line breaks
 
 
 def _scalars_of_same_length(node: nodes.Node, others: Sequence[nodes.Node]) -> list[nodes.Scalar]:

@@ -26,6 +26,7 @@ A value that the previous version lacks is taken from the first render:
 
 from __future__ import annotations
 
+import json
 import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
@@ -49,7 +50,13 @@ from pkgupdate.sources.generated_value import (
     write_kept_values,
 )
 from pkgupdate.sources.masking import PLACEHOLDER
-from pkgupdate.sources.previous_values import PreviousResources, list_resources, matching_scalars
+from pkgupdate.sources.previous_values import (
+    PreviousResources,
+    list_resources,
+    matching_scalars,
+    moved_secret_entries,
+    recode_secret_entry,
+)
 from pkgupdate.sources.random_spans import (
     SALTED_HASH,
     WORD,
@@ -239,8 +246,15 @@ def _previous_values(
         counterpart = previous.find_counterpart(first.file, first.identity)
         if not counterpart:
             continue
+        is_secret = first.identity.kind == "Secret"
+        moved = moved_secret_entries(first.document, counterpart) if is_secret else {}
         for new, old in matching_scalars(first.document.root, counterpart.root, list(by_scalar)):
-            previous_values[by_scalar[new]] = old.text, scalar_source(counterpart, old)
+            if new not in moved and old not in moved.values():
+                previous_values[by_scalar[new]] = old.text, scalar_source(counterpart, old)
+        for new, old in moved.items():
+            value = by_scalar.get(new)
+            if value and (text := recode_secret_entry(old.text, value.steps[0])):
+                previous_values[value] = text, json.dumps(text, ensure_ascii=False)
     return previous_values
 
 

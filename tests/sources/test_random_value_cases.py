@@ -2,6 +2,9 @@
 
 import base64
 
+import pytest
+import yaml
+
 from pkgupdate.package.tree import FileKind, FileState
 from pkgupdate.sources.random_values import keep_generated_values
 from pkgupdate.sources.secret_copies import plain_and_base64_forms
@@ -49,6 +52,42 @@ def test_a_kept_word_also_reaches_a_new_value_in_base64():
         return secret("password")(word) + f"  auth: {twice}\n"
 
     assert text(kept(with_encoded_copy, secret("password"))) == with_encoded_copy(OLD)
+
+
+def entries(field, **templates):
+    """Return a Secret's template. Its entries have `{}` in place of the generated word."""
+
+    def render(word):
+        texts = {key: template.format(word) for key, template in templates.items()}
+        if field == "data":
+            texts = {key: base64.b64encode(t.encode()).decode() for key, t in texts.items()}
+        return resource("db", yaml.safe_dump({field: texts}), kind="Secret")
+
+    return render
+
+
+@pytest.mark.parametrize(("old", "new"), [("data", "stringData"), ("stringData", "data")])
+@pytest.mark.parametrize("word", [OLD, "123456", "a: #b"])
+def test_a_password_is_kept_between_data_and_string_data(old, new, word):
+    template = entries(new, password="{}", url="app:{}@db:81")
+    result = kept(template, entries(old, password="{}"), (word, FIRST, SECOND))
+    assert yaml.safe_load(text(result)) == yaml.safe_load(template(word))
+    assert (result.new, result.warnings) == ([], [])
+
+
+def test_a_moved_password_is_not_also_given_to_a_new_entry():
+    def template(word):
+        token = base64.b64encode(word[::-1].encode()).decode()
+        return entries("stringData", password="{}")(word) + f"data:\n  token: {token}\n"
+
+    result = kept(template, entries("data", password="{}"))
+    assert (result.kept, result.new) == (["Secret db password"], ["Secret db token"])
+
+
+def test_the_digest_of_an_edited_password_does_not_move():
+    words = "pkgupdate-secret-" + "0" * 32, FIRST, SECOND
+    template = entries("data", password="{}")
+    assert text(kept(template, entries("stringData", password="{}"), words)) == template(FIRST)
 
 
 def test_a_kept_block_stays_a_block():
