@@ -127,6 +127,7 @@ class DocumentMerge:
     as_fetched: paths where the local value counts as unchanged.
     lacks_nulls: a null dropped locally is not an edit.
     ignoring: see `Record`.
+    may_be_patch: returns whether the document may be a patch, in which null deletes a field.
     """
 
     def __init__(
@@ -143,6 +144,7 @@ class DocumentMerge:
         as_fetched: frozenset[Path] = frozenset(),
         lacks_nulls: bool = False,
         ignoring: EditFilter = lambda _, local: local,
+        may_be_patch: Callable[[], bool] = lambda: True,
     ) -> None:
         self.policy = policy
         self._refinements = policy.refinements
@@ -152,7 +154,9 @@ class DocumentMerge:
         self._ignoring = ignoring
         custom = self._list_merges.keys()
         merge_data = partial(_merge_embedded, self._schemas, policy.keep_secrets)
-        self._options = Options(setters, custom, emptied, as_fetched, lacks_nulls, merge_data)
+        self._options = Options(
+            setters, custom, emptied, as_fetched, lacks_nulls, merge_data, may_be_patch
+        )
         self._prepare_merge(documents, place)
 
     def _prepare_merge(self, documents: Sides[Document | None], place: Place) -> None:

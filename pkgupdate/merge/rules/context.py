@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence, Set
+from collections.abc import Callable, Sequence, Set
 from typing import TYPE_CHECKING, NamedTuple
 
 from pkgupdate import profiles
@@ -34,6 +34,7 @@ class Options(NamedTuple):
     as_fetched: Set[Path]
     lacks_nulls: bool
     merge_data: MergeData
+    may_be_patch: Callable[[], bool]
 
 
 class Context(NamedTuple):

@@ -68,7 +68,7 @@ def is_deleted_and_gained_entries(node: Node) -> bool:
     is_open = has_user_defined_keys(node.path, node.schema)
     if not (is_open and (is_map(original) or was_empty) and is_map(grown)):
         return False
-    if map_fields(grown) and deleted is MISSING and _is_helm_value(grown, node.path):
+    if map_fields(grown) and deleted is MISSING and is_helm_value(grown, node.path):
         return False
     return _is_flat_and_edited(map_fields(original), map_fields(grown))
 
@@ -80,7 +80,7 @@ def _is_flat_and_edited(before: dict[Value, Value], after: dict[Value, Value]) -
     return any(before.get(k, MISSING) != v for k, v in after.items()) if after else bool(before)
 
 
-def _is_helm_value(slot: Slot, path: Path) -> bool:
+def is_helm_value(slot: Slot, path: Path) -> bool:
     """Return whether the path is in non-KRM YAML or in inline Helm values."""
     data = slot.document.data
     is_resource = isinstance(data, dict) and "apiVersion" in data and "kind" in data

@@ -27,6 +27,7 @@ from pkgupdate.merge.rules import expressions, scalars
 from pkgupdate.merge.rules.context import Node, Proposal
 from pkgupdate.merge.rules.in_use import why_port_needed, why_volume_needed
 from pkgupdate.merge.rules.maps import is_deleted_and_lost_entries
+from pkgupdate.merge.rules.null_fields import keep_filled_field
 from pkgupdate.merge.rules.secrets import is_sealed_for_other_target
 from pkgupdate.merge.rules.setter_patterns import setter_pattern
 from pkgupdate.merge.rules.setters import drops_customized_setter, setter_would_undo_edit
@@ -177,6 +178,7 @@ def _collide_if_setter_overwrites(node: Node, proposal: Proposal) -> Proposal | 
 
 VALUE_RULES: Final[tuple[tuple[Callable[[Node, Proposal], Proposal | None], str | None], ...]] = (
     (_treat_emptied_as_deleted, None),
+    (keep_filled_field, "frees_keys"),
     (_report_renamed_item, None),
     (scalars.apply_new_setter_pattern, None),
     (scalars.keep_local_deletion, None),

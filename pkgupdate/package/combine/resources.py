@@ -606,6 +606,7 @@ class UnitMerger:
             ),
             lacks_nulls=marks.lacks_nulls,
             ignoring=partial(self._without_pipeline_edits, local.path, documents),
+            may_be_patch=partial(self._loaded.may_be_patch, local.path),
         )
         try:
             found = walk.merge_document_tree(schemas.for_resource(api_version, kind))

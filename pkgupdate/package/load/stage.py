@@ -27,6 +27,7 @@ from pkgupdate.package.model.file_types import (
 )
 from pkgupdate.package.model.identity import AS_MERGED, FetchedNames
 from pkgupdate.package.model.krmignore import Ignore
+from pkgupdate.package.model.kustomization import patch_files
 from pkgupdate.package.model.sources import PackageVersion, PackageVersions
 from pkgupdate.package.model.subpackages import kptfile_dirs
 from pkgupdate.package.tree import FileKind, Tree
@@ -115,6 +116,14 @@ class Loaded:
     def is_plain_file(self, path: str) -> bool:
         """Return whether a file's name or `.krmignore` excludes it from being read as data."""
         return self.ignore.is_ignored(path) or self.sources.local.file_type(path) is Route.PLAIN
+
+    def may_be_patch(self, path: str) -> bool:
+        """Return whether a local file may be a patch. One file alone does not show that."""
+        return self.policy.sees_one_file or path in self._local_patch_files
+
+    @cached_property
+    def _local_patch_files(self) -> set[str]:
+        return patch_files(self.trees.local.entries, lambda path: self.local.text(path) or "")
 
     def merge_as_text(self, reasons: Mapping[str, Reason]) -> None:
         """Record files that cannot be merged as data."""
