@@ -218,5 +218,7 @@ def _parts(text: str, field: str) -> Iterator[Scalar]:
 def _versions(text: str, key: str, image: str = "") -> Iterator[Scalar]:
     """Yield each version with and without its suffix: `15-alpine` may be split into two fields."""
     for number, suffix in find_versions(text, key):
-        for version in (number + suffix, number):
-            yield Scalar(version.removeprefix("v"), image=image)
+        bare = number.removeprefix("v")
+        yield Scalar(bare + suffix, image=image)
+        if suffix:
+            yield Scalar(bare, image=image)
