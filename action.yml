@@ -42,7 +42,7 @@ inputs:
     description: If true, one issue shows what needs a person. The token needs write access to issues.
     default: ""
   token:
-    description: The token for opening pull requests. With the default token, they trigger no workflows.
+    description: The token for opening pull requests. With the default token, their workflows wait for a person's approval.
     default: ${{ github.token }}
   version:
     description: The requirement that pip installs. By default, this action's own version.
@@ -72,9 +72,9 @@ runs:
         need() { if ! command -v "$1" && git grep -qE "$2" -- '*Kptfile' '*Kptfile.*'; then echo "$1=true" >>"$GITHUB_OUTPUT"; fi; }
         need helm 'pkgupdate.dev/type: .?helm'
         need oras 'pkgupdate.dev/source: .?oci://'
-    - uses: azure/setup-helm@1a275c3b69536ee54be43f2070a358922e12c8d4 # v4.3.1
+    - uses: azure/setup-helm@9bc31f4ebc9c6b171d7bfbaa5d006ae7abdb4310 # v5.0.1
       if: steps.missing.outputs.helm
-    - uses: oras-project/setup-oras@22ce207df3b08e061f537244349aac6ae1d214f6 # v1.2.4
+    - uses: oras-project/setup-oras@38de303aac69abb66f3e6255b7198bff35f323e3 # v2.0.0
       if: steps.missing.outputs.oras
     - name: Update packages
       id: update

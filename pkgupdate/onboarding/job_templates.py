@@ -23,18 +23,18 @@ class Program(NamedTuple):
 # Actions are pinned by commit, since a tag can be moved and the job holds a write token.
 PROGRAMS: Final = {
     "helm": Program(
-        "azure/setup-helm@1a275c3b69536ee54be43f2070a358922e12c8d4 # v4.3.1",
+        "azure/setup-helm@9bc31f4ebc9c6b171d7bfbaa5d006ae7abdb4310 # v5.0.1",
         "kubernetes-helm",
         ("helm",),
     ),
     "oras": Program(
-        "oras-project/setup-oras@22ce207df3b08e061f537244349aac6ae1d214f6 # v1.2.4",
+        "oras-project/setup-oras@38de303aac69abb66f3e6255b7198bff35f323e3 # v2.0.0",
         "oras",
         ("oras",),
     ),
     # kustomize has no action from its makers, and `kubectl kustomize` builds as well.
     "kustomize": Program(
-        "azure/setup-kubectl@776406bce94f63e41d621b960d78ee25c8b76ede # v4.0.1",
+        "azure/setup-kubectl@829323503d1be3d00ca8346e5391ca0b07a9ab0d # v5.1.0",
         "kustomize",
         ("kustomize", "kubectl"),
     ),
