@@ -16,7 +16,9 @@ import pytest
 from tests.support.command_fixtures import isolated_home, run
 from tests.support.conda_programs import program
 from tests.support.flux_repositories import large_cluster, listing
+from tests.support.forked_charts import CHART, DROPS_BACKUP, MOVES_PROD, WITH_PROD
 from tests.support.forks import Fork, config_map
+from tests.support.team_files import helm_release
 
 __all__ = ["isolated_home", "run"]
 
@@ -36,6 +38,9 @@ FOLDER = Work(git_processes=7, renders=0, merges=3, parsed_documents=33)
 LARGE_FILE = Work(git_processes=7, renders=0, merges=2, parsed_documents=35)
 BLUEPRINT = Work(git_processes=7, renders=3, merges=1, parsed_documents=132)
 DRIVER = Work(git_processes=2, renders=0, merges=1, parsed_documents=7)
+CHART_ADDITION = Work(git_processes=14, merges=2, parsed_documents=24, input_searches=2)
+"""The same as without the searches for a removed path or value."""
+CHART_REMOVAL = Work(git_processes=15, merges=3, parsed_documents=63, input_searches=4)
 FLUX = Work(
     git_processes=11, merges=2, parsed_documents=103, kustomize_processes=4, input_searches=10
 )
@@ -141,6 +146,21 @@ def test_an_update_among_many_flux_kustomizations(fork, monkeypatch):
     fork.release(resources(2, size="large"), "v1.0.1")
     monkeypatch.setenv("PATH", str(Path(program("kustomize")).parent), prepend=os.pathsep)
     assert work_of("update", "p@v1.0.1", "--build") == FLUX
+
+
+@pytest.mark.parametrize("removes", [False, True])
+def test_the_teams_files_are_searched_only_if_an_update_removes_something(fork, removes):
+    fork.release(CHART | WITH_PROD, "v1.0.0")
+    fork.get("v1.0.0")
+    release = helm_release("values: {port: 81}", "./p")
+    fork.edit(
+        {f"../team/r{n}.yaml": f"{release}---\npath: p/values.yaml # prod\n" for n in range(9)}
+    )
+    additions = {"values.yaml": CHART["values.yaml"] + "size: 1\n"} | resources(1)
+    fork.release(DROPS_BACKUP | MOVES_PROD if removes else additions, "v1.0.1")
+    assert work_of("update", "p@v1.0.1", "--build") == (
+        CHART_REMOVAL if removes else CHART_ADDITION
+    )
 
 
 def test_one_call_of_the_merge_driver(fork):

@@ -109,6 +109,8 @@ def check_builds(
     if is_enabled and notes_all_rejections:
         check.note_rejections(deployed)
     report = replace(findings.report(builds), users=users, outputs=check.outputs)
+    checked = {build.path for build in builds if build.status not in ("skipped", "broken")}
+    report.checked = [target for target in targets.all if target.name in checked]
     if (built := check.complete_output(affected)) is not None:
         report.undeployed_images = undeployed_images(update, built)
     return report

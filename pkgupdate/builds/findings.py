@@ -12,10 +12,14 @@ from pkgupdate.builds.gitops_search import Users
 from pkgupdate.builds.inputs import BuildInputs
 from pkgupdate.builds.outcome import Build
 from pkgupdate.builds.targets import Target
+from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.field_paths import Path
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.resource_id import parse_resource_id
 from pkgupdate.merge.warnings import MergeWarning, apply_warning_rules
+from pkgupdate.package.model.file_types import is_kustomization
+from pkgupdate.package.model.kustomization import Kustomization
+from pkgupdate.package.model.manifests import split_manifests
 from pkgupdate.package.model.stage_folders import is_production
 from pkgupdate.references.files import relative_path
 from pkgupdate.references.importance import important_first
@@ -49,6 +53,7 @@ class BuildReport:
     inputs: the files that builds read, if the output of all of them was compared.
     outputs: each changed build, after the update.
     all_review_reasons: also those that `review_reasons` has only for an earlier build.
+    users: None if nothing was to be built. checked: the builds that were compared, or now fail.
     """
 
     warnings: list[MergeWarning]
@@ -60,6 +65,27 @@ class BuildReport:
     users: Users | None = None
     outputs: Sequence[BuiltOutput] = ()
     all_review_reasons: Sequence[MergeWarning] = ()
+    checked: Sequence[Target] = ()
+
+    def followed_paths(self) -> set[tuple[str, str]]:
+        """Return each path that a checked build follows, after the file that has it."""
+        followed: set[tuple[str, str]] = set()
+        # The update may cut an overlay off from the bases that it had.
+        versions = (inputs for target in self.checked for inputs in (target.before, target.after))
+        for path, file in {pair for inputs in versions for pair in _kustomizations(inputs)}:
+            for document in split_manifests(path, decode_lenient(file)):
+                listed = Kustomization(path, document.data).listed_paths()
+                followed.update((path, listed_path) for listed_path in listed)
+        folders = {target.folder for target in self.checked}
+        deployers = self.users.deployers() if self.users and folders else ()
+        for deployer, _ in deployers:
+            if deployer.folder in folders:
+                followed.update((f, deployer.path) for f in (deployer.file, *deployer.edited_by))
+        return followed
+
+
+def _kustomizations(inputs: BuildInputs) -> list[tuple[str, bytes]]:
+    return [(path, file.content) for path, file in inputs.files.items() if is_kustomization(path)]
 
 
 class _Subject(NamedTuple):

@@ -51,7 +51,7 @@ class FluxSources:
         """Return None if the files are not those of one folder in Git, as in an OCI artifact."""
         source = value_at_path(kustomization.data, "spec.sourceRef")
         if value_at_path(source, "kind") != "ExternalArtifact":
-            return self._in_git(kustomization, source, path)
+            return self.in_git(kustomization.file, source, path)
         artifacts = list(self._artifacts(value_at_path(source, "name")))
         if len(artifacts) > 1:  # each cluster's folder defines its own artifact of that name
             cluster = posixpath.dirname(kustomization.file)
@@ -72,11 +72,12 @@ class FluxSources:
                     folder = origin["folder"].rstrip("/")
                     yield from filter(None, [self._by_alias(generator, origin["alias"], folder)])
 
-    def _in_git(self, user: Manifest, source: Any, path: str) -> GitFolder | None:
+    def in_git(self, user: str, source: Any, path: str) -> GitFolder | None:
+        """Locate a path of the source that the file `user` references, if that is in Git."""
         if value_at_path(source, "kind") != "GitRepository":
             return None
         named = self._git_sources.get(str(value_at_path(source, "name")), [])
-        nearest = nearest_to(user.file, named, lambda repository: repository.file)
+        nearest = nearest_to(user, named, lambda repository: repository.file)
         if not nearest:
             return GitFolder("", path)
         url = str(value_at_path(nearest[-1].data, "spec.url") or "")
@@ -109,7 +110,7 @@ class FluxSources:
     def _by_alias(self, generator: Manifest, alias: str, folder: str) -> GitFolder | None:
         for source in field_values(generator.data, "spec.sources.*"):
             if value_at_path(source, "alias") == alias:
-                return self._in_git(generator, source, folder)
+                return self.in_git(generator.file, source, folder)
         return None
 
 

@@ -27,7 +27,7 @@ from pkgupdate.package.model.sources import path_in
 from pkgupdate.references.fields import field_values, value_at_path
 from pkgupdate.references.files import join_path
 from pkgupdate.references.index import Manifest, labels_at_path
-from pkgupdate.util.file_names import MANIFEST_SUFFIXES
+from pkgupdate.util.file_names import CHART_FILE, MANIFEST_SUFFIXES
 from pkgupdate.util.regex import regex
 
 SOURCE_FILE: Final = ".argocd-source"
@@ -65,9 +65,16 @@ def sync_policy_of(application: Any) -> SyncPolicy:
 
 
 def sources_of(application: Any) -> list[dict[str, Any]]:
-    """Follow `ApplicationSpec.GetSources`: `source` counts only if there are no `sources`."""
-    sources = field_values(application, "spec.sources.*")
-    return [s for s in sources or field_values(application, "spec.source") if _has_path(s)]
+    """Return the sources that are folders of a Git repository."""
+    return list(filter(_has_path, all_sources_of(application)))
+
+
+def all_sources_of(application: Any) -> list[Any]:
+    """Follow `ApplicationSpec.GetSources`. A hydrator syncs what it renders of its `drySource`."""
+    for field in ("spec.sourceHydrator.drySource", "spec.sources.*", "spec.source"):
+        if sources := field_values(application, field):
+            return sources
+    return []
 
 
 def _has_path(source: Any) -> bool:
@@ -83,7 +90,7 @@ def source_deployers(
         return
     if ANY_TEXT in path:
         if any(map(source.get, OVERRIDING_TYPES)):
-            yield unbuilt_deployer(resource, url, path, "its path has a variable")
+            yield unbuilt_source(resource, source, path, "its path has a variable")
         return
     deployer = Deployer(resource.file, name, url, path, {})
     if _FIXED_REVISION.fullmatch(revision := str(source.get("targetRevision"))):
@@ -103,20 +110,38 @@ def source_deployers(
     yield _by_source_type(deployer, source, repository)
 
 
+def unbuilt_source(
+    resource: Manifest, source: dict[str, Any], path: str, obstacle: str
+) -> Deployer:
+    """Return the deployer of a source with unknown parts. Helm needs a chart at its `path`."""
+    deployer = unbuilt_deployer(resource, known_url(source.get("repoURL")), path, obstacle)
+    if ANY_TEXT not in path or _explicit_types(source) != ["helm"]:
+        return deployer
+    names = field_values(source, "helm.valueFiles.*", "helm.fileParameters.*.path")
+    return deployer._replace(helm_files=tuple(map(str, names)))
+
+
+def _explicit_types(source: dict[str, Any]) -> list[str]:
+    """`NormalizeSource` in util/argo/argo.go drops empty options."""
+    types = [key for key in ("kustomize", "helm", "directory") if _is_set(source.get(key))]
+    if source.get("plugin") is not None:
+        types.append("plugin")
+    return types
+
+
 def _refusing(deployer: Deployer, refusal: str) -> Deployer:
     return deployer._replace(scan=partial(Listing, [deployer.path], refusal))
 
 
 def _by_source_type(deployer: Deployer, source: dict[str, Any], repository: Repository) -> Deployer:
-    """Follow `GetAppSourceType`. `NormalizeSource` in util/argo/argo.go drops empty options."""
-    types = [key for key in ("kustomize", "helm", "directory") if _is_set(source.get(key))]
-    types += ["plugin"] if source.get("plugin") is not None else []
+    """Follow `GetAppSourceType`."""
+    types = _explicit_types(source)
     if len(types) > 1:
         return _refusing(deployer, f"Argo CD allows only one of {' and '.join(types)}")
     has_kustomization = repository.has_kustomization(deployer.path)
     if not types and has_kustomization:
         return deployer
-    is_chart = not types and repository.read(path_in(deployer.path, "Chart.yaml"))
+    is_chart = not types and repository.read(path_in(deployer.path, CHART_FILE))
     if is_chart or types in (["helm"], ["plugin"]):
         return deployer._replace(obstacle=NEEDS_HELM, is_recursive=True)
     if types != ["kustomize"]:

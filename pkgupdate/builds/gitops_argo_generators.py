@@ -163,4 +163,6 @@ def _rendered(data: Any, values: Mapping[str, str]) -> Any:
         return {_rendered(key, values): _rendered(value, values) for key, value in data.items()}
     if isinstance(data, list):
         return [_rendered(item, values) for item in data]
-    return _PARAMETER.sub(value_of, data) if isinstance(data, str) else data
+    # A string without parameters stays the same object, which may know its line.
+    has_parameters = isinstance(data, str) and has_open_parameter(data)
+    return _PARAMETER.sub(value_of, data) if has_parameters else data

@@ -23,6 +23,7 @@ from pkgupdate.builds.gitops_argo import (
     source_deployers,
     sources_of,
     sync_policy_of,
+    unbuilt_source,
 )
 from pkgupdate.builds.gitops_argo_generators import (
     Parameters,
@@ -34,8 +35,6 @@ from pkgupdate.builds.gitops_deployer import (
     Listing,
     Repository,
     folder_in_repository,
-    known_url,
-    unbuilt_deployer,
 )
 from pkgupdate.package.checks.deployers import SyncPolicy
 from pkgupdate.package.model.sources import path_in
@@ -45,6 +44,8 @@ from pkgupdate.util.regex import regex
 
 _KEY: Final = regex(r"""(\w+)["']?\s*:""")
 _OVERRIDE: Final = regex(rf"\b(?:{'|'.join(OVERRIDING_TYPES)})\b")
+_KEYS_THAT_ADD_INPUTS: Final = ("kustomize", "plugin", "valueFiles", "fileParameters")
+"""With one of these in a `templatePatch`, a Helm source may read any file."""
 _UNKNOWN: Final = "its overrides depend on a generator or template"
 
 
@@ -96,12 +97,14 @@ class _ApplicationSet:
         is_name_needed = any(posixpath.basename(file) != f"{SOURCE_FILE}.yaml" for file in files)
         is_file_unknown = is_name_needed and has_open_parameter(name)
         if self._may_patch_overrides or has_open_parameter(overrides) or is_file_unknown:
-            url = known_url(source.get("repoURL"))
-            return [unbuilt_deployer(self._resource, url, path, _UNKNOWN)]
+            deployer = unbuilt_source(self._resource, source, path, _UNKNOWN)
+            if not self._patched_keys.isdisjoint(_KEYS_THAT_ADD_INPUTS):
+                deployer = deployer._replace(helm_files=None)
+            return [deployer]
         return list(deployers)
 
     def _are_files_known(self, source: dict[str, Any]) -> bool:
-        is_patched = not self._patched_keys.isdisjoint({"source", "sources"})
+        is_patched = not self._patched_keys.isdisjoint({"source", "sources", "drySource"})
         selection = field_values(source, "repoURL", "path", "directory")
         return not is_patched and not has_open_parameter(selection)
 

@@ -26,6 +26,8 @@ _T = TypeVar("_T")
 ANY_TEXT: Final = "*"
 """In a deployer's path, stands for what a variable or template fills in."""
 _VARIABLE: Final = regex(r"\$\{[^}]*\}|\{\{.*?\}\}|\{%.*?%\}")
+SOURCE_REFERENCE: Final = regex(r"\$([\w-]+)/")
+"""Starts a path in the repository of the Argo CD source that has this `ref`."""
 _KEEP: Final = "*"
 _IMAGE_VERSION: Final = ("newTag", "digest")
 
@@ -93,6 +95,7 @@ class Deployer(NamedTuple):
     pause: why it does not apply the branch's new commits. source_files: those of its Flux source.
     edited_by: the files of the overlays and parents that can change it.
     artifact: the files that Flux can read. merges_images: see `edited_kustomization`.
+    helm_files: for a Helm source with an unknown path, its `valueFiles` as written; else None.
     """
 
     file: str
@@ -112,6 +115,7 @@ class Deployer(NamedTuple):
     merges_images: bool = False
     post_build: PostBuild | None = None
     sync: SyncPolicy = SyncPolicy()
+    helm_files: tuple[str, ...] | None = None
 
     @property
     def is_directory_source(self) -> bool:
@@ -147,6 +151,17 @@ def folder_in_repository(path: object) -> str | None:
     """Normalise `./apps/`, and replace variables. Return None for a path outside the repository."""
     folder = join_path("", _VARIABLE.sub(ANY_TEXT, str(path or "")).lstrip("/"))
     return None if folder.split("/")[0] == ".." else folder
+
+
+def values_file_pattern(name: str, chart: str) -> str | None:
+    """Locate an entry of Argo CD's `valueFiles`, as `getResolvedValueFiles` does.
+
+    >>> [values_file_pattern(name, "web") for name in ("a.yaml", "/a.yaml", "$ref/{{env}}/a.yaml")]
+    ['web/a.yaml', 'a.yaml', '*/a.yaml']
+    """
+    if reference := SOURCE_REFERENCE.match(name):
+        return folder_in_repository(name[reference.end() :])
+    return folder_in_repository(posixpath.join(chart, name))
 
 
 def nearest_to(file: str, items: Iterable[_T], file_of: Callable[[_T], str]) -> list[_T]:

@@ -9,9 +9,10 @@ before its `namespace`, `namePrefix` and `images`. What is built is therefore an
 
 from __future__ import annotations
 
+import glob
 import json
 import posixpath
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from fnmatch import fnmatchcase
 from typing import Any
 
@@ -22,6 +23,7 @@ from pkgupdate.builds.gitops_deployer import (
     Listing,
     Repository,
     edited_kustomization,
+    values_file_pattern,
 )
 from pkgupdate.builds.inputs import BuildInputs, find_build_inputs
 from pkgupdate.builds.old_syntax import in_current_syntax
@@ -30,6 +32,7 @@ from pkgupdate.package.checks.deployers import FLUX
 from pkgupdate.package.model.sources import ancestors, is_below
 from pkgupdate.references.fields import field_values, value_at_path
 from pkgupdate.references.files import join_path
+from pkgupdate.util.file_names import CHART_FILE
 
 
 def overlay_of(deployer: Deployer, repository: Repository, package: str) -> RepositoryFile:
@@ -85,6 +88,9 @@ def inputs_of(deployer: Deployer, repository: Repository) -> BuildInputs:
 
 def may_reach(deployer: Deployer, path: str, users: Sequence[str], paths: Sequence[str]) -> bool:
     """Return whether a deployer may read a file or folder, or one of the `users` that list it."""
+    if deployer.helm_files is not None:
+        files = (file for file in paths if file == path or is_below(file, path))
+        return bool(_read_by_helm(deployer, files, paths))
     components = field_values(deployer.edits, "components.*")
     folders = possible_folders(deployer.path, paths)
     named = (*folders, *(join_path(deployer.path, str(name)) for name in components))
@@ -106,6 +112,8 @@ def possible_folders(pattern: str, paths: Sequence[str]) -> list[str]:
 
 def _possible_inputs(deployer: Deployer, repository: Repository, package: str) -> list[str]:
     """List enough of an unbuilt deployer's inputs to see whether the update affects it."""
+    if deployer.helm_files is not None:
+        return _read_by_helm(deployer, repository.files_below(package), repository.paths)
     folders = possible_folders(deployer.path, repository.paths)
     inputs = list(filter(repository.has_kustomization, folders))
     plain = [folder for folder in folders if folder not in inputs]
@@ -113,6 +121,18 @@ def _possible_inputs(deployer: Deployer, repository: Repository, package: str) -
         if any(is_below(path, folder) for folder in plain):
             inputs.append(path)
     return inputs
+
+
+def _read_by_helm(deployer: Deployer, files: Iterable[str], paths: Sequence[str]) -> list[str]:
+    """Return the files that are in a chart which the path may mean, or may be its values."""
+    all_charts = (posixpath.dirname(p) for p in paths if posixpath.basename(p) == CHART_FILE)
+    charts = [chart for chart in all_charts if fnmatchcase(chart, deployer.path)]
+    patterns = {f"{chart}/*".lstrip("/") for chart in map(glob.escape, charts)}
+    for name in deployer.helm_files or ():
+        # The chart may be in a different repository than its values.
+        located = (values_file_pattern(name, chart) for chart in charts or [deployer.path])
+        patterns.update(filter(None, located))
+    return [file for file in files if any(fnmatchcase(file, pattern) for pattern in patterns)]
 
 
 def _by_way_of_top(path: str, folder: str) -> str:

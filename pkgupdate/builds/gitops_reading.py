@@ -37,9 +37,12 @@ _PATH: Final = regex(r"""\bpath["']?:[ \t]*["']?((?:\{\{.*?\}\}|\$\{.*?\}|[^\s"'
 _URL: Final = regex(r"""\brepoURL["']?:[ \t]*["']?([^\s"',{}]+)["']?\s*[,}\n]""")
 _OVERRIDE: Final = regex(r"\b(?:kustomize|patches|images|components|targetNamespace):")
 _GROUPS: Final = ("kustomize.toolkit.fluxcd.io", "argoproj.io")
-_SOURCE_FIELD: Final = regex(r"\bspec[./](?:path|source|sources|sourceRef)\b")
+_SOURCE_FIELD: Final = regex(r"\bspec[./](?:path|source|sources|sourceRef|sourceHydrator)\b")
 """The field that a JSON patch or a replacement names if it may redirect a deployer."""
-_SOURCE_PATHS: Final = ("spec.path", "spec.sourceRef", "spec.**.source.path", "spec.**.sources")
+_SOURCE_PATHS: Final = (
+    *("spec.path", "spec.sourceRef"),
+    *("spec.**.source.path", "spec.**.sources", "spec.**.drySource.path"),
+)
 
 
 class DeployerReader:

@@ -18,6 +18,7 @@ from pkgupdate.package.model.kustomization import (
     Kustomization,
     PathReference,
     kustomization_paths,
+    local_charts,
     path_references,
 )
 from pkgupdate.package.model.manifests import split_manifests
@@ -43,6 +44,7 @@ class BuildInputs:
     secrets: the files that a `secretGenerator` reads.
     obstacle: why the build must not run.
     remote, charts: the folders whose kustomization references a remote address, or a Helm chart.
+    chart_folders: where kustomize looks for those charts. Their files are not collected.
     stand_ins: the kustomizations to build instead, without those; see `remote_parts.py`.
     has_old_syntax: a kustomization needs kustomize 4 or earlier.
     is_unrestricted: a kustomization reads a file outside its folder, as Flux allows.
@@ -60,6 +62,7 @@ class BuildInputs:
     obstacle: str = ""
     remote: set[str] = field(default_factory=set)
     charts: set[str] = field(default_factory=set)
+    chart_folders: set[str] = field(default_factory=set)
     stand_ins: dict[str, RepositoryFile] = field(default_factory=dict)
     is_unrestricted: bool = False
     has_old_syntax: bool = False
@@ -152,11 +155,18 @@ class _InputCollector:
                     if user is not None:  # it could compose an address
                         self.inputs.obstacle = "generates the configuration of a plugin"
                 if "helmcharts" in (str(key).casefold() for key in data):
-                    self.inputs.charts.add(folder)
+                    self._add_charts(Kustomization(path, data))
                 self._add_references(references, folder, user, is_plugin=user is not None)
             # The outermost call comes last.
             file = self._read(path)
             self.inputs.kustomization = (file and file.generated_from) or path
+
+    def _add_charts(self, kustomization: Kustomization) -> None:
+        self.inputs.charts.add(kustomization.folder)
+        for chart, _ in local_charts(kustomization):
+            if (folder := self._resolve_symlinks(chart)) is not None:
+                self.inputs.chart_folders.add(folder)
+                self.inputs.named.add(folder)
 
     def _add_references(
         self, references: Iterable[PathReference], folder: str, user: str | None, *, is_plugin: bool

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
-from functools import cache
+from functools import cache, partial
 from typing import Final, NamedTuple
 
 from pkgupdate.builds.inputs import BuildInputs, find_build_inputs
@@ -17,7 +17,7 @@ from pkgupdate.merge.decisions import Subject
 from pkgupdate.package.comparison import diff_trees
 from pkgupdate.package.model.file_types import KUSTOMIZATIONS
 from pkgupdate.package.model.ownership import Ownership
-from pkgupdate.package.model.sources import path_in
+from pkgupdate.package.model.sources import is_below, path_in
 from pkgupdate.package.tree import MemoryTree, Tree
 
 _COMMENTS: Final = (Subject.COMMENT_HEAD, Subject.COMMENT_LINE, Subject.COMMENT_FOOT)
@@ -59,6 +59,7 @@ class Target:
     before: BuildInputs
     after: BuildInputs
     is_outside: bool
+    has_changed_chart: bool = False
 
     @property
     def folder(self) -> str:
@@ -90,7 +91,7 @@ class Target:
     @property
     def has_changed_inputs(self) -> bool:
         """Whether the update changes a file that the build reads."""
-        return self.before.files != self.after.files
+        return self.has_changed_chart or self.before.files != self.after.files
 
 
 def _refuse_newly_doubtful_files(target: Target) -> None:
@@ -120,7 +121,8 @@ class Targets:
             after = find_build_inputs(folder, update.after)
             target = Target(before, after, is_outside=not update.is_in_package(folder))
             if self._uses_package(target):
-                add_stand_ins(before, after, update.is_in_package)
+                target.has_changed_chart = any(map(self._changes_folder, after.chart_folders))
+                add_stand_ins(before, after, partial(self._has_package_files, target))
                 _refuse_newly_doubtful_files(target)
                 self.all.append(target)
         self._drop_keys_as_flux_does()
@@ -140,7 +142,17 @@ class Targets:
         if not target.after.folders or target.after.is_component:
             return False
         paths = (target.folder, *target.before.named, *target.after.named)
-        return any(map(self._update.is_in_package, paths))
+        return any(self._has_package_files(target, path) for path in paths)
+
+    def _has_package_files(self, target: Target, path: str) -> bool:
+        """The package may be a part of a chart, such as its subchart or its `crds`."""
+        is_chart = path in target.after.chart_folders
+        is_around_package = is_chart and is_below(f"{self._update.package}/", path)
+        return is_around_package or self._update.is_in_package(path)
+
+    def _changes_folder(self, folder: str) -> bool:
+        package = self._update.package
+        return any(is_below(path_in(package, name), folder) for name in self._update.changed)
 
     def select(self) -> Selection:
         """Choose what is deployed.

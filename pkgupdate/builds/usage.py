@@ -115,6 +115,11 @@ def all_listed_paths(listing: str) -> list[str]:
     return _PATH.findall(listing)
 
 
+def tracked_paths(listing: str) -> set[str]:
+    """Return the paths of the index in `Checkout.ls_files_output`."""
+    return {*all_listed_paths(listing)} - {*_UNTRACKED.findall(listing)}
+
+
 def kustomizations_using_package(
     package: str, paths: Iterable[str], versions: Sequence[Reader]
 ) -> list[str]:
@@ -165,7 +170,9 @@ class KustomizationTexts:
         needed = [("/".join(steps[: n + 1]) + "/", step) for n, step in enumerate(steps)]
         folders = set()
         for folder, text in self._texts.items():
-            if steps and steps[-1] in text:
+            if "helmCharts" in text and is_below(target, path_in(folder, "charts")):
+                folders.add(folder)  # the default `chartHome` is not written
+            elif steps and steps[-1] in text:
                 if all(name in text or f"{folder}/".startswith(above) for above, name in needed):
                     folders.add(folder)
             elif is_below(folder, target) and self._may_list_parent(folder):

@@ -49,6 +49,9 @@ def check_builds_at_commit(
         repository.cache_commits([tip], _place_to_fetch(path))
         return RepositoryFile(repository.read_one(entry.oid), path in links)
 
+    def remotes() -> list[str]:
+        return [batch.member.name]
+
     def add_gitops_users(users: Users, in_package: list[str]) -> Users:
         matches = []
         for path in outside:
@@ -61,11 +64,11 @@ def check_builds_at_commit(
             owner,
             all_paths,
             matches,
-            lambda: [batch.member.name],
+            remotes,
             may_build=bool(settings.build),
         )
 
-    files = RepositoryFiles(read_from_commit, paths, add_gitops_users)
+    files = RepositoryFiles(read_from_commit, paths, add_gitops_users, entries.keys, remotes)
     return check_in_repository(owner, files, planned, settings)
 
 

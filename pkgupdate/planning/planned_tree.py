@@ -201,7 +201,7 @@ def _plan_with(
     # Build last, because the output of a build can confirm or clear a warning about the files.
     if check_builds and settings.build is not None and not log.is_partial:
         show_build = partial(show_step, "building what uses")
-        check_users(plan, tree, request.package, log.originals, check_builds, show_build)
+        check_users(plan, tree, request.package, log.sides, check_builds, show_build)
     show_step("preparing the report of", f"{len(plan.changes):,} changed files")
     return plan
 

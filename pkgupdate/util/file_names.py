@@ -1,9 +1,10 @@
-"""The file name endings of manifests."""
+"""The file names of manifests and charts."""
 
 from typing import Final
 
 YAML_SUFFIXES: Final = (".yaml", ".yml")
 MANIFEST_SUFFIXES: Final = (*YAML_SUFFIXES, ".json")
 """The files that `kubectl apply` reads in a folder."""
+CHART_FILE: Final = "Chart.yaml"
 INSTALL_SUFFIX: Final = ".yaml.install"
 """Holds a chart's install hooks: YAML that kubectl reads only if a command names the file."""

@@ -3,22 +3,24 @@
 from __future__ import annotations
 
 import posixpath
-from collections.abc import Iterator, Mapping, Set
-from typing import Any, Final, TypeAlias
+from collections.abc import Collection, Iterator, Mapping, Set
+from typing import Any, Final, NamedTuple, TypeAlias
 
 from pkgupdate.field_paths import format_path
 from pkgupdate.merge.decisions import Place
 from pkgupdate.package.checks.context import CheckContext, Finding
 from pkgupdate.package.model.sources import is_below, parent_folders, path_in
+from pkgupdate.references.fields import field_values, value_at_path
 from pkgupdate.references.index import ReferenceIndex
+from pkgupdate.util.file_names import CHART_FILE
 from pkgupdate.util.regex import regex
 
-_Keys: TypeAlias = tuple[str, ...]
+Keys: TypeAlias = tuple[str, ...]
 _USE: Final = regex(r"\.Values((?:\.\w+)+)")
 _DEFAULTS: Final = "values.yaml"
 
 
-def _leaf_values(data: Any, path: _Keys = ()) -> Iterator[tuple[_Keys, Any]]:
+def _leaf_values(data: Any, path: Keys = ()) -> Iterator[tuple[Keys, Any]]:
     if isinstance(data, dict) and data:
         for key, value in data.items():
             yield from _leaf_values(value, (*path, key))
@@ -26,7 +28,7 @@ def _leaf_values(data: Any, path: _Keys = ()) -> Iterator[tuple[_Keys, Any]]:
         yield path, data
 
 
-def _file_values(index: ReferenceIndex, file: str) -> Mapping[_Keys, Any]:
+def _file_values(index: ReferenceIndex, file: str) -> Mapping[Keys, Any]:
     documents = (m.data for m in index.for_files([file]).manifests if not m.kind)
     return dict(leaf for data in documents for leaf in _leaf_values(data))
 
@@ -58,64 +60,103 @@ def moved_values(ctx: CheckContext) -> Iterator[Finding]:
                 yield Finding(Place(file), message, old, hint=hint)
 
 
-def _are_key_names_related(one: _Keys, other: _Keys) -> bool:
+def _are_key_names_related(one: Keys, other: Keys) -> bool:
     short, long = sorted((one[-1].lower(), other[-1].lower()), key=len)
     return short in long
+
+
+class DroppedValues(NamedTuple):
+    """The keys that a chart lost from its defaults or templates, and those that it still has."""
+
+    removed: Set[Keys]
+    still_read: Set[Keys]
+
+    def removed_part(self, key: Keys) -> Keys:
+        """Return the removed key that leaves a value unread; empty if it may still be read.
+
+        A key below an empty default, or below a map that a template uses whole, is still read.
+        """
+        key_and_parents = {key[:length] for length in range(1, len(key) + 1)}
+        has_read_child = any(read[: len(key)] == key for read in self.still_read)
+        if has_read_child or not key_and_parents.isdisjoint(self.still_read):
+            return ()
+        return max(key_and_parents & self.removed, key=len, default=())
 
 
 def unused_values(ctx: CheckContext) -> Iterator[Finding]:
     """Report local values that a chart's defaults and templates both stop mentioning."""
     has_moves = any(detector is moved_values for detector, _ in ctx.reported)
     moved = {(f.place.file, f.path) for f in moved_values(ctx)} if has_moves else set()
+    versions = ctx.original, ctx.upstream, ctx.local, ctx.result
     for chart in sorted(parent_folders(ctx.results)):
-        defaults = path_in(chart, _DEFAULTS)
-        removed = _removed_keys(ctx, chart) if defaults in ctx.upstream.paths else set()
-        if not removed:
+        dropped = dropped_values(chart, ctx.results.keys(), *versions)
+        if not dropped:
             continue
-        still_read = set(_file_values(ctx.upstream, defaults))
-        still_read |= _keys_used_by_templates(ctx.result, chart)
+        defaults = path_in(chart, _DEFAULTS)
         for file, prefix in _override_files(ctx, chart):
             original = _file_values(ctx.original, file)
             for path, value in _file_values(ctx.result, file).items():
                 if path[: len(prefix)] != prefix or original.get(path) == value:
                     continue
-                if (file, path) not in moved and _is_unread(
-                    path[len(prefix) :], removed, still_read
-                ):
+                if (file, path) not in moved and dropped.removed_part(path[len(prefix) :]):
                     message = (
                         f"has no effect: upstream removed it from {defaults} and the templates"
                     )
                     yield Finding(Place(file), message, path)
 
 
-def _removed_keys(ctx: CheckContext, chart: str) -> set[_Keys]:
-    """Return the keys that a chart had as defaults or used in templates, and has no default for."""
+def dropped_values(
+    chart: str,
+    changed: Collection[str],
+    original: ReferenceIndex,
+    upstream: ReferenceIndex,
+    local: ReferenceIndex,
+    result: ReferenceIndex,
+) -> DroppedValues | None:
+    """Find the keys that a chart had as defaults or used in templates, and has no default for."""
     defaults = path_in(chart, _DEFAULTS)
-    used_before = _keys_used_by_templates(ctx.local.for_files(ctx.changed_files), chart)
-    used_after = _keys_used_by_templates(ctx.result.for_files(ctx.changed_files), chart)
+    if defaults not in upstream.paths:
+        return None
+    used_before = _keys_used_by_templates(local.for_files(changed), chart)
+    used_after = _keys_used_by_templates(result.for_files(changed), chart)
     no_longer_used = used_before - used_after
-    if defaults not in ctx.results and not no_longer_used:
-        return set()
-    new_defaults = _file_values(ctx.upstream, defaults)
+    if defaults not in changed and not no_longer_used:
+        return None
+    new_defaults = _file_values(upstream, defaults).keys()
     if not new_defaults:  # the file cannot be read, which proves nothing
-        return set()
-    return (_file_values(ctx.original, defaults).keys() | no_longer_used) - new_defaults.keys()
+        return None
+    removed = (_file_values(original, defaults).keys() | no_longer_used) - new_defaults
+    if not removed:
+        return None
+    still_read = new_defaults | _keys_used_by_templates(result, chart)
+    dropped = DroppedValues(removed, still_read | _keys_of_dependencies(result, chart))
+    # A key that only moved to a different template is not worth a search.
+    return dropped if removed - dropped.still_read else None
 
 
-def _is_unread(key: _Keys, removed: Set[_Keys], still_read: Set[_Keys]) -> bool:
-    """A key below an empty default, or below a map that a template uses whole, is still read."""
-    key_and_parents = {key[:length] for length in range(1, len(key) + 1)}
-    if key_and_parents.isdisjoint(removed) or not key_and_parents.isdisjoint(still_read):
-        return False
-    return not any(read[: len(key)] == key for read in still_read)
+def keys_used_in(template: str) -> set[Keys]:
+    """Return the values that a template reads."""
+    return {tuple(use.split(".")[1:]) for use in _USE.findall(template)}
 
 
-def _keys_used_by_templates(index: ReferenceIndex, chart: str) -> set[_Keys]:
+def dependency_key(dependency: Any) -> str:
+    """Return the key under which a chart has the values of one of its `dependencies`."""
+    return str(value_at_path(dependency, "alias") or value_at_path(dependency, "name"))
+
+
+def _keys_used_by_templates(index: ReferenceIndex, chart: str) -> set[Keys]:
     templates = (index.text(p) for p in index.paths if is_below(p, path_in(chart, "templates")))
-    return {tuple(use.split(".")[1:]) for text in templates for use in _USE.findall(text)}
+    return {key for text in templates for key in keys_used_in(text)}
 
 
-def _override_files(ctx: CheckContext, chart: str) -> Iterator[tuple[str, _Keys]]:
+def _keys_of_dependencies(index: ReferenceIndex, chart: str) -> set[Keys]:
+    """A subchart reads its values even if its parent has no default for them any more."""
+    metadata = [document.data for document in index.documents(path_in(chart, CHART_FILE))]
+    keys = {(dependency_key(entry),) for entry in field_values(metadata, "*.dependencies.*")}
+    return {*keys, ("global",)} if keys else set()
+
+
+def _override_files(ctx: CheckContext, chart: str) -> Iterator[tuple[str, Keys]]:
     """Yield the locally changed values files of a chart, each with the key of the chart in it."""
     charts = {
         posixpath.dirname(p) for p in ctx.upstream.paths if posixpath.basename(p) == _DEFAULTS

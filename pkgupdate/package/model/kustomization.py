@@ -141,6 +141,19 @@ def _field_names(*tables: str) -> frozenset[str]:
     )
 
 
+def local_charts(kustomization: Kustomization) -> Iterator[tuple[str, Any]]:
+    """Yield each `helmCharts` entry, after the folder that kustomize renders if it exists.
+
+    Source: `absChartHome` in kustomize's HelmChartInflationGenerator.
+    """
+    home = str(value_at_path(kustomization.data, "helmGlobals.chartHome") or "charts")
+    for entry in field_values(kustomization.data, "helmCharts.*"):
+        name, version, repo = (value_at_path(entry, key) for key in ("name", "version", "repo"))
+        folder = f"{name}-{version}/{name}" if repo and version else name
+        if name:
+            yield join_path(kustomization.folder, f"{home}/{folder}"), entry
+
+
 def kustomization_paths(folder: str) -> list[str]:
     """Return the three paths that a folder's kustomization may have."""
     return [path_in(folder, name) for name in KUSTOMIZATIONS]

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Mapping, Sequence
+from dataclasses import replace
 from functools import cache, partial
 from pathlib import Path
 from typing import TYPE_CHECKING, NamedTuple, TypeAlias
@@ -15,15 +16,17 @@ from pkgupdate.builds.usage import (
     kustomizations_using_package,
     parse_ls_files,
     reader_with_tree,
+    tracked_paths,
     untracked_links,
 )
-from pkgupdate.merge.warnings import MergeWarning
+from pkgupdate.merge.warnings import MergeWarning, apply_warning_rules
 from pkgupdate.package.model.file_types import is_kustomization
 from pkgupdate.package.model.ownership import Ownership
 from pkgupdate.package.model.sources import path_in
 from pkgupdate.package.model.subpackages import find_kptfile
 from pkgupdate.package.tree import DiskTree, translated_tree
 from pkgupdate.planning.checkout import Checkout
+from pkgupdate.planning.findings.unbuilt_users import PackageChange, unbuilt_user_warnings
 from pkgupdate.planning.trees import changed_tree
 from pkgupdate.util.file_names import MANIFEST_SUFFIXES
 from pkgupdate.util.package_site import PackageSite
@@ -31,7 +34,10 @@ from pkgupdate.util.repository import find_repository, site_in_repository
 from pkgupdate.verdict.versions import VersionStep
 
 if TYPE_CHECKING:
-    from pkgupdate.builds.check import BuildReport
+    from pkgupdate.builds.findings import BuildReport
+    from pkgupdate.builds.targets import RepositoryUpdate
+    from pkgupdate.builds.team_files import TeamFiles
+    from pkgupdate.merge.sides import Sides
     from pkgupdate.package.changes import FileChange
     from pkgupdate.package.tree import Tree
     from pkgupdate.planning.update_options import PackageSettings
@@ -40,13 +46,13 @@ if TYPE_CHECKING:
 class PlannedFiles(NamedTuple):
     """A package before an update, the changes to it, and the warnings about them so far.
 
-    originals: upstream's previous version of each merged package, by directory, parents first.
+    sides: the versions of each merged package, by directory, parents first.
     progress: receives the count of the builds.
     """
 
     before: Tree
     changes: list[FileChange]
-    originals: Mapping[str, Tree]
+    sides: Mapping[str, Sides[Tree]]
     warnings: list[MergeWarning]
     steps: Sequence[VersionStep] = ()
     progress: Callable[[str], None] | None = None
@@ -58,7 +64,7 @@ class PlannedFiles(NamedTuple):
 
 
 CheckBuilds: TypeAlias = Callable[[PlannedFiles], "BuildReport | None"]
-"""Builds what uses a package, and returns None if nothing does."""
+"""Builds and searches what uses a package, and returns None if nothing does."""
 
 
 class RepositoryFiles(NamedTuple):
@@ -66,12 +72,15 @@ class RepositoryFiles(NamedTuple):
 
     kustomizations: its kustomizations and symlinks.
     add_gitops_users: adds Flux and Argo CD resources, given the paths in the package.
+    tracked, remotes: list the files that Git tracks, and the repository's addresses.
     pending: see `check_builds`.
     """
 
     read: Reader
     kustomizations: Iterable[str]
     add_gitops_users: Callable[[Users, list[str]], Users]
+    tracked: Callable[[], Iterable[str]]
+    remotes: Callable[[], list[str]]
     pending: Sequence[str] = ()
 
 
@@ -82,7 +91,7 @@ def check_deployment(
     others: Mapping[Path, Sequence[FileChange]],
     pending: Sequence[Path] = (),
 ) -> BuildReport | None:
-    """Build the kustomizations that use the package. Return None if there are none.
+    """Build and search what uses the package. Return None if nothing does.
 
     others: the unwritten changes to other packages, by folder. pending: see `UpdateRequest`.
     """
@@ -103,7 +112,8 @@ def check_deployment(
         )
 
     addresses = [site_in_repository(other).address for other in pending]
-    files = RepositoryFiles(disk, paths, add_gitops_users, addresses)
+    tracked, remotes = partial(tracked_paths, listing), partial(remote_urls, checkout.search_output)
+    files = RepositoryFiles(disk, paths, add_gitops_users, tracked, remotes, addresses)
     return check_in_repository(owner, files, planned, settings)
 
 
@@ -120,17 +130,53 @@ def check_in_repository(
     in_package = [path_in(package, path) for path in (*planned.before.entries, *changed)]
     paths = {*files.kustomizations, *filter(is_kustomization, in_package)}
     before = reader_with_tree(files.read, package, planned.before)
-    after = reader_with_tree(files.read, package, changed_tree(planned.before, planned.changes))
+    result = changed_tree(planned.before, planned.changes)
+    after = reader_with_tree(files.read, package, result)
     users = Users(kustomizations_using_package(package, paths, (before, after)), before, after)
     users = files.add_gitops_users(users, in_package)
-    if not users.need_checking(package, changed, planned.warnings):
-        return None
-    from pkgupdate.builds.check import RepositoryUpdate, check_builds
+    report = None
+    if users.need_checking(package, changed, planned.warnings):
+        report = _build(_repository_update(owner, users, planned), users, files, planned, settings)
+
+    def open_files() -> TeamFiles:
+        from pkgupdate.builds.team_files import TeamFiles
+
+        # The update's new files are about to be tracked.
+        tracked = [*files.tracked(), *(path_in(package, name) for name in changed)]
+        return TeamFiles(_repository_update(owner, users, planned), tracked, files.remotes)
+
+    followed = report.followed_paths if report else set
+    change = PackageChange(planned.before, result, planned.changes, planned.sides)
+    searched = unbuilt_user_warnings(change, planned.warnings, open_files, followed)
+    warnings = apply_warning_rules(searched, settings.policy)
+    if not warnings:
+        return report
+    from pkgupdate.builds.findings import BuildReport
+
+    report = report or BuildReport(planned.warnings)
+    return replace(report, warnings=[*report.warnings, *warnings])
+
+
+def _repository_update(owner: Ownership, users: Users, planned: PlannedFiles) -> RepositoryUpdate:
+    from pkgupdate.builds.targets import RepositoryUpdate
 
     original = users.before
-    for directory, tree in planned.originals.items():
-        original = reader_with_tree(original, path_in(package, directory).rstrip("/"), tree)
-    update = RepositoryUpdate(owner, original, users.before, users.after, planned.before, changed)
+    for directory, sides in planned.sides.items():
+        folder = path_in(owner.site.folder, directory).rstrip("/")
+        original = reader_with_tree(original, folder, sides.original)
+    changed = [change.path for change in planned.changes]
+    return RepositoryUpdate(owner, original, users.before, users.after, planned.before, changed)
+
+
+def _build(
+    update: RepositoryUpdate,
+    users: Users,
+    files: RepositoryFiles,
+    planned: PlannedFiles,
+    settings: PackageSettings,
+) -> BuildReport:
+    from pkgupdate.builds.check import check_builds
+
     return check_builds(
         update,
         users,

@@ -8,6 +8,7 @@ The merge's own checks see one package. These see the whole update, and the repo
     removes a CRD's field that other folders set     a warning or a note that names them
     changes a field that is not routine              a reason for a review
     renames a resource that an overlay patches       the warning `build-failed`
+    removes a folder that a values file names        the warning `dangling-reference`
 """
 
 from __future__ import annotations
@@ -38,6 +39,7 @@ from pkgupdate.verdict.reasons import ReasonName
 if TYPE_CHECKING:
     from pkgupdate.builds.check import BuildReport
     from pkgupdate.merge.decisions import Decision
+    from pkgupdate.merge.sides import Sides
     from pkgupdate.package.changes import FileChange
     from pkgupdate.package.tree import Tree
     from pkgupdate.planning.findings.deployment import CheckBuilds
@@ -69,14 +71,14 @@ def check_users(
     plan: Plan,
     tree: Tree,
     package: Package | None,
-    originals: Mapping[str, Tree],
+    sides: Mapping[str, Sides[Tree]],
     check_builds: CheckBuilds,
     progress: Callable[[str], None],
 ) -> None:
     """Add the findings of the builds that use the package, earlier stages, and pins beside it."""
     builds = None
     if plan.changes_content:
-        builds = _add_builds(plan, tree, originals, check_builds, progress)
+        builds = _add_builds(plan, tree, sides, check_builds, progress)
     step = plan.packages[0].record
     if package and step.version_step and (builds or _may_have_pins(package, step)):
         from pkgupdate.planning.versions.neighbours import neighbour_notes
@@ -231,7 +233,7 @@ def _may_have_pins(package: Package, step: PackageRecord) -> bool:
 def _add_builds(
     plan: Plan,
     tree: Tree,
-    originals: Mapping[str, Tree],
+    sides: Mapping[str, Sides[Tree]],
     check_builds: CheckBuilds,
     progress: Callable[[str], None],
 ) -> BuildReport | None:
@@ -239,7 +241,7 @@ def _add_builds(
     from pkgupdate.planning.findings.object_changes import as_kustomized
 
     steps = (*plan.record.version_steps(), *plan.packages[0].program_steps)
-    planned = PlannedFiles(tree, plan.changes, originals, plan.warnings, steps, progress)
+    planned = PlannedFiles(tree, plan.changes, sides, plan.warnings, steps, progress)
     report = check_builds(planned)
     if not report:
         return None
@@ -249,6 +251,8 @@ def _add_builds(
             w for w in package.warnings if w.below(package.directory) in report.warnings
         ]
     plan.packages[0].warnings += [w for w in report.warnings if w not in planned.warnings]
+    if report.users is None:  # only the searches found something
+        return None
     plan.notes += report.notes
     # The note only lists the users of a changed CRD; a warning says which of them break.
     if any(warning.check == "schema-violation" for warning in report.warnings):

@@ -1,0 +1,163 @@
+"""Find the values that the team's YAML gives to a chart in the repository. Helm does not run.
+
+the chart's user      its values
+a HelmRelease         `values`, also in a patch; `valuesFiles`; the objects in `valuesFrom`
+a `helmCharts` entry  `valuesInline`, `valuesFile`, `additionalValuesFiles`
+an Application(Set)   `values`, `valuesObject`, `parameters` and `valueFiles` under `helm`
+a parent chart        its values files and its own users' values, under this chart's name
+"""
+
+from __future__ import annotations
+
+import posixpath
+from collections.abc import Iterator, Sequence
+from fnmatch import fnmatchcase
+from functools import cached_property
+from typing import Any, NamedTuple
+
+from pkgupdate.builds.flux_values import FluxValues
+from pkgupdate.builds.gitops_argo import all_sources_of
+from pkgupdate.builds.gitops_argo_generators import generated_applications
+from pkgupdate.builds.gitops_deployer import (
+    SOURCE_REFERENCE,
+    folder_in_repository,
+    values_file_pattern,
+)
+from pkgupdate.builds.located_data import Located, embedded_documents, value_at_helm_key
+from pkgupdate.builds.team_files import TeamFiles
+from pkgupdate.package.checks.helm_values import Keys, dependency_key, keys_used_in
+from pkgupdate.package.model.file_types import is_kustomization
+from pkgupdate.package.model.kustomization import Kustomization, local_charts
+from pkgupdate.package.model.sources import is_below, path_in
+from pkgupdate.references.fields import field_values, value_at_path
+from pkgupdate.references.files import join_path
+from pkgupdate.util.file_names import CHART_FILE, YAML_SUFFIXES
+
+
+class GivenValue(NamedTuple):
+    """A value that a chart gets. place: its key in the team's file."""
+
+    keys: Keys
+    place: Located
+
+
+class ChartValues:
+    """The users of the charts in a repository."""
+
+    def __init__(self, files: TeamFiles) -> None:
+        self._files, self._flux = files, FluxValues(files)
+
+    def given_to(self, chart: str, subcharts: Sequence[str] = ()) -> Iterator[GivenValue]:
+        """Yield each value for the chart in a folder. subcharts: those that led to this one."""
+        sources = (
+            *self._flux.values_for(chart),
+            *self._of_kustomizations(chart),
+            *self._of_applications(chart),
+        )
+        for values in sources:
+            yield from _leaves(values)
+        for parent, name in self._parents(chart):
+            if parent not in (chart, *subcharts):
+                yield from self._of_parent(parent, name, (chart, *subcharts))
+
+    def _of_kustomizations(self, chart: str) -> Iterator[Any]:
+        for file, data in self._files.documents_with("helmCharts"):
+            kustomization = Kustomization(file, data)
+            for folder, entry in local_charts(kustomization):
+                if folder != chart or not is_kustomization(file):
+                    continue
+                yield value_at_path(entry, "valuesInline")
+                for name in field_values(entry, "valuesFile", "additionalValuesFiles.*"):
+                    yield from self._files.documents(join_path(kustomization.folder, str(name)))
+
+    @cached_property
+    def _applications(self) -> list[Any]:
+        applications = []
+        for _, data in self._files.documents_with("argoproj.io/v1alpha1", "helm"):
+            kind = value_at_path(data, "kind")
+            if kind == "Application":
+                applications.append(data)
+            elif kind == "ApplicationSet":
+                generated = generated_applications(data.get("spec"), self._files.paths)
+                applications += (application for application, _ in generated)
+        return applications
+
+    def _of_applications(self, chart: str) -> Iterator[Any]:
+        for application in self._applications:
+            sources = all_sources_of(application)
+            for source in sources:
+                path, url = value_at_path(source, "path"), value_at_path(source, "repoURL")
+                if path and folder_in_repository(path) == chart and self._files.is_own_url(url):
+                    yield from self._of_source(value_at_path(source, "helm"), chart, sources)
+
+    def _of_source(self, helm: Any, chart: str, sources: Sequence[Any]) -> Iterator[Any]:
+        # Argo CD ignores `values` if there is a `valuesObject`.
+        inline = field_values(helm, "valuesObject")
+        yield from inline or embedded_documents(value_at_path(helm, "values"))
+        for name in field_values(helm, "parameters.*.name", "fileParameters.*.name"):
+            yield value_at_helm_key(name, name)
+        elsewhere = (s for s in sources if not self._files.is_own_url(value_at_path(s, "repoURL")))
+        foreign_refs = [value_at_path(source, "ref") for source in elsewhere]
+        for name in map(str, field_values(helm, "valueFiles.*")):
+            reference, pattern = SOURCE_REFERENCE.match(name), values_file_pattern(name, chart)
+            if not pattern or (reference and reference[1] in foreign_refs):
+                continue
+            for path in self._files.paths:
+                # A parameter that stood for several folders would match other charts' values.
+                if fnmatchcase(path, pattern) and path.count("/") == pattern.count("/"):
+                    yield from self._files.documents(path)
+
+    def _metadata(self, chart: str) -> Any:
+        documents = self._files.documents(path_in(chart, CHART_FILE))
+        return next(filter(None, documents), None)
+
+    def _parents(self, chart: str) -> Iterator[tuple[str, str]]:
+        """Yield each chart that includes this one, with the key of its values there."""
+        name = str(value_at_path(self._metadata(chart), "name") or posixpath.basename(chart))
+        for path in self._files.paths:
+            if posixpath.basename(path) != CHART_FILE:
+                continue
+            parent = posixpath.dirname(path)
+            is_subchart = posixpath.dirname(chart) == path_in(parent, "charts")
+            keys = []
+            for dependency in field_values(self._metadata(parent), "dependencies.*"):
+                scheme, _, folder = str(value_at_path(dependency, "repository")).partition("://")
+                is_linked = scheme == "file" and join_path(parent, folder) == chart
+                if is_linked or (is_subchart and value_at_path(dependency, "name") == name):
+                    keys.append(dependency_key(dependency))
+            if is_subchart and not keys:
+                keys.append(name)
+            yield from ((parent, key) for key in keys)
+
+    def _of_parent(self, parent: str, name: str, subcharts: Sequence[str]) -> Iterator[GivenValue]:
+        given = list(self.given_to(parent, subcharts))
+        for path in self._files.paths:
+            folder, file = posixpath.split(path)
+            if folder == parent and "values" in file and file.endswith(YAML_SUFFIXES):
+                given += (leaf for data in self._files.documents(path) for leaf in _leaves(data))
+        own_keys = self._keys_read_by(parent)
+        for keys, place in given:
+            is_read_by_parent = any(keys[: len(own)] == own for own in own_keys)
+            if keys[0] == name and len(keys) > 1 and not is_read_by_parent:
+                yield GivenValue(keys[1:], place)
+
+    def _keys_read_by(self, chart: str) -> set[Keys]:
+        """A parent's templates and conditions can read the values of its subcharts."""
+        keys: set[Keys] = set()
+        for path in self._files.paths:
+            if is_below(path, path_in(chart, "templates")):
+                keys |= keys_used_in(self._files.text(path))
+        for conditions in field_values(self._metadata(chart), "dependencies.*.condition"):
+            keys.update(tuple(one.strip().split(".")) for one in str(conditions).split(","))
+        return keys
+
+
+def _leaves(values: Any, keys: Keys = ()) -> Iterator[GivenValue]:
+    """A null only deletes a default, so it loses nothing."""
+    if not isinstance(values, dict):
+        return
+    for key, value in values.items():
+        if isinstance(value, dict) and value:
+            yield from _leaves(value, (*keys, str(key)))
+        elif isinstance(key, Located) and value is not None:
+            yield GivenValue((*keys, str(key)), key)

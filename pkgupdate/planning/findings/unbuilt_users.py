@@ -1,0 +1,109 @@
+"""Search the team's YAML for what an update takes from users of the package that no build shows.
+
+    the update                            the warning, in the team's file
+    removes or moves a folder or file     `dangling-reference`, for a value that has its path
+    stops reading a value of a chart      `stale-override`, where the chart is given that value
+
+Every update runs this module, so each search loads only if something is removed.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator, Mapping, Sequence, Set
+from functools import cache
+from typing import TYPE_CHECKING, NamedTuple
+
+from pkgupdate.merge.warnings import MergeWarning
+from pkgupdate.package.model.sources import is_below, parent_folders, path_in
+from pkgupdate.planning.trees import Workspace
+from pkgupdate.references.files import join_path, relative_path
+from pkgupdate.util.file_names import CHART_FILE
+
+if TYPE_CHECKING:
+    from pkgupdate.builds.team_files import TeamFiles
+    from pkgupdate.merge.sides import Sides
+    from pkgupdate.package.changes import FileChange
+    from pkgupdate.package.checks.helm_values import DroppedValues
+    from pkgupdate.package.tree import Tree
+
+
+class PackageChange(NamedTuple):
+    """The package before and after an update. merges: each merge's versions, by directory."""
+
+    before: Tree
+    after: Tree
+    files: Sequence[FileChange]
+    merges: Mapping[str, Sides[Tree]]
+
+
+def unbuilt_user_warnings(
+    change: PackageChange,
+    known: Sequence[MergeWarning],
+    open_files: Callable[[], TeamFiles],
+    followed: Callable[[], Set[tuple[str, str]]],
+) -> list[MergeWarning]:
+    """Return the new warnings. Like the `known` ones, they have paths from the package.
+
+    followed: see `removed_path_warnings`.
+    """
+    files = cache(open_files)
+    warnings: list[MergeWarning] = []
+    if any(map(_may_remove_path, change.files)):
+        from pkgupdate.builds.removed_paths import removed_path_warnings
+
+        warnings += removed_path_warnings(files(), followed())
+    for chart in _changed_charts(change):
+        if dropped := _dropped_values(change, chart):
+            warnings += _unread_value_warnings(files(), chart, dropped, known)
+    return [w._replace(file=relative_path(w.file, files().update.package)) for w in warnings]
+
+
+def _may_remove_path(file: FileChange) -> bool:
+    """A resource that leaves a file may leave its folder too."""
+    if file.before is None or file.after is None:
+        return file.after is None
+    return file.after.content.count(b"kind:") < file.before.content.count(b"kind:")
+
+
+def _changed_charts(change: PackageChange) -> list[str]:
+    folders = parent_folders(file.path for file in change.files)
+    return sorted(f for f in folders if path_in(f, CHART_FILE) in change.after.entries)
+
+
+def _dropped_values(change: PackageChange, chart: str) -> DroppedValues | None:
+    """Compare the versions of the innermost package around a chart."""
+    from pkgupdate.package.checks.helm_values import dropped_values
+    from pkgupdate.package.model.manifests import index_of_tree
+
+    around = [directory for directory in change.merges if is_below(f"{chart}/", directory)]
+    if not around:
+        return None
+    directory = max(around, key=len)
+    sides, inner = change.merges[directory], join_path("", relative_path(chart, directory))
+    local, result = (Workspace(tree).tree(directory) for tree in (change.before, change.after))
+    changed = {relative_path(file.path, directory) for file in change.files}
+    versions = map(index_of_tree, (sides.original, sides.upstream, local, result))
+    return dropped_values(inner, changed, *versions)
+
+
+def _unread_value_warnings(
+    files: TeamFiles, chart: str, dropped: DroppedValues, known: Sequence[MergeWarning]
+) -> Iterator[MergeWarning]:
+    """A warning has only upstream's part of a key, since the team's part may be private."""
+    from pkgupdate.builds.chart_values import ChartValues
+
+    package = files.update.package
+    folder = path_in(package, chart).rstrip("/")
+    stale = (warning for warning in known if warning.check == "stale-override")
+    reported = {(path_in(package, warning.file), warning.path[-1:]) for warning in stale}
+    first_lines: dict[tuple[str, tuple[str, ...]], int] = {}
+    for keys, place in ChartValues(files).given_to(folder):
+        # The merge has checked upstream's files, and the local files named like values files.
+        is_checked = files.is_from_upstream(place.file) or (place.file, keys[-1:]) in reported
+        if not is_checked and (removed := dropped.removed_part(keys)):
+            first_lines.setdefault((place.file, removed), place.line)
+    for (file, removed), line in first_lines.items():
+        message = (
+            f"line {line} has no effect: the chart `{folder or '.'}` no longer reads this value"
+        )
+        yield MergeWarning("stale-override", file, "", removed, message)

@@ -1,0 +1,136 @@
+"""Whole updates of a package whose users cannot be built."""
+
+import json
+from pathlib import Path
+
+import pytest
+
+from tests.support.deployers import BASE, NEW_TAG, PLAIN, URL, argo, builds, flux, resource
+from tests.support.forked_charts import CHART, DROPS_BACKUP, MOVES_PROD, WITH_PROD
+from tests.support.team_files import helm_application, helm_release
+
+VALUES = "backup:\n  enabled: true\n"
+INLINE = "{backup: {enabled: true}}"
+KUSTOMIZED = "helmGlobals: {chartHome: ..}\nhelmCharts: [{name: base, valuesFile: v.yaml}]\n"
+PARENT = "name: all\ndependencies: [{name: web, repository: 'file://../base'}]\n"
+POLICY = "apiVersion: pkgupdate.dev/v1alpha1\nkind: UpdatePolicy\nmetadata: {name: p}\n"
+USERS = {
+    "HelmRelease": ({"a/v.yaml": helm_release(f"values: {INLINE}", "./base")}, 5),
+    "helmCharts": ({"a/kustomization.yaml": KUSTOMIZED, "a/v.yaml": VALUES}, 2),
+    "Application": ({"a/v.yaml": helm_application(f"{{valuesObject: {INLINE}}}", "base")}, 8),
+    "parent chart": ({"a/Chart.yaml": PARENT, "a/values.yaml": f"web: {INLINE}\n"}, 1),
+}
+
+
+def unread(file, line):
+    message = f"line {line} has no effect: the chart `base` no longer reads this value"
+    return "stale-override", file, "backup.enabled", message
+
+
+@pytest.mark.parametrize(("local", "line"), USERS.values(), ids=USERS)
+def test_a_dropped_value_is_a_stale_override(site, local, line):
+    site.prepare(CHART, DROPS_BACKUP, local)
+    assert site.warnings() == [unread(f"../{list(local)[-1]}", line)]
+
+
+@pytest.mark.parametrize("name", ["prod.yaml", "values-prod.yaml"])
+def test_the_teams_file_in_the_chart_is_reported_once(site, name):
+    application = helm_application(f"{{valueFiles: [{name}]}}", "base")
+    site.prepare(CHART, DROPS_BACKUP, {"a.yaml": application, f"base/{name}": VALUES})
+    assert [warning[:3] for warning in site.warnings()] == [unread(name, 2)[:3]]
+
+
+@pytest.mark.parametrize(
+    "still_read",
+    [
+        {"templates/all.yaml": "# {{ toYaml .Values.backup }}\n"},
+        {"Chart.yaml": CHART["Chart.yaml"] + "dependencies: [{name: backup}]\n"},
+    ],
+    ids=["as a whole map", "by a subchart"],
+)
+def test_a_value_that_is_still_read_is_not_reported(site, still_read):
+    site.prepare(CHART, DROPS_BACKUP | still_read, USERS["HelmRelease"][0])
+    assert site.warnings() == []
+
+
+def test_a_warning_has_none_of_the_teams_names_or_values(site):
+    values = "values: {targets: {blue-kettle: Red-Teapot-47}}"
+    release = helm_release(values, "./base").replace("{name: web}", "{name: green-pot}")
+    apps = "yellow-cup: {path: '{{ .greyMug }}/base/prod'}\n"
+    site.prepare(CHART | WITH_PROD, DROPS_BACKUP | MOVES_PROD, {"r.yaml": release, "a.yaml": apps})
+    report = site.report()
+    assert {warning["file"] for warning in report["warnings"]} == {"../r.yaml", "../a.yaml"}
+    for private in ("kettle", "Teapot", "green-pot", "yellow-cup", "greyMug"):
+        assert private not in json.dumps(report)
+
+
+def test_a_warning_is_waived_by_its_file(site):
+    waiver = "warnings: [{check: dangling-reference, resource: ../a.yaml, then: ignore}]\n"
+    local = dict.fromkeys(["a.yaml", "b.yaml"], "path: base/prod\n")
+    site.prepare(WITH_PROD, MOVES_PROD, local | {"base/pkgupdate.yaml": POLICY + waiver})
+    assert [warning[:2] for warning in site.warnings()] == [("dangling-reference", "../b.yaml")]
+
+
+def test_an_untracked_file_is_not_searched(site):
+    site.prepare(WITH_PROD, MOVES_PROD, {"a.yaml": "path: base/prod\n"})
+    Path("scratch.yaml").write_text("path: base/prod\n")
+    assert [warning[1] for warning in site.warnings()] == ["../a.yaml"]
+
+
+@pytest.mark.parametrize(
+    "local",
+    [argo("base/prod"), flux("./base/prod"), {"a/kustomization.yaml": "resources: [../base/prod]"}],
+    ids=["Argo CD", "Flux", "overlay"],
+)
+def test_a_path_that_a_build_follows_is_left_to_that_build(site, local):
+    site.prepare(WITH_PROD, MOVES_PROD, local)
+    assert [warning["check"] for warning in site._report()["warnings"]] == ["build-failed"]
+    unbuilt = site._report("--no-build")["warnings"]
+    assert [warning["check"] for warning in unbuilt] == ["dangling-reference"]
+
+
+def test_a_hydrators_dry_source_is_built_instead_of_the_source(site):
+    dry = {"repoURL": URL, "path": "base", "kustomize": {"namePrefix": "a-"}}
+    spec = {"sourceHydrator": {"drySource": dry}, "source": {"repoURL": URL, "path": "other"}}
+    site.prepare(BASE, NEW_TAG, {"app.yaml": resource("argoproj.io/v1alpha1", "Application", spec)})
+    assert builds(site)["app.yaml#app"] == "changed"
+
+
+def helm_set(patch="", **helm):
+    source = {"repoURL": URL, "path": "{{folder}}", "helm": {"releaseName": "{{name}}"} | helm}
+    template = {"metadata": {"name": "{{name}}"}, "spec": {"source": source}}
+    spec = {"generators": [{"clusters": {}}], "template": template}
+    text = resource("argoproj.io/v1alpha1", "ApplicationSet", spec | {"templatePatch": patch})
+    return {"set.yaml": text, "addons/Chart.yaml": "name: addons\n"}
+
+
+UNKNOWN_CHARTS = {
+    "a chart elsewhere": (helm_set(valueFiles=["{{name}}.yaml"]), False),
+    "a chart in the package": (helm_set() | {"base/Chart.yaml": "name: web\n"}, True),
+    "a chart above it": (helm_set() | {"Chart.yaml": "name: all\n"}, True),
+    "values from a source": (helm_set(valueFiles=["$values/base/{{name}}.yaml"]), True),
+    "values beside the chart": (helm_set(valueFiles=["../base/web.yaml"]), True),
+    "values from a patch": (helm_set("helm: {valueFiles: {{ .files }} }"), True),
+}
+
+
+@pytest.mark.parametrize(("local", "is_concerned"), UNKNOWN_CHARTS.values(), ids=UNKNOWN_CHARTS)
+def test_a_helm_source_with_an_unknown_path_concerns_only_what_it_can_read(
+    site, local, is_concerned
+):
+    site.prepare(PLAIN, NEW_TAG, local)
+    assert builds(site) == ({"set.yaml#app": "skipped"} if is_concerned else {})
+
+
+@pytest.mark.parametrize(
+    ("package", "expected"),
+    [("charts/web", ["a"]), ("charts/web/charts/db", ["a"]), ("charts/unused", [])],
+)
+def test_a_build_that_renders_the_package_as_a_chart_is_not_checked(site, package, expected):
+    local = {"a/kustomization.yaml": "helmCharts: [{name: web}]\n"}
+    site.prepare(CHART, {"values.yaml": CHART["values.yaml"] + "size: 1\n"}, local)
+    assert site.run("get", f"file://{site.up.path}/.git@v1", f"a/{package}").code == 0
+    site.use.commit({})
+    report = json.loads(site.run("update", f"a/{package}@v2", "--dry-run", "--format=json").out)
+    unchecked = [r for r in report["verdict"]["reasons"] if r["name"] == "not-checked"]
+    assert [reason["build"] for reason in unchecked] == expected
