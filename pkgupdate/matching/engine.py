@@ -7,7 +7,8 @@ proposed no other pair with either of them, and it records which pass found the 
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Callable, Hashable, Iterable
+from collections.abc import Callable, Hashable, Iterable, Mapping
+from itertools import groupby
 from typing import Generic, Literal, NamedTuple, Self, TypeAlias, TypeVar
 
 T = TypeVar("T", bound=Hashable)
@@ -125,3 +126,24 @@ def unambiguous_pairs(proposed: Pairs[T]) -> dict[T, T]:
         return dict(pairs)
     olds, news = map(Counter, zip(*pairs, strict=True))
     return {old: new for old, new in pairs if olds[old] == news[new] == 1}
+
+
+def best_pairs(ranks: Mapping[tuple[T, T], tuple[float, ...]]) -> Pairs[T]:
+    """Choose pairs one to one, from the highest rank down. Items in a tie stay unmatched.
+
+    >>> best_pairs({("a", "x"): (2,), ("b", "x"): (1,), ("b", "y"): (1,)})
+    [('a', 'x'), ('b', 'y')]
+    >>> best_pairs({("a", "x"): (2,), ("b", "x"): (2,), ("b", "y"): (1,)})
+    []
+    """
+    chosen: dict[T, T] = {}
+    decided_old: set[T] = set()
+    decided_new: set[T] = set()
+    best_first = sorted(ranks, key=ranks.__getitem__, reverse=True)
+    for _, equals in groupby(best_first, key=ranks.__getitem__):
+        free = [(old, new) for old, new in equals if old not in decided_old]
+        free = [(old, new) for old, new in free if new not in decided_new]
+        chosen |= unambiguous_pairs(free)
+        decided_old.update(old for old, _ in free)
+        decided_new.update(new for _, new in free)
+    return list(chosen.items())

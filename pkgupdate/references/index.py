@@ -29,6 +29,7 @@ from pkgupdate.references.fields import (
 )
 from pkgupdate.references.mentions import scalar_tokens
 from pkgupdate.schema.lists import is_list
+from pkgupdate.util.file_names import KUSTOMIZATIONS
 
 _YAML = (".yaml", ".yml", "Kustomization")
 Labels: TypeAlias = frozenset[tuple[str, str]]
@@ -205,6 +206,11 @@ class ReferenceIndex:
         return self.for_files(
             path for path in paths if not words.isdisjoint(scalar_tokens(self.text(path)))
         )
+
+    @cached_property
+    def kustomization_files(self) -> Sequence[str]:
+        """The paths of the kustomizations, sorted."""
+        return sorted(path for path in self.paths if path.rpartition("/")[2] in KUSTOMIZATIONS)
 
     @cached_property
     def manifests(self) -> Sequence[Manifest]:

@@ -1,4 +1,4 @@
-"""The file names of manifests and charts."""
+"""The file names of manifests, charts and kustomizations."""
 
 from typing import Final
 
@@ -6,5 +6,6 @@ YAML_SUFFIXES: Final = (".yaml", ".yml")
 MANIFEST_SUFFIXES: Final = (*YAML_SUFFIXES, ".json")
 """The files that `kubectl apply` reads in a folder."""
 CHART_FILE: Final = "Chart.yaml"
+KUSTOMIZATIONS: Final = ("kustomization.yaml", "kustomization.yml", "Kustomization")
 INSTALL_SUFFIX: Final = ".yaml.install"
 """Holds a chart's install hooks: YAML that kubectl reads only if a command names the file."""

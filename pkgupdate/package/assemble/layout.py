@@ -8,7 +8,7 @@ The comments at the top belong to the file, not to its first document (but see `
 
 from __future__ import annotations
 
-from collections import Counter, defaultdict
+from collections import defaultdict
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from itertools import dropwhile
@@ -23,7 +23,6 @@ from pkgupdate.document.merge_comment import (
 from pkgupdate.document.stream import Stream, prepend_header, split_header, strip_start_marker
 from pkgupdate.document.write.joined_check import check_joined_documents, expected_documents
 from pkgupdate.document.write.render import reads_as_json
-from pkgupdate.matching.thresholds import MAJORITY
 from pkgupdate.merge.comments.attachment import became_json
 from pkgupdate.merge.comments.by_node import merge_comment, removed_comments_note
 from pkgupdate.merge.comments.gaps import (
@@ -33,12 +32,10 @@ from pkgupdate.merge.comments.gaps import (
     line_counts,
 )
 from pkgupdate.merge.comments.reconcile import drop_stale_decisions, line_merge_decisions
-from pkgupdate.merge.decisions import Decision, Kind, Place, Rule, Subject
-from pkgupdate.merge.judge import Case, pick_winner
+from pkgupdate.merge.decisions import Decision, Place, Subject
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.record import Record
 from pkgupdate.merge.sides import Sides
-from pkgupdate.merge.three_way import Outcome
 from pkgupdate.package.combine.resources import Merged
 from pkgupdate.package.load.document_text import has_local_margin_changes
 from pkgupdate.package.load.headers import comment_lines, local_header_comments
@@ -55,48 +52,6 @@ def replace_documents(stream: Stream, texts: Mapping[int, str]) -> bytes:
     documents = [texts.get(index, part.text) for index, part in enumerate(stream.parts)]
     check_joined_documents(stream.name, text, documents)
     return text.encode("utf-8")
-
-
-def follow_file_renames(
-    merged: Sequence[Merged], sources: PackageVersions, policy: Policy
-) -> list[Merged]:
-    """Move locally added documents along with a file that upstream renamed.
-
-    Heuristic: a file was renamed if it is gone and over half of its documents are in one new file.
-    """
-    total = Counter(item.unit.original.path for item in merged if item.unit.original)
-    moved = Counter(
-        (item.unit.local.path, item.path)
-        for item in merged
-        if item.unit.original
-        and item.unit.local
-        and item.text is not None
-        and not item.stays_in_file
-    )
-    renamed = {
-        old: new
-        for (old, new), count in moved.items()
-        if count > MAJORITY * total[old]
-        if old not in sources.upstream.paths and new not in sources.local.paths
-        if file_type(new) is Route.RESOURCES
-    }
-    return (
-        [_follow_file_rename(item, renamed, policy) for item in merged] if renamed else list(merged)
-    )
-
-
-def _follow_file_rename(item: Merged, renamed: Mapping[str, str], policy: Policy) -> Merged:
-    original, upstream, local = item.unit
-    if original or upstream or not local or item.text is None or local.path not in renamed:
-        return item
-    old, new = local.path, renamed[local.path]
-    outcome = Outcome(Kind.APPLIED, Rule.MOVED, "upstream")
-    place = Place(old, str(local.identity or ""))
-    case = Case(place, subject=Subject.RESOURCE, values=Sides(old, new, old))
-    verdict = pick_winner(outcome, policy, case)
-    if verdict.winner != "upstream":
-        return replace(item, decisions=[*item.decisions, verdict.decision()])
-    return replace(item, path=new, decisions=[*item.decisions, verdict.decision(new_path=new)])
 
 
 _LICENCE: Final = regex(r"(?i)copyright|licen[cs]e|SPDX")
@@ -475,18 +430,19 @@ def _documents_to_insert(path: str, items: list[Merged]) -> list[tuple[int, str]
         for item in items
         if item.unit.local and item.unit.original is None and item.unit.upstream is None
     }
+    upstream_files = {item.unit.upstream.path for item in new if item.unit.upstream}
     additions = []
-    after = -1
+    after = dict.fromkeys(upstream_files, -1)  # several, if local joined files
     for item in sorted(items, key=_upstream_index):
         upstream, local = item.unit.upstream, item.unit.local
-        if not upstream or upstream.path != path:
+        if not upstream or upstream.path not in upstream_files:
             continue
         if item.stays_in_file and local and local.path == path:
-            after = local.index
-            while after + 1 in local_only:
-                after += 1
+            after[upstream.path] = local.index
+            while after[upstream.path] + 1 in local_only:
+                after[upstream.path] += 1
         elif item.text is not None and item.path == path:
-            additions.append((after, item.text))
+            additions.append((after[upstream.path], item.text))
     return additions
 
 
@@ -524,18 +480,19 @@ def _render_new_file(path: str, stream: Stream, items: list[Merged]) -> Joined |
         text = decided[upstream.index] = match_line_endings(upstream_text, item.text)
         if text != upstream_text:
             replacements[upstream.index] = text
-    if replacements and not kept_content:
+    followers = _moved_local_documents(path, items)
+    if replacements and not kept_content and not followers:
         return None
-    return _render_documents(stream, replacements, _moved_local_documents(path, items), decided)
+    return _render_documents(stream, replacements, followers, decided)
 
 
 def _moved_local_documents(path: str, items: list[Merged]) -> list[tuple[int, str]]:
-    """List local-only documents that move to a new file, each with its predecessor's index."""
+    """List the local documents that move to a new file, each with its predecessor's index."""
     in_file = [item for item in items if item.path == path and item.text and item.unit.local]
     followers = []
     after = -1
     for item in sorted(in_file, key=lambda i: i.unit.local.index if i.unit.local else -1):
-        if item.unit.upstream:
+        if item.unit.upstream and item.unit.upstream.path == path:
             after = item.unit.upstream.index
         elif item.text:
             followers.append((after, item.text))

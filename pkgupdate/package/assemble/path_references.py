@@ -85,12 +85,12 @@ class Side:
         named = new_path(entry.package_relative_path(former), self.renamed)
         return named if self._own.has_path(named) else None
 
-    def candidate_paths(self, path: str) -> Iterator[Sequence[str]]:
+    def candidate_paths(self, path: str, user: str) -> Iterator[Sequence[str]]:
         """Yield the possible new paths, most likely first; several at once for a split file."""
         if self._own.has_path(path):
             yield [path]
             for origin in self._own.candidate_old_paths(path):
-                yield from self._other.candidate_new_paths(origin)
+                yield from self._other.candidate_new_paths(origin, user)
 
 
 def follow_path_references(loaded: Loaded, matched: Matched, draft: Draft) -> Iterator[Decision]:
@@ -203,7 +203,7 @@ class _ReferenceTargets:
         # An entry in neither version was written by the merge, before a directory moved.
         own = (self._local, entry.package_relative_path(path))
         side, target = next((s, t) for s, t in chain(named, [own]) if t is not None)
-        places = [*side.candidate_paths(target)]
+        places = [*side.candidate_paths(target, path)]
         found = (p for p in places if any(self._is_valid_target(each, entry) for each in p))
         return next(found, ()) if places else None
 

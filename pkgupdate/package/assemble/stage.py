@@ -40,7 +40,7 @@ def assemble_package(loaded: Loaded, matched: Matched, draft: Draft) -> Draft:
     """Lay out the resources, then make the edits that span files. Raises NotMergeable."""
     policy, local, writes = loaded.policy, loaded.sources.local, loaded.options.writes
     if draft.resources:
-        _lay_out_resources(loaded, draft)
+        _lay_out_resources(loaded, matched, draft)
     if policy.refinements.follows_files:
         _follow_directory_renames(loaded, draft)
         if writes:
@@ -118,16 +118,13 @@ def _kptfiles_missing_a_config(sources: PackageVersions, draft: Draft) -> list[s
     ]
 
 
-def _lay_out_resources(loaded: Loaded, draft: Draft) -> None:
-    from pkgupdate.package.assemble.layout import (
-        assemble_files,
-        correct_comment_decisions,
-        follow_file_renames,
-    )
+def _lay_out_resources(loaded: Loaded, matched: Matched, draft: Draft) -> None:
+    from pkgupdate.package.assemble.additions import follow_file_renames
+    from pkgupdate.package.assemble.layout import assemble_files, correct_comment_decisions
 
-    sources, policy, merged = loaded.sources, loaded.policy, draft.resources
-    if policy.refinements.follows_files:
-        merged = follow_file_renames(merged, sources, policy)
+    assert matched.successors
+    sources, policy = loaded.sources, loaded.policy
+    merged = follow_file_renames(draft.resources, matched.successors, loaded)
     files = assemble_files(merged, sources, policy, writes=loaded.options.writes)
     draft.resources[:] = correct_comment_decisions(merged, files, sources)
     draft.decisions.extend(decision for item in draft.resources for decision in item.decisions)

@@ -7,7 +7,8 @@ from collections.abc import Iterator
 
 from pkgupdate import profiles
 from pkgupdate.package.checks.context import CheckContext, Finding, place_of
-from pkgupdate.package.checks.patches import is_patch, removal_cause
+from pkgupdate.package.checks.patches import removal_cause
+from pkgupdate.package.model.patches import is_patch
 from pkgupdate.profiles import Row
 from pkgupdate.references.fields import evaluate_condition
 from pkgupdate.references.index import Manifest, ReferenceIndex

@@ -11,8 +11,8 @@ from typing import Any, Final, NamedTuple
 from pkgupdate import profiles
 from pkgupdate.field_paths import Path
 from pkgupdate.package.checks.context import CheckContext, Finding, place_of
-from pkgupdate.package.checks.patches import is_patch
 from pkgupdate.package.checks.selectors import describe_changed_selector, unmet_selector_keys
+from pkgupdate.package.model.patches import is_patch
 from pkgupdate.profiles import Row
 from pkgupdate.references.fields import (
     evaluate_condition,

@@ -12,9 +12,9 @@ from pkgupdate.document.kubernetes_values import kubernetes_data
 from pkgupdate.document.values import NULL
 from pkgupdate.field_paths import Path
 from pkgupdate.package.checks.context import CheckContext, Finding, place_of
-from pkgupdate.package.checks.patches import is_patch
 from pkgupdate.package.model.excerpts import abridge_manifest, without_unused_schemas
 from pkgupdate.package.model.manifests import split_manifests
+from pkgupdate.package.model.patches import is_patch
 from pkgupdate.package.model.resource_changes import is_deployed
 from pkgupdate.references.fields import field_values, find_fields, value_at_path
 from pkgupdate.references.index import Manifest

@@ -9,7 +9,7 @@ from pkgupdate import profiles
 from pkgupdate.field_paths import Path
 from pkgupdate.package.checks.context import CheckContext, Finding, place_of
 from pkgupdate.package.checks.dangling import dangling_ports_and_selectors
-from pkgupdate.package.checks.patches import is_patch
+from pkgupdate.package.model.patches import is_patch
 from pkgupdate.references.fields import find_fields, value_at_path
 from pkgupdate.references.index import Manifest, Reference, ReferenceIndex, find_references
 from pkgupdate.references.mentions import expanded_variables, scalar_tokens

@@ -33,7 +33,7 @@ from pkgupdate.package.checks.deployers import (
     annotated_tools,
     is_marked,
 )
-from pkgupdate.package.checks.patches import is_patch
+from pkgupdate.package.model.patches import is_patch
 from pkgupdate.package.model.sources import ancestors, path_in
 from pkgupdate.profiles import Row
 from pkgupdate.references.fields import (

@@ -7,8 +7,8 @@ from collections.abc import Iterator, Set
 from pkgupdate import profiles
 from pkgupdate.merge.decisions import Place
 from pkgupdate.package.checks.context import CheckContext, Finding, kustomization_index, place_of
-from pkgupdate.package.checks.patches import is_patch
 from pkgupdate.package.model.kustomization import included_resources, kustomizations_in
+from pkgupdate.package.model.patches import is_patch
 from pkgupdate.references.fields import field_values, value_at_path
 from pkgupdate.references.index import Manifest, ReferenceIndex, labels_at_path
 

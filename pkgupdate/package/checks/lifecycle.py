@@ -7,7 +7,8 @@ from typing import Any, Final
 
 from pkgupdate import profiles
 from pkgupdate.package.checks.context import CheckContext, Finding, place_of
-from pkgupdate.package.checks.patches import is_patch, removal_cause
+from pkgupdate.package.checks.patches import removal_cause
+from pkgupdate.package.model.patches import is_patch
 from pkgupdate.references.fields import field_values, value_at_path
 
 _MIGRATE_STORAGE: Final = "Migrate stored objects, and remove the version from that status first."

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import posixpath
 from collections.abc import Iterator
 from fnmatch import fnmatchcase
 from typing import Any, NamedTuple
@@ -10,9 +9,10 @@ from typing import Any, NamedTuple
 from pkgupdate import profiles
 from pkgupdate.merge.decisions import Place
 from pkgupdate.package.checks.context import CheckContext, Finding, kustomization_index
-from pkgupdate.package.model.kustomization import enclosing_kustomizations, kustomizations_in
+from pkgupdate.package.model.kustomization import kustomizations_in
 from pkgupdate.package.model.local_config import says_local_config
 from pkgupdate.package.model.manifests import split_manifests
+from pkgupdate.package.model.patches import is_patch
 from pkgupdate.references.fields import field_values, value_at_path
 from pkgupdate.references.index import Manifest, ReferenceIndex
 from pkgupdate.schema import Schema, schema_of_data
@@ -37,15 +37,6 @@ def find_patches(index: ReferenceIndex) -> Iterator[Patch]:
                 continue
             for document in documents:
                 yield Patch(document, entry.target)
-
-
-def is_patch(manifest: Manifest, index: ReferenceIndex) -> bool:
-    """Return whether a kustomization in an enclosing folder uses a document's file as a patch."""
-    name = posixpath.basename(manifest.file)
-    for kustomization in enclosing_kustomizations(index, manifest.file, name):
-        if any(entry.path == manifest.file for entry in kustomization.patches()):
-            return True
-    return False
 
 
 def _target_selects(target: Any, manifest: Manifest) -> bool:

@@ -62,7 +62,7 @@ def rewrite_kustomization_paths(
     If both sides edited a kustomization, a rename must not count as an edit of its list. Entries
     that local left alone therefore keep their text, and `renamed` records the final one.
 
-    place: returns the final path of a unit's local resource; None if it is deleted.
+    place: returns the final path of a unit's resource; None if it is deleted.
     kept: files that upstream deleted and the merge keeps.
     folders: locally renamed directories, already applied to the units.
     """
@@ -75,8 +75,8 @@ def rewrite_kustomization_paths(
         if original and local:
             path = upstream.path if upstream else None
             files.append(_FilePaths(original.path, path, local.path, place(unit)))
-        elif upstream:  # if local added it too, it may stay in a file with a different name
-            later[upstream.path].add(place(unit) if local else upstream.path)
+        elif upstream:  # it may end in a file with a different name
+            later[upstream.path].add(place(unit))
     for file in files:
         if file.upstream:
             later[file.upstream].add(file.end)

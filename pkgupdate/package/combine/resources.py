@@ -41,7 +41,8 @@ from pkgupdate.merge.judge import (
     pick_winner,
     restriction_at,
 )
-from pkgupdate.merge.match.guesses import note_refused_match
+from pkgupdate.merge.match.guesses import attach_match, note_refused_match
+from pkgupdate.merge.match.rows import LOCAL, UPSTREAM
 from pkgupdate.merge.policy import OnConflict, Policy
 from pkgupdate.merge.rules.images import image_moved_elsewhere, revert_registry_changes
 from pkgupdate.merge.rules.setters import SUBSTITUTED, upstream_setters
@@ -85,6 +86,7 @@ from pkgupdate.package.load.resource import Resource
 from pkgupdate.package.load.resource_index import file_documents
 from pkgupdate.package.load.setters import policy_for_setters
 from pkgupdate.package.load.stage import Loaded
+from pkgupdate.package.match.file_successors import FileSuccessors, Successor
 from pkgupdate.package.match.files import unfollowed_move_note
 from pkgupdate.package.match.resources import Unit
 from pkgupdate.package.match.surroundings import group_resources
@@ -129,8 +131,10 @@ class Merged:
 class UnitMerger:
     """Merges units under one policy."""
 
-    def __init__(self, loaded: Loaded, units: Sequence[Unit]) -> None:
+    def __init__(self, loaded: Loaded, units: Sequence[Unit], files: FileSuccessors) -> None:
         self._loaded = loaded
+        self._files = files
+        self._stays: dict[str, bool] = {}
         self._policy = loaded.policy
         self._setters = loaded.setters.setters_by_file(units)
         self._siblings = units
@@ -196,9 +200,11 @@ class UnitMerger:
         return Merged(unit, text, local.path, note_refused_match([verdict.decision()], match))
 
     def final_path(self, unit: Unit) -> str | None:
-        """Return the final path of a unit's local resource, or None if it is deleted."""
+        """Return the final path of a unit's resource, or None if upstream's deletion wins."""
         _, upstream, local = unit
-        assert local
+        if local is None:
+            assert upstream
+            return self._destination(upstream).path
         if upstream:
             return self._resolve_final_path(unit, upstream, local)[0]
         return None if self._decide_upstream_deletion(unit, local).text is None else local.path
@@ -259,7 +265,29 @@ class UnitMerger:
 
     def _is_deleted_locally(self, path: str) -> bool:
         original, _, local = self._loaded.sources
-        return path in original.paths and path not in local.paths
+        is_missing = path in original.paths and path not in local.paths
+        return is_missing and not self._files.local_file(path)
+
+    def _destination(self, upstream: Resource) -> Successor:
+        """Return the file for a resource that arrives: upstream's, under its local name."""
+        own = self._files.local_file(upstream.path)
+        if own and upstream.path not in self._stays:
+            is_open = self._can_take_documents(own.path)
+            self._stays[upstream.path] = is_open and self._keeps_local_name(upstream.path, own.path)
+        return own if own and self._stays[upstream.path] else Successor(upstream.path)
+
+    def _can_take_documents(self, path: str) -> bool:
+        is_yaml = self._loaded.file_type(path) is Route.RESOURCES
+        return is_yaml and not is_encrypted(self._loaded.sources.local.text(path) or "")
+
+    def _keeps_local_name(self, upstream_path: str, local_path: str) -> bool:
+        """If both sides renamed a file, additions go wherever its resources do."""
+        original_path = self._files.original_path(UPSTREAM, upstream_path)
+        if original_path == upstream_path:
+            return True
+        paths = (original_path, upstream_path, local_path)
+        shared = (u for u in self._siblings if tuple(r and r.path for r in u) == paths)
+        return any(self.final_path(unit) == local_path for unit in shared)
 
     @cached_property
     def _upstream_by_identity(self) -> Mapping[Hashable, list[Resource]]:
@@ -275,12 +303,10 @@ class UnitMerger:
             note = SUBSTITUTED
             is_applied = verdict.kind is Kind.APPLIED
             verdict = verdict._replace(rule=Rule.DERIVED) if is_applied else verdict
-        return Merged(
-            unit,
-            self._text_of_added_resource(upstream),
-            upstream.path,
-            [verdict.decision(note=note)],
-        )
+        path, guess = self._destination(upstream)
+        decisions = [verdict.decision(note=note)._replace(file=path)]
+        decisions = attach_match(decisions, guess) if guess else decisions
+        return Merged(unit, self._text_of_added_resource(upstream), path, decisions)
 
     def _text_of_added_resource(self, upstream: Resource) -> str:
         identity = (upstream.as_upstream or upstream).identity
@@ -483,7 +509,9 @@ class UnitMerger:
         original = unit.original
         if original is None or upstream.path in (original.path, local.path, *self._loaded.blocked):
             return local.path, []
-        paths = Sides(original.path, upstream.path, local.path)
+        paths = self._paths_to_decide(original, upstream, local)
+        if paths.upstream in (paths.original, paths.local):
+            return local.path, []
         outcome = decide_three_way(*paths)
         assert outcome is not None
         if outcome.kind is Kind.COLLISION:
@@ -497,8 +525,20 @@ class UnitMerger:
                 note_decision(resource_case(unit, self._policy), move_rule(unit), note)
             ]
         if verdict.winner == "upstream":
-            return upstream.path, [verdict.decision(new_path=upstream.path)]
+            return paths.upstream, [verdict.decision(new_path=paths.upstream)]
         return local.path, [verdict.decision(note=unfollowed_move_note(upstream.path))]
+
+    def _paths_to_decide(
+        self, original: Resource, upstream: Resource, local: Resource
+    ) -> Sides[str]:
+        """Return a resource's paths. Renaming its file does not oppose moving it out of there."""
+        has_left_upstream = self._files.has_left_its_file(UPSTREAM, original, upstream)
+        has_left_locally = self._files.has_left_its_file(LOCAL, original, local)
+        is_same_file = self._files.original_path(UPSTREAM, upstream.path) == original.path
+        target = upstream.path if is_same_file else self._destination(upstream).path
+        if has_left_upstream == has_left_locally:
+            return Sides(original.path, target, local.path)
+        return Sides(local.path if has_left_upstream else target, target, local.path)
 
     def _why_encrypted_file_stays(self, upstream: Resource, local: Resource) -> str:
         """Explain why a resource that was encrypted locally cannot join other documents."""

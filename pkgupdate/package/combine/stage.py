@@ -56,7 +56,8 @@ def _merge_resources(loaded: Loaded, matched: Matched, draft: Draft) -> list[Mer
     from pkgupdate.package.combine.resources import UnitMerger
 
     units = matched.units
-    merger = UnitMerger(loaded, units)
+    assert matched.successors
+    merger = UnitMerger(loaded, units, matched.successors)
     has_kustomization = any(unit.local and is_kustomization(unit.local.path) for unit in units)
     if has_kustomization and loaded.policy.refinements.follows_files:
         from pkgupdate.package.combine.kustomizations import rewrite_kustomization_paths

@@ -68,7 +68,7 @@ class LocalFinder:
     def original_resources(self) -> Iterator[Resource]:
         """Yield all resources of the original."""
         for path in sorted(self._sources.original.paths):
-            if self._holds_resources(path):
+            if self.holds_resources(path):
                 yield from self._original_file_resources(path)
 
     def local_resources(self) -> Iterator[Resource]:
@@ -81,7 +81,7 @@ class LocalFinder:
         """Yield the local resources, with upstream's version of each file that it changed."""
         original, upstream, local = self._sources
         for path in sorted(upstream.paths | local.paths):
-            if self._holds_resources(path):
+            if self.holds_resources(path):
                 is_changed = upstream.entry(path) != original.entry(path)
                 yield from file_documents(upstream if is_changed else local, path)
 
@@ -108,7 +108,7 @@ class LocalFinder:
         gone: set[Identity | None] = set()
         new: list[Resource] = []
         for path in sorted(original.paths | source.paths):
-            if original.entry(path) == source.entry(path) or not self._holds_resources(path):
+            if original.entry(path) == source.entry(path) or not self.holds_resources(path):
                 continue
             before = {resource.identity for resource in self._original_file_resources(path)}
             now = file_documents(source, path)
@@ -127,11 +127,12 @@ class LocalFinder:
         """The local files that may hold resources, by directory."""
         directories: dict[str, list[str]] = defaultdict(list)
         for path in sorted(self._sources.local.paths):
-            if self._holds_resources(path):
+            if self.holds_resources(path):
                 directories[path.rpartition("/")[0]].append(path)
         return directories
 
-    def _holds_resources(self, path: str) -> bool:
+    def holds_resources(self, path: str) -> bool:
+        """Return whether a file's name and `.krmignore` allow it to be read as resources."""
         route = self._sources.local.file_type(path)
         return route in (Route.RESOURCES, Route.JSON) and not self._ignore.is_ignored(path)
 

@@ -16,7 +16,13 @@ from pkgupdate.merge.decisions import MatchedBy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.load.resource_index import file_documents, unnamed_kinds
 from pkgupdate.package.load.stage import Loaded
-from pkgupdate.package.match.files import FileMatcher, Move, describe_heuristic_match
+from pkgupdate.package.match.files import (
+    NO_RENAMES,
+    Move,
+    RenamedFiles,
+    describe_heuristic_match,
+    match_plain_files,
+)
 from pkgupdate.package.model.file_types import is_kustomization
 from pkgupdate.package.model.sources import (
     PackageVersion,
@@ -108,12 +114,24 @@ class Successors:
             loaded.finder,
             loaded.is_plain_file,
         )
-        self._may_guess, self.other = guesses, other
+        self._loaded, self._may_guess, self.other = loaded, guesses, other
         self.guesses: dict[str, MatchedBy] = {}
         """The heuristic directory matches found so far, by new name."""
         self.guessed_files: set[str] = set()
         self.certain_files: set[str] = set()
         """The new paths in renamed directories that do not depend on a guess."""
+
+    @cached_property
+    def renamed_files(self) -> RenamedFiles:
+        """The new name of each renamed YAML file."""
+        original, refinements = self._sources.original, self._loaded.policy.refinements
+        has_candidates = original.paths - self.other.paths and self.other.paths - original.paths
+        if not (has_candidates and refinements.follows_files):
+            return NO_RENAMES
+        from pkgupdate.package.match.resource_files import find_renamed_files
+
+        renamed = find_renamed_files(self._loaded, self.other)
+        return renamed if refinements.follows_contents else renamed.without(renamed.guesses.keys())
 
     @cached_property
     def renamed_folders(self) -> Mapping[str, str]:
@@ -161,7 +179,9 @@ class Successors:
     def _candidate_new_paths_by_file(self, removed: Set[str]) -> Mapping[str, Set[str]]:
         original, other, is_plain = self._sources.original, self.other, self._is_plain
         old, new = sorted(removed), sorted(other.paths - original.paths if removed else ())
-        plain = FileMatcher(original, [*filter(is_plain, old)], other, [*filter(is_plain, new)])
+        plain = match_plain_files(
+            original, [*filter(is_plain, old)], other, [*filter(is_plain, new)]
+        )
         found = defaultdict(
             set,
             {path: {moved} for path, moved in plain.matched_pairs(guesses=self._may_guess).items()},
@@ -170,9 +190,14 @@ class Successors:
         after = [r for path in new if not is_plain(path) for r in file_documents(other, path)]
         from pkgupdate.package.match.resources import match_two_versions
 
-        matcher = match_two_versions(before, after, self._finder, original, other)
+        renamed = self.renamed_files if before and after else NO_RENAMES
+        matcher = match_two_versions(before, after, self._finder, (original, other), renamed)
         for resource, moved in matcher.matched_pairs(guesses=self._may_guess).items():
             found[resource.path].add(moved.path)
+        for path in removed & renamed.paths.keys() - found.keys():
+            if self._may_guess:  # only a guess matches a file and none of its documents
+                found[path].add(renamed.paths[path])
+                self.guessed_files.add(path)
         self.guessed_files.update(
             plain.heuristic_matches(), (r.path for r in matcher.heuristic_matches())
         )
@@ -212,13 +237,19 @@ class Successors:
                 yield posixpath.dirname(old)
         yield old_path(path, self.renamed_folders)
 
-    def candidate_new_paths(self, path: str) -> Iterator[Sequence[str]]:
-        """Yield the possible new locations of a path, best first; several if it was split."""
+    def candidate_new_paths(self, path: str, user: str = "") -> Iterator[Sequence[str]]:
+        """Yield the possible new locations of a path, best first; several if it was split.
+
+        user: the file that references it. If that stayed behind in a renamed directory, the new
+        directory may be a different application, so a file of the same name there proves nothing.
+        """
         yield sorted(self.successor_files.get(path, ()))
         for old, new in self.successor_files.items():
             if is_kustomization(old) and posixpath.dirname(old) == path:
                 yield sorted(map(posixpath.dirname, new))
-        yield [new_path(path, self.renamed_folders)]
+        is_neighbour = user and posixpath.dirname(user) == posixpath.dirname(path)
+        if not (is_neighbour and user in self._sources.original.paths - self.other.paths):
+            yield [new_path(path, self.renamed_folders)]
 
 
 def _root_yaml_files(original: PackageVersion, is_plain: Callable[[str], bool]) -> Set[str]:

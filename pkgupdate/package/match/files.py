@@ -1,16 +1,18 @@
-"""Detect moves and renames of plain files, which are not split into resources."""
+"""Detect moves and renames of files. `resource_files.py` extends this to files of resources."""
 
 from __future__ import annotations
 
 import posixpath
-from collections.abc import Callable, Set
-from itertools import chain, islice
+from collections.abc import Callable, Iterator, Mapping, Set
+from functools import cached_property
+from itertools import chain, islice, product
+from types import MappingProxyType
 from typing import Final, NamedTuple
 
 from pkgupdate.document.encoding import decode
-from pkgupdate.matching.engine import Matcher, Pairs, Pass, unambiguous_pairs
+from pkgupdate.matching.engine import Evidence, Matcher, Pairs, Pass, unambiguous_pairs
 from pkgupdate.matching.scores import Features, match_by_score
-from pkgupdate.matching.thresholds import MAX_CANDIDATES
+from pkgupdate.matching.thresholds import MAX_CANDIDATES, MAX_RENAME_PAIRS
 from pkgupdate.merge.decisions import Decision, Kind, MatchedBy, Place, Rule, Subject
 from pkgupdate.merge.judge import Case, Verdict, note_decision, pick_winner
 from pkgupdate.merge.match.guesses import describe_match, note_refused_match
@@ -24,6 +26,7 @@ from pkgupdate.package.match.paths import (
     pairs_in_moved_folders,
     pairs_in_renamed_folders,
 )
+from pkgupdate.package.model.file_types import is_kustomization
 from pkgupdate.package.model.sources import (
     PackageVersion,
     PackageVersions,
@@ -40,6 +43,28 @@ class Move(NamedTuple):
     paths: Sides[str]
     path: str
     guess: MatchedBy | None = None
+
+
+class RenamedFiles(NamedTuple):
+    """One side's new path of each YAML file that it renamed, and the guesses among them."""
+
+    paths: Mapping[str, str] = MappingProxyType({})
+    guesses: Mapping[str, Evidence] = MappingProxyType({})
+
+    @property
+    def original_paths(self) -> dict[str, str]:
+        """The reverse of `paths`."""
+        return {new: old for old, new in self.paths.items()}
+
+    def without(self, old_paths: Set[str]) -> RenamedFiles:
+        """Return the other renames."""
+        return RenamedFiles(
+            {old: new for old, new in self.paths.items() if old not in old_paths},
+            {old: guess for old, guess in self.guesses.items() if old not in old_paths},
+        )
+
+
+NO_RENAMES: Final = RenamedFiles()
 
 
 def unfollowed_move_note(upstream_path: str) -> str:
@@ -71,7 +96,7 @@ def find_moves(
     ) -> FileMatcher:
         olds = sorted(filter(is_plain, old))
         news = sorted(filter(is_plain, side.paths - original.paths - known)) if olds else []
-        return FileMatcher(original, olds, side, news, edits)
+        return match_plain_files(original, olds, side, news, edits)
 
     removed = (original.paths & local.paths) - upstream.paths
     theirs = make_file_matcher(upstream, removed, local.paths, edited_paths(local, removed))
@@ -116,6 +141,17 @@ def refused_rename_collision(
     )
 
 
+def match_plain_files(
+    original: PackageVersion,
+    old: list[str],
+    other: PackageVersion,
+    new: list[str],
+    edited: Set[str] | None = None,
+) -> FileMatcher:
+    """Match removed to added files that are not split into resources."""
+    return FileMatcher(original, old, other, new, edited).run_passes(FILE_PASSES if new else ())
+
+
 class FileMatcher(Matcher[str]):
     """Matches removed paths to added ones. Only the `edited` ones (default: all) are scored."""
 
@@ -130,17 +166,45 @@ class FileMatcher(Matcher[str]):
         super().__init__(old, new)
         self.sources = original, other
         self.edited = set(old) if edited is None else edited
-        self.related = unambiguous_pairs(
-            [*pairs_in_moved_folders(old, new), *pairs_in_renamed_folders(old, new)]
-        )
-        """The likely new path of each file, judging by directory names alone."""
         self.variants: list[tuple[str, str]] = []
-        self._source = dict.fromkeys(old, original)
-        self.run_passes(FILE_PASSES if new else ())
+
+    def version_with(self, path: str) -> PackageVersion:
+        """Return the version that has a removed or an added path."""
+        original, other = self.sources
+        return original if path in original.paths else other
+
+    @cached_property
+    def related(self) -> dict[str, str]:
+        """The likely new path of each file, judging by directory names alone."""
+        sides = self.old, self.new
+        return unambiguous_pairs(
+            [*pairs_in_moved_folders(*sides), *pairs_in_renamed_folders(*sides)]
+        )
+
+    @cached_property
+    def listed_instead(self) -> list[tuple[str, str]]:
+        """The old and new paths that one kustomization lists in one field, before and after."""
+        original, other = self.sources
+        kustomizations = sorted(filter(is_kustomization, original.paths & other.paths))
+        changed = (path for path in kustomizations if original.entry(path) != other.entry(path))
+        return sorted({pair for path in changed for pair in self._replaced_entries(path)})
+
+    def _replaced_entries(self, kustomization: str) -> Iterator[tuple[str, str]]:
+        from pkgupdate.references.files import referenced_files_by_field
+
+        before, after = (
+            referenced_files_by_field(kustomization, version.text(kustomization) or "")
+            for version in self.sources
+        )
+        for field in before.keys() & after.keys():
+            dropped = before[field].intersection(self.old)
+            gained = after[field].intersection(self.new)
+            if len(dropped) * len(gained) <= MAX_RENAME_PAIRS:
+                yield from product(dropped, gained)
 
     def blob_id(self, path: str) -> str | None:
         """Return the object id of a file."""
-        entry = self._source.get(path, self.sources[1]).entry(path)
+        entry = self.version_with(path).entry(path)
         return entry.oid if entry else None
 
     def group_by_content(self) -> list[tuple[list[str], list[str]]]:
@@ -152,12 +216,12 @@ class FileMatcher(Matcher[str]):
 
     def lines_id(self, path: str) -> str:
         """Return an id of a file's content that ignores its line ends."""
-        source = self._source.get(path, self.sources[1])
+        source = self.version_with(path)
         return blob_id(with_unix_line_ends(source.read(path)))
 
     def file_features(self, path: str) -> Features:
         """Return the lines of a text file, or the tree entry of any other file."""
-        source = self._source.get(path, self.sources[1])
+        source = self.version_with(path)
         entry = source.entry(path)
         is_link = entry is None or entry.kind is FileKind.LINK
         return line_features((None if is_link else decode(source.read(path))) or f"{entry}")
@@ -233,7 +297,8 @@ def _match_by_similar_lines(m: FileMatcher) -> Pairs[str]:
     pairs = [
         *match_by_score(m, olds, m.added_items(), m.file_features, map(m.file_features, siblings))
     ]
-    m.variants = [pair for pair in pairs if are_environment_variants(*pair, *m.sources)]
+    variants = (pair for pair in pairs if are_environment_variants(*pair, *m.sources))
+    m.variants = [pair for pair in variants if pair not in m.listed_instead]
     return (pair for pair in pairs if pair not in m.variants)
 
 

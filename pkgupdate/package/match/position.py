@@ -54,10 +54,11 @@ def _pair_by_position(m: ResourceMatcher) -> Pairs[Resource]:
     ):
         previous: dict[object, Resource] = {}
         for r in side:
+            file_and_kind = m.file_of(r), group_and_kind(r)
             if r in origins:
-                previous[r.path, group_and_kind(r)] = origins[r]
+                previous[file_and_kind] = origins[r]
             elif r.is_named:
-                slots[r] = r.path, group_and_kind(r), previous.get((r.path, group_and_kind(r)))
+                slots[r] = file_and_kind, previous.get(file_and_kind)
     for olds, news in m.group_unmatched_items(slots.get):
         if len(olds) == len(news) and len(olds) ** 2 <= MAX_RENAME_PAIRS:
             for old, new in zip(olds, news, strict=True):

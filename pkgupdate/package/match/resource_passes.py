@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Callable, Collection, Hashable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Hashable, Iterable, Iterator, Mapping, Sequence
 from functools import cached_property, partial
 from itertools import product
 from operator import attrgetter
@@ -22,6 +22,8 @@ from pkgupdate.matching.scores import (
 from pkgupdate.merge.match.item_names import profile
 from pkgupdate.package.load.resource import Resource
 from pkgupdate.package.match import paths
+from pkgupdate.package.match.files import NO_RENAMES, RenamedFiles
+from pkgupdate.package.match.namesakes import NameEvidence, Namesakes, has_similar_content
 from pkgupdate.package.match.rename_evidence import confirms_rename, metadata_name
 from pkgupdate.package.match.surroundings import (
     Finder,
@@ -46,6 +48,7 @@ class ResourceMatcher(Matcher[Resource]):
 
     sources: the files of both versions, if available.
     config_paths: the new path of each function config that the side's Kptfile moved.
+    renamed: the files that the side renamed. Every pass takes such a file for the old one.
     """
 
     def __init__(
@@ -58,17 +61,28 @@ class ResourceMatcher(Matcher[Resource]):
         *,
         renames: Renames = "references",
         is_upstream: bool = False,
+        renamed: RenamedFiles = NO_RENAMES,
     ) -> None:
         super().__init__(old, new)
         self.finder, self.sources, self.config_paths = finder, sources, config_paths
         self.renames, self.is_upstream = renames, is_upstream
         after = MatchSide(new, finder.upstream_resources if is_upstream else finder.local_resources)
         self.around = MatchContext(MatchSide(old, finder.original_resources), after)
+        before, later = sources or (None, None)
+        self.names = NameEvidence(
+            Namesakes(before, finder.holds_resources, old),
+            Namesakes(later, finder.holds_resources, new),
+        )
+        self.renamed = renamed
+        self.original_paths = renamed.original_paths
         self.edited: set[Resource] = set()
         """The originals that the other side changed. Matching them needs more evidence."""
         self.repeated: list[tuple[Resource, bool]] = []
         """Resources that one file holds more than once, and whether the copies were matched."""
-        self._copies = [Counter((r.path, r.identity) for r in side) for side in (old, new)]
+
+    def file_of(self, resource: Resource) -> str:
+        """Return the path that a document's file has in the original."""
+        return self.original_paths.get(resource.path, resource.path)
 
     def accept_pairs(self, step: Pass[Self, Resource], proposed: Pairs[Resource]) -> None:
         """Accept pairs, except for guessed renames if those are disabled."""
@@ -78,7 +92,17 @@ class ResourceMatcher(Matcher[Resource]):
                 for a, b in proposed
                 if a.identity == b.identity or not (a.is_named and b.is_named)
             )
+        earlier = set(self.pairs) if self.renamed.guesses else None
         super().accept_pairs(step, proposed)
+        if earlier is not None and step.basis != "heuristic":
+            self._inherit_file_guesses(self.pairs.keys() - earlier)
+
+    def _inherit_file_guesses(self, matched: Iterable[Resource]) -> None:
+        """A match within a file is only as certain as the match of that file."""
+        for old in matched:
+            guess = self.renamed.guesses.get(old.path)
+            if guess and self.file_of(self.pairs[old]) == old.path:
+                self.evidence[old] = guess
 
     def heuristic_matches(self) -> list[Resource]:
         """Return the heuristic matches, except those that the rest of the package confirms."""
@@ -90,7 +114,8 @@ class ResourceMatcher(Matcher[Resource]):
                 return True
             if self._has_own_merge_comment(old, new):
                 return True
-            return (is_same and self.around.is_unique(old, new)) or self.have_unique_text(old, new)
+            is_proven = is_same and self.names.proves_match(old, new)
+            return is_proven or self.have_unique_text(old, new)
 
         return [old for old in super().heuristic_matches() if not is_certain(old, self.pairs[old])]
 
@@ -113,19 +138,28 @@ class ResourceMatcher(Matcher[Resource]):
 
     def duplicate_counts(self, resource: Resource) -> set[int]:
         """Count the documents with this identity in its file, in each version."""
-        return {side[resource.path, resource.identity] for side in self._copies}
+        return {side[self.file_of(resource), resource.identity] for side in self._copies}
+
+    @cached_property
+    def _copies(self) -> list[Counter[tuple[str, Identity | None]]]:
+        return [Counter((self.file_of(r), r.identity) for r in s) for s in (self.old, self.new)]
 
     def is_moved(self, old: Resource, new: Resource) -> bool:
         """Confirm a match by name, ruling out namesakes such as a `setters` in every directory."""
         if not are_similar(old, new):
             return False
-        if old not in self.edited or old.path == new.path:
+        if old.path == self.file_of(new):
             return True
+        if old not in self.edited:
+            return not self.names.involves_patch(old, new) or has_similar_content(old, new)
         assert old.identity
         if not old.identity.is_cluster_object and self.around.moved_without_neighbours(old, new):
             return False
-        is_unique = self.around.is_unique(old, new) or self.have_unique_text(old, new)
-        return is_unique or self._keeps_distinctive_features(old, new)
+        if self.names.proves_match(old, new) or self.have_unique_text(old, new):
+            return True
+        if not has_similar_content(old, new):
+            return False
+        return self.around.is_unique(old, new) or self._keeps_distinctive_features(old, new)
 
     def is_in_renamed_directory(self, old: Resource, new: Resource) -> bool:
         """Confirm a match by path: what distinguished it from its namesakes must remain."""
@@ -161,6 +195,10 @@ class ResourceMatcher(Matcher[Resource]):
         return not is_variant and has_same_values(old.features, new.features)
 
 
+_Scope: TypeAlias = Callable[[ResourceMatcher, Resource], Hashable]
+"""Names the part of the package within which a pass compares documents."""
+
+
 def are_similar(old: Resource, new: Resource) -> bool:
     """Confirm a match by name. Unlike cluster objects, unrelated function configs share names."""
     identity = old.identity
@@ -175,7 +213,7 @@ def are_similar(old: Resource, new: Resource) -> bool:
 
 def _match_by_same_text(m: ResourceMatcher) -> Pairs[Resource]:
     """Match equal documents in a file, unless only their order can show which copy changed."""
-    for olds, news in m.group_unmatched_items(lambda r: (r.path, r.bare_text)):
+    for olds, news in m.group_unmatched_items(lambda r: (m.file_of(r), r.bare_text)):
         if len(olds) == len(news) or len(m.duplicate_counts(olds[0])) > 1:
             yield from zip(olds, news, strict=False)
 
@@ -183,8 +221,8 @@ def _match_by_same_text(m: ResourceMatcher) -> Pairs[Resource]:
 def _match_by_identity(identity: Key[Resource], m: ResourceMatcher) -> Pairs[Resource]:
     """Match by identity within a file, and equally many copies by their order."""
     for olds, news in m.group_unmatched_items(
-        lambda r: (r.path, r.identity, r.part.is_empty),
-        lambda r: (r.path, identity(r), r.part.is_empty),
+        lambda r: (m.file_of(r), r.identity, r.part.is_empty),
+        lambda r: (m.file_of(r), identity(r), r.part.is_empty),
     ):
         if olds[0].is_named and max(m.duplicate_counts(olds[0])) > 1:
             m.repeated.append((olds[0], len(olds) == len(news)))
@@ -194,13 +232,13 @@ def _match_by_identity(identity: Key[Resource], m: ResourceMatcher) -> Pairs[Res
 
 def _match_by_name_pattern(m: ResourceMatcher) -> Pairs[Resource]:
     return m.propose_pairs_by_key(
-        lambda r: r.name_patterns and (r.path, group_and_kind(r), r.name_patterns)
+        lambda r: r.name_patterns and (m.file_of(r), group_and_kind(r), r.name_patterns)
     )
 
 
 def _match_by_literal_name(m: ResourceMatcher) -> Pairs[Resource]:
     return m.propose_pairs_by_key(
-        lambda r: (r.path, group_and_kind(r), r.literal_name) if r.literal_name else None,
+        lambda r: (m.file_of(r), group_and_kind(r), r.literal_name) if r.literal_name else None,
         when=lambda old, new: old.is_named_by_setters or new.is_named_by_setters,
     )
 
@@ -221,7 +259,7 @@ def _match_extended_name_pattern(m: ResourceMatcher) -> Pairs[Resource]:
         return common_strings(old.features.keys(), new.features.keys(), *names) is not None
 
     return m.propose_pairs_by_key(
-        lambda r: (r.path, group_and_kind(r)) if r.name_setters else None,
+        lambda r: (m.file_of(r), group_and_kind(r)) if r.name_setters else None,
         when=has_longer_name_pattern,
     )
 
@@ -239,12 +277,12 @@ def _match_last_unmatched_document(m: ResourceMatcher) -> Pairs[Resource]:
             return a.kind == b.kind and a.is_named != b.is_named
         return a.kind == b.kind or a.group == b.group
 
-    return m.propose_pairs_by_key(lambda r: (r.path, r.part.is_empty), when=is_compatible)
+    return m.propose_pairs_by_key(lambda r: (m.file_of(r), r.part.is_empty), when=is_compatible)
 
 
 def _match_encrypted_by_file(m: ResourceMatcher) -> Pairs[Resource]:
     """Match documents whose identity SOPS hides by their file. SOPS keeps their order."""
-    for olds, news in m.group_unmatched_items(lambda r: None if r.part.is_empty else r.path):
+    for olds, news in m.group_unmatched_items(lambda r: None if r.part.is_empty else m.file_of(r)):
         if len(olds) == len(news) and all(new.is_identity_hidden for new in news):
             yield from zip(olds, news, strict=True)
 
@@ -258,7 +296,12 @@ def _match_moved_function_config(m: ResourceMatcher) -> Pairs[Resource]:
 
 
 def _match_in_same_directory(m: ResourceMatcher) -> Pairs[Resource]:
-    return m.propose_pairs_by_key(lambda r: (r.directory, r.identity) if r.is_named else None)
+    for olds, news in m.group_unmatched_items(_name_in_directory):
+        yield from m.names.pairs_among(m, olds, news)
+
+
+def _name_in_directory(r: Resource) -> Hashable:
+    return (r.directory, r.identity) if r.is_named else None
 
 
 def _match_in_related_paths(
@@ -318,11 +361,21 @@ def _match_by_file_name_words(m: ResourceMatcher) -> Pairs[Resource]:
 
 
 def _match_by_identity_across_files(identity: Key[Resource], m: ResourceMatcher) -> Pairs[Resource]:
-    return m.propose_pairs_by_key(
+    def is_same_resource(old: Resource, new: Resource) -> bool:
+        if old.directory != new.directory:
+            return m.is_moved(old, new)
+        is_declared = old.identity != new.identity
+        return is_declared or m.names.may_match(old, new)
+
+    for olds, news in m.group_unmatched_items(
         lambda r: r.identity if r.is_named else None,
         lambda r: identity(r) if r.is_named else None,
-        lambda old, new: old.directory == new.directory or m.is_moved(old, new),
-    )
+    ):
+        if len(olds) > 1 or len(news) > 1:
+            olds = [old for old in olds if not m.names.before.is_patch(old)]
+            news = [new for new in news if not m.names.after.is_patch(new)]
+        if len(olds) == len(news) == 1 and is_same_resource(olds[0], news[0]):
+            yield olds[0], news[0]
 
 
 def _match_in_renamed_namespace(m: ResourceMatcher) -> Pairs[Resource]:
@@ -338,7 +391,7 @@ def _match_in_renamed_namespace(m: ResourceMatcher) -> Pairs[Resource]:
         any(r.identity and r.identity.namespace for r in s)
         for s in (m.removed_items(), m.added_items())
     ):
-        yield from m.propose_pairs_by_key(renamed_identity, lambda r: (r.path, r.identity))
+        yield from m.propose_pairs_by_key(renamed_identity, lambda r: (m.file_of(r), r.identity))
 
 
 def _match_in_relocated_namespace(m: ResourceMatcher) -> Pairs[Resource]:
@@ -365,19 +418,19 @@ def _match_by_fetched_name(m: ResourceMatcher) -> Pairs[Resource]:
         # Upstream's comment counts only for a rename, as of a Job with a generated name.
         if m.is_upstream and fetched.name == metadata_name(r):
             return None
-        return r.path, fetched._replace(namespace="")
+        return m.file_of(r), fetched._replace(namespace="")
 
     yield from m.propose_pairs_by_key(
         lambda r: (r.path, _identity_without_namespace(r)) if r.is_named else None, fetched_name
     )
 
 
-def _match_by_shared_merge_comment(scope: Key[Resource], m: ResourceMatcher) -> Pairs[Resource]:
+def _match_by_shared_merge_comment(scope: _Scope, m: ResourceMatcher) -> Pairs[Resource]:
     """Match an original that has a merge comment itself, as after a pipeline has renamed it."""
     if not any(MERGE_MARK in old.part.text for old in m.removed_items()):
         return
     yield from m.propose_pairs_by_key(
-        lambda r: (scope(r), r.fetched_identity) if r.is_named else None,
+        lambda r: (scope(m, r), r.fetched_identity) if r.is_named else None,
         when=lambda old, new: (
             old.identity != old.fetched_identity
             and (old.directory == new.directory or m.is_moved(old, new))
@@ -385,8 +438,10 @@ def _match_by_shared_merge_comment(scope: Key[Resource], m: ResourceMatcher) -> 
     )
 
 
-def _match_across_api_groups(scope: Key[Resource], m: ResourceMatcher) -> Pairs[Resource]:
-    return m.propose_pairs_by_key(partial(_identity_without_field, "group", scope), when=m.is_moved)
+def _match_across_api_groups(scope: _Scope, m: ResourceMatcher) -> Pairs[Resource]:
+    return m.propose_pairs_by_key(
+        partial(_identity_without_field, "group", partial(scope, m)), when=m.is_moved
+    )
 
 
 def _match_retired_api_group(m: ResourceMatcher) -> Pairs[Resource]:
@@ -403,7 +458,7 @@ def _match_across_namespaces(m: ResourceMatcher) -> Pairs[Resource]:
         return (is_spelled_out or m.is_moved(old, new)) and not m.around.is_per_tenant(old)
 
     return m.propose_pairs_by_key(
-        partial(_identity_without_field, "namespace", _file), when=is_same_object
+        partial(_identity_without_field, "namespace", m.file_of), when=is_same_object
     )
 
 
@@ -412,10 +467,10 @@ def _identity_without_field(field: str, scope: Key[Resource], r: Resource) -> Ha
     return (scope(r), *(getattr(r.identity, f) for f in fields)) if r.is_named else None
 
 
-def _match_confirmed_renames(scope: Key[Resource], m: ResourceMatcher) -> Pairs[Resource]:
+def _match_confirmed_renames(scope: _Scope, m: ResourceMatcher) -> Pairs[Resource]:
     """Match resources whose strings differ only by the name, if the package confirms a rename."""
     for olds, news in m.group_unmatched_items(
-        partial(_identity_without_field, "name", lambda r: (scope(r), r.role_ref))
+        partial(_identity_without_field, "name", lambda r: (scope(m, r), r.role_ref))
     ):
         size, similar = len(olds) * len(news), []
         if size > thresholds.MAX_NAME_PAIRS:
@@ -456,18 +511,20 @@ def _match_by_listed_files(m: ResourceMatcher) -> Pairs[Resource]:
 
 
 def _group_unnamed_by_kind(
-    m: ResourceMatcher, scope: Key[Resource]
+    m: ResourceMatcher, scope: _Scope
 ) -> Iterator[tuple[list[Resource], list[Resource]]]:
     """Group unnamed documents by kind. A large group is worth scoring only if it has edits."""
     for olds, news in m.group_unmatched_items(
-        lambda r: (scope(r), group_and_kind(r)) if not r.is_named and not r.part.is_empty else None
+        lambda r: (
+            (scope(m, r), group_and_kind(r)) if not r.is_named and not r.part.is_empty else None
+        )
     ):
         if len(olds) * len(news) <= thresholds.MAX_RENAME_PAIRS or not m.edited.isdisjoint(olds):
             yield olds, news
 
 
 def _match_similar_unnamed(
-    scope: Key[Resource], m: ResourceMatcher, *, by_lines: bool = False
+    scope: _Scope, m: ResourceMatcher, *, by_lines: bool = False
 ) -> Pairs[Resource]:
     """Match unnamed documents by their values, or by their lines, which survive a new top key."""
 
@@ -493,7 +550,7 @@ def _match_similar_unnamed(
 
 def _match_by_file_name(m: ResourceMatcher) -> Pairs[Resource]:
     """Distinguish similar non-KRM files that moved together by their unique file names."""
-    for olds, news in _group_unnamed_by_kind(m, lambda r: r.file_name):
+    for olds, news in _group_unnamed_by_kind(m, lambda _, r: r.file_name):
         for old, new in product(filter(_is_non_krm, olds), news):
             score = m.scores[old, new] = similarity(old.features, new.features)
             is_similar = score >= thresholds.SIMILAR_CONTENT and m.may_be_one_file(old, new)
@@ -509,13 +566,16 @@ def _identity_without_namespace(r: Resource) -> Hashable:
     return r.identity and r.identity.with_name("", r.identity.name)
 
 
-def _whole_package_key(_: Resource) -> Hashable:
+def _whole_package_key(_: ResourceMatcher, __: Resource) -> Hashable:
     return ""
 
 
-_identity, _fetched, _file, _directory = map(
-    attrgetter, ("identity", "fetched_identity", "path", "directory")
-)
+def _directory(_: ResourceMatcher, r: Resource) -> Hashable:
+    return r.directory
+
+
+_file: Final = ResourceMatcher.file_of
+_identity, _fetched = map(attrgetter, ("identity", "fetched_identity"))
 
 ResourcePass: TypeAlias = Pass[ResourceMatcher, Resource]
 _EQUAL: Final[tuple[ResourcePass, ...]] = (
@@ -527,9 +587,8 @@ _EQUAL: Final[tuple[ResourcePass, ...]] = (
 _LONE: Final[ResourcePass] = Pass(
     "resource-lone-document", "heuristic", _match_last_unmatched_document
 )
-_SAME_DIRECTORY: Final[ResourcePass] = Pass("resource-identity", "exact", _match_in_same_directory)
-ADDITION_PASSES: Final = (*_EQUAL, _LONE, _SAME_DIRECTORY)
-"""For resources that both sides added."""
+ADDITION_PASSES: Final = (*_EQUAL, _LONE)
+"""For resources that both sides added to one file."""
 NAME_PASSES: Final[tuple[ResourcePass, ...]] = (
     *_EQUAL,
     Pass("resource-merge-comment", "declared", _match_by_fetched_name),
@@ -541,7 +600,7 @@ NAME_PASSES: Final[tuple[ResourcePass, ...]] = (
     Pass("resource-config-path", "declared", _match_moved_function_config),
 )
 MOVE_PASSES: Final[tuple[ResourcePass, ...]] = (
-    _SAME_DIRECTORY,
+    Pass("resource-identity", "exact", _match_in_same_directory),
     Pass("resource-directory", "heuristic", partial(_match_in_moved_directory, _identity)),
     Pass(
         "resource-directory",

@@ -2,12 +2,11 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from typing import Final, NamedTuple, TypeAlias
 
 from pkgupdate.matching.engine import Evidence, Pass
-from pkgupdate.matching.scores import similarity
-from pkgupdate.matching.thresholds import SIMILAR_CONTENT
 from pkgupdate.merge.decisions import Decision, Place, Rule, Subject
 from pkgupdate.merge.judge import Case, note_decision
 from pkgupdate.merge.rules.setter_patterns import MARK
@@ -15,6 +14,9 @@ from pkgupdate.merge.rules.setters import Setters
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.load.normalize import has_same_data, is_unchanged
 from pkgupdate.package.load.resource import Resource
+from pkgupdate.package.load.resource_index import file_documents
+from pkgupdate.package.match.files import NO_RENAMES, RenamedFiles
+from pkgupdate.package.match.namesakes import NameEvidence
 from pkgupdate.package.match.resource_passes import (
     ADDITION_PASSES,
     MOVE_PASSES,
@@ -24,13 +26,15 @@ from pkgupdate.package.match.resource_passes import (
     ResourcePass,
     are_similar,
 )
-from pkgupdate.package.match.surroundings import Finder
+from pkgupdate.package.match.surroundings import Finder, group_resources
+from pkgupdate.package.model.identity import Identity
 from pkgupdate.package.model.sources import PackageVersion, PackageVersions
 
 Unit: TypeAlias = "Sides[Resource | None]"
 """The three versions of one resource."""
 _SettersOf: TypeAlias = Callable[[str], Sequence[Setters]]
 _NO_PATHS: Final[Sides[Mapping[str, str]]] = Sides({}, {}, {})
+_NONE_RENAMED: Final = Sides(NO_RENAMES, NO_RENAMES, NO_RENAMES)
 # These two search the local files that upstream did not touch.
 _FOUND: Final[ResourcePass] = Pass("resource-identity", "exact")
 _FOUND_IN_NAMESPACE: Final[ResourcePass] = Pass("resource-namespace", "heuristic")
@@ -57,6 +61,7 @@ def match_resource_versions(
     setters: _SettersOf = _no_setters,
     config_paths: Sides[Mapping[str, str]] = _NO_PATHS,
     sources: PackageVersions | None = None,
+    renamed: Sides[RenamedFiles] = _NONE_RENAMED,
 ) -> ResourceMatching:
     """Group the versions of each resource. See `ResourceMatcher` for most arguments.
 
@@ -67,7 +72,13 @@ def match_resource_versions(
         files = (sources.original, sources[side]) if sources else ()
         versions = resources.original, resources[side]
         return ResourceMatcher(
-            *versions, finder, files, config_paths[side], renames=renames, is_upstream=side == 1
+            *versions,
+            finder,
+            files,
+            config_paths[side],
+            renames=renames,
+            is_upstream=side == 1,
+            renamed=renamed[side],
         ).run_passes(NAME_PASSES)
 
     upstream, local = make_matcher(1), make_matcher(2)
@@ -82,7 +93,7 @@ def match_resource_versions(
 
         match_by_position(upstream, local)
     arriving = [r.with_setters_substituted(setters(r.path)) for r in upstream.added_items()]
-    added = _match_additions(arriving, local.added_items(), finder)
+    added = _match_additions(arriving, upstream, local)
     guesses = {
         m.pairs[old]: m.evidence[old]
         for m, other, runs in ((upstream, local, setters), (local, upstream, _no_setters))
@@ -93,26 +104,59 @@ def match_resource_versions(
 
 
 def match_two_versions(
-    old: Sequence[Resource], new: Sequence[Resource], finder: Finder, *sources: PackageVersion
+    old: Sequence[Resource],
+    new: Sequence[Resource],
+    finder: Finder,
+    sources: Sequence[PackageVersion],
+    renamed: RenamedFiles,
 ) -> ResourceMatcher:
     """Match two versions, as strictly as if every resource had edits to carry."""
-    matcher = ResourceMatcher(old, new, finder, sources)
+    matcher = ResourceMatcher(old, new, finder, sources, renamed=renamed)
     matcher.edited = set(old)
     return matcher.run_passes(NAME_PASSES + MOVE_PASSES)
 
 
 def _match_additions(
-    upstream: list[Resource], local: list[Resource], finder: Finder
+    arriving: list[Resource], upstream: ResourceMatcher, local: ResourceMatcher
 ) -> ResourceMatcher:
-    added = ResourceMatcher(upstream, local, finder).run_passes(ADDITION_PASSES)
+    """Match what both sides added to one file, or to one folder."""
+    added = ResourceMatcher(arriving, local.added_items(), local.finder)
+    added.original_paths = upstream.original_paths | local.original_paths
+    added.run_passes(ADDITION_PASSES)
+    names = NameEvidence(upstream.names.after, local.names.after)
+    in_merged_files = group_resources(added.added_items(), lambda r: (r.directory, r.identity))
+    pairs: list[tuple[Resource, Resource]] = []
     for new in added.removed_items():
-        found = (
-            finder.find_by_identity(new.identity, new.directory)
-            if new.identity and new.is_named
-            else []
-        )
-        added.accept_pairs(_FOUND, ((new, r) for r in found if r not in added.taken))
+        if new.identity and new.is_named:
+            namesakes = in_merged_files[new.directory, new.identity]
+            namesakes = namesakes or _unclaimed_resources(local, new.identity, new.directory)
+            pairs += ((new, own) for own in namesakes if _are_one_addition(names, new, own))
+    added.accept_pairs(_FOUND, pairs)
     return added
+
+
+def _are_one_addition(names: NameEvidence, new: Resource, own: Resource) -> bool:
+    """Patches in different files are two, and so are two alternatives to a shared resource."""
+    if names.involves_patch(new, own):
+        return False
+    folder = new.directory
+    return names.before.is_only_object(new, folder) or names.after.is_only_object(own, folder)
+
+
+def _unclaimed_resources(
+    local: ResourceMatcher, identity: Identity, directory: str | None = None
+) -> list[Resource]:
+    """Search the local files outside the merge for resources that continue no other one."""
+
+    def came_with_its_file(resource: Resource) -> bool:
+        path = local.file_of(resource)
+        if path == resource.path:
+            return False
+        identities = {old.identity for old in file_documents(local.sources[0], path)}
+        return not identities.isdisjoint((resource.identity, resource.fetched_identity))
+
+    resources = local.finder.find_by_identity(identity, directory)
+    return [r for r in resources if r not in local.taken and not came_with_its_file(r)]
 
 
 def _is_changed(old: Resource, side: ResourceMatcher, setters: _SettersOf) -> bool:
@@ -131,12 +175,16 @@ def _search_for_moved_resource(local: ResourceMatcher, old: Resource) -> None:
     if renamed := namespace and local.around.relocated_namespaces.get(namespace):
         searches.append((_FOUND_IN_NAMESPACE, old.identity._replace(namespace=renamed)))
     for step, identity in searches:
-        found = local.finder.find_by_identity(identity)
-        near = [r for r in found if r.directory == old.directory]
-        found = near or [r for r in found if are_similar(old, r)]
-        if len(found) > 1:  # its patches have the same identity
-            found = [r for r in found if similarity(old.features, r.features) >= SIMILAR_CONTENT]
-        local.accept_pairs(step, ((old, r) for r in found if r not in local.taken))
+        namesakes = _unclaimed_resources(local, identity)
+        near = [r for r in namesakes if r.directory == old.directory]
+        far = [r for r in namesakes if r not in near and are_similar(old, r)]
+        for candidates in (near, far):
+            declared = [r for r in candidates if r.identity != identity]  # by a merge comment
+            is_declared = len(candidates) == len(declared) == 1
+            if is_declared and not local.names.involves_patch(old, declared[0]):
+                local.accept_pairs(step, [(old, declared[0])])
+            elif candidates:
+                local.accept_pairs(step, local.names.pairs_among(local, [old], candidates))
 
 
 def _build_matching(
@@ -145,6 +193,7 @@ def _build_matching(
     units: list[Unit] = [Sides(r, upstream.pairs.get(r), local.pairs.get(r)) for r in local.old]
     units += (Sides(None, r, added.pairs.get(r)) for r in added.old)
     units += (Sides(None, None, r) for r in added.added_items())
+    _check_matched_once(units)
     notes: dict[tuple[Place, Rule], Decision] = {}
     for m in (upstream, local, added):
         for resource, rule, text in _ambiguous_match_notes(m):
@@ -153,6 +202,15 @@ def _build_matching(
                 (place, rule), note_decision(Case(place, subject=Subject.RESOURCE), rule, text)
             )
     return ResourceMatching(units, list(notes.values()), {})
+
+
+def _check_matched_once(units: Sequence[Unit]) -> None:
+    """Stop before a bug in a pass lets one result of a document overwrite another."""
+    for side, resources in zip(Sides._fields, zip(*units, strict=True), strict=False):
+        counts = Counter((r.path, r.index) for r in resources if r)
+        for (path, index), count in counts.items():
+            if count > 1:
+                raise AssertionError(f"the {side} document {index + 1} of {path} is matched twice")
 
 
 def _ambiguous_match_notes(m: ResourceMatcher) -> Iterator[tuple[Resource, Rule, str]]:

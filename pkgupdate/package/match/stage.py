@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from typing import NamedTuple
+from collections.abc import Mapping
+from typing import TYPE_CHECKING, NamedTuple
 
 from pkgupdate.merge.decisions import Decision, Kind, MatchedBy, Subject
 from pkgupdate.merge.policy import Policy
@@ -12,7 +13,13 @@ from pkgupdate.package.load.resource_index import file_documents, unnamed_kinds
 from pkgupdate.package.load.stage import Loaded, load_package
 from pkgupdate.package.load.templates import templates_replacing_yaml
 from pkgupdate.package.match.directories import Successors, find_local_renames
-from pkgupdate.package.match.files import Move, find_moves, refused_rename_collision
+from pkgupdate.package.match.files import (
+    NO_RENAMES,
+    Move,
+    RenamedFiles,
+    find_moves,
+    refused_rename_collision,
+)
 from pkgupdate.package.match.subpackages import (
     RenamedTree,
     decide_subpackage_renames,
@@ -22,6 +29,9 @@ from pkgupdate.package.match.subpackages import (
 from pkgupdate.package.match.unedited_files import WholeFiles
 from pkgupdate.package.model.file_types import Route
 from pkgupdate.package.tree import Tree
+
+if TYPE_CHECKING:
+    from pkgupdate.package.match.file_successors import FileSuccessors
 
 
 class Matched(NamedTuple):
@@ -33,6 +43,7 @@ class Matched(NamedTuple):
     notes: decisions about ambiguous matches.
     in_upstream, in_local: where each side has the original's files.
     unit_guesses, file_guesses: the heuristic matches that carry changes, by index and by path.
+    successors: which files of the two sides belong together; None if there are no units.
     """
 
     files: list[str]
@@ -43,43 +54,85 @@ class Matched(NamedTuple):
     in_local: Successors
     unit_guesses: dict[int, MatchedBy]
     file_guesses: dict[str, MatchedBy]
+    successors: FileSuccessors | None = None
 
 
 def match_files_and_resources(loaded: Loaded) -> Matched:
     """Match moved files, then the resources of files that cannot simply be replaced."""
-    sources, finder = loaded.sources, loaded.finder
     follows = loaded.policy.refinements.follows_files
-    finder.exclude_files(set())
+    loaded.finder.exclude_files(set())
     moves, notes, file_guesses = _moved_files(loaded) if follows else ([], [], {})
     files, pool = _partition_changed_paths(loaded, {path for move in moves for path in move.paths})
-    units, unit_guesses = [], {}
-    if pool:
-        from pkgupdate.package.match.resources import match_resource_versions as match_resources
-
-        pool += _files_with_unnamed_documents(loaded, pool) if follows else []
-        resources = sources.map(lambda source: [r for p in pool for r in file_documents(source, p)])
-        finder.exclude_files({*pool, *loaded.as_text})
-        setters = loaded.setters
-        matching = match_resources(
-            resources,
-            finder,
-            setters=setters.enclosing_setters,
-            config_paths=setters.setter_files_by_side(pool),
-            sources=sources,
-            renames="position" if loaded.policy.refinements.follows_contents else "none",
-        )
-        units = matching.units
-        if matching.guesses:
-            from pkgupdate.package.match.guesses import resources_with_guesses
-
-            reviewed = [*resources_with_guesses(matching, loaded)]
-            units = [unit for unit, _ in reviewed]
-            unit_guesses = {i: guess for i, (_, guess) in enumerate(reviewed) if guess}
-        notes += matching.notes
     in_upstream, in_local = (
-        Successors(loaded, side, guesses=loaded.policy.guesses) for side in sources[1:]
+        Successors(loaded, side, guesses=loaded.policy.guesses) for side in loaded.sources[1:]
     )
-    return Matched(files, moves, units, notes, in_upstream, in_local, unit_guesses, file_guesses)
+    matched = Matched(files, moves, [], notes, in_upstream, in_local, {}, file_guesses)
+    return _with_matched_resources(loaded, matched, pool) if pool else matched
+
+
+def _with_matched_resources(loaded: Loaded, matched: Matched, pool: list[str]) -> Matched:
+    """Match the renamed files first, and then the documents of the files in `pool`."""
+    from pkgupdate.package.match.file_successors import FileSuccessors
+    from pkgupdate.package.match.resources import match_resource_versions
+
+    sources, policy = loaded.sources, loaded.policy
+    config_paths = loaded.setters.setter_files_by_side(pool)
+    renamed = Sides(
+        NO_RENAMES,
+        _unless_config_path_differs(matched.in_upstream.renamed_files, config_paths.upstream),
+        _unless_config_path_differs(matched.in_local.renamed_files, config_paths.local),
+    )
+    pool = _with_other_names(pool, renamed)
+    if policy.refinements.follows_files:
+        pool += (path for path in _files_with_unnamed_documents(loaded, pool) if path not in pool)
+    resources = sources.map(lambda source: [r for p in pool for r in file_documents(source, p)])
+    loaded.finder.exclude_files({*pool, *loaded.as_text})
+    matching = match_resource_versions(
+        resources,
+        loaded.finder,
+        setters=loaded.setters.enclosing_setters,
+        config_paths=config_paths,
+        sources=sources,
+        renames="position" if policy.refinements.follows_contents else "none",
+        renamed=renamed,
+    )
+    units, unit_guesses = matching.units, {}
+    if matching.guesses:
+        from pkgupdate.package.match.guesses import resources_with_guesses
+
+        reviewed = [*resources_with_guesses(matching, loaded)]
+        units = [unit for unit, _ in reviewed]
+        unit_guesses = {i: guess for i, (_, guess) in enumerate(reviewed) if guess}
+    followed = units if policy.refinements.follows_files else []
+    successors = FileSuccessors(sources, followed, renamed, follows_guesses=policy.guesses)
+    merged_by_resource = set(pool)
+    return matched._replace(
+        files=[path for path in matched.files if path not in merged_by_resource],
+        units=units,
+        notes=[*matched.notes, *matching.notes, *successors.refused_renames()],
+        unit_guesses=unit_guesses,
+        successors=successors,
+    )
+
+
+def _unless_config_path_differs(
+    renamed: RenamedFiles, config_paths: Mapping[str, str]
+) -> RenamedFiles:
+    """Drop the renames that contradict the `configPath` of a Kptfile."""
+    contradicted = {old for old, new in renamed.paths.items() if config_paths.get(old, new) != new}
+    return renamed.without(contradicted)
+
+
+def _with_other_names(pool: list[str], renamed: Sides[RenamedFiles]) -> list[str]:
+    """Add the other names of renamed files, so that all their versions are merged together."""
+    paths = dict.fromkeys(pool)
+    for old, new in renamed.upstream.paths.items():
+        if old in paths or new in paths:
+            paths |= dict.fromkeys((old, new))
+    for old, new in renamed.local.paths.items():
+        if old in paths:
+            paths[new] = None
+    return list(paths)
 
 
 def _moved_files(loaded: Loaded) -> tuple[list[Move], list[Decision], dict[str, MatchedBy]]:

@@ -27,6 +27,9 @@ class Finder(Protocol):
     def find_by_identity(self, identity: Identity, directory: str | None = None) -> list[Resource]:
         """Return the locally moved or added resources with this identity."""
 
+    def holds_resources(self, path: str) -> bool:
+        """Return whether a file may be read as resources."""
+
     def original_resources(self) -> Iterable[Resource]:
         """Return all resources of the original."""
 
@@ -45,6 +48,10 @@ class NoFinder:
     ) -> list[Resource]:
         """Find nothing."""
         return []
+
+    def holds_resources(self, path: str) -> bool:
+        """Exclude no file."""
+        return True
 
     original_resources = upstream_resources = local_resources = find_by_identity
 

@@ -7,8 +7,8 @@ from collections.abc import Collection, Sequence
 from functools import cache
 
 from pkgupdate.package.model.identity import Identity
-from pkgupdate.package.model.kustomization import patch_files
 from pkgupdate.package.model.layout import Layout
+from pkgupdate.package.model.patches import is_patch
 from pkgupdate.package.model.resource_changes import is_deployed
 from pkgupdate.references.index import Manifest, ReferenceIndex
 from pkgupdate.util.file_names import MANIFEST_SUFFIXES
@@ -20,7 +20,6 @@ class AppliedResources:
     def __init__(self, index: ReferenceIndex) -> None:
         self.index = index
         self._layout = cache(lambda: Layout.of(index))
-        self._patch_files = cache(lambda: patch_files(index.paths, index.text))
         self._manifest_files = [path for path in index.paths if path.endswith(MANIFEST_SUFFIXES)]
         self._json_files = [path for path in self._manifest_files if path.endswith(".json")]
         self._mentioning = cache(self._index_of_files_with)
@@ -28,7 +27,7 @@ class AppliedResources:
 
     def includes(self, manifest: Manifest) -> bool:
         """Return whether a document is a whole resource."""
-        return is_deployed(manifest) and manifest.file not in self._patch_files()
+        return is_deployed(manifest) and not is_patch(manifest, self.index)
 
     def mentioning(self, name: str) -> Sequence[Manifest]:
         """Return the resources whose text contains a name."""

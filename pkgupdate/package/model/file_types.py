@@ -14,9 +14,9 @@ from pkgupdate.kptfile import KPTFILE
 from pkgupdate.secrets.encryption import is_encrypted
 from pkgupdate.secrets.locked import readable_text
 from pkgupdate.util.file_names import INSTALL_SUFFIX, YAML_SUFFIXES
+from pkgupdate.util.file_names import KUSTOMIZATIONS as KUSTOMIZATIONS
 from pkgupdate.util.regex import regex
 
-KUSTOMIZATIONS = ("kustomization.yaml", "kustomization.yml", "Kustomization")
 _LFS_HEADER = b"version https://git-lfs.github.com/spec/"
 _LFS_MAX_SIZE = 1024
 _STATEMENT = regex(r"\n[ \t]*+\{[{%]")

@@ -161,7 +161,7 @@ def kustomization_paths(folder: str) -> list[str]:
 
 def kustomizations_in(index: ReferenceIndex, word: str = "") -> Iterator[Kustomization]:
     """Yield the kustomizations of an index. Only those with `word` in their text are parsed."""
-    for path in sorted(filter(is_kustomization, index.paths)):
+    for path in index.kustomization_files:
         if word in index.text(path):
             for document in index.documents(path):
                 yield Kustomization(path, document.data)

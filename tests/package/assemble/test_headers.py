@@ -162,7 +162,7 @@ def test_header_comment_follows_a_locally_moved_document() -> None:
     original: Files = {"a.yaml": REMARK + A, "b.yaml": OTHER}
     local: Files = {"c.yaml": REMARK + MINE, "b.yaml": OTHER}
     result = merge(original, {**original, "a.yaml": f"{REMARK}{A}---\n{NEW}"}, local)
-    assert texts(local, result) == {**local, "a.yaml": NEW}
+    assert texts(local, result) == {**local, "c.yaml": f"{REMARK}{MINE}---\n{NEW}"}
 
 
 def test_header_shared_by_several_files_stays_with_the_file() -> None:

@@ -427,7 +427,9 @@ def test_new_documents_follow_their_neighbour(
         pytest.param({"x": "a #"}, {}, {"x": "a #"}, {}, id="upstream-comment-is-removed"),
         pytest.param({"x": "a"}, {"x": "#"}, {"x": "a"}, {"x": "#"}, id="upstream-left-a-comment"),
         pytest.param({}, {"x": "#"}, {}, {"x": "#"}, id="a-new-file-of-comments"),
-        pytest.param({"x": "a"}, {"y": "a #"}, {"z": "a"}, {"z": "a"}, id="no-file-for-a-comment"),
+        pytest.param(
+            {"x": "a"}, {"y": "a #"}, {"z": "a"}, {"z": "a #"}, id="no-file-for-a-comment"
+        ),
     ],
 )
 def test_files_without_resources_are_merged(
