@@ -59,23 +59,12 @@ class NamedFile(NamedTuple):
 
 def referenced_files(path: str, text: str) -> Iterator[str]:
     """Yield the paths that a kustomization references; none if it is not valid YAML."""
-    return (entry.package_relative_path(path) for entry in _entries(path, text))
-
-
-def referenced_files_by_field(path: str, text: str) -> dict[str, set[str]]:
-    """Group `referenced_files` by their top-level field. All fields for patches count as one."""
-    files: dict[str, set[str]] = {}
-    for entry in _entries(path, text):
-        field = str(entry.path[0])
-        group = "patches" if field.startswith("patches") else field
-        files.setdefault(group, set()).add(entry.package_relative_path(path))
-    return files
-
-
-def _entries(path: str, text: str) -> Iterator[NamedFile]:
     with suppress(DocumentError):
         for part in Stream(text, name=path).parts:
-            yield from find_file_references(part.document.root)
+            yield from (
+                entry.package_relative_path(path)
+                for entry in find_file_references(part.document.root)
+            )
 
 
 def join_path(folder: str, name: str) -> str:

@@ -3,16 +3,16 @@
 from __future__ import annotations
 
 import posixpath
-from collections.abc import Callable, Iterator, Mapping, Set
+from collections.abc import Callable, Mapping, Set
 from functools import cached_property
-from itertools import chain, islice, product
+from itertools import chain, islice
 from types import MappingProxyType
 from typing import Final, NamedTuple
 
 from pkgupdate.document.encoding import decode
 from pkgupdate.matching.engine import Evidence, Matcher, Pairs, Pass, unambiguous_pairs
 from pkgupdate.matching.scores import Features, match_by_score
-from pkgupdate.matching.thresholds import MAX_CANDIDATES, MAX_RENAME_PAIRS
+from pkgupdate.matching.thresholds import MAX_CANDIDATES
 from pkgupdate.merge.decisions import Decision, Kind, MatchedBy, Place, Rule, Subject
 from pkgupdate.merge.judge import Case, Verdict, note_decision, pick_winner
 from pkgupdate.merge.match.guesses import describe_match, note_refused_match
@@ -26,7 +26,6 @@ from pkgupdate.package.match.paths import (
     pairs_in_moved_folders,
     pairs_in_renamed_folders,
 )
-from pkgupdate.package.model.file_types import is_kustomization
 from pkgupdate.package.model.sources import (
     PackageVersion,
     PackageVersions,
@@ -183,24 +182,11 @@ class FileMatcher(Matcher[str]):
 
     @cached_property
     def listed_instead(self) -> list[tuple[str, str]]:
-        """The old and new paths that one kustomization lists in one field, before and after."""
+        """The removed and added files that a kustomization lists one in place of the other."""
+        from pkgupdate.package.match.listings import replaced_entries
+
         original, other = self.sources
-        kustomizations = sorted(filter(is_kustomization, original.paths & other.paths))
-        changed = (path for path in kustomizations if original.entry(path) != other.entry(path))
-        return sorted({pair for path in changed for pair in self._replaced_entries(path)})
-
-    def _replaced_entries(self, kustomization: str) -> Iterator[tuple[str, str]]:
-        from pkgupdate.references.files import referenced_files_by_field
-
-        before, after = (
-            referenced_files_by_field(kustomization, version.text(kustomization) or "")
-            for version in self.sources
-        )
-        for field in before.keys() & after.keys():
-            dropped = before[field].intersection(self.old)
-            gained = after[field].intersection(self.new)
-            if len(dropped) * len(gained) <= MAX_RENAME_PAIRS:
-                yield from product(dropped, gained)
+        return sorted(set(replaced_entries(original, self.old, other, self.new)))
 
     def blob_id(self, path: str) -> str | None:
         """Return the object id of a file."""

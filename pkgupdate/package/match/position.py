@@ -36,7 +36,7 @@ def match_by_position(upstream: ResourceMatcher, local: ResourceMatcher) -> None
             score = m.scores[old, new] = _content_score(old, new, is_local=m is local)
             if twin and old in candidates[other]:
                 score = max(score, _content_score(twin, new))
-            is_similar = score >= SIMILAR_IN_PLACE and not _rename_changes_meaning(old, new)
+            is_similar = score >= SIMILAR_IN_PLACE and not _rename_changes_meaning(m, old, new)
             agrees = twin is not None and twin.identity == new.identity
             if agrees or (is_similar and not _is_match_contradicted(m, other, old, new)):
                 pairs.append((old, new))
@@ -91,17 +91,20 @@ def _content_score(old: Resource, new: Resource, *, is_local: bool = False) -> f
     return similarity(_content_features(old), _content_features(new))
 
 
-def _rename_changes_meaning(old: Resource, new: Resource) -> bool:
+def _rename_changes_meaning(m: ResourceMatcher, old: Resource, new: Resource) -> bool:
     """Return whether the new name means a different principal, target or store of data."""
     assert old.identity
     kind = old.identity.kind
     changed = {field for path, _ in old.key_strings - new.key_strings for field in path}
+    # A patch stores nothing: its author carried it over to the renamed object.
+    are_patches = m.names.before.is_patch(old) and m.names.after.is_patch(new)
+    is_stateful = matches_profile_pattern("stateful_pattern", kind) and not are_patches
     return (
         metadata_name(old) == metadata_name(new)
         or old.role_ref != new.role_ref
         or (old.is_named_by_setters and new.is_named_by_setters)
         or kind in profile("principal_kind")
-        or matches_profile_pattern("stateful_pattern", kind)
+        or is_stateful
         or not changed.isdisjoint(profile("attachment"))
         or any(map(is_principal_field, changed.difference(profile("runs_as"))))
     )
@@ -112,6 +115,11 @@ def _is_match_contradicted(
 ) -> bool:
     """Return whether the rest of the package shows that the two are different resources."""
     assert old.identity and new.identity
+
+    def is_local_patch(user: Resource) -> bool:
+        is_upstreams = not m.sources or user.path in m.sources[1].paths
+        return not is_upstreams and other.names.after.is_patch(user)
+
     before, after = old.identity.namespace, new.identity.namespace
     is_moved = bool(before and after) and before != after
     if is_moved and (m.is_upstream or m.around.renamed_namespaces.get(before) != after):
@@ -119,7 +127,7 @@ def _is_match_contradicted(
     if (
         m.is_upstream
         and _content_features(old) - _content_features(new)
-        and contradicts_rename(m.around, old, new)
+        and contradicts_rename(m.around, old, new, is_local_patch)
     ):
         return True
     known = [*other.new, *m.around.same_identity_resources(new, new)]

@@ -5,7 +5,7 @@ Equal content is not enough: the autoscaler of `web` may have been replaced by t
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Set
+from collections.abc import Callable, Iterator, Mapping, Set
 from typing import TypeAlias
 
 from pkgupdate.matching.scores import Feature
@@ -56,18 +56,33 @@ def confirms_rename(
     )
 
 
-def contradicts_rename(around: MatchContext, old: Resource, new: Resource) -> bool:
-    """Return whether other resources still use the old name, or already used the new one."""
+def contradicts_rename(
+    around: MatchContext, old: Resource, new: Resource, is_local_patch: Callable[[Resource], bool]
+) -> bool:
+    """Return whether other resources still use the old name, or already used the new one.
+
+    A local patch says nothing about what upstream did; a check reports that it lost its target.
+    """
     before, after = around.resources_by_word
     if _resources_using_name(before, metadata_name(new), old):
         return True
-    users = _resources_using_name(after, metadata_name(old), new)
+    users = {
+        key: user
+        for key, user in _resources_using_name(after, metadata_name(old), new).items()
+        if _uses_name_outside_labels(user, metadata_name(old)) and not is_local_patch(user)
+    }
     # Charts give one name to a Deployment, its Service and its ServiceAccount. If only the
     # Deployment is renamed, the remaining uses mean the others, and its selector shows who it is.
     kinds_with_old_name = {key[1].kind for key in _referrers_with_name(users, metadata_name(old))}
     if kinds_with_old_name and _is_workload_with_same_pods(old, new):
         return bool(old.identity and old.identity.kind in kinds_with_old_name)
     return bool(users)
+
+
+def _uses_name_outside_labels(user: Resource, name: str) -> bool:
+    """A resource's own labels describe it, and reference nothing."""
+    fields = (path for path, text in user.features if text == repr(name))
+    return any(path[:2] != ("metadata", "labels") for path in fields)
 
 
 def _is_workload_with_same_pods(old: Resource, new: Resource) -> bool:

@@ -6,7 +6,7 @@ import json
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping
 from contextlib import suppress
-from functools import cached_property
+from functools import cache, cached_property
 from typing import Final
 
 from pkgupdate import profiles
@@ -18,11 +18,12 @@ from pkgupdate.package.checks.refusals import oversized_in_file
 from pkgupdate.package.model.excerpts import abridge_manifest
 from pkgupdate.package.model.file_types import is_kustomization
 from pkgupdate.package.model.manifests import split_manifests
+from pkgupdate.package.model.patches import is_patch
 from pkgupdate.package.model.resource_changes import is_deployed
 from pkgupdate.package.tree import FileState
 from pkgupdate.planning.record import Caution, ClusterObject
 from pkgupdate.references.fields import value_at_path
-from pkgupdate.references.index import Manifest, find_references
+from pkgupdate.references.index import Manifest, ReferenceIndex, find_references
 from pkgupdate.references.mentions import scalar_tokens
 from pkgupdate.sources.helm_hooks import is_kept_on_removal
 from pkgupdate.util.file_names import INSTALL_SUFFIX, MANIFEST_SUFFIXES
@@ -60,6 +61,12 @@ class PackageManifests:
     def documents(self) -> list[Manifest]:
         """The documents that `kubectl apply -R` reads, in its order."""
         return self._read(self._manifest_paths)
+
+    @cached_property
+    def index(self) -> ReferenceIndex:
+        """The manifests and kustomizations by file."""
+        texts = dict(self._texts({*self._manifest_paths, *self.kustomizations}))
+        return ReferenceIndex(texts.keys(), texts.get, cache(split_manifests))
 
     @cached_property
     def install_hooks(self) -> list[Manifest]:
@@ -202,5 +209,6 @@ def _removed_resources(old: PackageManifests, new: PackageManifests) -> Iterator
         namespace, namespaces = old.namespace_of(resource), remaining[group, kind, name]
         is_namespace_known = old.has_known_scope(resource) and namespace and "" not in namespaces
         is_moved = is_namespace_known and namespace not in namespaces
-        if (is_moved or not namespaces) and not is_kept_on_removal(resource):
+        is_removed = is_moved or not namespaces
+        if is_removed and not is_kept_on_removal(resource) and not is_patch(resource, old.index):
             yield resource
