@@ -61,6 +61,8 @@ class Subject(StrEnum):
 
 MOVED_OUT: Final = "moved out of the package"
 """The note on a resource or file that only seems to be deleted locally."""
+ONLY_A_PATCH: Final = "only a patch of it"
+"""Starts the note on a removed document that has the name of an object, but did not define it."""
 NO_EFFECT: Final = "no longer takes effect"
 """Ends the note on a collision that local wins, if something else overrides the value."""
 WHOLES: Final = frozenset({Subject.RESOURCE, Subject.FILE, Subject.PACKAGE})
@@ -321,6 +323,11 @@ class Decision(NamedTuple):
     def is_overridden(self) -> bool:
         """Whether local wins this collision, but a different field overrides the edit."""
         return NO_EFFECT in self.note
+
+    @property
+    def removes_patch(self) -> bool:
+        """Whether it removes a kustomize patch, which leaves the object of that name deployed."""
+        return self.note.startswith(ONLY_A_PATCH)
 
     @property
     def is_whole(self) -> bool:

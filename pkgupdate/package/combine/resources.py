@@ -32,7 +32,16 @@ from pkgupdate.errors import DocumentError
 from pkgupdate.matching.scores import similarity
 from pkgupdate.matching.thresholds import SIMILAR_CONTENT
 from pkgupdate.merge.comments.headers import align_header_boundaries
-from pkgupdate.merge.decisions import Choice, Decision, DecisionKey, Kind, MatchedBy, Place, Rule
+from pkgupdate.merge.decisions import (
+    ONLY_A_PATCH,
+    Choice,
+    Decision,
+    DecisionKey,
+    Kind,
+    MatchedBy,
+    Place,
+    Rule,
+)
 from pkgupdate.merge.judge import (
     Allowed,
     Verdict,
@@ -367,6 +376,8 @@ class UnitMerger:
             decision = verdict.decision()._replace(local_edit=edit)
             return Merged(unit, local.part.text, local.path, [decision])
         note = note_on_deleted_comments([(unit.original.part, local.part)]) if unit.original else ""
+        if self._loaded.is_local_patch(local):
+            note = "; ".join(filter(None, (ONLY_A_PATCH, note)))
         decision = verdict.decision(note=note)._replace(local_edit=edit)
         return Merged(unit, None, local.path, [decision])
 

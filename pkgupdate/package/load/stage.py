@@ -22,6 +22,7 @@ from pkgupdate.package.model.file_types import (
     Route,
     file_type,
     has_cr_line_ends,
+    is_kustomization,
     is_lfs_pointer,
     why_file_is_template,
 )
@@ -42,7 +43,9 @@ if TYPE_CHECKING:
     from pkgupdate.document.values import MaybeValue
     from pkgupdate.merge.rules.setters import Setters
     from pkgupdate.package.load.crds import PackageSchemas
+    from pkgupdate.package.load.patches import Patches
     from pkgupdate.package.load.pipeline_edits import Edits
+    from pkgupdate.package.load.resource import Resource
     from pkgupdate.package.load.setters import PackageSetters
     from pkgupdate.schema import SchemaEntry
 
@@ -154,6 +157,20 @@ class Loaded:
 
         is_enabled = self.policy.refinements.fills_setters
         return pipeline_edits(self.sources.local, path, versions) if is_enabled else frozenset()
+
+    def is_local_patch(self, resource: Resource) -> bool:
+        """Return whether a local document is a kustomize patch with the name of an object."""
+        return resource.is_named and self._has_kustomization and self._patches.includes(resource)
+
+    @cached_property
+    def _has_kustomization(self) -> bool:
+        return any(map(is_kustomization, self.sources.local.paths))
+
+    @cached_property
+    def _patches(self) -> Patches:
+        from pkgupdate.package.load.patches import Patches
+
+        return Patches(self.sources.local)
 
     @cached_property
     def setters(self) -> PackageSetters:

@@ -85,8 +85,10 @@ def match_resource_versions(
     upstream.edited = {old for old in upstream.removed_items() if _is_changed(old, local, setters)}
     upstream.run_passes(MOVE_PASSES)
     local.edited = {old for old in local.removed_items() if _is_changed(old, upstream, _no_setters)}
+    extended_files = set(map(upstream.file_of, upstream.added_items()))
     for old in local.run_passes(MOVE_PASSES).removed_items():
-        if old.is_named and (old in local.edited or upstream.pairs[old].path != old.path):
+        is_changed = old in local.edited or upstream.pairs[old].path != old.path
+        if old.is_named and (is_changed or old.path in extended_files):
             _search_for_moved_resource(local, old)
     if renames == "position" and any(m.edited - m.pairs.keys() for m in (upstream, local)):
         from pkgupdate.package.match.position import match_by_position

@@ -37,6 +37,10 @@ class WholeFiles:
         gone, new = self._removed_and_added_documents(path)
         if (gone or new) and not self._moved_documents.isdisjoint(gone | new):
             return False
+        if gone and any(
+            map(self._loaded.is_local_patch, file_documents(self._sources.local, path))
+        ):
+            return False  # the decision has to say that no object is removed
         return upstream is None or self._needs_no_changes(path, new)
 
     def _needs_no_changes(self, path: str, new: Set[Identity | str]) -> bool:

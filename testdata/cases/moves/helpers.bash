@@ -10,3 +10,11 @@ helm_release() { printf "apiVersion: helm.toolkit.fluxcd.io/v2\nkind: HelmReleas
 with_chart() { helm_release; printf "  chart:\n    spec:\n      chart: web\n      version: $1\n      sourceRef:\n        kind: HelmRepository\n        name: web\n"; }
 with_reference() { helm_release; printf "  chartRef:\n    kind: OCIRepository\n    name: web\n"; }
 artifact() { printf "apiVersion: source.toolkit.fluxcd.io/v1\nkind: OCIRepository\nmetadata:\n  name: web\nspec:\n  interval: 1h\n  url: oci://example.com/charts/web\n  ref:\n    tag: $1\n"; }
+# header KIND NAME, pod CONTAINER: the start of a patch. workload KIND NAME [IMAGE]: a whole object.
+header() { printf 'apiVersion: apps/v1\nkind: %s\nmetadata:\n  name: %s\nspec:\n' "$1" "$2"; }
+pod() { printf '  template:\n    spec:\n      containers:\n      - name: %s\n' "$1"; }
+workload() {
+  header "$1" "$2"
+  printf '  selector:\n    matchLabels:\n      app: %s\n  template:\n    metadata:\n      labels:\n        app: %s\n' "$2" "$2"
+  printf '    spec:\n      containers:\n      - name: main\n        image: example.org/%s:1.0.0\n' "${3:-$2}"
+}

@@ -1,0 +1,228 @@
+"""Renamed files count as the same file, and a patch's name proves no match."""
+
+import pytest
+
+from pkgupdate.merge.decisions import Rule
+from pkgupdate.merge.policy import OnConflict, Policy
+from pkgupdate.package.match import resources
+from tests.package.support import collisions, merge, resource, texts
+
+
+def web(name="web", image="shop:1", more=""):
+    body = f"""\
+spec:
+  selector: {{matchLabels: {{tier: front}}}}
+  template:
+    metadata: {{labels: {{tier: front}}}}
+    spec:
+      containers:
+      - name: main
+        image: {image}
+        args: [serve, --port=80]
+{more}"""
+    return resource(name, body, kind="Deployment", version="apps/v1")
+
+
+def patch(body):
+    return resource("web", f"spec:\n{body}", kind="Deployment", version="apps/v1")
+
+
+def listing(*files, patches=()):
+    text = "resources:\n" + "".join(f"- {name}\n" for name in files)
+    if patches:
+        text += "patches:\n" + "".join(f"- {name}\n" for name in patches)
+    return {"kustomization.yaml": text}
+
+
+def package(**files):
+    """List each file; those whose name starts with `p` as patches."""
+    named = {f"{name}.yaml": text for name, text in files.items()}
+    patches = [name for name in named if name.startswith("p")]
+    return listing(*(name for name in named if name not in patches), patches=patches) | named
+
+
+def in_base(files):
+    return listing("base") | {f"base/{path}": text for path, text in files.items()}
+
+
+def joined(*documents):
+    return "---\n".join(documents)
+
+
+def merged(original, upstream, local, policy=None):
+    result = merge(original, upstream, local, policy)
+    return texts(local, result), result
+
+
+EDIT = "      hostname: mine\n"
+SCALE, PAUSE, HISTORY = (
+    patch(f"  {field}\n") for field in ("replicas: 2", "paused: true", "revisionHistoryLimit: 1")
+)
+A, B, C = map(resource, "abc")
+EXACT = Policy(matching="exact")
+
+
+@pytest.mark.parametrize(
+    ("original", "upstream", "local", "expected"),
+    [
+        pytest.param(
+            package(web=web(), p=PAUSE),
+            package(web=web(), p=PAUSE, p1=SCALE),
+            package(web=web(), p=PAUSE, p2=SCALE),
+            package(web=web(), p=PAUSE, p2=SCALE, p1=SCALE),
+            id="equal-patches-that-both-add-are-two",
+        ),
+        pytest.param(
+            package(x=A),
+            package(x=A, theirs=B),
+            package(x=A, ours=B),
+            package(x=A, ours=B),
+            id="a-resource-that-both-add-is-one",
+        ),
+        pytest.param(
+            package(all=joined(A, B, web())),
+            package(all=joined(A, B), web=web(image="shop:2"), p=SCALE),
+            package(all=joined(A, B, web(more=EDIT))),
+            package(all=joined(A, B), web=web(image="shop:2", more=EDIT), p=SCALE),
+            id="a-new-patch-does-not-hide-a-move",
+        ),
+        pytest.param(
+            package(web=web(), p1=SCALE, p2=PAUSE),
+            package(web=web(), p3=PAUSE, p4=SCALE),
+            package(web=web(), p1=SCALE.replace("2", "9"), p2=PAUSE),
+            package(web=web(), p3=PAUSE, p4=SCALE.replace("2", "9")),
+            id="each-renamed-patch-keeps-its-edit",
+        ),
+        pytest.param(
+            package(x=joined(A, B)),
+            package(x=joined(A, C, B)),
+            package(mine=joined(A, B)),
+            package(mine=joined(A, C, B)),
+            id="an-addition-takes-its-place-in-a-renamed-file",
+        ),
+        pytest.param(
+            package(x=A, y=B),
+            package(x=joined(A, C), y=B),
+            package(all=joined(A, B)),
+            package(all=joined(A, C, B)),
+            id="an-addition-follows-joined-files",
+        ),
+        pytest.param(
+            package(x=A, y=joined(B, web())),
+            package(x=joined(A, B), y=web()),
+            package(x2=A, y2=joined(B, web())),
+            package(x2=joined(A, B), y2=web()),
+            id="a-move-between-renamed-files",
+        ),
+        pytest.param(
+            package(x=A),
+            package(z=joined(A, B)),
+            package(x=joined(A, B)),
+            package(z=joined(A, B)),
+            id="an-addition-of-both-follows-upstreams-rename",
+        ),
+        pytest.param(
+            package(web=web()),
+            in_base(package(app=web("app"))),
+            package(web=web(more=EDIT)),
+            in_base(package(app=web("app", more=EDIT))),
+            id="listed-through-a-new-base",
+        ),
+    ],
+)
+def test_merges_without_a_collision(original, upstream, local, expected):
+    files, result = merged(original, upstream, local)
+    assert files == expected
+    assert not collisions(result)
+
+
+@pytest.mark.parametrize("folder", ["", "overlay/"])
+def test_a_change_to_a_deleted_patch_does_not_enter_a_local_one(folder):
+    original = package(web=web(), p1=PAUSE)
+    own = {f"{folder}p2.yaml": HISTORY}
+    local = {"web.yaml": web()} | listing("web.yaml", patches=own) | own
+    files, result = merged(original, package(web=web(), p1=PAUSE + "  replicas: 3\n"), local)
+    assert files == local
+    assert [d.file for d in result.decisions if d.rule is Rule.EDIT_DELETE] == ["p1.yaml"]
+
+
+def test_a_renamed_patch_does_not_continue_a_deleted_one():
+    original = package(web=web(), p1=SCALE, p2=SCALE + "  paused: true\n")
+    local = package(web=web(), p3=original["p2.yaml"])
+    files, _ = merged(original, original | {"p1.yaml": SCALE + "  minReadySeconds: 5\n"}, local)
+    assert files == local
+
+
+def test_a_renamed_patch_whose_only_value_is_edited_is_a_guess():
+    local = package(web=web(), p2=SCALE.replace("2", "9"))
+    sides = package(web=web(), p1=SCALE), package(web=web(), p1=SCALE + "  paused: true\n"), local
+    files, result = merged(*sides)
+    assert files["p2.yaml"] == local["p2.yaml"] + "  paused: true\n"
+    assert [w.check for w in result.warnings] == ["heuristic-match"]
+    files, result = merged(*sides, EXACT)
+    assert files == local and collisions(result)
+
+
+@pytest.mark.parametrize("is_listed", [True, False])
+def test_similar_lines_are_a_rename_only_if_the_file_is_listed_instead(is_listed):
+    sides = [package(web=web()), package(app=web("app")), package(web=web(more=EDIT))]
+    if not is_listed:
+        for side in sides:
+            del side["kustomization.yaml"]
+    files, result = merged(*sides)
+    assert files["app.yaml"] == web("app", more=EDIT if is_listed else "")
+    assert ("web.yaml" in files) is not is_listed
+    assert ("heuristic-match" in {w.check for w in result.warnings}) is is_listed
+
+
+@pytest.mark.parametrize("renaming_side", ["upstream", "local"])
+def test_an_addition_follows_a_guessed_rename_with_a_warning(renaming_side):
+    renamed, extended = package(app=web("app")), package(web=joined(web(), A))
+    sides = (renamed, extended) if renaming_side == "upstream" else (extended, renamed)
+    files, result = merged(package(web=web()), *sides)
+    assert files == package(app=joined(web("app"), A))
+    assert "heuristic-match" in {w.check for w in result.warnings}
+    files, result = merged(package(web=web()), *sides, EXACT)
+    assert files["app.yaml"] == web("app")
+    assert [d.rule for d in collisions(result)] == [Rule.AMBIGUOUS]
+
+
+@pytest.mark.parametrize(("winner", "name"), [(OnConflict.LOCAL, "y"), (OnConflict.UPSTREAM, "z")])
+def test_additions_go_with_the_winning_name_if_both_renamed(winner, name):
+    sides = package(x=web()), package(z=joined(web(), A)), package(y=joined(B, web()))
+    files, _ = merged(*sides, Policy(on_conflict=winner))
+    assert files == package(**{name: joined(B, web(), A)})
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "separator"),
+    [("app-prod.env", "app-live.env", "="), ("app-prod.yaml", "app-live.yaml", ": ")],
+)
+def test_a_variant_is_a_rename_if_it_is_listed_instead(old, new, separator):
+    def generated(name, first, last):
+        values = [first, "two", "three", "four", "five", "six", "seven", last]
+        text = "".join(f"KEY{n}{separator}{value}\n" for n, value in enumerate(values))
+        generator = f"configMapGenerator:\n- name: app\n  files:\n  - app={name}\n"
+        return {"kustomization.yaml": generator, name: text}
+
+    sides = generated(old, "a", "z"), generated(new, "b", "z"), generated(old, "a", "mine")
+    assert merged(*sides)[0] == generated(new, "b", "mine")
+
+
+def test_nothing_is_added_to_a_renamed_file_that_is_json():
+    as_json = '{"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": "a"}}\n'
+    files, _ = merged({"x.yaml": A}, {"x.yaml": joined(A, B)}, {"x.json": as_json})
+    assert files == {"x.json": as_json, "x.yaml": B}
+
+
+def test_a_document_that_is_matched_twice_stops_the_merge(monkeypatch):
+    match_additions = resources._match_additions
+
+    def claim_a_matched_document(arriving, upstream, local):
+        added = match_additions(arriving, upstream, local)
+        added.pairs[arriving[0]] = next(iter(local.taken))
+        return added
+
+    monkeypatch.setattr(resources, "_match_additions", claim_a_matched_document)
+    with pytest.raises(AssertionError, match=r"local document 1 of x\.yaml is matched twice"):
+        merge({"x.yaml": A}, {"x.yaml": joined(A, B)}, {"x.yaml": A + "  B: b\n"})
