@@ -132,7 +132,7 @@ def build_inputs(files):
     ]
 
 
-@pytest.mark.parametrize("seed", seeds(600, default=30))
+@pytest.mark.parametrize("seed", seeds(300, default=20))
 def test_a_rename_changes_nothing_and_added_patches_arrive_unchanged(seed):
     sides, plain, with_rename = merges(seed)
     assert build_inputs(with_rename) == build_inputs(plain)

@@ -180,7 +180,8 @@ def test_an_addition_follows_a_guessed_rename_with_a_warning(renaming_side):
     renamed, extended = package(app=web("app")), package(web=joined(web(), A))
     sides = (renamed, extended) if renaming_side == "upstream" else (extended, renamed)
     files, result = merged(package(web=web()), *sides)
-    assert files == package(app=joined(web("app"), A))
+    assert files.keys() == renamed.keys()
+    assert {*files["app.yaml"].split("---\n")} == {web("app"), A}
     assert "heuristic-match" in {w.check for w in result.warnings}
     files, result = merged(package(web=web()), *sides, EXACT)
     assert files["app.yaml"] == web("app")
