@@ -40,7 +40,7 @@ BLUEPRINT = Work(git_processes=7, renders=3, merges=1, parsed_documents=132)
 DRIVER = Work(git_processes=2, renders=0, merges=1, parsed_documents=7)
 CHART_ADDITION = Work(git_processes=14, merges=2, parsed_documents=24, input_searches=2)
 """The same as without the searches for a removed path or value."""
-CHART_REMOVAL = Work(git_processes=15, merges=3, parsed_documents=63, input_searches=4)
+CHART_REMOVAL = Work(git_processes=15, merges=3, parsed_documents=64, input_searches=4)
 FLUX = Work(
     git_processes=11, merges=2, parsed_documents=103, kustomize_processes=4, input_searches=10
 )

@@ -376,7 +376,7 @@ class UnitMerger:
             decision = verdict.decision()._replace(local_edit=edit)
             return Merged(unit, local.part.text, local.path, [decision])
         note = note_on_deleted_comments([(unit.original.part, local.part)]) if unit.original else ""
-        if self._loaded.is_local_patch(local):
+        if local.is_named and self._loaded.is_local_patch(local):
             note = "; ".join(filter(None, (ONLY_A_PATCH, note)))
         decision = verdict.decision(note=note)._replace(local_edit=edit)
         return Merged(unit, None, local.path, [decision])
@@ -657,7 +657,7 @@ class UnitMerger:
             ),
             lacks_nulls=marks.lacks_nulls,
             ignoring=partial(self._without_pipeline_edits, local.path, documents),
-            may_be_patch=partial(self._loaded.may_be_patch, local.path),
+            may_be_patch=partial(self._loaded.may_be_patch, local),
         )
         try:
             found = walk.merge_document_tree(schemas.for_resource(api_version, kind))

@@ -28,7 +28,6 @@ from pkgupdate.package.model.file_types import (
 )
 from pkgupdate.package.model.identity import AS_MERGED, FetchedNames
 from pkgupdate.package.model.krmignore import Ignore
-from pkgupdate.package.model.kustomization import patch_files
 from pkgupdate.package.model.sources import PackageVersion, PackageVersions
 from pkgupdate.package.model.subpackages import kptfile_dirs
 from pkgupdate.package.tree import FileKind, Tree
@@ -120,13 +119,9 @@ class Loaded:
         """Return whether a file's name or `.krmignore` excludes it from being read as data."""
         return self.ignore.is_ignored(path) or self.sources.local.file_type(path) is Route.PLAIN
 
-    def may_be_patch(self, path: str) -> bool:
-        """Return whether a local file may be a patch. One file alone does not show that."""
-        return self.policy.sees_one_file or path in self._local_patch_files
-
-    @cached_property
-    def _local_patch_files(self) -> set[str]:
-        return patch_files(self.trees.local.entries, lambda path: self.local.text(path) or "")
+    def may_be_patch(self, resource: Resource) -> bool:
+        """Return whether a local document may be a patch. One file alone does not show that."""
+        return self.policy.sees_one_file or self.is_local_patch(resource)
 
     def merge_as_text(self, reasons: Mapping[str, Reason]) -> None:
         """Record files that cannot be merged as data."""
@@ -159,8 +154,8 @@ class Loaded:
         return pipeline_edits(self.sources.local, path, versions) if is_enabled else frozenset()
 
     def is_local_patch(self, resource: Resource) -> bool:
-        """Return whether a local document is a kustomize patch with the name of an object."""
-        return resource.is_named and self._has_kustomization and self._patches.includes(resource)
+        """Return whether a local document is a kustomize patch."""
+        return self._has_kustomization and self._patches.includes(resource)
 
     @cached_property
     def _has_kustomization(self) -> bool:

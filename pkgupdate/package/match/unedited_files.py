@@ -37,11 +37,13 @@ class WholeFiles:
         gone, new = self._removed_and_added_documents(path)
         if (gone or new) and not self._moved_documents.isdisjoint(gone | new):
             return False
-        if gone and any(
-            map(self._loaded.is_local_patch, file_documents(self._sources.local, path))
-        ):
+        if gone and self._has_patch(path):
             return False  # the decision has to say that no object is removed
         return upstream is None or self._needs_no_changes(path, new)
+
+    def _has_patch(self, path: str) -> bool:
+        named = (r for r in file_documents(self._sources.local, path) if r.is_named)
+        return any(map(self._loaded.is_local_patch, named))
 
     def _needs_no_changes(self, path: str, new: Set[Identity | str]) -> bool:
         if MARK in (
