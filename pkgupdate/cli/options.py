@@ -46,6 +46,12 @@ class Format(StrEnum):
     MUTATIONS = "mutations"
     HTML = "html"
     SARIF = "sarif"
+    DETAILS = "details"
+
+    @property
+    def is_text(self) -> bool:
+        """Whether it is a report for a terminal, which `--quiet` and `-v` affect."""
+        return self in (Format.TEXT, Format.DETAILS)
 
 
 def check_format_available(value: Any) -> Any:

@@ -70,14 +70,18 @@ def format_report(report: Report, form: Format, policy: Policy | None = None, **
         lines = package_lines(report)
         head = "".join(f"{console.style(line, 'title')}\n" for line in lines)
         return console.wrap_for_terminal(f"{head}\n{end}")
+    color, width = console.has_color(sys.stdout), console.terminal_width(sys.stdout)
+    if _is_short(form):
+        from pkgupdate.report.short_text import render_short_text
+
+        return render_short_text(report, color=color, width=width)
     from pkgupdate.report.text import render_text
 
-    return render_text(
-        report,
-        color=console.has_color(sys.stdout),
-        verbose=console.is_verbose(),
-        width=console.terminal_width(sys.stdout),
-    )
+    return render_text(report, color=color, verbose=console.is_verbose(), width=width)
+
+
+def _is_short(form: Format) -> bool:
+    return form == "text" and not console.is_verbose()
 
 
 def _how_to_share(report: Report) -> str:
@@ -205,6 +209,7 @@ def print_reports(
             verbose=console.is_verbose(),
             width=console.terminal_width(sys.stdout),
             table_width=console.table_width(),
+            is_short=_is_short(form),
         )
         text = console.wrap_for_terminal(text)
     console.print_result(text, paged=form not in ("json", "sarif"))

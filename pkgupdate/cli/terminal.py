@@ -44,7 +44,7 @@ class Terminal:
     ) -> None:
         self.flags, self._form = given_flags(context), form
         self.is_interactive, self.is_tracing = console.is_interactive(), console.is_verbose(2)
-        self.only_counts = form in ("diff", "sarif") or (form == "text" and console.is_quiet())
+        self.only_counts = form in ("diff", "sarif") or (form.is_text and console.is_quiet())
         self.load_config = partial(load_settings, context)
         self.run, self._in_detail = run_options(context), in_detail
         self.request = UpdateRequest(

@@ -9,7 +9,7 @@ from pkgupdate.package.tree import FileState
 from pkgupdate.package.write_check import check_write
 
 if TYPE_CHECKING:
-    from pkgupdate.merge.decisions import Decision
+    from pkgupdate.merge.decisions import Decision, Place
     from pkgupdate.merge.warnings import MergeWarning
 
 
@@ -46,12 +46,14 @@ class PackageMerge:
 
     changes: real changes only, deletions first, otherwise by path. No path occurs twice, and none
         lies below another that is a file afterwards.
+    edited_neighbours: the local edits that have no decision, if they were asked for.
     """
 
     changes: list[FileChange]
     decisions: list[Decision]
     stats: Stats = field(default_factory=Stats)
     warnings: list[MergeWarning] = field(default_factory=list, kw_only=True)
+    edited_neighbours: list[Place] = field(default_factory=list, kw_only=True)
 
     def result(self, path: str, before: FileState | None) -> FileState | None:
         """Return a file's verified state after the merge. Raises WriteCheckError."""

@@ -51,6 +51,7 @@ def merge_trees(
     writes: bool = True,
     around: Setters | None = None,
     fetched_names: FetchedNames | None = AS_MERGED,
+    finds_neighbours: bool = False,
 ) -> PackageMerge:
     """Merge three versions of a package, without writing. Raises PackageError `unsafe-path`.
 
@@ -62,6 +63,7 @@ def merge_trees(
     around: the setters of enclosing packages.
     fetched_names: what to write into merge comments. None writes none, for a merge whose
         "upstream" is an intermediate result.
+    finds_neighbours: also find the `edited_neighbours`, which takes parsing.
     """
     directories = tuple(exclude_dirs)
     trees = sides.map(lambda tree: without_directories(tree, directories))
@@ -76,6 +78,7 @@ def merge_trees(
 
         aligned = keep_deployment_names(aligned, contexts)
     options = MergeOptions(tuple(schema_entries), is_root, merge_comments, writes, around, renamed)
+    options = options._replace(finds_neighbours=finds_neighbours)
     result = _run_stages(
         aligned, policy, options._replace(guesses=guesses, fetched_names=fetched_names)
     )
@@ -158,4 +161,9 @@ def _run_post_merge_checks(
         is_complete=loaded.options.writes,
         deployers_of=deployers_of,
     )
-    return run_checks(context, loaded.stats)
+    merge = run_checks(context, loaded.stats)
+    if loaded.options.finds_neighbours and result.resources:
+        from pkgupdate.package.combine.neighbours import edited_neighbours
+
+        merge.edited_neighbours = list(edited_neighbours(loaded, result.resources))
+    return merge

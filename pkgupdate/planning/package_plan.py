@@ -7,11 +7,17 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Generic, TypeVar, cast
 
 from pkgupdate.kptfile import is_kptfile
-from pkgupdate.merge.decisions import Decision, Kind
+from pkgupdate.merge.decisions import Decision, Kind, Place
 from pkgupdate.merge.warnings import MergeWarning
 from pkgupdate.package.model.sources import path_in
 from pkgupdate.planning.policy.upstream_settings import UpstreamSettings
-from pkgupdate.planning.record import PackageRecord, ReleaseNotes, Staging, UpdateRecord
+from pkgupdate.planning.record import (
+    EditedResource,
+    PackageRecord,
+    ReleaseNotes,
+    Staging,
+    UpdateRecord,
+)
 from pkgupdate.settings.customization import NO_CUSTOMIZATION, Customization
 from pkgupdate.util.package_site import site_on_disk
 from pkgupdate.util.repository import path_in_repository
@@ -53,6 +59,7 @@ class PackagePlan:
     has_new_rules: changed `customize` rules edited local files before the merge.
     program_steps: that of a chart's `appVersion`, if the verdict is strict.
     promotion: what earlier stages deployed, which the result is compared with.
+    edited_neighbours: as in `UpdateRecord`, with paths relative to this package.
     """
 
     record: PackageRecord
@@ -64,6 +71,7 @@ class PackagePlan:
     upstream_settings: UpstreamSettings = field(default_factory=UpstreamSettings, kw_only=True)
     program_steps: tuple[VersionStep, ...] = field(default=(), kw_only=True)
     promotion: Promotion | None = field(default=None, repr=False, kw_only=True)
+    edited_neighbours: list[Place] = field(default_factory=list, kw_only=True)
 
     # A new fact needs no line here.
     directory = _Recorded[str]()
@@ -116,6 +124,11 @@ class Plan:
             changes=tuple(self.changes),
             notes=tuple(self.notes),
             warnings=tuple(self.warnings),
+            edited_neighbours=tuple(
+                EditedResource(path_in(package.directory, place.file), place.resource)
+                for package in self.packages
+                for place in package.edited_neighbours
+            ),
         )
 
     @property

@@ -256,6 +256,13 @@ def _except(
     return tuple(candidate for candidate in objects if not is_among_others(candidate))
 
 
+class EditedResource(NamedTuple):
+    """A resource and its file."""
+
+    file: str
+    resource: str
+
+
 class PolicyLocation(NamedTuple):
     """The policy file of a package, or the name that a new one must have.
 
@@ -334,6 +341,8 @@ class UpdateRecord:
     options: those that shaped the files, for the journal; None if they are unknown.
     staging: None if that was not decided, as in the plan of a release before 0.12.0.
     masks: what no output may show. `report/masks_json.py` stores only a part of them.
+    edited_neighbours: the local edits that have no decision, because upstream changed only other
+        resources of their file.
     """
 
     directory: Annotated[str, Fact(first, is_stored=False)] = ""
@@ -352,6 +361,7 @@ class UpdateRecord:
     options: Annotated[MergeOptions | None, Fact(last)] = None
     staging: Annotated[Staging | None, Fact(_all_staging)] = None
     masks: Annotated[Masks, Fact(_all_masks, is_stored=False)] = NO_MASKS
+    edited_neighbours: Annotated[tuple[EditedResource, ...], Fact(union)] = ()
 
     @property
     def site(self) -> PackageSite:
@@ -361,7 +371,10 @@ class UpdateRecord:
     @property
     def deletions(self) -> tuple[ClusterObject, ...]:
         """The objects that stay in the cluster unless someone deletes or prunes them."""
-        return self.objects.removed
+        # Several files may define one object, of which one shows that it is in use.
+        in_use = [old for old in self.objects.removed if old.caution == Caution.IN_USE]
+        others = set(_except(self.objects.removed, in_use))
+        return tuple(old for old in self.objects.removed if old in others or old in in_use)
 
     def version_steps(self) -> Iterator[VersionStep]:
         """Yield the step of each package that moves to another release."""

@@ -29,6 +29,7 @@ class MergeSettings(NamedTuple):
     """The setter values of enclosing packages."""
     fetched_names: FetchedNames | None = None
     """What the resources were called before a pipeline ran on the sides, if one did."""
+    finds_neighbours: bool = False
 
 
 def parent_setter_values(root: Path | None) -> Mapping[str, str]:
@@ -97,4 +98,5 @@ def resource_merge(sides: Sides[Tree], settings: MergeSettings) -> PackageMerge:
         merge_comments=settings.merge_comments,
         around=settings.around,
         fetched_names=settings.fetched_names or AS_MERGED,
+        finds_neighbours=settings.finds_neighbours,
     )

@@ -27,9 +27,12 @@ from pkgupdate.report.brief import (
     short_field_name,
 )
 from pkgupdate.report.display import count
-from pkgupdate.report.effects import Entry, Topic, classify_changes, has_profile_field, is_crd
+from pkgupdate.report.effects import has_profile_field, is_crd
+from pkgupdate.report.entries import Entry, Topic
 from pkgupdate.report.grouping import Row, Section, group_repeats, group_title
+from pkgupdate.report.image_steps import MANY_IMAGES, format_step_of, group_image_steps, step_in
 from pkgupdate.report.message import COMMENTS
+from pkgupdate.report.notation import PLAIN
 from pkgupdate.report.report import Report
 
 MAX_LINES: Final = 200
@@ -59,13 +62,13 @@ def applied_title(report: Report) -> str:
     return f"{'Would apply' if report.dry_run else 'Applied'} ({report.counts[Kind.APPLIED]})"
 
 
-def applied_sections(report: Report, limit: int | None = MAX_LINES) -> list[Section]:
+def applied_sections(changes: Sequence[Entry], limit: int | None = MAX_LINES) -> list[Section]:
     """Arrange the applied changes in sections; a short report has one, without a title.
 
     limit: the most lines in any section. None lists every change.
     """
     by_topic: dict[Topic, list[Entry]] = {topic: [] for topic in Topic}
-    for entry in classify_changes(report):
+    for entry in changes if limit is None else _with_common_image_steps(changes):
         by_topic[entry.topic].append(entry)
     for topic in (Topic.REMOVED, Topic.ADDED):
         by_topic[topic].sort(key=lambda entry: entry.name.text)
@@ -102,6 +105,19 @@ def applied_sections(report: Report, limit: int | None = MAX_LINES) -> list[Sect
     return [section for section in sections if section.total]
 
 
+def _with_common_image_steps(entries: Sequence[Entry]) -> Iterator[Entry]:
+    """Give many images that take one step, such as from 1.8 to 1.9, one shared change."""
+    steps = group_image_steps((entry.decision for entry in entries), "")
+    shared = {step: names for step, names in steps.items() if len(names) >= MANY_IMAGES}
+    for entry in entries:
+        if step := shared and step_in(entry.decision, shared):
+            what = f"images {format_step_of(step, shared[step], PLAIN)}"
+            change = Change(CHANGED, what, is_shared=True, is_image_step=True)
+            yield entry._replace(topic=Topic.VERSIONS, change=change)
+        else:
+            yield entry
+
+
 def with_common_names(entries: Iterable[Entry]) -> Iterator[Entry]:
     """Name equal changes of one key in a resource's embedded data the same, so that they group."""
 
@@ -133,9 +149,14 @@ def _group_entries(entries: Iterable[Entry]) -> Iterator[_Line]:
             return change, len(line) if change.what else 0, line[0].resource_id or name
         # Equal line counts do not make two changes identical.
         is_named = topic is not Topic.ROUTINE and decision.is_whole and change.is_counted
-        return change, 0 if is_crd(decision) else len(line), name if is_named else ""
+        return change, 0 if _is_shared(line) else len(line), name if is_named else ""
 
     return (list(chain(*group)) for group in group_repeats(repeats.values(), grouping_key))
+
+
+def _is_shared(line: _Line) -> bool:
+    """All decisions on a CRD share its summary."""
+    return line[0].change.is_shared or is_crd(line[0].decision)
 
 
 def _select_important_lines(
@@ -182,20 +203,24 @@ def _line_importance(line: _Line) -> tuple[bool, bool]:
 def _make_section(title: str, lines: Sequence[_Line], limit: int | None = None) -> Section:
     if limit is not None and len(lines) > limit:
         lines = sorted(lines, key=_line_importance)
-    by_names: dict[tuple[Name, ...], list[Change]] = defaultdict(list)
+    by_names: dict[tuple[Name, ...], list[Change | str]] = defaultdict(list)
     for line in lines[:limit]:
         names, change = _entry_names(line), line[0].change
-        # All decisions on a CRD share its summary. A resource that a file has twice is named once.
-        if (
-            (repeats := len(line) // len(names)) > 1
-            and change.what
-            and not is_crd(line[0].decision)
-        ):
+        # A resource that a file has twice is named once.
+        if (repeats := len(line) // len(names)) > 1 and change.what and not _is_shared(line):
             change = change._replace(what=f"{repeats} × {change.what}")
-        by_names[names].append(change)
+        by_names[names] += _lines_of(change, len(line), len(names))
     rows = [Row(names, tuple(changes)) for names, changes in by_names.items()]
     total = sum(map(len, lines))
     return Section(title, rows, total, total - sum(map(len, lines[:limit])))
+
+
+def _lines_of(change: Change, decisions: int, resources: int) -> Sequence[Change | str]:
+    if change.is_shared and change.grants:
+        return change.grants
+    if change.is_image_step and decisions > resources:
+        return [f"{decisions} changes: {change.what}"]
+    return [change]
 
 
 def _rules_section(entries: Sequence[Entry], limit: int) -> Section:

@@ -76,6 +76,9 @@ class Change(NamedTuple):
     is_counted: the changed lines are only counted.
     grant, crd_changes: the facts that `what` describes.
     is_rbac_rule: the value is a whole RBAC rule. is_layout: only white space changes.
+    grants: what a role gains and loses in all. is_shared: several decisions make this one change.
+    is_image_step: it stands for many images that get the same version.
+    has_rbac: the added file has a role or a binding.
     """
 
     sign: str
@@ -88,6 +91,10 @@ class Change(NamedTuple):
     crd_changes: tuple[CrdChange, ...] = ()
     is_rbac_rule: bool = False
     is_layout: bool = False
+    grants: tuple[Change, ...] = ()
+    is_shared: bool = False
+    is_image_step: bool = False
+    has_rbac: bool = False
 
 
 class Name(NamedTuple):

@@ -15,7 +15,7 @@ from pkgupdate.report.content_summary import ContentSummary
 from pkgupdate.report.message import decision_message, path_text
 from pkgupdate.report.record_json import read_value as read_fact
 from pkgupdate.report.record_json import value_json
-from pkgupdate.report.report import Item
+from pkgupdate.report.report import EditedLines, Item
 from pkgupdate.secrets.printable import redact
 
 SIDES: Final = ("original", "upstream", "local", "result")
@@ -74,6 +74,8 @@ def _stored_facts(item: Item) -> dict[str, Any]:
         data["grantRule"] = value_json(item.grant, is_stored=True)
     if item.summary:
         data["contentSummary"] = value_json(item.summary, is_stored=True)
+    if item.edited_text:
+        data["editedText"] = value_json(item.edited_text, is_stored=True)
     if values := _non_json_values(item):
         data["yaml"] = values
     return data
@@ -137,7 +139,8 @@ def read_decision(data: Mapping[str, Any]) -> Item:
     )
     grant = read_fact(PolicyRule | None, data.get("grantRule"))
     summary = read_fact(ContentSummary | None, data.get("contentSummary"))
-    return Item(decision, data["winner"], tuple(data["changedBy"]), grant, summary)
+    edited_text = read_fact(EditedLines | None, data.get("editedText"))
+    return Item(decision, data["winner"], tuple(data["changedBy"]), grant, summary, edited_text)
 
 
 def _read_match(data: Mapping[str, Any] | None) -> MatchedBy | None:

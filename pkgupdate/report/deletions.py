@@ -3,17 +3,19 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Sequence
 from shlex import join
 from typing import Final, NamedTuple
 
 from pkgupdate import profiles
+from pkgupdate.builds.outcome import Build
 from pkgupdate.planning.record import Caution, ClusterObject
 
 _DELETE_HEADING: Final = (
     "Left in the cluster: unless your deployer prunes, delete these after you apply the update"
 )
 _KUSTOMIZED_HEADING: Final = "Check before you delete: a kustomization may rename or patch these"
+_DEPLOYER_HEADING: Final = "Check before you delete: Flux or Argo CD may rename or prune these"
 _KEEP_HEADING: Final = "Keep in the cluster: the update removes these, but they are still in use"
 CUSTOM_RISK: Final = "its controller may delete what it manages, such as a database"
 _ORDER: Final = (
@@ -47,12 +49,20 @@ class DeletionStep(NamedTuple):
         return self.line if self.command else f"# {self.heading}: {self.line}"
 
 
-def steps_by_heading(deletions: Iterable[ClusterObject]) -> dict[str, list[DeletionStep]]:
-    """Return the `deletion_steps` in groups."""
+def steps_by_heading(
+    deletions: Iterable[ClusterObject], builds: Sequence[Build] = ()
+) -> dict[str, list[DeletionStep]]:
+    """Return the `deletion_steps` in groups. builds: those of the update."""
     groups: dict[str, list[DeletionStep]] = defaultdict(list)
     for step in deletion_steps(deletions):
-        groups[step.heading].append(step)
+        names_deployer = step.heading == _KUSTOMIZED_HEADING and are_all_deployers(builds)
+        groups[_DEPLOYER_HEADING if names_deployer else step.heading].append(step)
     return groups
+
+
+def are_all_deployers(builds: Sequence[Build]) -> bool:
+    """Return whether only Flux or Argo CD resources were built, which need no kustomization."""
+    return bool(builds) and all("#" in build.path for build in builds)  # as in `FILE#NAME`
 
 
 def deletion_steps(deletions: Iterable[ClusterObject]) -> Iterator[DeletionStep]:

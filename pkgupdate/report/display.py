@@ -46,6 +46,9 @@ _KEY = regex(r"(?:- )?[\w./-]+(?:: |=)")
 """The key of a config line, which is shown once and never cut."""
 _NUMBER = regex(r"(?<![\w.-])v?\d+(?:(?:\.\d+)+[\w.+-]*|\b)")
 """Versions and numbers, which would be misleading if cut."""
+_SEGMENT = regex(r"[/|,] ?|[\])]|[^/|,\])]+")
+"""A part of a path or list, or a separator."""
+_CONTEXT_SEGMENTS = (9, 7, 5, 3, 2)
 _SPACE, _LINE_BREAK = "␣", "↵"
 WIDTH = 72
 _MAX_DIFFERENCE = 60
@@ -102,7 +105,7 @@ def _cut_around_images(texts: Sequence[str], room: int) -> list[str]:
     return abbreviate_digests(["".join(pieces) for pieces in split])
 
 
-def _shorten_value(text: str, width: int) -> str:
+def shorten_value(text: str, width: int) -> str:
     """Shorten one value to about `width`, keeping its images."""
     if len(text) > width and (with_images := _cut_around_images([text], width)):
         return with_images[0]
@@ -133,6 +136,8 @@ def cut_around_difference(old: str, new: str, room: int) -> tuple[str, str]:
         )
     if not is_too_long:
         return old, new
+    if excerpts := _cut_with_same_context(old, new, room):
+        return excerpts
     if min(len(old), len(new)) <= room // 3:  # one is short: the other has the rest
         rest = max(room - min(len(old), len(new)), 8)
         return excerpt_at_position(old, 0, rest), excerpt_at_position(new, 0, rest)
@@ -155,6 +160,35 @@ def cut_around_difference(old: str, new: str, room: int) -> tuple[str, str]:
     return key[0] + excerpt_at_position(old[end:], start - end, rest), excerpt_at_position(
         new[end:], start - end, rest
     )
+
+
+def _cut_with_same_context(old: str, new: str, room: int) -> tuple[str, str] | None:
+    """Show the differing parts of two paths or lists, each between the same neighbours.
+
+    >>> path = "/usr/share/indexer/{}security/users/internal.yml"
+    >>> _cut_with_same_context(path.format(""), path.format("config/"), 60)
+    ('…/indexer/security/users…', '…/indexer/config/security/users…')
+    """
+    before, after = _SEGMENT.findall(old), _SEGMENT.findall(new)
+    start = common_prefix_length([before, after])
+    tail = common_prefix_length([before[start:][::-1], after[start:][::-1]])
+    if not (old and new and start + tail):
+        return None
+    differences = ["".join(side[start : len(side) - tail]) for side in (before, after)]
+    if not all(differences):  # an insertion is recognizable by its ends
+        differences = [shorten_middle(text, _MAX_DIFFERENCE // 2) for text in differences]
+    head, end = before[:start], before[len(before) - tail :]
+
+    def excerpts(context: int) -> tuple[str, str]:
+        left = "…" * (start > context) + "".join(head[-context:])
+        right = "".join(end[:context]) + "…" * (tail > context)
+        return left + differences[0] + right, left + differences[1] + right
+
+    for context in _CONTEXT_SEGMENTS:
+        if sum(map(len, shown := excerpts(context))) <= room:
+            return shown
+    # The line may wrap, rather than hide a short difference.
+    return shown if max(map(len, shown)) <= _MAX_DIFFERENCE + _CONTEXT else None
 
 
 def _keep_end(text: str, width: int) -> str:
@@ -274,8 +308,8 @@ def one_line(value: MaybeValue, width: int = WIDTH) -> str:
     if isinstance(value, str):
         if not (_PLAIN.match(value) and isinstance(parse_plain_scalar(value.rstrip()), str)):
             value = _quote_text(value)
-        return _shorten_value(_escape_combining(printable(value)), width)
-    return _shorten_value(printable(_flow_style_text(value)), width)
+        return shorten_value(_escape_combining(printable(value)), width)
+    return shorten_value(printable(_flow_style_text(value)), width)
 
 
 def _escape_combining(text: str) -> str:

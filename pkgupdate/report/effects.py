@@ -3,14 +3,14 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
-from enum import StrEnum
-from typing import Final, NamedTuple
+from typing import Final
 
 from pkgupdate import profiles
+from pkgupdate.document.values import MISSING, NULL, MaybeValue
 from pkgupdate.field_paths import Keyed
 from pkgupdate.merge.decisions import Decision, DecisionKey, Kind, Subject, list_item_resource
 from pkgupdate.merge.resource_id import CRD_KIND, parse_resource_id
-from pkgupdate.references.image_ref import ImageRef, has_registry, parse_image
+from pkgupdate.references.image_ref import ImageRef, has_registry, parse_image, repository_path
 from pkgupdate.report.alerts import changes_prometheus_rules
 from pkgupdate.report.brief import (
     ADDED,
@@ -33,6 +33,7 @@ from pkgupdate.report.brief import (
     variable_name,
 )
 from pkgupdate.report.content_summary import ContentSummary
+from pkgupdate.report.entries import NOT_DESCRIBED, Entry, Topic, adds_file, whole_list
 from pkgupdate.report.message import (
     COMMENTS,
     DOCUMENT,
@@ -43,48 +44,7 @@ from pkgupdate.secrets.printable import printable
 
 _LONG_TEXT: Final = 200
 """Edits to a string with more lines, such as a dashboard, come after the settings."""
-_NOT_DESCRIBED: Final = Change(CHANGED, "")
-"""Stands for a routine change until it is listed: comparing long texts is slow."""
-
-
-class Topic(StrEnum):
-    """The effects of a change, most important first."""
-
-    REMOVED = "Removed"
-    REMOVED_SETTINGS = "Removed settings"
-    ADDED = "Added"
-    CONTAINERS = "Containers"
-    VERSIONS = "Images and versions"
-    SETTINGS = "Arguments and settings"
-    PERMISSIONS = "Permissions"
-    EXPOSURE = "Exposure"
-    SCHEDULING = "Scheduling"
-    SCHEMAS = "CRDs"
-    MOVED = "Renamed or moved"
-    RULES = "Prometheus rules"
-    OTHER = "Other changes"
-    ROUTINE = "Routine changes"
-
-
-class Entry(NamedTuple):
-    """An applied decision, with the name of its resource. See `described` for routine ones."""
-
-    topic: Topic
-    name: Name
-    change: Change
-    decision: Decision
-    summary: ContentSummary | None = None
-
-    @property
-    def resource_id(self) -> str:
-        """The resource, also if it is an item of a List; empty for other files."""
-        return list_item_resource(self.decision.path) or self.decision.resource
-
-    def described(self) -> Entry:
-        """Return the entry with its change in words."""
-        if self.change is not _NOT_DESCRIBED:
-            return self
-        return self._replace(change=summarize_change(Item(self.decision, "", summary=self.summary)))
+_EMPTY: Final[tuple[MaybeValue, ...]] = (MISSING, NULL, {})
 
 
 def classify_changes(report: Report) -> list[Entry]:
@@ -101,6 +61,10 @@ def classify_changes(report: Report) -> list[Entry]:
             entries.append(Entry(_crd_topic(summary), name, summarize_crd(summary), decision))
         else:
             entries.append(_make_entry(item, names))
+    if any(whole_list(entry) or adds_file(entry) for entry in entries):
+        from pkgupdate.report.compared_lists import with_resources_read  # most updates need none
+
+        entries = with_resources_read(entries, report)
     return _with_moved_variables([_as_routine_if_empty(entry, report) for entry in entries])
 
 
@@ -169,7 +133,8 @@ def _image_in_setting(old: str, new: str) -> tuple[ImageRef, ImageRef] | None:
         return None
     has_registries = has_registry(before.name) and has_registry(after.name)
     # Without a registry, `team/db:5432` may as well be a Service and its port.
-    is_new_tag = before.name == after.name and not before.tag[1:].isdigit()
+    is_same_image = repository_path(before.name) == repository_path(after.name)
+    is_new_tag = is_same_image and not before.tag[1:].isdigit()
     return (before, after) if has_registries or is_new_tag else None
 
 
@@ -222,7 +187,7 @@ def _make_entry(item: Item, names: Names) -> Entry:
         change = _directory_move(decision) or summarize_change(item)
         return Entry(Topic.MOVED, name, change, decision)
     if (topic := _classify_change(item, sign)) is Topic.ROUTINE:
-        return Entry(topic, name, _NOT_DESCRIBED, decision, item.summary)
+        return Entry(topic, name, NOT_DESCRIBED, decision, item.summary)
     change = summarize_change(item, is_security_implied=topic is Topic.PERMISSIONS)
     return Entry(topic, name, change, decision)
 
@@ -243,14 +208,26 @@ def _classify_change(item: Item, sign: str) -> Topic:
         return Topic.SCHEMAS
     if field_name(decision.path) in VERSIONED or changed_image(decision):
         return Topic.VERSIONS
-    # Only a ClusterRole's labels grant something, by aggregation.
-    if resource_location(decision)[2][:2] == ("metadata", "labels") and kind != "ClusterRole":
+    is_label = resource_location(decision)[2][:2] == ("metadata", "labels")
+    if is_label and not (kind == "ClusterRole" and _is_aggregation_label(decision)):
         return Topic.REMOVED_SETTINGS if sign == DELETED else Topic.OTHER
     if _is_in_table("permission", kind, decision):
         return Topic.PERMISSIONS
     if _is_in_table("exposure", kind, decision) or _is_exposure_flag(decision):
         return Topic.EXPOSURE
     return _classify_setting(decision, kind, sign)
+
+
+def _is_aggregation_label(decision: Decision) -> bool:
+    """Heuristic: such a label adds a ClusterRole's rules to another, and says so by convention."""
+    return "aggregat" in repr((decision.path, decision.local, decision.result))
+
+
+def _stays_unset(decision: Decision) -> bool:
+    """For many fields, such as selectors, an empty map differs from none."""
+    are_empty = decision.local in _EMPTY and decision.result in _EMPTY
+    fields = profiles.names("reports", "unset_if_empty")
+    return are_empty and any(field in fields for field in decision.path[-1:])
 
 
 def _classify_setting(decision: Decision, kind: str, sign: str) -> Topic:
@@ -267,6 +244,8 @@ def _classify_setting(decision: Decision, kind: str, sign: str) -> Topic:
 
 def _is_routine(decision: Decision) -> bool:
     if decision.is_whole and decision.note == LAYOUT:
+        return True
+    if decision.subject is Subject.VALUE and _stays_unset(decision):
         return True
     from pkgupdate.package.checks.routine.conditions import directives
     from pkgupdate.package.checks.routine.differences import Difference

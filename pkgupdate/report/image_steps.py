@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping, Sequence
+from collections import Counter
+from collections.abc import Container, Iterable, Mapping, Sequence
 from posixpath import commonpath, dirname
 from typing import Final, NamedTuple
 
@@ -10,10 +11,11 @@ from pkgupdate.merge.decisions import Decision
 from pkgupdate.references.image_ref import OFFICIAL, ImageRef, base_name, repository_path
 from pkgupdate.report.effects import changed_image
 from pkgupdate.report.images import abbreviate_digests
-from pkgupdate.report.markup import escape, inline_code
+from pkgupdate.report.notation import MARKDOWN, Notation
 from pkgupdate.util.listing import abbreviate_names, limit_length
 
 _MAX_NAMES: Final = 3
+MANY_IMAGES: Final = 4
 
 
 class ImageStep(NamedTuple):
@@ -28,6 +30,18 @@ class ImageStep(NamedTuple):
     new_location: str = ""
     is_renamed: bool = False
 
+    @property
+    def variant(self) -> str:
+        """The suffix that both tags have, such as `-cart` for `1.8-cart` and `1.9-cart`."""
+        old, new = ("".join(tag.partition("-")[1:]) for tag in (self.old, self.new))
+        return old if old == new and self.old != self.new else ""
+
+    @property
+    def without_variant(self) -> ImageStep:
+        """The step of the version alone."""
+        old, new = (tag.removesuffix(self.variant) for tag in (self.old, self.new))
+        return self._replace(old=old, new=new)
+
 
 def image_step(decision: Decision) -> tuple[ImageStep, str] | None:
     """Return the step and the short name of the image that a decision changes, if any."""
@@ -41,45 +55,63 @@ def image_step(decision: Decision) -> tuple[ImageStep, str] | None:
 
 
 def group_image_steps(decisions: Iterable[Decision], release: str) -> dict[ImageStep, list[str]]:
-    """Return the images of each step: the release's own first, then new major versions."""
+    """Return the images of each step: the release's own first, then many, then major steps."""
     names: dict[ImageStep, dict[str, None]] = {}
     # An image that runs matters more than one that a setting mentions.
     containers_first = sorted(decisions, key=lambda decision: decision.path[-1:] != ("image",))
-    for step, name in filter(None, map(image_step, containers_first)):
-        names.setdefault(step, {})[name] = None
+    steps = list(filter(None, map(image_step, containers_first)))
+    variants = Counter(step.without_variant for step in {step for step, _ in steps})
+    for step, name in steps:
+        if step.variant and variants[step.without_variant] > 1:
+            names.setdefault(step.without_variant, {})[f"{name}:*{step.variant}"] = None
+        else:
+            names.setdefault(step, {})[name] = None
 
-    def rank(step: ImageStep) -> tuple[bool, bool]:
+    def rank(step: ImageStep) -> tuple[bool, bool, bool]:
         is_own = release.endswith(step.new.removeprefix("v"))
-        return not is_own, step.old.partition(".")[0] == step.new.partition(".")[0]
+        is_same_major = step.old.partition(".")[0] == step.new.partition(".")[0]
+        return not is_own, len(names[step]) < MANY_IMAGES, is_same_major
 
     return {step: list(names[step]) for step in sorted(names, key=rank)}
 
 
-def format_image_steps(steps: Mapping[ImageStep, Sequence[str]]) -> list[str]:
+def step_in(decision: Decision, steps: Container[ImageStep]) -> ImageStep | None:
+    """Return the one of some grouped steps that a decision takes."""
+    step, _ = image_step(decision) or (None, "")
+    candidates = (step, step.without_variant) if step else ()
+    return next((candidate for candidate in candidates if candidate in steps), None)
+
+
+def format_image_steps(
+    steps: Mapping[ImageStep, Sequence[str]], notation: Notation = MARKDOWN
+) -> list[str]:
     """Name the images of each step and their versions. A new registry is spelt out once."""
     texts = []
     last_move = ("", "")
     for step, names in steps.items():
         move = step.old_location, step.new_location
-        texts.append(_format_step(step, names, is_same_move=move == last_move))
+        texts.append(format_step_of(step, names, notation, is_same_move=move == last_move))
         last_move = move
     return texts
 
 
-def _format_step(step: ImageStep, names: Sequence[str], *, is_same_move: bool) -> str:
-    images = abbreviate_names(list(map(_shown_name, names)), most=_MAX_NAMES)
-    versions = escape(step.new if step.old == step.new else f"{step.old} → {step.new}")
+def format_step_of(
+    step: ImageStep, names: Sequence[str], notation: Notation, *, is_same_move: bool = False
+) -> str:
+    """Name some images and the step that they take."""
+
+    def shown(name: str) -> str:
+        return notation.code(limit_length(name))
+
+    images = abbreviate_names(list(map(shown, names)), most=_MAX_NAMES)
+    versions = notation.text(step.new if step.old == step.new else f"{step.old} → {step.new}")
     if not step.new_location:
         return f"{images} {versions}"
-    old, new = _shown_name(step.old_location), _shown_name(step.new_location)
+    old, new = shown(step.old_location), shown(step.new_location)
     if step.is_renamed:
-        return f"{old} {escape(step.old)} → {new} {escape(step.new)}"
+        return f"{old} {notation.text(step.old)} → {new} {notation.text(step.new)}"
     move = "moved likewise" if is_same_move else f"from {new} instead of {old}"
     return f"{images} {versions}, {move}"
-
-
-def _shown_name(name: str) -> str:
-    return inline_code(limit_length(name))
 
 
 def short_image_name(name: str) -> str:

@@ -209,7 +209,7 @@ def _describe_agreed(decision: Decision) -> str:
 
 def _describe_collision(decision: Decision, winner: str) -> str:
     how = _describe_both_sides(decision)
-    if winner == "merged" and decision.rule in _COMBINED:
+    if winner == "merged" and decision.rule in COMBINING_RULES:
         return f"{how}; combined"
     return f"{how}; {_WINNERS[winner]}"
 
@@ -301,7 +301,7 @@ _ALONE: Final[dict[tuple[bool, ...], str]] = {
     (False, False, True): "only the local side has it",
 }
 """For files in only one version, as Git leaves them when both sides renamed a file."""
-_COMBINED = (Rule.TEXT, Rule.JSON, Rule.YAML, Rule.KEYS, Rule.IMAGE_PARTS)
+COMBINING_RULES: Final = (Rule.TEXT, Rule.JSON, Rule.YAML, Rule.KEYS, Rule.IMAGE_PARTS)
 _OUTCOMES = {
     Kind.APPLIED: _describe_applied,
     Kind.KEPT: _describe_kept,

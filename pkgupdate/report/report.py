@@ -19,11 +19,12 @@ from pkgupdate.merge.warnings import MergeWarning
 from pkgupdate.planning.record import PackageRecord, UpdateRecord
 from pkgupdate.report.content_summary import ContentSummary
 from pkgupdate.report.display import WHOLE, count, one_line
-from pkgupdate.report.message import DOCUMENT, decision_message, winner_name
+from pkgupdate.report.message import COMBINING_RULES, DOCUMENT, decision_message, winner_name
 from pkgupdate.secrets.documents import HIDDEN
 from pkgupdate.secrets.masks import NO_MASKS, Masks
 from pkgupdate.secrets.printable import printable, redact
 from pkgupdate.upstream.refs import is_commit_id
+from pkgupdate.util.lines import plain_lines
 from pkgupdate.util.repository import find_repository
 from pkgupdate.verdict.notes import NamedNote, Note
 from pkgupdate.verdict.reasons import ReasonName, review_finding
@@ -84,6 +85,21 @@ class StepLine(NamedTuple):
     replay: ReplayLine | None = None
 
 
+class EditedLines(NamedTuple):
+    """A local edit to a text: how many lines it removes, and the first that it adds."""
+
+    removed: int
+    added: int
+    first_added: str
+
+    @classmethod
+    def of_decision(cls, decision: Decision) -> EditedLines:
+        """Compare the original and the local text of a redacted decision."""
+        old, own = (Counter(plain_lines(str(text))) for text in (decision.original, decision.local))
+        added = own - old
+        return cls((old - own).total(), added.total(), next(iter(added), "").strip())
+
+
 class Item(NamedTuple):
     """One decision as it is reported.
 
@@ -91,6 +107,7 @@ class Item(NamedTuple):
     changed_by: which of `upstream` and `local` differ from the original here.
     grant: the permission that an edit inside an RBAC rule adds or removes.
     summary: the facts behind the note on a file or resource that is not broken down.
+    edited_text: the local edit to the enclosing text, on its first part, if no part describes it.
     """
 
     decision: Decision
@@ -98,6 +115,7 @@ class Item(NamedTuple):
     changed_by: tuple[str, ...] = ()
     grant: PolicyRule | None = None
     summary: ContentSummary | None = None
+    edited_text: EditedLines | None = None
 
     @property
     def message(self) -> str:
@@ -158,6 +176,20 @@ class Report(UpdateRecord):
         return self.totals or _count_kinds(item.decision for item in self.items)
 
     @property
+    def kept_neighbours(self) -> int:
+        """The number of `edited_neighbours`, except those that a step of a walk changed."""
+        if not self.edited_neighbours:
+            return 0
+        decided = {(item.decision.file, item.decision.resource) for item in self.items}
+        return len({(file, resource) for file, resource in self.edited_neighbours} - decided)
+
+    @property
+    def shown_counts(self) -> Counter[Kind]:
+        """The counts for readers, for whom an edit is kept even if it needed no decision."""
+        without_decision = self.kept_neighbours + len(merged_edits(self.items))
+        return self.counts + Counter({Kind.KEPT: without_decision})
+
+    @property
     def has_choice(self) -> bool:
         """Whether it has a collision that `choose` can revise."""
         if self.totals:  # it has no items that could say more
@@ -204,6 +236,25 @@ class Report(UpdateRecord):
         if repository and self.address != PKG:  # their paths start at the working directory
             notes = tuple(note.with_text(rebase_git_paths(note, repository[0])) for note in notes)
         return replace(self, notes=notes).readdressed(from_root)
+
+
+def merged_edits(items: Iterable[Item]) -> list[Item]:
+    """Return the applied changes whose result also has a local edit, such as a merged text."""
+    return [
+        item
+        for item in items
+        if item.edited_text or _is_merged_edit(item.decision, "local" in item.changed_by)
+    ]
+
+
+def _has_edit_without_part(decision: Decision) -> bool:
+    """The parts of a text that is merged by key are only upstream's changes."""
+    are_from_upstream = all(part.local == part.original for part in decision.parts)
+    return bool(decision.parts) and are_from_upstream and decision.local != decision.original
+
+
+def _is_merged_edit(decision: Decision, is_edited: bool) -> bool:
+    return is_edited and decision.kind is Kind.APPLIED and decision.rule in COMBINING_RULES
 
 
 def _count_kinds(decisions: Iterable[Decision]) -> Counter[Kind]:
@@ -295,7 +346,10 @@ def counts_line(report: Report) -> str:
     if has_nothing_to_do(report):
         return printable(": ".join(filter(None, ("Nothing to do", report.standing, report.way_on))))
     return format_counts(
-        len(report.changes), report.counts, dry_run=report.dry_run, warnings=len(report.warnings)
+        len(report.changes),
+        report.shown_counts,
+        dry_run=report.dry_run,
+        warnings=len(report.warnings),
     )
 
 
@@ -389,10 +443,13 @@ def report_items(decisions: Iterable[Decision]) -> Iterator[Item]:
     for decision in decisions:
         if decision.parts:
             shown = redact_decision(decision)
-            yield from (
+            first, *others = (
                 _redact_text_part(Item.from_decision(part), decision, shown)
                 for part in decision.places
             )
+            if _has_edit_without_part(decision):
+                first = first._replace(edited_text=EditedLines.of_decision(shown))
+            yield from (first, *others)
         else:
             yield Item.from_decision(decision)
 
@@ -616,7 +673,10 @@ def _with_decisions(report: Report, decisions: Sequence[Decision], *, only_count
     summaries: dict[DecisionKey, ContentSummary] = {}
     decisions = expand_to_fields(decisions, stored, has_notes=not only_counts, summaries=summaries)
     if only_counts:
-        return replace(report, totals=_count_kinds(p for d in decisions for p in d.places))
+        places = [place for decision in decisions for place in decision.places]
+        merged = sum(_is_merged_edit(place, place.local != place.original) for place in places)
+        merged += sum(map(_has_edit_without_part, decisions))
+        return replace(report, totals=_count_kinds(places) + Counter({Kind.KEPT: merged}))
     if report.masks.texts:  # the fields of a replaced resource were not seen before
         decisions = [secret_if_private(decision, report.masks) for decision in decisions]
     items = tuple(report_items(decisions))

@@ -17,6 +17,7 @@ from pkgupdate.kptfile import is_kptfile
 from pkgupdate.merge.decisions import Kind
 from pkgupdate.planning.record import PackageRecord
 from pkgupdate.report.as_json import API_VERSION, error_json, report_json
+from pkgupdate.report.build_lines import build_lines
 from pkgupdate.report.display import count, fit_table
 from pkgupdate.report.fitting import Page
 from pkgupdate.report.markdown import render_details as markdown_details
@@ -35,9 +36,17 @@ from pkgupdate.report.sections.actions import reason_actions, render_actions
 from pkgupdate.report.sections.choices import render_choices
 from pkgupdate.report.sections.collisions import revise_collisions_hint
 from pkgupdate.report.sections.summary import render_verdict
+from pkgupdate.report.short_text import render_short_body, where_to_find_more
 from pkgupdate.report.styled import Text
 from pkgupdate.report.text import BY_VERBOSE, render_text_details
-from pkgupdate.report.verdict import closing_words, review_lines, shows_verdict, verdict_of_run
+from pkgupdate.report.verdict import (
+    closing_words,
+    has_verdict,
+    review_lines,
+    shows_verdict,
+    unexplained_reason_lines,
+    verdict_of_run,
+)
 from pkgupdate.secrets.printable import printable, sanitize_lines
 from pkgupdate.verdict.decide import UpdateVerdict
 
@@ -59,20 +68,23 @@ def render_text(
     width: int,
     table_width: int | None = None,
     elsewhere: str = BY_VERBOSE,
+    is_short: bool = False,
 ) -> str:
     """Render the text report, with the table last so that it stays on screen.
 
     table_width: see `fit_table`. elsewhere: see `body`.
+    is_short: summarize each update as `short_text.py` does.
     """
     page = Page(width, color)
     rendered: dict[tuple[str, bool], list[str]] = {}
     for part in split_shared_parts(packages, are_apart=verbose):
         report = _report_if_detailed(part.report, verbose=verbose)
-        lines = (
-            render_text_details(report, page, verbose=verbose, elsewhere=elsewhere)
-            if report
-            else ()
-        )
+        if report is None:
+            continue
+        if is_short and has_verdict(report):
+            lines = render_short_body(report, page, where_to_find_more(report, next_steps))
+        else:
+            lines = render_text_details(report, page, verbose=verbose, elsewhere=elsewhere)
         if text := page.render(lines).strip():
             rendered.setdefault((text, part.is_rest), []).extend(part.folders)
     blocks: list[str] = []
@@ -82,18 +94,27 @@ def render_text(
         blocks += [page.title(head), text]
     cells = [_table_row(package, explains_error=False) for package in packages]
     head, rows = fit_table(table_width, _HEAD, cells)
+    builds = [build for package in packages if package.report for build in package.report.builds]
+    each_build = (f"build {build.report_line}" for build in builds)
     blocks += [
         "\n".join([*filter(None, [page.title(head)]), *rows]),
-        "\n".join(f"build {b.report_line}" for p in packages if p.report for b in p.report.builds),
+        "\n".join(each_build if verbose else build_lines(builds)),
         "\n".join(f"note: {note}" for note in _package_notes(packages)),
         "\n".join(
             line for p in packages if p.report for line in release_notes_lines(p.report, p.folder)
         ),
-        "\n".join(line for p in packages if p.report for line in review_lines(p.report, p.folder)),
+        "\n".join(_reason_lines(packages)),
         page.title(summary_line(packages)),
         "\n".join(f"next: {step}" for step in next_steps),
     ]
     return "\n\n".join(filter(None, blocks)) + "\n"
+
+
+def _reason_lines(packages: Sequence[PackageReport]) -> Iterator[str]:
+    for folder, report, _, _ in packages:
+        if report:
+            yield from review_lines(report, folder)
+            yield from unexplained_reason_lines(report, folder)
 
 
 def packages_heading(folders: Sequence[str], *, is_rest: bool = False) -> str:
@@ -146,6 +167,7 @@ def _shared_and_own_changes(members: Sequence[PackageReport]) -> Iterator[Report
     paths = set.intersection(*({change.path for change in report.changes} for report in reports))
     warned = set.intersection(*(set(report.warnings) for report in reports))
     deleted = set.intersection(*(set(report.deletions) for report in reports))
+    edited = set.intersection(*(set(report.edited_neighbours) for report in reports))
 
     def partial_report(report: Report, items: Iterable[Item], *, is_rest: bool) -> Report:
         changes = (change for change in report.changes if (change.path in paths) != is_rest)
@@ -160,6 +182,9 @@ def _shared_and_own_changes(members: Sequence[PackageReport]) -> Iterator[Report
             changes=tuple(changes),
             changelog=commits,
             warnings=tuple(w for w in report.warnings if (w in warned) != is_rest),
+            edited_neighbours=tuple(
+                n for n in report.edited_neighbours if (n in edited) != is_rest
+            ),
             builds=() if is_rest else tuple(build for each in reports for build in each.builds),
         )
 
@@ -168,7 +193,7 @@ def _shared_and_own_changes(members: Sequence[PackageReport]) -> Iterator[Report
     for folder, report in zip(folders, reports, strict=True):
         rest = [item for item in report.items if _item_location(item) not in common]
         is_shared = warned.issuperset(report.warnings) and deleted.issuperset(report.deletions)
-        if rest or not is_shared:
+        if rest or not is_shared or not edited.issuperset(report.edited_neighbours):
             yield ReportPart((folder,), partial_report(report, rest, is_rest=True), is_rest=True)
 
 
@@ -181,7 +206,9 @@ def _items_by_location(report: Report) -> dict[DecisionPlace, list[Item]]:
 
 def _item_location(item: Item) -> DecisionPlace:
     decision = _without_fork_details(item).decision
-    return decision.file, decision.resource, decision.path
+    # What a role gains depends on all of its rules.
+    is_rule = decision.path[:1] == ("rules",)
+    return decision.file, decision.resource, decision.path[:1] if is_rule else decision.path
 
 
 def _are_equal_across_forks(some: Sequence[Item], others: Sequence[Item]) -> bool:
@@ -277,7 +304,7 @@ def counts_line(packages: Sequence[PackageReport]) -> str:
     reports = [package.report for package in packages if package.report]
     is_dry = all(report.dry_run for report in reports)  # else only what was done is counted
     reports = [report for report in reports if report.dry_run == is_dry]
-    total: Counter[Kind] = sum((report.counts for report in reports), Counter())
+    total: Counter[Kind] = sum((report.shown_counts for report in reports), Counter())
     changed = sum(len(report.changes) for report in reports)
     warnings = sum(len(report.warnings) for report in reports)
     numbers = format_counts(changed, total, dry_run=is_dry, warnings=warnings)
@@ -287,7 +314,7 @@ def counts_line(packages: Sequence[PackageReport]) -> str:
 
 def _report_if_detailed(report: Report | None, *, verbose: bool) -> Report | None:
     """Return the report if it has more than the new version, which the table shows."""
-    if report is None or verbose or report.items or report.warnings:
+    if report is None or verbose or report.items or report.warnings or report.edited_neighbours:
         return report
     return report if any(not is_kptfile(change.path) for change in report.changes) else None
 

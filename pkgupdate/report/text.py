@@ -1,8 +1,12 @@
-"""The terminal report: collisions, warnings, applied and withheld changes, and a summary."""
+"""The listing for a terminal: collisions, warnings, applied and withheld changes, and a summary.
+
+This is `--format details`. `short_text.py` has the default report of an update.
+"""
 
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
+from functools import partial
 from itertools import chain
 from typing import Final
 
@@ -22,6 +26,7 @@ from pkgupdate.report.brief import (
     describe_decision,
     summarize_change,
 )
+from pkgupdate.report.build_lines import build_lines
 from pkgupdate.report.collided import (
     ComparedValues,
     collision_explanation,
@@ -40,6 +45,7 @@ from pkgupdate.report.display import (
     common_prefix_length,
     cut_around_difference,
 )
+from pkgupdate.report.effects import classify_changes
 from pkgupdate.report.fitting import COPIED, WIDTH, Page
 from pkgupdate.report.grouping import (
     Row,
@@ -68,6 +74,7 @@ from pkgupdate.report.verdict import (
     review_lines,
     shows_verdict,
     summary_line,
+    unexplained_reason_lines,
 )
 from pkgupdate.report.warnings import files_by_text, group_warnings
 from pkgupdate.secrets.printable import printable
@@ -114,11 +121,11 @@ def render_text(
     """
     page = Page(width, color)
     blocks: list[Iterable[Text]] = [
-        _wrap_lines(package_lines(report), "bold", page),
-        _render_steps(report, page),
+        wrap_lines(package_lines(report), "bold", page),
+        render_steps(report, page),
         *render_text_details(report, page, verbose=verbose, elsewhere=elsewhere),
-        *_closing_sections(report, page).values(),
-        _wrap_lines(_summary_lines(report, page), "bold", page),
+        *_closing_sections(report, page, verbose=verbose).values(),
+        wrap_lines(summary_lines(report, page), "bold", page),
         [Text(f"next: {step}") for step in report.next_steps],
     ]
     return page.render(blocks)
@@ -126,11 +133,11 @@ def render_text(
 
 def summary_sections(report: Report, page: Page) -> dict[str, Iterable[Text]]:
     """Return the sections of `render_text` other than the changes, for a page to open with."""
-    sections: dict[str, Iterable[Text]] = {"steps": _render_steps(report, page)}
-    return sections | _leading_sections(report, page) | _closing_sections(report, page)
+    sections: dict[str, Iterable[Text]] = {"steps": render_steps(report, page)}
+    return sections | leading_sections(report, page) | _closing_sections(report, page)
 
 
-def _leading_sections(
+def leading_sections(
     report: Report, page: Page, *, verbose: bool = False
 ) -> dict[str, Iterable[Text]]:
     """Return what a reader must see before the changes."""
@@ -148,13 +155,17 @@ def _leading_sections(
     return sections
 
 
-def _closing_sections(report: Report, page: Page) -> dict[str, Iterable[Text]]:
+def _closing_sections(
+    report: Report, page: Page, *, verbose: bool = False
+) -> dict[str, Iterable[Text]]:
+    each_build = (f"build {build.report_line}" for build in report.builds)
+    reasons = (*review_lines(report), *unexplained_reason_lines(report))
     notes = (f"note: {printable(note)}" for note in report.notes)
     return {
-        "builds": _wrap_lines((f"build {build.report_line}" for build in report.builds), "", page),
-        "notes": _wrap_lines(notes, "yellow", page),
-        "release-notes": _wrap_lines(release_notes_lines(report), "", page),
-        "reasons": _wrap_lines(review_lines(report), "yellow", page),
+        "builds": wrap_lines(each_build if verbose else build_lines(report.builds), "", page),
+        "notes": wrap_lines(notes, "yellow", page),
+        "release-notes": wrap_lines(release_notes_lines(report), "", page),
+        "reasons": wrap_lines(reasons, "yellow", page),
     }
 
 
@@ -162,17 +173,17 @@ def render_text_details(
     report: Report, page: Page, *, verbose: bool, elsewhere: str = BY_VERBOSE
 ) -> Iterator[Iterable[Text]]:
     """Yield the blocks of `render_text` between the title and the summary."""
-    yield from _leading_sections(report, page, verbose=verbose).values()
+    yield from leading_sections(report, page, verbose=verbose).values()
     if report.command == "get" and not verbose:
         # Everything is new, and a list under "Applied" would suggest that a cluster has changed.
         from pkgupdate.report.fetched import fetched_lines
 
-        yield _wrap_lines(fetched_lines(report), "", page)
-        yield from _render_withheld_and_notes(report, page, elsewhere)
+        yield wrap_lines(fetched_lines(report), "", page)
+        yield from render_withheld_and_notes(report, page, elsewhere)
         return
     yield from _render_changes(report, page, _BELOW if verbose else elsewhere, verbose=verbose)
     yield _render_all_decisions(report, page) if verbose else ()
-    yield _render_files(report) if verbose or not report.items else ()
+    yield render_files(report) if verbose or not report.items else ()
 
 
 def render_body(
@@ -192,21 +203,22 @@ def _render_changes(
     report: Report, page: Page, elsewhere: str, *, verbose: bool
 ) -> Iterator[Iterable[Text]]:
     yield _render_applied(report, page, elsewhere, None if verbose else MAX_LINES)
-    yield from _render_withheld_and_notes(report, page, elsewhere)
+    yield from render_withheld_and_notes(report, page, elsewhere)
 
 
-def _render_withheld_and_notes(report: Report, page: Page, elsewhere: str) -> Iterator[list[Text]]:
+def render_withheld_and_notes(report: Report, page: Page, elsewhere: str) -> Iterator[list[Text]]:
+    """Yield the sections for what was not taken from upstream, and for notes on decisions."""
     for section in withheld_and_note_sections(report, Names(report.items)):
-        yield [Text(section.heading, "bold"), *_render_table(section, page, elsewhere)]
+        yield [Text(section.heading, "bold"), *render_table(section, page, elsewhere)]
 
 
 def _render_deletions(report: Report, page: Page) -> Iterator[Text]:
     from pkgupdate.report.deletions import steps_by_heading
 
-    for heading, steps in steps_by_heading(report.deletions).items():
+    for heading, steps in steps_by_heading(report.deletions, report.builds).items():
         # After an update from a source other than Git, the next steps have them, in their order.
         if lines := [step.line for step in steps if step.shell_line not in report.next_steps]:
-            yield from _wrap_lines([heading], "bold", page)
+            yield from wrap_lines([heading], "bold", page)
         yield from (Text(f"  {printable(line)}") for line in lines)  # unwrapped, to be copied
 
 
@@ -255,7 +267,7 @@ def warning_lines(warnings: Sequence[MergeWarning], page: Page) -> Iterator[Text
         yield from page.wrap(Text(f"    hint: {printable(hint)}", "dim"), 6, COPIED)
 
 
-def _summary_lines(report: Report, page: Page) -> list[str]:
+def summary_lines(report: Report, page: Page) -> list[str]:
     """Return the summary. Wrapping must not split the verdict, which scripts search for."""
     summary = summary_line(report)
     if len(summary) <= page.width or not shows_verdict(report):
@@ -263,12 +275,14 @@ def _summary_lines(report: Report, page: Page) -> list[str]:
     return [counts_line(report), closing_words([report], decide_verdict(report))]
 
 
-def _wrap_lines(lines: Iterable[str], style: str, page: Page) -> Iterator[Text]:
+def wrap_lines(lines: Iterable[str], style: str, page: Page) -> Iterator[Text]:
+    """Wrap sentences, without breaking their commands."""
     for line in lines:
         yield from page.wrap(Text(line, style), 2, COPIED)
 
 
-def _render_steps(report: Report, page: Page) -> Iterator[Text]:
+def render_steps(report: Report, page: Page) -> Iterator[Text]:
+    """Render the steps of a walk."""
     if not report.steps:
         return
     yield Text(f"Steps ({len(report.steps)})", "bold")
@@ -288,12 +302,13 @@ def _render_collisions(
     if not verbose:
         groups = group_collisions(item for group in groups for item in group)
     is_short = verbose or len(groups) < _COMPACT_FROM
-    blocks = [list(collision_block(group, page, names)) for group in groups] if is_short else []
+    render = partial(collision_block, page=page, names=names, is_whole=verbose)
+    blocks = [list(render(group)) for group in groups] if is_short else []
     if is_short and (verbose or sum(map(len, blocks)) < _COMPACT_FROM):
-        yield from _wrap_lines([f"{title}> marks the value used"], "bold", page)
+        yield from wrap_lines([f"{title}> marks the value used"], "bold", page)
         yield from chain(*blocks)
         return
-    yield from _wrap_lines([f"{title}{VALUES}"], "bold", page)
+    yield from wrap_lines([f"{title}{VALUES}"], "bold", page)
     for group in sorted(groups, key=lambda group: urgency_key(group[0])):
         row = _collision_row(group, page, names)
         yield from row or collision_block(group, page, names, is_brief=True)
@@ -345,19 +360,47 @@ def _format_location(group: Sequence[Item], page: Page, names: Names) -> Text:
 
 
 def collision_block(
-    group: Sequence[Item], page: Page, names: Names, *, is_brief: bool = False
+    group: Sequence[Item],
+    page: Page,
+    names: Names,
+    *,
+    is_brief: bool = False,
+    is_whole: bool = False,
 ) -> Iterator[Text]:
     """Render a group of collisions with one value below the other and the winner marked.
 
     is_brief: omit the file and the commit that set the local value.
+    is_whole: show long texts themselves, instead of each side's change to the original.
     """
     item = group[0]
     decision = item.decision
     heading = collision_heading(group, page, names, collision_explanation(item), is_brief=is_brief)
     yield from heading
-    if has_values(decision):
-        rows = value_rows(decision, compared_values(item), page, has_origin=not is_brief)
-        yield from chain(*rows)
+    if not has_values(decision):
+        return
+    from pkgupdate.report.text_edits import side_edits
+
+    compared = compared_values(item)
+    if not is_whole and (edits := side_edits(decision, compared)):
+        by = "" if is_brief else origin_text(decision.origin)
+        yield from _edit_rows(edits, compared.winner, by, page)
+    else:
+        yield from chain(*value_rows(decision, compared, page, has_origin=not is_brief))
+
+
+def _edit_rows(edits: Mapping[str, list[str]], winner: str, by: str, page: Page) -> Iterator[Text]:
+    """Render each side's signed lines beside its name. by: the commit of the local edit."""
+    label_width = max(map(len, edits))
+    for side, lines in edits.items():
+        head = f"  {'>' if side == winner else ' '} {side:<{label_width}}  "
+        inner = Page(page.width - len(head))
+        texts = (Text(line, _STYLES.get(line[:1], "dim")) for line in lines)
+        parts = [part for text in texts for part in inner.wrap(text, 4)]
+        if by and side == "local":
+            parts = _append_words(parts, Text(f" ({by})", "dim"), inner)
+        for part in parts:
+            yield Text(head, "bold" if side == winner else "") + part
+            head = " " * len(head)
 
 
 def collision_heading(
@@ -449,18 +492,18 @@ def _underline_with_carets(line: Text) -> str:
 def _render_applied(
     report: Report, page: Page, elsewhere: str, limit: int | None
 ) -> Iterator[Text]:
-    if sections := applied_sections(report, limit):
+    if sections := applied_sections(classify_changes(report), limit):
         yield Text(applied_title(report), "bold")
     for section in sections:
         margin = "  " if section.title else ""
         if section.title:
             hint = f": {elsewhere}" if section.only_counts else ""
             yield from page.wrap(Text.assemble(margin, (section.heading, "bold cyan"), hint), 4)
-        lines = _render_table(section, Page(page.width - len(margin)), elsewhere)
+        lines = render_table(section, Page(page.width - len(margin)), elsewhere)
         yield from (Text(margin) + line for line in lines)
 
 
-def _render_table(section: Section, page: Page, elsewhere: str) -> Iterator[Text]:
+def render_table(section: Section, page: Page, elsewhere: str) -> Iterator[Text]:
     """Lay out names on the left and their changes on the right, or below if they do not fit."""
     widest = 0 if page.width < _NARROW else page.width * 2 // 5
     sizes = (cell_len(group_title(row.names)) for row in section.rows if not row.add_or_remove_sign)
@@ -566,7 +609,8 @@ def _render_all_decisions(report: Report, page: Page) -> Iterator[Text]:
         yield from page.wrap(text, 12)
 
 
-def _render_files(report: Report) -> Iterator[Text]:
+def render_files(report: Report) -> Iterator[Text]:
+    """List the changed files as `git status` does."""
     if report.changes:
         yield Text("Files that would change" if report.dry_run else "Files changed", "bold")
     for change in report.changes:

@@ -6,6 +6,7 @@ from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
 from typing import Final
 
+from pkgupdate.builds.outcome import Build
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.merge.decisions import Decision, Kind
 from pkgupdate.report.report import (
@@ -15,11 +16,26 @@ from pkgupdate.report.report import (
     has_nothing_to_do,
 )
 from pkgupdate.verdict.decide import Reason, UpdateVerdict, combine_verdicts, decide
+from pkgupdate.verdict.notes import UNREAD_NOTES_CAUSE, NamedNote, Note
 from pkgupdate.verdict.reasons import ReasonName
 
 _UPDATE_COMMANDS: Final = ("update", "plan", "apply", "fn")
 _ONLY_IN_VERDICT: Final = {name for name in ReasonName if name.row.has_own_line}
 _ABOUT_VERSIONS: Final = (ReasonName.MAJOR_VERSION, ReasonName.MINOR_VERSION)
+
+_WITH_SECTION: Final = (ReasonName.COLLISION, ReasonName.WARNING)
+NOTES_TO_ACT_ON: Final = (
+    Note.CHART_DEPRECATED,
+    Note.CRD_USERS,
+    Note.GENERATED_SECRETS_WRITTEN,
+    Note.GENERATED_VALUES_ADDED,
+    Note.LIVE_RELEASE_HAS_OTHER_VALUES,
+    Note.NEEDS_GENERATOR,
+    Note.OVERLAY_HIDES_CHANGE,
+    Note.TAG_FAMILY_ABANDONED,
+    Note.VALUES_WITHOUT_EFFECT,
+)
+"""The notes that are no reason for a review, but that a reader should see early."""
 
 
 def has_verdict(report: Report) -> bool:
@@ -104,6 +120,34 @@ def shows_verdict(report: Report) -> bool:
     return has_verdict(report) and not has_nothing_to_do(report)
 
 
+def needs_action(note: NamedNote) -> bool:
+    """Return whether a note asks the reader to check or do something."""
+    return note.name.reason is not None or note.name in NOTES_TO_ACT_ON
+
+
+def unchecked_builds(report: Report) -> list[Build]:
+    """Return the builds that are a reason for the review."""
+    reasons = decide_verdict(report).reasons if report.builds and has_verdict(report) else ()
+    paths = {reason.build for reason in reasons}
+    return [build for build in report.builds if build.path in paths]
+
+
+def unexplained_reason_lines(report: Report, folder: str = "") -> Iterator[str]:
+    """Yield the reasons that have no section, note, build or line among the `review_lines`."""
+    lines = []
+    for reason in decide_verdict(report).reasons if has_verdict(report) else ():
+        has_place = reason.name in (*_WITH_SECTION, *_ONLY_IN_VERDICT, *_ABOUT_VERSIONS)
+        is_noted = any(reason.message in note for note in report.notes)
+        if not (has_place or is_noted or reason.build or reason.cause == UNREAD_NOTES_CAUSE):
+            lines.append(_reason_line(reason, folder))
+    yield from dict.fromkeys(lines)
+
+
+def _reason_line(reason: Reason, folder: str) -> str:
+    placed = reason._replace(package="/".join(filter(None, (folder, reason.package))))
+    return f"{reason.name.replace('-', ' ')}: {placed.text}"
+
+
 def review_lines(report: Report, folder: str = "") -> Iterator[str]:
     """Yield the reasons that a text report shows nowhere else, and the Secrets to create.
 
@@ -117,8 +161,7 @@ def review_lines(report: Report, folder: str = "") -> Iterator[str]:
         is_in_heading = step and (step.old, step.new) in in_headings and not reason.is_uncertain
         is_unseen_step = reason.name in _ABOUT_VERSIONS and not is_in_heading
         if reason.name in _ONLY_IN_VERDICT or is_unseen_step:
-            placed = reason._replace(package="/".join(filter(None, (folder, reason.package))))
-            lines.append(f"{reason.name.replace('-', ' ')}: {placed.text}")
+            lines.append(_reason_line(reason, folder))
     yield from dict.fromkeys(lines)  # each variant of a bundle has the same resources
     if reasons:  # a clean update needs no reading
         from pkgupdate.report.needed_secrets import newly_needed_secrets

@@ -26,7 +26,7 @@ def shop(fork):
     return fork
 
 
-@pytest.mark.parametrize("format", ["text", "json", "markdown", "html"])
+@pytest.mark.parametrize("format", ["text", "details", "json", "markdown", "html"])
 def test_reports_name_keys_and_mask_passwords(shop, format):
     out = shop.ok("update", "p@v2", "--dry-run", "--format", format)
     assert "page.size" in out

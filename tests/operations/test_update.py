@@ -296,7 +296,7 @@ def test_plan_show_prints_the_original_report(run: Run, shop: Path, tmp_path: Pa
         assert run("apply", plan, "--dry-run", "--format", form).out == shown.out
     assert "0644" in run("plan", "show", plan, "-v").out
     assert changed(shop) == []
-    assert "\nApplied (" in run("apply", plan).out
+    assert "\nApplied (" in run("apply", plan, "--format", "details").out
 
 
 def test_mistyped_protect_option_is_reported(run: Run, shop: Path) -> None:

@@ -17,6 +17,7 @@ from pkgupdate.report.report import Report, make_report, net_effect_of_steps
 from pkgupdate.report.text import render_text
 from tests.package.support import merge
 from tests.support.applied_changes import decision, filler, one_line, updated
+from tests.support.reports import both_texts
 
 CONTAINER = "spec.template.spec.containers[name={}]"
 
@@ -177,7 +178,7 @@ def test_long_report_keeps_runtime_settings_and_removed_fields() -> None:
         decision("spec.probe", "x", MISSING, "v1/Pod/b"),
     ]
     report = make_report("update", found, [])
-    text = render_text(replace(report, items=(*report.items, *crds.items)))
+    text = both_texts(replace(report, items=(*report.items, *crds.items)))
     assert "removed: proxy" in text and "--port=2" in text and "- probe x" in text
     assert "size" not in text
     assert "Remaining changes (261): -v lists them" in text
@@ -210,7 +211,7 @@ def test_files_with_equal_line_counts_are_not_grouped() -> None:
 @pytest.mark.integration
 def test_markdown_lists_fewer_changes_to_fit_a_pull_request() -> None:
     images = [
-        decision("spec.image", f"a{n}:1", f"a{n}:2", f"v1/Pod/{'p' * 200}{n}") for n in range(900)
+        decision("spec.image", "a:1", f"a:2.{n}", f"v1/Pod/{'p' * 200}{n}") for n in range(900)
     ]
     text = render_markdown(make_report("update", images, []))
     assert len(text) < 30_000

@@ -22,10 +22,12 @@ from pkgupdate.planning.record import PackageRecord
 from pkgupdate.report.applied import applied_sections
 from pkgupdate.report.brief import short_field_name, short_name
 from pkgupdate.report.display import cut_around_difference
+from pkgupdate.report.effects import classify_changes
 from pkgupdate.report.markdown import render_markdown
 from pkgupdate.report.report import Item, Report, make_report, net_effect_of_steps
 from pkgupdate.report.text import render_text
 from pkgupdate.upstream.commits import Commit
+from tests.support.reports import both_texts
 
 sys.path.insert(0, str(Path(__file__).parents[2] / "tools"))
 from comparison_package import (
@@ -197,14 +199,16 @@ def test_inserted_line_is_not_shown_as_an_edit_of_the_next_line() -> None:
 def test_ambiguous_resource_names_are_qualified() -> None:
     spaces = [decision("spec.x", 1, n, f"apps/Deployment/{n}/web") for n in ("a", "b")]
     assert [
-        row.names[0].text for row in applied_sections(make_report("update", spaces, []))[0].rows
+        row.names[0].text
+        for row in applied_sections(classify_changes(make_report("update", spaces, [])))[0].rows
     ] == [
         "Deployment a/web",
         "Deployment b/web",
     ]
     files = [decision("spec.x", 1, n)._replace(file=n) for n in ("a.yaml", "b.yaml")]
     assert [
-        row.names[0].text for row in applied_sections(make_report("update", files, []))[0].rows
+        row.names[0].text
+        for row in applied_sections(classify_changes(make_report("update", files, [])))[0].rows
     ] == [
         "Deployment web (a.yaml)",
         "Deployment web (b.yaml)",
@@ -570,7 +574,7 @@ def test_image_collisions_are_shown_before_text_collisions() -> None:
         for each in (*lines, image)
     ]
     report = make_report("update", found, [])
-    text = render_text(report)
+    text = both_texts(report)
     row = "image  original 1 | upstream 3 (wins) | local 2"
     assert 0 < text.index(row) < text.index("b0") < text.index("b999")
     text = render_markdown(report)
@@ -688,7 +692,7 @@ def test_long_texts_that_collided_come_after_short_values_and_lose_no_line() -> 
     text = render_text(make_report("update", [*texts, last], []))
     row = "Deployment web replicas  original 1 | upstream 2 (wins) | local 3\n"
     assert 0 < text.index(row) < text.index("data.t0")
-    assert text.count("  69\n") == 5
+    assert text.count(" 69\n") == 5
 
 
 @pytest.mark.parametrize("form", [render_text, render_markdown])
@@ -699,7 +703,7 @@ def test_long_lost_text_shows_only_the_edits(form: Callable[..., str]) -> None:
         kind=Kind.COLLISION, local="mine\n", result="mine\n"
     )
     text = form(make_report("update", [lost], []))
-    assert "NEW" in text and "OTHER" in text and "lines of the original" in text
+    assert "NEW" in text and "OTHER" in text and "and 97 more lines" in text
     assert len(re.findall("line [0-9]+ of many", text.split("<details>", 1)[-1])) < 20
 
 

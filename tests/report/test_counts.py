@@ -17,9 +17,11 @@ from pkgupdate.merge.policy import OnConflict, Policy
 from pkgupdate.report.applied import applied_sections
 from pkgupdate.report.as_json import render_json
 from pkgupdate.report.detail import expand_to_fields
+from pkgupdate.report.effects import classify_changes
 from pkgupdate.report.markdown import render_markdown
 from pkgupdate.report.report import Report, make_report
 from pkgupdate.report.text import render_text
+from tests.support.reports import short_text
 
 sys.path.insert(0, str(Path(__file__).parents[2] / "tools"))
 from comparison_package import OF_UPSTREAM, edit_locally, upstream_package
@@ -92,9 +94,11 @@ def section(text: str, title: str) -> tuple[int, list[str]]:
 def counted(lines: list[str]) -> int:
     """Add up the changes as a reader would, from the rows alone."""
     total, resources = 0, 1
+    has_topics = re.fullmatch(r"  [\w ]+ \(\d+\)", lines[0])
+    margin = "    " if has_topics else "  "
     for line in lines:
-        if re.match(r"    \S", line):
-            group = re.match(r"    (\d+) (?:×|resources|files)", line)
+        if re.match(rf"{margin}\S", line):
+            group = re.match(rf"{margin}(\d+) (?:×|resources|files)", line)
             resources = int(group[1]) if group else 1
         if stated := re.search(r"  (?:… and )?(\d+) (?:more|changes?):", line):
             total += int(stated[1])
@@ -142,7 +146,10 @@ def test_all_formats_have_the_same_counts(name: str, request: pytest.FixtureRequ
 @pytest.mark.integration
 @pytest.mark.parametrize("limit", [None, 2, 30, 200])
 def test_sections_add_up_with_any_limit(huge: Report, limit: int | None) -> None:
-    assert sum(part.total for part in applied_sections(huge, limit)) == huge.counts[Kind.APPLIED]
+    assert (
+        sum(part.total for part in applied_sections(classify_changes(huge), limit))
+        == huge.counts[Kind.APPLIED]
+    )
 
 
 @pytest.mark.integration
@@ -197,6 +204,7 @@ def test_change_withheld_by_a_setter_is_not_reported_as_applied(rendered: int) -
     assert change.after and change.after.content.decode() == DEPLOYMENT.format("true", rendered)
     there, kept_out = reported_in(render_text(report), "Applied", "Not taken from upstream")
     assert "paused" in there and "replicas" not in there
+    assert "replicas" not in "".join(section(short_text(report), "Upstream's changes")[1])
     assert f"replicas: upstream's 5 withheld, local {rendered} kept" in kept_out
 
 

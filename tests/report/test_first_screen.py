@@ -22,7 +22,7 @@ from pkgupdate.verdict.rules import VerdictRules
 from tests.package.checks.routine.support import judged
 from tests.package.support import merge
 from tests.support.forks import config_map
-from tests.support.reports import PACKAGE, deployment, report_of, role, unfolded
+from tests.support.reports import PACKAGE, both_texts, deployment, report_of, role, unfolded
 
 
 def assert_in_order(text, *parts):
@@ -132,7 +132,7 @@ def test_the_text_report_has_the_breaking_items_before_the_changes():
     used = BreakingItem("2.0", "Drop \x1b[31m--a", "", "--a", "a.yaml")
     items = (used, *(BreakingItem("2.0", text, "") for text in "xyz"))
     old, new = ({"a.yaml": deployment(port=port)} for port in (80, 81))
-    text = render_text(report_of(old, new, package=PACKAGE._replace(breaking_items=items)))
+    text = both_texts(report_of(old, new, package=PACKAGE._replace(breaking_items=items)))
     assert_in_order(text, "Upstream warns (4)", "(You use --a in a.yaml.)", "2.0: z", "81")
     assert "\x1b" not in text
 

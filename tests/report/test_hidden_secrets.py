@@ -12,6 +12,7 @@ from pkgupdate.report.markdown import render_markdown
 from pkgupdate.report.report import make_report
 from pkgupdate.report.text import render_text
 from pkgupdate.report.unified import render_diff
+from tests.support.reports import short_text
 
 PEARL = "cGVhcmw="
 LAST_APPLIED = "kubectl.kubernetes.io/last-applied-configuration"
@@ -38,7 +39,7 @@ PLACES = [
 ]
 
 
-@pytest.mark.parametrize("render", [render_text, render_json, render_markdown])
+@pytest.mark.parametrize("render", [render_text, short_text, render_json, render_markdown])
 @pytest.mark.parametrize("kind", list(Kind))
 @pytest.mark.parametrize(("resource", "path", "value"), PLACES)
 def test_no_report_shows_a_secret(render, kind: Kind, resource: str, path: str, value) -> None:
@@ -60,7 +61,7 @@ def test_no_report_shows_a_secret(render, kind: Kind, resource: str, path: str, 
         assert PEARL not in render(make_report("update", [decision], []))
 
 
-@pytest.mark.parametrize("render", [render_text, render_markdown])
+@pytest.mark.parametrize("render", [render_text, short_text, render_markdown])
 @pytest.mark.parametrize("number", [1, 20])
 def test_password_only_difference_is_reported(render, number: int) -> None:
     place = Decision(Kind.COLLISION, Rule.EDIT_EDIT, file="x.yaml", resource="ConfigMap/c")

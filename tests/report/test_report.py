@@ -29,6 +29,7 @@ from pkgupdate.report.styled import Text
 from pkgupdate.report.text import collision_block, render_text
 from pkgupdate.report.unified import render_diff
 from pkgupdate.verdict.notes import NamedNote, Note
+from tests.support.reports import both_texts
 
 WEB = "apps/Deployment/shop/web"
 
@@ -331,10 +332,11 @@ def test_markdown_lists_collisions_first_and_counts_kept_changes() -> None:
     text = render_markdown(report(APPLIED, COLLISION, kept, packages=[PACKAGE]))
     assert text.index("your `5` becomes upstream's `4`") < text.index("1 edit of yours is kept")
     assert "| `3` | **`4`** | `5` |" in text
-    assert "paused" not in text
+    assert "kept: Deployment web `paused`." in text
+    assert "paused true" not in text and "`true`" not in text
 
 
-@pytest.mark.parametrize("render", [render_text, render_json, render_markdown])
+@pytest.mark.parametrize("render", [both_texts, render_json, render_markdown])
 def test_control_characters_in_names_and_values_are_escaped(render) -> None:
     hostile = decision(
         Kind.COLLISION,
@@ -430,7 +432,7 @@ def test_long_colliding_texts_show_the_differing_lines() -> None:
         for value, name in enumerate(("original", "upstream", "local"), 1)
     }
     made = Decision(Kind.COLLISION, Rule.TEXT, file="a.yaml", path=("a",), **sides)  # type: ignore[arg-type]
-    text = render_text(make_report("merge", [made._replace(result=sides["upstream"])], []))
+    text = both_texts(make_report("merge", [made._replace(result=sides["upstream"])], []))
     assert all(f"limit {value}" in text for value in (1, 2, 3)) and "line 3" not in text
 
 
@@ -627,5 +629,10 @@ def test_collision_inside_a_secret_string_shows_keys_but_no_values(text: str) ->
         decision.note == "within the value, 1 collided at users" for decision in merge.decisions
     )
     report = make_report("merge", merge.decisions, merge.changes)
-    for shown in (render_text(report, verbose=True), render_markdown(report), render_json(report)):
+    for shown in (
+        render_text(report, verbose=True),
+        both_texts(report),
+        render_markdown(report),
+        render_json(report),
+    ):
         assert "topsecret" not in shown

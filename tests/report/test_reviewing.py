@@ -18,6 +18,7 @@ from pkgupdate.report.verdict import summary_line
 from pkgupdate.secrets import documents as secrets
 from tests.package.support import merge, resource
 from tests.support.applied_changes import decision, filler, one_line, updated
+from tests.support.reports import both_texts
 
 
 def manifest(kind: str, group: str, **fields: object) -> str:
@@ -42,8 +43,8 @@ BASE = {"apiGroups": [""], "resources": ["pods"], "verbs": ["list"]}
         (
             [READ | {"resources": [*READ["resources"], "jobs"], "verbs": ["get", "patch"]}],
             [
+                "+ allow patch on deployments, daemonsets (apps)",
                 "+ allow get, patch on jobs (apps)",
-                "+ allow patch on deployments, daemonsets, jobs (apps)",
             ],
         ),
         (
@@ -95,7 +96,7 @@ def crd(**spec: object) -> str:
 def test_narrowed_crd_field_is_named(wide: dict, narrow: dict) -> None:
     old, new = (crd(properties={"size": {"type": "string", **each}}) for each in (wide, narrow))
     assert "1 field narrowed: size" in render_text(updated(old, new))
-    assert "narrowed" not in render_text(updated(new, old))
+    assert "narrowed" not in both_texts(updated(new, old))
 
 
 def test_new_crd_fields_are_counted_and_named_only_when_verbose() -> None:

@@ -15,6 +15,7 @@ from pkgupdate.report.report import make_report
 from pkgupdate.report.text import render_text
 from tests.support.applied_changes import decision, one_line
 from tests.support.integration import staged_seeds
+from tests.support.reports import both_texts, short_text
 
 IMAGE = "spec.template.spec.containers[name=edge-gateway-controller].image"
 REGISTRIES = ("", "quay.io/", "localhost:5000/", "123456789012.dkr.ecr.eu-central-1.amazonaws.com/")
@@ -77,7 +78,11 @@ def test_changed_image_shows_its_tags_at_every_width(seed: int) -> None:
             report = make_report("update", decisions, [])
             text = render_text(report, width=width)
             assert max(map(len, text.splitlines())) <= width, text
-            for output in (text, render_markdown(report).replace("\\", "")):
+            for output in (
+                text,
+                short_text(report, width=width),
+                render_markdown(report).replace("\\", ""),
+            ):
                 assert all(tag in output for tag in tags), output
 
 
@@ -85,8 +90,8 @@ def test_pinned_image_from_another_registry_shows_both_tags() -> None:
     old = f"old-hub.example.com/edge-gateway/controller:v0.41.7@sha256:{'a' * 64}"
     new = f"registry.example.org/edge-gateway/controller:v0.58.3@sha256:{'b' * 64}"
     change = decision(IMAGE, old, new, workload("edge-gateway-controller"))
-    text = render_text(make_report("update", [change], []), width=100)
-    assert re.findall(r"v0\.\d+\.\d", text) == ["v0.41.7", "v0.58.3"]
+    text = both_texts(make_report("update", [change], []), width=100)
+    assert re.findall(r"v0\.\d+\.\d", text) == ["v0.41.7", "v0.58.3"] * 2
     assert "a" * 13 not in text
 
 
@@ -135,5 +140,5 @@ def test_file_with_spaces_in_its_name_is_not_taken_for_a_kind() -> None:
     changed = decision("replicas", "1", "2", "")
     changes = [changed._replace(file=f"site values {n}.yaml") for n in range(3)]
     report = make_report("update", changes, [])
-    for output in (render_text(report), render_markdown(report)):
+    for output in (both_texts(report), render_markdown(report)):
         assert "3 files" in output and "3 ×" not in output

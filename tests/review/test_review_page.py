@@ -494,7 +494,8 @@ def test_page_shows_the_counts_of_a_dry_run(shop: Path, run: Run) -> None:
 
 
 def test_page_opens_with_what_the_terminal_reports_before_the_changes(shop: Path, run: Run) -> None:
-    before_changes = run("update", "shop@v2", "--dry-run").out.partition("\nWould apply")[0]
+    before_changes = run("update", "shop@v2", "--dry-run", "-o", "details").out
+    before_changes = before_changes.partition("\nWould apply")[0]
     _, *lines = before_changes.splitlines()
     with reviewing("shop@v2", cwd=shop.parent) as (_, address):
         visitor = Visitor(address)

@@ -42,7 +42,7 @@ from tests.security.prepared_cases import prepared_fetch, prepared_plan
 from tests.support.fuzzer import fuzz
 
 ANSWER = Path(__file__).with_name("hostile_answer.py")
-REPORTS = ("text", "json", "markdown", "diff", "mutations")
+REPORTS = ("text", "details", "json", "markdown", "diff", "mutations")
 VIEWS = {
     "status": {"--format": REPORTS[:3], "-v": ("",)},
     "outdated": {"--format": REPORTS[:3]},

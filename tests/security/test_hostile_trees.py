@@ -59,7 +59,7 @@ def test_unusual_tree_is_treated_as_data(
     (tmp_path / "outside").write_text("mine\n")
     assert run("get", f"{up.url}/pkg@v2", "got").code == 0
     assert run("get", f"{up.url}/pkg@v1", "dest").code == 0
-    for form in ("text", "json", "markdown", "diff"):
+    for form in ("text", "details", "json", "markdown", "diff"):
         outcome = run("update", "dest@v2", "--dry-run", "--offline", "--format", form)
         assert outcome.code == 0
         if form == "json":

@@ -56,7 +56,7 @@ WRAPPERS = {
     "page.md": lambda text: f"Apply: this\n\n```yaml\n{text}```\n",
     "text.txt": lambda text: text,
 }
-FORMATS = ("text", "markdown", "json", "diff", "html", "mutations", "sarif")
+FORMATS = ("text", "details", "markdown", "json", "diff", "html", "mutations", "sarif")
 
 
 def package(wrapper, side):
@@ -87,6 +87,7 @@ def test_no_output_shows_a_colliding_secret(fork, tmp_path, wrapper):
     update = ("update", "p@2", "--from=../2")
     for form in FORMATS:
         outputs[form] = fork.ok(*update, "--dry-run", "-v", "--format", form)
+    outputs["default"] = fork.ok(*update, "--dry-run")
     outputs["update"] = fork.ok(*update, "--commit")
     outputs["commit message"] = git(fork.local, "log", "--format=%B")
     outputs["base"] = fork.read(".pkgupdate-base")

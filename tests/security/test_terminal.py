@@ -19,7 +19,7 @@ from tests.support.control_characters import (
     package,
 )
 
-FORMATS = ("text", "json", "markdown", "diff")
+FORMATS = ("text", "details", "json", "markdown", "diff")
 
 
 @pytest.fixture

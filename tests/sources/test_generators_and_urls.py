@@ -83,7 +83,7 @@ def test_commands_work_on_a_generated_package(generated, pipe):
     assert "--from" in fork.ok("update", "--all")
     assert "manifests.yaml" in fork.ok("blame", "p")
     new = manifests("two").replace("small", "medium")
-    for form in ("html", "markdown", "diff", "mutations", "json"):
+    for form in ("text", "details", "html", "markdown", "diff", "mutations", "json"):
         shown = fork.ok("update", "p@v2", pipe(new), "--dry-run", "-o", form)
         assert "medium" in shown and "hunter2" not in shown
     fork.ok("protect", "-p", "p", "ConfigMap/cm", "data.step")

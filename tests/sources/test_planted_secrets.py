@@ -115,7 +115,7 @@ def test_no_output_or_committed_metadata_has_a_secret(fork, tmp_path, seed):
     fork.edit(dict(random.Random(seed).sample(sorted(ours.items()), 8)))
     update = ("update", "p@2", "--from=../2")
     shown += [fork.ok("diff", "p"), fork.ok("blame", "p"), fork.ok("status", "p", "-v")]
-    for form in ("json", "markdown", "diff", "html", "mutations", "sarif"):
+    for form in ("text", "details", "json", "markdown", "diff", "html", "mutations", "sarif"):
         shown.append(fork.ok(*update, "--dry-run", "--format", form))
     shown.append(fork.run(*update, "--commit", "-v").err)
     assert "secret-in-commit" in shown[-1]  # one run of a generator does not show what is random

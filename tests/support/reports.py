@@ -1,8 +1,12 @@
 """Reports of small updates, and the visible parts of their pull request descriptions."""
 
+from dataclasses import replace
+
 from pkgupdate.bot.description import describe
 from pkgupdate.planning.record import PackageRecord
 from pkgupdate.report.report import make_report
+from pkgupdate.report.short_text import render_short_text
+from pkgupdate.report.text import render_text
 from tests.package.support import merge
 
 PACKAGE = PackageRecord(
@@ -38,6 +42,17 @@ def report_of(old, new, local=None, package=PACKAGE, **facts):
     result = merge(old, new, local or old)
     facts = {"packages": [package], "directory": "clusters/prod/web", **facts}
     return make_report("update", result.decisions, result.changes, **facts)
+
+
+def short_text(report, **options):
+    """Return the default report, which only an update has."""
+    update = replace(report, command="update", packages=report.packages or (PACKAGE,))
+    return render_short_text(update, **options)
+
+
+def both_texts(report, **options):
+    """Return `--format details` and the default report. What must be absent is in neither."""
+    return render_text(report, **options) + short_text(report, **options)
 
 
 def unfolded(report):

@@ -8,7 +8,8 @@ import yaml
 from jsonschema import Draft4Validator
 
 from pkgupdate.planning.record import PackageRecord
-from pkgupdate.report.effects import Topic, classify_changes
+from pkgupdate.report.effects import classify_changes
+from pkgupdate.report.entries import Topic
 from pkgupdate.report.markdown import render_markdown
 from pkgupdate.report.report import make_report
 from pkgupdate.report.verdict import decide_verdict

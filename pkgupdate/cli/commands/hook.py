@@ -68,7 +68,7 @@ def run(
 def _report_updates(outcome: HookOutcome) -> None:
     """Print each update's report, and exit if one was refused."""
     from pkgupdate.cli.output import print_errors
-    from pkgupdate.report.text import render_text
+    from pkgupdate.report.short_text import render_short_text
 
     for update in outcome.updates:
         if update.error:
@@ -80,7 +80,7 @@ def _report_updates(outcome: HookOutcome) -> None:
             elsewhere = (
                 "update with --dry-run -v to list them" if update.error else "see Git's diff"
             )
-            console.print_result(render_text(report, elsewhere=elsewhere))
+            console.print_result(render_short_text(report, elsewhere=elsewhere))
     errors = {update.folder or ".": update.error for update in outcome.updates if update.error}
     if errors:
         print_errors(errors.items())

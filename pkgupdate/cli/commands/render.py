@@ -95,7 +95,7 @@ def render(
         masks=plan.found.masks,
     )
     output.print_report(report, form, config.policy())
-    shows_warnings = not console.is_quiet() if form == "text" else form not in ("diff", "mutations")
+    shows_warnings = not console.is_quiet() if form.is_text else form not in ("diff", "mutations")
     if not shows_warnings:
         for warning in warnings:
             text = f"warning: {printable(warning.file)}: {warning.text}"

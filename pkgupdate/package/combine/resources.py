@@ -334,7 +334,7 @@ class UnitMerger:
             return Merged(unit, None, "")
         if self._changes_only_moved_setters(original, upstream):
             return Merged(unit, None, "")
-        if self._policy.merges_branches and _differs_only_in_fetch_metadata(original, upstream):
+        if self._policy.merges_branches and differs_only_in_fetch_metadata(original, upstream):
             return Merged(unit, None, "")
         verdict = self._judge_whole_resource(unit)
         if upstream.path in self._loaded.blocked:
@@ -466,7 +466,7 @@ class UnitMerger:
         self, original: Resource, upstream: Resource, local: Resource
     ) -> bool:
         """Return whether upstream's text can replace an unedited local resource."""
-        if original.bare_text != local.bare_text and not _differs_only_in_fetch_metadata(
+        if original.bare_text != local.bare_text and not differs_only_in_fetch_metadata(
             original, local
         ):
             return False
@@ -679,7 +679,7 @@ def _has_any_edit(original: Resource, local: Resource) -> bool:
     return not is_unchanged(*own)
 
 
-def _differs_only_in_fetch_metadata(original: Resource, local: Resource) -> bool:
+def differs_only_in_fetch_metadata(original: Resource, local: Resource) -> bool:
     """Return whether a local resource differs only by fetch marks in its metadata."""
     if not has_fetch_metadata(local.part.text):
         return False

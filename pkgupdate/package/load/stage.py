@@ -69,6 +69,7 @@ class MergeOptions(NamedTuple):
     reads_templates: bool = True
     fetched_names: FetchedNames | None = AS_MERGED
     certain_files: frozenset[str] = frozenset()
+    finds_neighbours: bool = False
 
 
 class Loaded:

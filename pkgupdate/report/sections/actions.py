@@ -33,7 +33,7 @@ from pkgupdate.report.sections.collisions import collision_actions, revise_colli
 from pkgupdate.report.sections.commits import new_default_items
 from pkgupdate.report.sections.deletions import deletion_actions
 from pkgupdate.report.sections.upstream_notes import breaking_items, guide_items, notable_items
-from pkgupdate.report.verdict import decide_verdict, shows_verdict
+from pkgupdate.report.verdict import NOTES_TO_ACT_ON, decide_verdict, shows_verdict
 from pkgupdate.report.warnings import group_warnings
 from pkgupdate.util.listing import abbreviate_names, limit_length, limit_words
 from pkgupdate.verdict.decide import Reason
@@ -55,18 +55,6 @@ _SHOWN_ELSEWHERE: Final = (
 _FIRST: Final = (ReasonName.SKIPPED_STAGE, ReasonName.DOWNGRADE)
 """Whoever declines an update for one of these need not read on."""
 _PLACED_APART: Final = (*_FIRST, ReasonName.STRUCTURAL_CHANGE)
-_NOTES_TO_ACT_ON: Final = (
-    Note.CHART_DEPRECATED,
-    Note.CRD_USERS,
-    Note.GENERATED_SECRETS_WRITTEN,
-    Note.GENERATED_VALUES_ADDED,
-    Note.LIVE_RELEASE_HAS_OTHER_VALUES,
-    Note.NEEDS_GENERATOR,
-    Note.OVERLAY_HIDES_CHANGE,
-    Note.TAG_FAMILY_ABANDONED,
-    Note.VALUES_WITHOUT_EFFECT,
-)
-"""The notes that are no reason for a review, but that should not stay in a fold."""
 _REQUESTS: Final[dict[str, str]] = {
     ReasonName.NEW_PRIVILEGES: "Approve the new privileges.",
     ReasonName.STRUCTURAL_CHANGE: "Structural change:",
@@ -113,7 +101,7 @@ def report_actions(report: Report, spare_words: int = 0, *, has_mentions: bool =
         from_upstream = [*from_upstream, *mentions]
     # A mirror needs new images with every update, which is news only when its rule is made.
     has_new_rules = any(note.name is Note.RULES_CHANGED for note in report.notes)
-    to_act_on = set[Note](_NOTES_TO_ACT_ON)
+    to_act_on = set[Note](NOTES_TO_ACT_ON)
     if has_new_rules:
         to_act_on.add(Note.IMAGES_TO_MIRROR)
     if ReasonName.HELD_IMAGE not in verdict.names:

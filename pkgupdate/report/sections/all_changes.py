@@ -8,7 +8,9 @@ from typing import Final
 from pkgupdate.merge.decisions import Kind
 from pkgupdate.report.applied import MAX_LINES, applied_sections, applied_title
 from pkgupdate.report.brief import ADDED, CHANGED, Change, Names
+from pkgupdate.report.build_lines import build_lines
 from pkgupdate.report.display import count, cut_around_difference
+from pkgupdate.report.effects import classify_changes
 from pkgupdate.report.grouping import (
     Row,
     Section,
@@ -72,7 +74,9 @@ def _render_warnings(report: Report) -> Iterator[str]:
 def _render_builds(report: Report) -> Iterator[str]:
     if report.builds:
         yield "### Builds\n"
-    yield from (f"- {escape_prose(build.report_line)}" for build in report.builds)
+    yield from (
+        f"- {escape_prose(line.removeprefix('build '))}" for line in build_lines(report.builds)
+    )
 
 
 def _render_steps(report: Report) -> Iterator[str]:
@@ -85,8 +89,8 @@ def _render_steps(report: Report) -> Iterator[str]:
 
 def _render_applied(report: Report, room: int) -> str:
     """Render the applied changes, listing fewer of them until they fit in `room` characters."""
-    limit = MAX_LINES
-    while sections := applied_sections(report, limit):
+    limit, entries = MAX_LINES, classify_changes(report)
+    while sections := applied_sections(entries, limit):
         tables = ("\n".join(_render_section(section, "####")) for section in sections)
         text = "\n\n".join([f"### {applied_title(report)}", *tables])
         if len(text) <= room or limit <= 2:

@@ -49,6 +49,7 @@ from pkgupdate.report.sections.image_collisions import (
     image_collision_actions,
     image_outcome,
 )
+from pkgupdate.report.text_edits import side_edits
 from pkgupdate.report.verdict import is_settled
 from pkgupdate.secrets.printable import printable
 from pkgupdate.util.lines import plain_lines
@@ -294,9 +295,10 @@ def _collision_cells(group: Sequence[Item], names: Names, room: int) -> tuple[st
     if not has_values(decision):
         return where, "", "", ""
     found = compared_values(item)
-    texts = value_lines(decision, found, room)
-    marks = differing_word_spans(decision, found.values, texts)
-    cells = {}
+    edits = side_edits(decision, found)
+    texts = edits or value_lines(decision, found, room)
+    marks = {} if edits else differing_word_spans(decision, found.values, texts)
+    cells = {"original": "(each side shows its change)"} if edits else {}
     for side, lines in texts.items():
         text = "<br>".join(
             _underline_spans(line, marks.get((side, number), ())) if line else ""

@@ -12,6 +12,7 @@ from pkgupdate.references.importance import is_workload
 from pkgupdate.report.deletions import (
     CUSTOM_RISK,
     DeletionStep,
+    are_all_deployers,
     effect_of_deleting,
     steps_by_heading,
 )
@@ -42,6 +43,8 @@ def deletion_actions(report: Report, leftovers: Set[tuple[str, str]]) -> Iterato
         is_leftover = care == Caution.IN_USE and (old.kind, old.name) in leftovers
         if is_leftover and not old.group and not effect_of_deleting(old.kind):
             care = Caution.KUSTOMIZED if old.is_kustomized else Caution.NONE
+        if care == Caution.KUSTOMIZED and are_all_deployers(report.builds):
+            care = Caution.NONE
         groups[care, old.kind if care == Caution.HOLDS_DATA else ""].append(old)
     for caution in _MOST_SERIOUS_FIRST:
         for (its_caution, _), objects in groups.items():
@@ -54,7 +57,9 @@ def render_delete_commands(report: Report) -> str:
     if not report.deletions:
         return ""
     blocks = []
-    for heading, steps in steps_by_heading(report.deletions[:_MAX_COMMANDED]).items():
+    for heading, steps in steps_by_heading(
+        report.deletions[:_MAX_COMMANDED], report.builds
+    ).items():
         blocks += [f"{heading}.", "\n".join(map(_step_item, steps))]
     blocks += omitted_count_line(len(report.deletions) - _MAX_COMMANDED)
     summary = f"Commands for the {count(len(report.deletions), 'object')} left in the cluster"

@@ -10,13 +10,15 @@ from typing import Final
 from pkgupdate.merge.decisions import Decision, Kind, Rule
 from pkgupdate.references.image_ref import ImageRef, has_registry, image_name, parse_image
 from pkgupdate.report.brief import resource_location
-from pkgupdate.report.effects import Entry, Topic, changed_image
+from pkgupdate.report.effects import changed_image
+from pkgupdate.report.entries import Entry, Topic
 from pkgupdate.report.image_inventory import compare_images, images_behind_release
 from pkgupdate.report.image_steps import (
     format_image_steps,
     group_image_steps,
     image_step,
     short_image_name,
+    step_in,
 )
 from pkgupdate.report.markup import escape, inline_code
 from pkgupdate.report.report import Report
@@ -73,8 +75,8 @@ def render_images(report: Report, entries: Sequence[Entry]) -> tuple[str, list[E
     versions = {(step.old.removeprefix("v"), step.new.removeprefix("v")) for step in steps}
 
     def is_shown(entry: Entry) -> bool:
-        if found := image_step(entry.decision):
-            return found[0] in shown
+        if image_step(entry.decision):
+            return step_in(entry.decision, shown) is not None
         is_version = resource_location(entry.decision)[2] in (("version",), ("spec", "version"))
         return is_version and (entry.change.old, entry.change.new) in versions
 

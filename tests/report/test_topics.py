@@ -1,0 +1,82 @@
+"""The summary by topic has no line that says nothing."""
+
+import pytest
+
+from pkgupdate.report.display import cut_around_difference
+from pkgupdate.report.effects import classify_changes
+from pkgupdate.report.entries import Topic
+from pkgupdate.report.notation import PLAIN
+from pkgupdate.report.topics import summarize_by_topic
+from tests.support.applied_changes import one_line
+from tests.support.reports import both_texts, deployment, report_of, unfolded
+
+
+def phrases(old, new):
+    rows = summarize_by_topic(classify_changes(report_of(old, new)), PLAIN, "").rows
+    return {topic: [p for row in its for p in row.phrases] for topic, its in rows.items()}
+
+
+def with_field(line):
+    return {"w.yaml": f"{deployment()}        {line}\n"}
+
+
+def test_one_version_change_of_many_images_is_one_entry():
+    names = ("cart", "mail", "shop", "web")
+    old, new = (
+        {f"{name}.yaml": deployment(name, f"e.io/x/x:{version}-{name}") for name in names}
+        for version in ("1.8.0", "1.9.0")
+    )
+    report = report_of(old, new)
+    assert "`x:*-cart`, `x:*-mail`, `x:*-shop`, `x:*-web` 1.8.0 → 1.9.0" in unfolded(report)
+    assert unfolded(report).count("1.9.0") == 1
+    assert both_texts(report).count("1.9.0") == 2
+
+
+def test_a_rewritten_command_is_one_change():
+    old, new = with_field("command: [sh, -c, cp a b]"), with_field("command: [copy, a, b, c]")
+    ((topic, [phrase]),) = phrases(old, new).items()
+    assert topic is Topic.SETTINGS
+    assert phrase.text == '[sh, "-c", cp a b] → [copy, a, b, c]'
+    assert "command[" not in both_texts(report_of(old, new))
+
+
+def test_a_flag_that_is_removed_beside_others_stays_a_removed_setting():
+    old, new = (
+        {"w.yaml": deployment(args=args)} for args in ("--c, --a, --b", "--a, --b, --d, --e")
+    )
+    assert [phrase.text for phrase in phrases(old, new)[Topic.REMOVED_SETTINGS]] == ["--c"]
+
+
+def test_a_rewritten_command_shows_no_password():
+    old = with_field("command: [sh, -c, run, now, --password, hunter2x]")
+    new = with_field("command: [copy, --password, hunter2x]")
+    report = report_of(old, new)
+    assert "copy" in both_texts(report)
+    assert "hunter2x" not in both_texts(report) + unfolded(report)
+
+
+@pytest.mark.parametrize(("field", "is_change"), [("securityContext", False), ("selector", True)])
+def test_an_empty_map_that_becomes_null_is_no_change_where_both_mean_unset(field, is_change):
+    assert bool(phrases(with_field(f"{field}: {{}}"), with_field(f"{field}: null"))) == is_change
+
+
+@pytest.mark.parametrize(
+    ("context", "is_gain"),
+    [
+        ("{runAsUser: 1000, seccompProfile: {type: RuntimeDefault}}", False),
+        ("{runAsUser: 0}", True),
+        ("{runAsNonRoot: true, privileged: true}", True),
+        ("{seccompProfile: {type: Unconfined}}", True),
+    ],
+)
+def test_only_a_known_restriction_may_be_left_out(context, is_gain):
+    changes = phrases({"w.yaml": deployment()}, with_field(f"securityContext: {context}"))
+    assert [phrase.is_gain for phrase in changes[Topic.PERMISSIONS]] == [is_gain]
+
+
+@pytest.mark.parametrize("room", [30, 56, 80])
+def test_a_shortened_path_has_the_same_text_around_its_difference(room):
+    path = "/usr/share/wazuh-indexer/{}opensearch-security/internal_users.yml"
+    old, new = cut_around_difference(path.format(""), path.format("config/"), room)
+    assert "indexer/opensearch-security" in old
+    assert one_line(new) == old.replace("indexer/", "indexer/config/")
