@@ -140,6 +140,7 @@ def git_objects():
     return objects.decode(errors="replace")
 
 
+@pytest.mark.timeout(600)  # it runs every command in every format
 @pytest.mark.matrix("source", "keeps")
 @pytest.mark.parametrize("keeps", ["ignored", "vault"])
 @pytest.mark.parametrize("source", ["pipeline", "chart"])
