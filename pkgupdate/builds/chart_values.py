@@ -25,7 +25,13 @@ from pkgupdate.builds.gitops_deployer import (
 )
 from pkgupdate.builds.located_data import Located, embedded_documents, value_at_helm_key
 from pkgupdate.builds.team_files import TeamFiles
-from pkgupdate.package.checks.helm_values import Keys, dependency_key, keys_used_in
+from pkgupdate.package.checks.helm_values import (
+    DEPENDENCY_FILES,
+    Keys,
+    condition_keys,
+    dependency_key,
+    keys_used_in,
+)
 from pkgupdate.package.model.file_types import is_kustomization
 from pkgupdate.package.model.kustomization import Kustomization, local_charts
 from pkgupdate.package.model.sources import is_below, path_in
@@ -111,6 +117,10 @@ class ChartValues:
         documents = self._files.documents(path_in(chart, CHART_FILE))
         return next(filter(None, documents), None)
 
+    def _dependencies(self, chart: str) -> Iterator[Any]:
+        for name in DEPENDENCY_FILES:
+            yield from field_values(self._files.documents(path_in(chart, name)), "*.dependencies.*")
+
     def _parents(self, chart: str) -> Iterator[tuple[str, str]]:
         """Yield each chart that includes this one, with the key of its values there."""
         name = str(value_at_path(self._metadata(chart), "name") or posixpath.basename(chart))
@@ -120,7 +130,7 @@ class ChartValues:
             parent = posixpath.dirname(path)
             is_subchart = posixpath.dirname(chart) == path_in(parent, "charts")
             keys = []
-            for dependency in field_values(self._metadata(parent), "dependencies.*"):
+            for dependency in self._dependencies(parent):
                 scheme, _, folder = str(value_at_path(dependency, "repository")).partition("://")
                 is_linked = scheme == "file" and join_path(parent, folder) == chart
                 if is_linked or (is_subchart and value_at_path(dependency, "name") == name):
@@ -147,8 +157,8 @@ class ChartValues:
         for path in self._files.paths:
             if is_below(path, path_in(chart, "templates")):
                 keys |= keys_used_in(self._files.text(path))
-        for conditions in field_values(self._metadata(chart), "dependencies.*.condition"):
-            keys.update(tuple(one.strip().split(".")) for one in str(conditions).split(","))
+        for dependency in self._dependencies(chart):
+            keys |= condition_keys(dependency)
         return keys
 
 

@@ -7,6 +7,8 @@ The update removes `vendor/web/prod`, and the value is in `vendor/apps.yaml`:
     vendor/web/prod, ./vendor/web/prod/                  a warning: from the repository's root
     web/prod                                             a warning: from the file's folder
     $values/vendor/web/prod, {{.root}}/vendor/web/prod   a warning
+    file://web/prod                                      a warning: a chart's dependency
+    prod/a.yaml, in `valueFiles` of `path: vendor/web`   a warning: from the source's folder
     prod                                                 none: most such words mean something else
     vendor/web/prod, with another `repoURL`              none
     vendor/web/prod, in a kustomization that was built   none: the build reports it
@@ -20,7 +22,12 @@ from collections.abc import Iterator, Mapping, Set
 from typing import Any, Final, NamedTuple
 
 from pkgupdate import profiles
-from pkgupdate.builds.gitops_deployer import Repository
+from pkgupdate.builds.gitops_deployer import (
+    SOURCE_REFERENCE,
+    Repository,
+    folder_in_repository,
+    values_file_pattern,
+)
 from pkgupdate.builds.gitops_search import may_have_gitops_resources
 from pkgupdate.builds.located_data import Located, embedded_documents
 from pkgupdate.builds.team_files import TeamFiles
@@ -30,12 +37,12 @@ from pkgupdate.merge.warnings import MergeWarning
 from pkgupdate.package.model.file_types import KUSTOMIZATIONS, is_kustomization
 from pkgupdate.package.model.manifests import split_manifests
 from pkgupdate.package.model.sources import ancestors, is_below, path_in
-from pkgupdate.references.fields import value_at_path
+from pkgupdate.references.fields import field_values, value_at_path
 from pkgupdate.references.files import join_path
 from pkgupdate.util.file_names import CHART_FILE, MANIFEST_SUFFIXES
 from pkgupdate.util.regex import regex
 
-_PREFIX: Final = regex(r"(?:\$[\w-]+/|\$\{[^{}]*\}/|\{\{[^{}]*\}\}/)*")
+_PREFIX: Final = regex(r"(?:file://)?(?:\$[\w-]+/|\$\{[^{}]*\}/|\{\{[^{}]*\}\}/)*")
 _ENTRY_FILES: Final = (*KUSTOMIZATIONS, CHART_FILE)
 """A folder with one of these is deployed as that file says, wherever its manifests are."""
 _HINT: Final = "Change the path, or remove the reference."
@@ -49,11 +56,19 @@ class _Removal(NamedTuple):
 
 
 class _Value(NamedTuple):
-    """A string, with its key and the map that has the key."""
+    """A string, with the keys that lead to it and the map that has each key."""
 
     text: Located
-    key: str
-    parent: Any
+    keys: tuple[str, ...]
+    maps: tuple[Any, ...]
+
+    @property
+    def key(self) -> str:
+        return self.keys[-1] if self.keys else ""
+
+    def map_above(self, *keys: str) -> Any:
+        """Return the map from which these keys lead to the string, if they do."""
+        return self.maps[-len(keys)] if self.keys[-len(keys) :] == keys else None
 
 
 def removed_path_warnings(
@@ -82,30 +97,39 @@ def _files_to_search(files: TeamFiles, removals: Mapping[str, _Removal]) -> Iter
     """Choose by words, since parsing a whole repository takes long."""
     package = files.update.package
     names = {posixpath.basename(path) for path in removals}
+    # From outside, a path leads through the package's folder, unless it starts at a source.
+    above_package = path_in(posixpath.dirname(package), "")
+    endings = {path.removeprefix(above_package) for path in removals}
     for path, text in files.yaml_texts():
         if files.update.is_in_package(path):
             # The merge checks the package's own references, but not those of an Application.
             is_wanted = may_have_gitops_resources(text.encode(errors="replace"))
+        elif is_below(path, package):
+            is_wanted = True
+        elif posixpath.basename(package) in text:
+            is_wanted = "valueFiles" in text or any(ending in text for ending in endings)
         else:
-            is_wanted = is_below(path, package) or posixpath.basename(package) in text
+            is_wanted = False
         if is_wanted and any(name in text for name in names):
             yield path
 
 
-def _values(data: Any, seen: set[int], key: str = "", parent: Any = None) -> Iterator[_Value]:
+def _values(
+    data: Any, seen: set[int], keys: tuple[str, ...] = (), maps: tuple[Any, ...] = ()
+) -> Iterator[_Value]:
     """Also yield those of embedded YAML. seen: the collections that an alias may repeat."""
-    if isinstance(data, Located) and data.is_block:
-        yield from _values(embedded_documents(data), set(), key)
+    if isinstance(data, Located) and (data.is_block or "\n" in data.strip()):
+        yield from _values(embedded_documents(data), set(), keys, maps)
     elif isinstance(data, Located):
-        yield _Value(data, key, parent)
+        yield _Value(data, keys, maps)
     elif data and id(data) not in seen:
         seen.add(id(data))
         if isinstance(data, dict):
             for name, child in data.items():
-                yield from _values(child, seen, name, data)
+                yield from _values(child, seen, (*keys, name), (*maps, data))
         else:
             for item in data:
-                yield from _values(item, seen, key, parent)
+                yield from _values(item, seen, keys, maps)
 
 
 def _resolve(value: _Value, removals: Mapping[str, _Removal], after: Repository) -> str | None:
@@ -114,6 +138,8 @@ def _resolve(value: _Value, removals: Mapping[str, _Removal], after: Repository)
     is_one_word = "/" not in text and "." not in text
     if not text.strip("./") or (is_one_word and not _is_path_key(value.key)):
         return None
+    if (values_file := _values_file(value)) in removals:
+        return values_file
     if value.key in profiles.names("file_references", "keyed_field"):
         text = text.rpartition("=")[2]
     name = _PREFIX.sub("", text, count=1)
@@ -124,23 +150,52 @@ def _resolve(value: _Value, removals: Mapping[str, _Removal], after: Repository)
     return from_root if from_root in removals and not exists_nearby else None
 
 
+def _values_file(value: _Value) -> str | None:
+    """Argo CD looks for `valueFiles` in the source's folder, or at the root after a slash."""
+    folder = value_at_path(value.map_above("helm", "valueFiles"), "path")
+    chart = folder_in_repository(folder) if folder else None
+    return None if chart is None else values_file_pattern(value.text, chart)
+
+
 def _is_path_key(key: str) -> bool:
     endings = tuple(profiles.names("file_references", "path_key_ending"))
     return key in profiles.names("file_references", "field") or key.lower().endswith(endings)
 
 
 def _is_affected(value: _Value, removal: _Removal, files: TeamFiles) -> bool:
-    """The fields beside a path may show that it is in a different repository, or is recursive."""
-    if value.key not in ("path", "chart"):
-        return True
-    if source := value_at_path(value.parent, "sourceRef"):
-        is_flux_source = value_at_path(source, "kind") != "ExternalArtifact"
-        if is_flux_source and not files.is_own_flux_source(value.text.file, source):
-            return False
-    is_recursive = bool(source) or value_at_path(value.parent, "directory.recurse") == "true"
+    """The fields around a path may show that it is in a different repository, or is recursive."""
+    source = _source_of(value)
+    flux_source = value_at_path(source, "sourceRef")
+    if flux_source and not _may_be_own_source(value.text.file, flux_source, files):
+        return False
+    is_recursive = bool(flux_source) or value_at_path(source, "directory.recurse") == "true"
     if removal.is_nested and is_recursive:
         return False
-    return files.is_own_url(value_at_path(value.parent, "repoURL"))
+    return files.is_own_url(value_at_path(source, "repoURL"))
+
+
+def _source_of(value: _Value) -> Any:
+    """Return the map that says which repository a path is in."""
+    if reference := SOURCE_REFERENCE.match(value.text):
+        sources = field_values(value.map_above("sources", "helm", "valueFiles"), "sources.*")
+        return next((s for s in sources if value_at_path(s, "ref") == reference[1]), None)
+    if _values_file(value):
+        return value.map_above("helm", "valueFiles")
+    return (
+        value.map_above("directories", "path")  # an ApplicationSet's Git generator
+        or value.map_above("files", "path")
+        or value.map_above("path")
+        or value.map_above("chart")
+        or value.map_above("valuesFiles")
+    )
+
+
+def _may_be_own_source(file: str, reference: Any, files: TeamFiles) -> bool:
+    """A patch or a chart's values may leave out the kind, and a template may fill it in."""
+    kind = value_at_path(reference, "kind")
+    if kind == "GitRepository":
+        return files.is_own_flux_source(file, reference)
+    return kind not in ("OCIRepository", "HelmRepository", "Bucket")
 
 
 class _Removals:

@@ -78,6 +78,14 @@ CASES = {
         {"all/Chart.yaml": LINKED, "all/values.yaml": NESTED.replace("web", "front") + NESTED},
         ["all/values.yaml:3"],
     ),
+    "requirements.yaml": (
+        {
+            "all/Chart.yaml": "apiVersion: v1",
+            "all/requirements.yaml": LINKED,
+            "all/values.yaml": NESTED.replace("web", "front"),
+        },
+        ["all/values.yaml:3"],
+    ),
     "a parent's condition": (
         {
             "shop/Chart.yaml": "dependencies: [{name: web, condition: web.a.b}]",

@@ -29,6 +29,11 @@ def flux_with_source(url):
     return f"{source}---\npath: vendor/web/prod\nsourceRef: {{kind: GitRepository, name: app}}\n"
 
 
+def with_values_source(url):
+    chart = "{repoURL: charts.example.com, helm: {valueFiles: [$v/vendor/web/prod/web.yaml]}}"
+    return f"sources:\n- {chart}\n- {{repoURL: '{url}', ref: v}}"
+
+
 REFERENCES = {
     "from the root": "path: vendor/web/prod",
     "dot and slash": "path: ./vendor/web/prod/",
@@ -39,6 +44,11 @@ REFERENCES = {
     "embedded YAML": "values: |\n  apps:\n    - path: vendor/web/prod",
     "one embedded line": "values: |\n  path: vendor/web/prod\n",
     "a generator's key": "files: [a=../vendor/web/prod/web.yaml]",
+    "YAML in a quoted string": 'patch: "spec:\\n  path: vendor/web/prod\\n"',
+    "a values file from the root": "path: a\nhelm: {valueFiles: [/vendor/web/prod/web.yaml]}",
+    "a values file of an own source": with_values_source(URL),
+    "an own generator": f"repoURL: {URL}\ndirectories: [{{path: vendor/web/prod}}]",
+    "a source without a kind": "path: vendor/web/prod\nsourceRef: {name: app}",
     "own repository": f"repoURL: {URL}\npath: vendor/web/prod",
     "own Flux source": flux_with_source(URL),
 }
@@ -51,6 +61,8 @@ OTHER_VALUES = {
     "an absolute path": "mountPath: /vendor/web/prod",
     "a URL": f"url: {OTHER}/vendor/web/prod",
     "another repository": f"repoURL: {OTHER}\npath: vendor/web/prod",
+    "a values file of another source": with_values_source(OTHER),
+    "another repository's generator": f"repoURL: {OTHER}\ndirectories: [{{path: vendor/web/prod}}]",
     "another Flux source": flux_with_source(OTHER),
     "an OCI artifact": "path: vendor/web/prod\nsourceRef: {kind: OCIRepository, name: app}",
 }
@@ -75,6 +87,25 @@ def test_a_single_word_needs_the_key_of_a_path(key, count):
     assert (
         len(warnings({"a.yaml": f"{key}: web"}, BASE, inside("base", BASE), package="web")) == count
     )
+
+
+def test_a_file_with_only_the_words_of_a_path_is_not_parsed():
+    files = team_files({"crds.yaml": "name: web\ndescription: for prod\n"}, OLD, MOVED)
+    assert list(removed_path_warnings(files, set())) == []
+    assert files.documents.cache_info().misses == 0
+
+
+def test_a_charts_dependency_is_a_path():
+    local = {"apps/shop/Chart.yaml": "dependencies: [{repository: 'file://../../vendor/web/prod'}]"}
+    assert [file for file, _ in warnings(local)] == ["apps/shop/Chart.yaml"]
+
+
+@pytest.mark.parametrize(
+    ("options", "count"), [({}, 1), ({"url": OTHER}, 0), ({"path": "vendor/web/other"}, 0)]
+)
+def test_a_values_file_is_in_the_folder_of_its_source(options, count):
+    local = {"app.yaml": helm_application("{valueFiles: [prod/web.yaml]}", **options)}
+    assert len(warnings(local)) == count
 
 
 def test_a_path_that_exists_beside_the_file_means_that():

@@ -45,11 +45,25 @@ def test_the_teams_file_in_the_chart_is_reported_once(site, name):
     [
         {"templates/all.yaml": "# {{ toYaml .Values.backup }}\n"},
         {"Chart.yaml": CHART["Chart.yaml"] + "dependencies: [{name: backup}]\n"},
+        {"requirements.yaml": "dependencies: [{name: db, condition: backup.enabled}]\n"},
+        {"charts/backup/Chart.yaml": "name: backup\n"},
     ],
-    ids=["as a whole map", "by a subchart"],
+    ids=["as a whole map", "by a subchart", "as a condition", "by an unlisted subchart"],
 )
 def test_a_value_that_is_still_read_is_not_reported(site, still_read):
     site.prepare(CHART, DROPS_BACKUP | still_read, USERS["HelmRelease"][0])
+    assert site.warnings() == []
+
+
+def test_a_test_for_one_key_does_not_read_the_others(site):
+    template = {"templates/a.yaml": '# {{ hasKey .Values.backup "size" }}\n'}
+    site.prepare(CHART | template, DROPS_BACKUP, USERS["HelmRelease"][0])
+    assert site.warnings() == [unread("../a/v.yaml", 5)]
+
+
+def test_the_defaults_of_an_unpacked_dependency_are_no_overrides(site):
+    local = {"base/charts/db/Chart.yaml": "name: db\n", "base/charts/db/values.yaml": VALUES}
+    site.prepare(CHART, DROPS_BACKUP, local)
     assert site.warnings() == []
 
 

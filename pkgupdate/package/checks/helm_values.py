@@ -17,7 +17,10 @@ from pkgupdate.util.regex import regex
 
 Keys: TypeAlias = tuple[str, ...]
 _USE: Final = regex(r"\.Values((?:\.\w+)+)")
+_KEY_TEST: Final = regex(r'\bhasKey\s+\$?\w*\.Values((?:\.\w+)+)\s+"([^"]+)"')
 _DEFAULTS: Final = "values.yaml"
+DEPENDENCY_FILES: Final = (CHART_FILE, "requirements.yaml")
+"""A chart with `apiVersion: v1` lists its `dependencies` in the second one."""
 
 
 def _leaf_values(data: Any, path: Keys = ()) -> Iterator[tuple[Keys, Any]]:
@@ -135,13 +138,25 @@ def dropped_values(
 
 
 def keys_used_in(template: str) -> set[Keys]:
-    """Return the values that a template reads."""
-    return {tuple(use.split(".")[1:]) for use in _USE.findall(template)}
+    """Return the values that a template reads. `hasKey` reads one key, and not the whole map.
+
+    >>> sorted(keys_used_in('{{ if hasKey .Values.web "port" }}{{ .Values.db }}{{ end }}'))
+    [('db',), ('web', 'port')]
+    """
+    tested = {(*use.split(".")[1:], key) for use, key in _KEY_TEST.findall(template)}
+    other_uses = _USE.findall(_KEY_TEST.sub("", template))
+    return tested | {tuple(use.split(".")[1:]) for use in other_uses}
 
 
 def dependency_key(dependency: Any) -> str:
     """Return the key under which a chart has the values of one of its `dependencies`."""
     return str(value_at_path(dependency, "alias") or value_at_path(dependency, "name"))
+
+
+def condition_keys(dependency: Any) -> set[Keys]:
+    """Return the values that turn one of a chart's `dependencies` on or off."""
+    conditions = str(value_at_path(dependency, "condition") or "").split(",")
+    return {tuple(condition.strip().split(".")) for condition in conditions if condition}
 
 
 def _keys_used_by_templates(index: ReferenceIndex, chart: str) -> set[Keys]:
@@ -151,9 +166,18 @@ def _keys_used_by_templates(index: ReferenceIndex, chart: str) -> set[Keys]:
 
 def _keys_of_dependencies(index: ReferenceIndex, chart: str) -> set[Keys]:
     """A subchart reads its values even if its parent has no default for them any more."""
-    metadata = [document.data for document in index.documents(path_in(chart, CHART_FILE))]
-    keys = {(dependency_key(entry),) for entry in field_values(metadata, "*.dependencies.*")}
+    listings = [d.data for name in DEPENDENCY_FILES for d in index.documents(path_in(chart, name))]
+    keys: set[Keys] = set()
+    for dependency in field_values(listings, "*.dependencies.*"):
+        keys |= {(dependency_key(dependency),), *condition_keys(dependency)}
+    # Helm also loads a chart in `charts/` that no entry lists.
+    keys.update((posixpath.basename(folder),) for folder in _subcharts(index, chart))
     return {*keys, ("global",)} if keys else set()
+
+
+def _subcharts(index: ReferenceIndex, chart: str) -> list[str]:
+    folders = (posixpath.dirname(p) for p in index.paths if posixpath.basename(p) == CHART_FILE)
+    return [folder for folder in folders if posixpath.dirname(folder) == path_in(chart, "charts")]
 
 
 def _override_files(ctx: CheckContext, chart: str) -> Iterator[tuple[str, Keys]]:
@@ -161,8 +185,10 @@ def _override_files(ctx: CheckContext, chart: str) -> Iterator[tuple[str, Keys]]
     charts = {
         posixpath.dirname(p) for p in ctx.upstream.paths if posixpath.basename(p) == _DEFAULTS
     }
+    # `helm pull --untar` unpacks dependencies that upstream's repository does not have.
+    subcharts = _subcharts(ctx.result, chart)
     for file in ctx.customized_files:
-        if "values" not in file:
+        if "values" not in file or any(is_below(file, subchart) for subchart in subcharts):
             continue
         owner = max((c for c in charts if is_below(file, c)), key=len, default=None)
         if path_in(posixpath.dirname(file), "charts") == posixpath.dirname(chart):
