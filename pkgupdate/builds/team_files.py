@@ -58,7 +58,7 @@ class TeamFiles:
         if file and file.is_link:
             path = join_path(posixpath.dirname(path), os.fsdecode(file.content))
             file = self.update.after(path) if path in self._tracked else None
-        return located_documents(path, file_text(file))
+        return located_documents(path, file_text(file)) if file else []
 
     def is_own_url(self, url: object) -> bool:
         """Return whether an address may mean this repository, as a missing one does."""
