@@ -40,7 +40,9 @@ BLUEPRINT = Work(git_processes=7, renders=3, merges=1, parsed_documents=132)
 DRIVER = Work(git_processes=2, renders=0, merges=1, parsed_documents=7)
 CHART_ADDITION = Work(git_processes=14, merges=2, parsed_documents=24, input_searches=2)
 """The same as without the searches for a removed path or value."""
-CHART_REMOVAL = Work(git_processes=15, merges=3, parsed_documents=64, input_searches=4)
+CHART_REMOVAL = Work(
+    git_processes=15, merges=3, parsed_documents=64, kustomize_processes=1, input_searches=4
+)
 FLUX = Work(
     git_processes=11, merges=2, parsed_documents=103, kustomize_processes=4, input_searches=10
 )
@@ -149,7 +151,9 @@ def test_an_update_among_many_flux_kustomizations(fork, monkeypatch):
 
 
 @pytest.mark.parametrize("removes", [False, True])
-def test_the_teams_files_are_searched_only_if_an_update_removes_something(fork, removes):
+def test_the_teams_files_are_searched_only_if_an_update_removes_something(
+    fork, monkeypatch, removes
+):
     fork.release(CHART | WITH_PROD, "v1.0.0")
     fork.get("v1.0.0")
     release = helm_release("values: {port: 81}", "./p")
@@ -158,6 +162,7 @@ def test_the_teams_files_are_searched_only_if_an_update_removes_something(fork, 
     )
     additions = {"values.yaml": CHART["values.yaml"] + "size: 1\n"} | resources(1)
     fork.release(DROPS_BACKUP | MOVES_PROD if removes else additions, "v1.0.1")
+    monkeypatch.setenv("PATH", str(Path(program("kustomize")).parent), prepend=os.pathsep)
     assert work_of("update", "p@v1.0.1", "--build") == (
         CHART_REMOVAL if removes else CHART_ADDITION
     )
