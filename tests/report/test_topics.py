@@ -2,12 +2,15 @@
 
 import pytest
 
+from pkgupdate.document.values import MISSING
+from pkgupdate.merge.decisions import ONLY_A_PATCH, Subject
 from pkgupdate.report.display import cut_around_difference
 from pkgupdate.report.effects import classify_changes
 from pkgupdate.report.entries import Topic
 from pkgupdate.report.notation import PLAIN
+from pkgupdate.report.report import make_report
 from pkgupdate.report.topics import summarize_by_topic
-from tests.support.applied_changes import one_line
+from tests.support.applied_changes import decision, one_line
 from tests.support.reports import both_texts, deployment, report_of, unfolded
 
 
@@ -30,6 +33,14 @@ def test_one_version_change_of_many_images_is_one_entry():
     assert "`x:*-cart`, `x:*-mail`, `x:*-shop`, `x:*-web` 1.8.0 → 1.9.0" in unfolded(report)
     assert unfolded(report).count("1.9.0") == 1
     assert both_texts(report).count("1.9.0") == 2
+
+
+def test_a_removed_patch_is_not_worded_as_its_target():
+    removed = decision("spec", "x", MISSING, "apps/Deployment/web")
+    removed = removed._replace(path=(), subject=Subject.RESOURCE, note=ONLY_A_PATCH)
+    entries = classify_changes(make_report("update", [removed], []))
+    ((_, [phrase], _),) = summarize_by_topic(entries, PLAIN, "").rows[Topic.REMOVED]
+    assert phrase.head + phrase.text == "a patch in a.yaml"
 
 
 def test_a_rewritten_command_is_one_change():
