@@ -138,7 +138,7 @@ class _BuildCheck:
         self._is_strict, self._deployments, self._steps = is_strict, deployments, steps
         self._update, self._targets = update, targets
         self._policy, self._findings = policy, findings
-        self.builder = Builder()
+        self.builder = Builder(update.find_private)
         self.outputs: list[BuiltOutput] = []
         self._pool = ThreadPoolExecutor(min(os.cpu_count() or 1, 8))
         self._jobs: dict[Target, _Jobs] = {}

@@ -10,7 +10,7 @@ import subprocess
 import sys
 import threading
 import time
-from collections.abc import Sequence
+from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass
 from functools import cached_property, lru_cache
 from pathlib import Path
@@ -18,9 +18,11 @@ from typing import Final, NamedTuple
 
 from pkgupdate.builds.argo_hook_names import with_named_hooks
 from pkgupdate.builds.inputs import REMOTE, BuildInputs, without_old_syntax
-from pkgupdate.builds.usage import RepositoryFile
+from pkgupdate.builds.usage import FindPrivate, RepositoryFile, no_private_files
+from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.document.stream import Stream
 from pkgupdate.references.files import join_path
+from pkgupdate.secrets.masks import Masks
 from pkgupdate.secrets.printable import printable, sanitize_program_output
 from pkgupdate.util.regex import regex
 from pkgupdate.util.scratch import scratch_folder
@@ -97,9 +99,13 @@ class BuildOutput:
 
 
 class Builder:
-    """The installed kustomize. `command` is empty if there is none."""
+    """The installed kustomize. `command` is empty if there is none.
 
-    def __init__(self) -> None:
+    find_private: returns those of some paths that Git ignores or encrypts.
+    """
+
+    def __init__(self, find_private: FindPrivate = no_private_files) -> None:
+        self._find_private = find_private
         self.command: tuple[str, ...] = ()
         for name, verb in (("kustomize", "build"), ("kubectl", "kustomize")):
             if path := shutil.which(name):
@@ -137,7 +143,10 @@ class Builder:
             raise BuildSkipped(REMOTE)
         if output.error and inputs.missing:  # kustomize would only say that a file does not exist
             return BuildOutput(error=printable(lack_in_artifact(min(inputs.missing.values()))))
-        return BuildOutput(error=_error_message(output.error, inputs)) if output.error else output
+        if not output.error:
+            return output
+        private = self._find_private(inputs.files.keys())
+        return BuildOutput(error=_error_message(output.error, inputs, private))
 
 
 def lack_in_artifact(reason: str) -> str:
@@ -229,7 +238,7 @@ def origin_path(annotated: str) -> str:
     return annotated.removeprefix(f"../{_COPY}/")
 
 
-def _error_message(error: str, inputs: BuildInputs) -> str:
+def _error_message(error: str, inputs: BuildInputs, private: Collection[str] = ()) -> str:
     """Return the innermost cause on one line. Kustomize quotes its input, so secrets are masked."""
     from pkgupdate.secrets.words import secret_words
 
@@ -243,5 +252,13 @@ def _error_message(error: str, inputs: BuildInputs) -> str:
         error = of_file[1]
     cause = error[found.end() :] if (found := _WRAPPED.match(error)) else error
     cause = _REPEATED_TARGET.sub("", cause)
-    message = " ".join(sanitize_program_output(cause, secrets).split())
+    masks = _masks_of_files(contents, private) if private else None
+    message = " ".join(sanitize_program_output(cause, secrets, private=masks).split())
     return message if len(message) <= _MAX_MESSAGE else f"{message[:150]} … {message[-340:]}"
+
+
+def _masks_of_files(contents: Mapping[str, bytes], private: Collection[str]) -> Masks:
+    from pkgupdate.sources.program_masks import masks_of_inputs
+
+    public = [decode_lenient(content) for path, content in contents.items() if path not in private]
+    return masks_of_inputs({path: contents[path] for path in private}, [*contents, *public])

@@ -10,7 +10,7 @@ from typing import Final, NamedTuple
 from pkgupdate.builds.inputs import BuildInputs, find_build_inputs
 from pkgupdate.builds.kustomize import lack_in_artifact
 from pkgupdate.builds.remote_parts import add_stand_ins
-from pkgupdate.builds.usage import DeployerBuild, Reader
+from pkgupdate.builds.usage import DeployerBuild, FindPrivate, Reader, no_private_files
 from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.document.merge_comment import is_fetched_copy
 from pkgupdate.merge.decisions import Subject
@@ -38,6 +38,7 @@ class RepositoryUpdate(NamedTuple):
     after: Reader
     files: Tree
     changed: Sequence[str]
+    find_private: FindPrivate = no_private_files
 
     @property
     def package(self) -> str:

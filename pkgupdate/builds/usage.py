@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import os
 import posixpath
-from collections.abc import Callable, Iterable, Sequence
+from collections.abc import Callable, Collection, Iterable, Sequence
 from functools import cache
 from pathlib import Path
 from typing import TYPE_CHECKING, Final, NamedTuple
@@ -67,6 +67,15 @@ class RepositoryFile(NamedTuple):
 
 Reader = Callable[[str], RepositoryFile | None]
 """One version of a repository. Returns the file at a path from the top, or None."""
+
+
+FindPrivate = Callable[[Collection[str]], Collection[str]]
+"""Returns those of some paths from the top whose files Git ignores or encrypts."""
+
+
+def no_private_files(_: Collection[str]) -> Collection[str]:
+    """A commit has no plain text of such a file."""
+    return ()
 
 
 def disk_reader(top: Path) -> Reader:

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 import shutil
 import subprocess
-from collections.abc import Hashable, Mapping
+from collections.abc import Callable, Hashable, Mapping
 from copy import copy
 from dataclasses import dataclass, field
 from functools import partial
@@ -20,6 +20,8 @@ from pkgupdate.functions.rendering import SKIP_ADVICE, Rendering, render
 from pkgupdate.functions.steps import steps_in_order
 from pkgupdate.kptfile.steps import PipelineStep
 from pkgupdate.package.tree import DiskTree, Tree, write_tree
+from pkgupdate.secrets.masks import Masks
+from pkgupdate.secrets.printable import sanitize_program_output
 from pkgupdate.settings.config import Config
 from pkgupdate.util.regex import regex
 from pkgupdate.util.scratch import scratch_folder
@@ -65,7 +67,11 @@ class _KptResults:
 
 
 class RenderSettings(NamedTuple):
-    """Options of `render`. `allow_exec` lets kpt start the programs that a pipeline names."""
+    """Options of `render`.
+
+    allow_exec: lets kpt start the programs that a pipeline names.
+    find_masks: returns the package's private values, which a function's error may quote.
+    """
 
     best_effort: bool = False
     allow_exec: bool = False
@@ -76,6 +82,7 @@ class RenderSettings(NamedTuple):
     kpt_results: _KptResults | None = None
     context: SetterContext = NO_CONTEXT
     enclosing: Enclosing | None = None
+    find_masks: Callable[[], Masks] = Masks
 
     @classmethod
     def from_config(cls, config: Config, *, best_effort: bool) -> RenderSettings:
@@ -108,19 +115,24 @@ def _run_steps(
     external = None if settings.built_in_only else _kpt_renderer(allow_exec=settings.allow_exec)
     if external and settings.kpt_results:
         external = partial(settings.kpt_results.run_once, external)
-    return render(
-        tree,
-        pipelines,
-        external=external,
-        best_effort=settings.best_effort,
-        mirrors=settings.mirrors,
-        steps=steps,
-        runs_scripts=True,
-        substitutes_versions=settings.substitutes_versions and not settings.built_in_only,
-        edits_encrypted=settings.edits_encrypted,
-        surroundings=settings.enclosing.surroundings if settings.enclosing else None,
-        context=settings.context,
-    )
+    try:
+        return render(
+            tree,
+            pipelines,
+            external=external,
+            best_effort=settings.best_effort,
+            mirrors=settings.mirrors,
+            steps=steps,
+            runs_scripts=True,
+            substitutes_versions=settings.substitutes_versions and not settings.built_in_only,
+            edits_encrypted=settings.edits_encrypted,
+            surroundings=settings.enclosing.surroundings if settings.enclosing else None,
+            context=settings.context,
+        )
+    except PackageError as error:
+        if error.code in FAILURES and (masks := settings.find_masks()):
+            error.why = sanitize_program_output(error.why, private=masks)
+        raise
 
 
 def _kpt_renderer(*, allow_exec: bool) -> Renderer | None:

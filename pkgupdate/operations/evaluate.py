@@ -20,7 +20,7 @@ from pkgupdate.package.model.sources import FilteredTree
 from pkgupdate.planning.checkout import Checkout
 from pkgupdate.planning.ciphertext import refuse_copied_ciphertext
 from pkgupdate.planning.clean_work_tree import require_clean_work_tree
-from pkgupdate.planning.local_masks import local_masks
+from pkgupdate.planning.local_masks import local_masks, with_masked_errors
 from pkgupdate.planning.packages import own_view
 from pkgupdate.planning.private.staging import decide_without_inputs
 from pkgupdate.planning.written import Written
@@ -43,7 +43,7 @@ def evaluate_function(
             require_clean_work_tree(checkout, allow_dirty=False, written=view.shared)
             message = _commit_message(invocation._replace(directory=path_in_repository(root)))
         files = FilteredTree(view.tree, lambda path: path not in checkout.ignored_files)
-        rendering = invocation.render(files, settings)
+        rendering = invocation.render(files, with_masked_errors(settings, checkout))
         refuse_copied_ciphertext(rendering.changes, rendering.applied_to(files))
         changes = view.changes_in_folder(rendering.changes)
         masks = local_masks(checkout, changes=changes)

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Sequence
 from contextlib import suppress
+from functools import cache, partial
 from typing import TYPE_CHECKING
 
 from pkgupdate.errors import PkgUpdateError
@@ -16,6 +17,7 @@ from pkgupdate.planning.checkout import Checkout
 from pkgupdate.secrets.masks import NO_MASKS, Masks
 
 if TYPE_CHECKING:
+    from pkgupdate.functions.kpt_render import RenderSettings
     from pkgupdate.sources.snapshot import Snapshot
 
 
@@ -44,6 +46,11 @@ def local_masks(
     work = Work(files, changes, sides, snapshot or stored_snapshot(files), added=added)
     inputs = PrivateInputs(WorkTree(checkout), work)
     return Hiding(inputs, (), inputs.files_to_hide).masks
+
+
+def with_masked_errors(settings: RenderSettings, checkout: Checkout) -> RenderSettings:
+    """Keep the package's private values out of the errors of its functions."""
+    return settings._replace(find_masks=cache(partial(local_masks, checkout)))
 
 
 def stored_snapshot(files: Tree) -> Snapshot | None:

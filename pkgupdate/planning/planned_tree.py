@@ -120,13 +120,17 @@ def draft_plan(
     """Do all of `plan_tree` except for deciding what may be staged."""
     from pkgupdate.planning.planner import Planner
 
+    def make_planner(local: Tree, request: UpdateRequest) -> tuple[Planner, PackageSettings]:
+        # A subpackage may be merged with its parent, so its protections must be known beforehand.
+        protected = settings._replace(policy=add_subpackage_protections(settings.policy, local))
+        return Planner(Workspace(local), repositories, protected, request, narrow), protected
+
     def repeat(local: Tree, snapshot: Snapshot | None) -> list[FileChange]:
         again = request._replace(snapshot=snapshot, deferred=None)
-        return draft_plan(local, settings, again, repositories, narrow).plan.changes
+        planner, protected = make_planner(local, again)
+        return _plan_with(planner, local, protected, again, repositories, files_only=True).changes
 
-    # A subpackage may be merged with its parent, so its protections must be known beforehand.
-    protected = settings._replace(policy=add_subpackage_protections(settings.policy, tree))
-    planner = Planner(Workspace(tree), repositories, protected, request, narrow)
+    planner, protected = make_planner(tree, request)
     plan = _plan_with(planner, tree, protected, request, repositories, check_builds)
     log = planner.merger.log
     return Draft(plan, tree, log.sides, planner.snapshot, repeat, log.fetched)
@@ -138,8 +142,11 @@ def _plan_with(
     settings: PackageSettings,
     request: UpdateRequest,
     repositories: Repositories,
-    check_builds: CheckBuilds | None,
+    check_builds: CheckBuilds | None = None,
+    *,
+    files_only: bool = False,
 ) -> Plan:
+    """files_only: stop when the files are final, without correcting decisions or checking."""
     from pkgupdate.planning.package_walk import NestedPackages
 
     # Fetch, customise and merge each package. The result is only in the workspace.
@@ -155,9 +162,7 @@ def _plan_with(
     plan.found = replace(plan.found, options=_options_to_record(plan, settings, request))
     log, merged = planner.merger.log, workspace.changes()
 
-    def show_step(step: str, detail: str) -> None:
-        if repositories.run.progress:
-            repositories.run.progress(f"{step} {plan.packages[0].name}: {detail}")
+    show_step = partial(_show_step, repositories, plan.packages[0].name)
 
     # Render after the last merge, because a parent's pipeline also runs on its subpackages.
     plan.changes, last_render = merged, None
@@ -175,6 +180,9 @@ def _plan_with(
 
     # The merge substitutes setters too, so this is needed even without a render.
     _refuse_copied_ciphertext(plan.changes, workspace, request)
+
+    if files_only:
+        return plan
 
     # The files are final now. Where more than a merge changed them, compare them with the disk.
     if rewritten := log.prepared | _paths_that_differ(merged, plan.changes):
@@ -204,6 +212,11 @@ def _plan_with(
         check_users(plan, tree, request.package, log.sides, check_builds, show_build)
     show_step("preparing the report of", f"{len(plan.changes):,} changed files")
     return plan
+
+
+def _show_step(repositories: Repositories, package: str, step: str, detail: str) -> None:
+    if repositories.run.progress:
+        repositories.run.progress(f"{step} {package}: {detail}")
 
 
 def _refuse_copied_ciphertext(

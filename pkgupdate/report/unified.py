@@ -58,6 +58,7 @@ def render_diff(
     is_update: bool = False,
     file: str = "",
     masks: Masks | None = NO_MASKS,
+    placeholders: Set[str] = frozenset(),
 ) -> str:
     """Return the changes as one diff; empty if there are none.
 
@@ -66,10 +67,11 @@ def render_diff(
     file: as in `PackageSite`.
     masks: only their secrets are hidden, so that a diff with a private host still applies.
         None shows all values, even those of Secrets.
+    placeholders: texts in the files that stand for an unknown value, and must never be written.
     """
     site = PackageSite(directory, file)
     placed = (change.as_stored._replace(path=site.path(change.path)) for change in changes)
-    return "".join(line for change in placed for line in _file_diff(change, is_update, masks))
+    return "".join(chain(*(_file_diff(c, is_update, masks, placeholders) for c in placed)))
 
 
 def has_masked_hunks(diff: str) -> bool:
@@ -89,7 +91,9 @@ def _color_line(line: str, style: Style) -> str:
     return line
 
 
-def _file_diff(change: FileChange, is_update: bool, masks: Masks | None) -> Iterator[str]:
+def _file_diff(
+    change: FileChange, is_update: bool, masks: Masks | None, placeholders: Set[str]
+) -> Iterator[str]:
     old_name, new_name = (_quote_path(f"{side}/{change.path}") for side in "ab")
     before, after = change.before, change.after
     yield f"diff --git {old_name} {new_name}\n"
@@ -110,6 +114,7 @@ def _file_diff(change: FileChange, is_update: bool, masks: Masks | None) -> Iter
         return
     contents = (decode(state.content) or "" for state in (before, after) if state)
     known = {line for content in contents for line in lines_of(content)}
+    known = {line for line in known if not any(text in line for text in placeholders)}
     for line in _invalidate_masked_hunks(list(unified_diff(old, new, old_name, new_name)), known):
         yield line if line.endswith("\n") else line + "\n\\ No newline at end of file\n"
 

@@ -42,6 +42,10 @@ class Masks:
         """The masks for a format that programs read, which keeps a private host or name."""
         return replace(self, texts=self.secrets, files=frozenset())
 
+    def hide(self, message: str) -> str:
+        """Return a message without these texts."""
+        return self.matcher.hide(message)
+
     def mask_file(self, text: str, labels: Mask) -> str:
         """Label these texts in a file, and all that is secret by its name or form."""
         if self.texts:

@@ -9,6 +9,7 @@ from __future__ import annotations
 import os
 import re
 from collections.abc import Callable, Iterable
+from typing import Protocol
 
 from pkgupdate.secrets.credentials import find_credentials, find_output_credentials
 from pkgupdate.util.lines import plain_lines
@@ -36,6 +37,13 @@ _KEPT = rf"(\r?\n|{BLANKS}|\x1b\[[\d;]{{1,12}}m)"
 
 _COMMAND = r"(?m)^(?P<margin>[ \t]*):(?=:[A-Za-z].*::)|#(?=#\w*\[)"
 """GitHub reads `::name …::` at the start of a line, and, as others do, `##name[` anywhere."""
+
+
+class PrivateTexts(Protocol):
+    """Values that no shared output may show; `Masks` are such."""
+
+    def hide(self, message: str) -> str:
+        """Return a message without them."""
 
 
 def printable(text: str) -> str:
@@ -83,13 +91,22 @@ def sanitize_lines(text: str, secrets: Iterable[str] = ()) -> str:
 
 
 def sanitize_program_output(
-    text: str, secrets: Iterable[str] = (), *, shows_object_ids: bool = False
+    text: str,
+    secrets: Iterable[str] = (),
+    *,
+    shows_object_ids: bool = False,
+    private: PrivateTexts | None = None,
 ) -> str:
     """Sanitize the messages of any external program, which may print its logins and its input.
 
     secrets: the secret values that it was given; `secrets/words.py` finds those of files.
     shows_object_ids: for Git, whose hashes would count as tokens.
+    private: the values of the ignored and encrypted files that it was given. A bot posts errors.
+
+    Never pass the data that a program returns, only its messages.
     """
+    if private:
+        text = private.hide(text)
     text = sanitize_lines(text, [*secrets, *environment_secrets()])
     spans = [(start, end) for start, end, _ in find_output_credentials(text)]
     if shows_object_ids:

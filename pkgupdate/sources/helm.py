@@ -10,7 +10,7 @@ from collections import Counter, defaultdict
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
-from functools import cmp_to_key, partial
+from functools import cache, cmp_to_key, partial
 from pathlib import Path
 from typing import Any, Final
 
@@ -25,6 +25,7 @@ from pkgupdate.releases.project import Release
 from pkgupdate.secrets.credentials import password_name_pattern
 from pkgupdate.secrets.documents import hide_secrets
 from pkgupdate.secrets.locked import UNLOCK, is_locked
+from pkgupdate.secrets.masks import NO_MASKS, Masks
 from pkgupdate.secrets.printable import printable
 from pkgupdate.sources.addresses import SourceAddress, parse_oci
 from pkgupdate.sources.chart_projects import chart_releases
@@ -239,7 +240,8 @@ class HelmSource:
             options["kubeVersion"] = options.get("kubeVersion") or self._default_kube_version(
                 folder
             )
-            render = partial(self._render, archive, options)
+            find_masks = cache(partial(self._masks_of_values, archive))
+            render = partial(self._render, archive, options, find_masks=find_masks)
             first_output = render({}, ())
             chart = Chart(content := archive.read_bytes(), self.source)
             own_values = map(decode_lenient, self.values.values())
@@ -301,6 +303,20 @@ class HelmSource:
             trials=stand_in_renders,
         )
 
+    def _masks_of_values(self, archive: Path) -> Masks:
+        """Return the values that only ignored or encrypted values files have."""
+        files = self.find_private()
+        kept_out = [name for name, file in files.items() if not file.privacy.is_meant_for_git]
+        if not kept_out:
+            return NO_MASKS
+        from pkgupdate.sources.program_masks import masks_of_inputs
+
+        stored = [content for name, content in self.values.items() if name not in kept_out]
+        stored += (files[name].committed for name in kept_out)
+        chart = Chart(archive.read_bytes(), self.source)
+        private = {f"{name}.yaml": self.values[name] for name in kept_out}  # a pipe has no suffix
+        return masks_of_inputs(private, [*chart.source_texts, *map(decode_lenient, stored)])
+
     def _render_with_stand_ins(
         self, archive: Path, options: Mapping[str, Any], chart: Chart, files: Files
     ) -> StandInRenders | None:
@@ -339,6 +355,7 @@ class HelmSource:
         apis: Sequence[str],
         *,
         is_upgrade: bool = False,
+        find_masks: Callable[[], Masks] = Masks,
     ) -> bytes:
         """Run `helm template`. `--skip-tests` would also drop a `pre-install,test` hook."""
         if options.get("output") == "crds":
@@ -366,8 +383,9 @@ class HelmSource:
             (copy := archive.with_name(f"values-{number}.yaml")).write_bytes(content)
             words.append(f"--values={copy}")
             names[str(copy)] = printable(name)
+        words += ("--", options["releaseName"], str(archive))
         try:
-            return self._run_helm("template", *words, "--", options["releaseName"], str(archive))
+            return self._run_helm("template", *words, find_masks=find_masks)
         except UpstreamError as error:
             why = re.sub("|".join(map(re.escape, names)), lambda m: names[m[0]], error.why)
             hint = "check the chart's values; if it requires an API, add --api-versions"
@@ -400,8 +418,11 @@ class HelmSource:
         (chart / "templates/v.yaml").write_text("v: {{ .Capabilities.KubeVersion.Version }}")
         return self._run_helm("template", str(chart)).split()[-1].decode()
 
-    def _run_helm(self, *words: str) -> bytes:
-        return run_program("helm", *words, timeout=self.timeout, inputs=self.values.values())
+    def _run_helm(self, *words: str, find_masks: Callable[[], Masks] = Masks) -> bytes:
+        inputs = self.values.values()
+        return run_program(
+            "helm", *words, timeout=self.timeout, inputs=inputs, find_masks=find_masks
+        )
 
 
 def _missing_apis(chart: Chart, options: Mapping[str, Any], trials: TrialRenders) -> list[str]:

@@ -17,6 +17,7 @@ from itertools import groupby
 from typing import Final
 
 from pkgupdate.document.merge_comment import MERGE_MARK
+from pkgupdate.secrets.numbers import is_private_number
 from pkgupdate.sources.fragments import (
     Fragment,
     find_credential_fragments,
@@ -160,11 +161,12 @@ def identifying_values(files: Files, texts: Set[str]) -> set[str]:
 
 
 def _secret_entries(fragments: Sequence[Fragment], values: Container[str]) -> set[str]:
-    """Return the values that fill an entry of a Secret, as a licence does, and are no address."""
+    """Return the values that fill an entry of a Secret, as a licence does, and name no place."""
     names = "\n".join(fragment.text for fragment in fragments if _is_name(fragment))
     entries = {_decoded(fragment.text) for fragment in fragments if fragment.is_credential}
     distinctive = (entry for entry in entries if entry in values and plain_and_base64_forms(entry))
-    return {entry for entry in distinctive if entry not in names and not is_address(entry)}
+    unnamed = (entry for entry in distinctive if entry not in names)
+    return {entry for entry in unnamed if not is_address(entry) and not is_private_number(entry)}
 
 
 def _dependent(

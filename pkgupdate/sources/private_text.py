@@ -59,6 +59,11 @@ class Privacy(Enum):
         """Whether the next commit would usually take the file as it is."""
         return self in (Privacy.UNTRACKED, Privacy.EDITED)
 
+    @property
+    def is_hidden_from_git(self) -> bool:
+        """Whether the repository ignores or encrypts the file."""
+        return self in (Privacy.IGNORED, Privacy.FILTERED, Privacy.DECRYPTED)
+
 
 class PrivateFile(NamedTuple):
     """A values file that Git does not store in plain text.
@@ -99,11 +104,19 @@ class PrivateText(NamedTuple):
 
 def stand_in(value: str) -> str:
     """Return a different text of the same shape."""
+    if value.isascii() and value.isdigit():
+        return _other_number(value)
     plain = decode_base64_text(value) if len(value) >= _MIN_ENCODED else ""
     if plain:
         return base64.b64encode(stand_in(plain).encode()).decode()
     replaced = _REPLACEABLE.sub(_other_character, value)
     return replaced if replaced != value else f"x{value}"
+
+
+def _other_number(number: str) -> str:
+    """With a leading zero, YAML would read the stand-in as an octal number, or as a string."""
+    replaced = _REPLACEABLE.sub(_other_character, number)
+    return "1" + replaced[1:] if replaced.startswith("0") else replaced
 
 
 def _other_character(match: re.Match[str]) -> str:

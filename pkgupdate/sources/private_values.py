@@ -6,8 +6,8 @@
     is ignored, encrypted, outside the     those, a value that looks random, and any value
     repository, or a pipe                  that ends up in a Secret
 
-Of the second kind of file, all other strings are followed too. Keys, numbers, booleans and what the
-chart itself has are public. `private_output.py` compares the renders.
+Of the second kind of file, all other strings and long numbers are followed too. Keys, booleans and
+what the chart itself has are public. `private_output.py` compares the renders.
 """
 
 from __future__ import annotations
@@ -23,6 +23,7 @@ from pkgupdate.errors import UpstreamError
 from pkgupdate.secrets.credentials import find_passwords, is_credential
 from pkgupdate.secrets.documents import HIDDEN, hide_secrets, secret_spans
 from pkgupdate.secrets.encryption import is_encrypted
+from pkgupdate.secrets.numbers import is_private_number
 from pkgupdate.sources.fragments import find_credential_fragments
 from pkgupdate.sources.helm_chart import Chart, load_values
 from pkgupdate.sources.known_text import KnownText
@@ -126,14 +127,15 @@ def _refused_values(
 def _strings_with_secrets(
     content: bytes, *, with_random: bool = False
 ) -> Iterator[tuple[str, list[str]]]:
-    """Yield each string and numeric password of a values file, with the secrets in it."""
+    """Yield each string, long number and password of a values file, with the secrets in it."""
     data, text = load_values(content), decode_lenient(content)
     if not data and _CONTENT.search(text):  # Helm may read what this parser refuses
         yield text, [text]
     for key, value, shown in _leaves("", data, hide_secrets(data)):
         is_password = shown == HIDDEN and not isinstance(value, bool)
         text = str(value)
-        if not text.strip() or not (is_password or isinstance(value, str)):
+        is_followed = is_password or isinstance(value, str) or is_private_number(text)
+        if not (is_followed and text.strip()):
             continue
         if is_password:
             yield text, [] if is_reference(text) else [text]

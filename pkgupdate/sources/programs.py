@@ -3,17 +3,24 @@
 from __future__ import annotations
 
 import subprocess
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable
 
 from pkgupdate.errors import UpstreamError
+from pkgupdate.secrets.masks import Masks
 from pkgupdate.secrets.printable import sanitize_program_output
 from pkgupdate.util.limits import LOCAL_SECONDS, check_size_limit
 
 
-def run_program(*words: str, timeout: float | None, inputs: Iterable[bytes] = ()) -> bytes:
+def run_program(
+    *words: str,
+    timeout: float | None,
+    inputs: Iterable[bytes] = (),
+    find_masks: Callable[[], Masks] = Masks,
+) -> bytes:
     """Return a program's output. Raises UpstreamError `program-missing` or `source-failed`.
 
     inputs: the files that it reads, whose secrets its errors must not show.
+    find_masks: returns the private values among them. It is called only after a failure.
     """
     command = " ".join(words[:2])
     try:
@@ -37,7 +44,7 @@ def run_program(*words: str, timeout: float | None, inputs: Iterable[bytes] = ()
         from pkgupdate.secrets.words import secret_words
 
         output = done.stderr.decode(errors="replace").strip()
-        why = sanitize_program_output(output, secret_words(inputs))
+        why = sanitize_program_output(output, secret_words(inputs), private=find_masks())
         hint = "check the address, the version and your login"
         raise UpstreamError("source-failed", f"`{command}` failed", why=why, hint=hint)
     check_size_limit(len(done.stdout), command)

@@ -343,9 +343,16 @@ def _compare_and_format(
 
     texts = trees_for_text_diff(versions.trees)
     site = site_in_repository(versions.package.root)
-    files = file_changes(texts[before], texts[after])
+    files = list(file_changes(texts[before], texts[after]))
     masks = None if show_secrets else versions.masks
-    text = render_diff(files, site.folder, file=site.file, masks=masks)
-    if has_masked_hunks(text):
+    placeholders: set[str] = set()
+    if versions.package.kptfile.stores_base:
+        from pkgupdate.inspect.placeholders import placeholder_warnings, placeholders_in
+
+        placeholders = placeholders_in(files)
+        for warning in placeholder_warnings(files):
+            console.print_note(warning)
+    text = render_diff(files, site.folder, file=site.file, masks=masks, placeholders=placeholders)
+    if has_masked_hunks(text) and not (placeholders and show_secrets):
         console.print_note(REFUSED)
     return FormattedDiff(color_diff(text, console.style), bool(text))

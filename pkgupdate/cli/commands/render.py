@@ -22,6 +22,7 @@ from pkgupdate.merge.warnings import apply_warning_rules, fatal_warning_error
 from pkgupdate.operations.next_steps import next_steps
 from pkgupdate.operations.target import enclosing_package
 from pkgupdate.planning.checkout import Checkout
+from pkgupdate.planning.local_masks import with_masked_errors
 from pkgupdate.planning.packages import own_view
 from pkgupdate.planning.plan import Plan, lock_and_recover
 from pkgupdate.planning.rendering.copy_history import CopyHistory, setter_context
@@ -59,6 +60,7 @@ def render(
     config = load_settings(context, root)
     settings = RenderSettings.from_config(config, best_effort=best_effort)
     settings = settings._replace(context=setter_context(CopyHistory(root)))
+    settings = with_masked_errors(settings, Checkout(root))
     with lock_and_recover(root) as notes:
         done = render_own_files(own_view(root), settings)
         pending, skipped = left_to_parents(root, done.changes, settings)

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from dataclasses import replace
 from functools import cache, partial
 from pathlib import Path
@@ -10,10 +10,12 @@ from typing import TYPE_CHECKING, NamedTuple, TypeAlias
 
 from pkgupdate.builds.gitops_search import Users, find_gitops_files, remote_urls, with_gitops_users
 from pkgupdate.builds.usage import (
+    FindPrivate,
     Reader,
     all_listed_paths,
     disk_reader,
     kustomizations_using_package,
+    no_private_files,
     parse_ls_files,
     reader_with_tree,
     tracked_paths,
@@ -82,6 +84,7 @@ class RepositoryFiles(NamedTuple):
     tracked: Callable[[], Iterable[str]]
     remotes: Callable[[], list[str]]
     pending: Sequence[str] = ()
+    find_private: FindPrivate = no_private_files
 
 
 def check_deployment(
@@ -114,7 +117,20 @@ def check_deployment(
     addresses = [site_in_repository(other).address for other in pending]
     tracked, remotes = partial(tracked_paths, listing), partial(remote_urls, checkout.search_output)
     files = RepositoryFiles(disk, paths, add_gitops_users, tracked, remotes, addresses)
+    files = files._replace(find_private=partial(_private_files_outside, checkout, owner))
     return check_in_repository(owner, files, planned, settings)
+
+
+def _private_files_outside(
+    checkout: Checkout, owner: Ownership, paths: Collection[str]
+) -> list[str]:
+    """The package's own private values are hidden in the whole report, with more knowledge."""
+    from pkgupdate.planning.private.storage import privacy_of_files
+
+    outside = {checkout.top / path: path for path in paths if not owner.owns_path(path)}
+    on_disk = [file for file in outside if checkout.repository and file.is_file()]
+    privacy = privacy_of_files(checkout, on_disk).items()
+    return [outside[file] for file, kind in privacy if kind.is_hidden_from_git]
 
 
 def check_in_repository(
@@ -136,7 +152,8 @@ def check_in_repository(
     users = files.add_gitops_users(users, in_package)
     report = None
     if users.need_checking(package, changed, planned.warnings):
-        report = _build(_repository_update(owner, users, planned), users, files, planned, settings)
+        update = _repository_update(owner, users, planned)._replace(find_private=files.find_private)
+        report = _build(update, users, files, planned, settings)
 
     def open_files() -> TeamFiles:
         from pkgupdate.builds.team_files import TeamFiles

@@ -14,6 +14,7 @@ Usually Git and upstream have every fragment of the result, and nothing is repea
 from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from functools import partial
 from typing import NamedTuple
 
 from pkgupdate.errors import PkgUpdateError
@@ -52,20 +53,25 @@ def find_dependencies(
     work: Work,
     files: Mapping[str, Destination],
     secrets: Sequence[PrivateText] | None = None,
+    *,
+    only_to_hide: bool = False,
 ) -> Dependencies:
     """Follow the private inputs into files that the work writes.
 
     secrets: those that make a secret of what depends on them; by default, all of the inputs'.
+    only_to_hide: Git gets none of these files. A fragment that contains a private text then counts
+        as private without a repetition, since a report would hide that part of it anyway.
     """
     if not (files and inputs.texts):
         return {}
     if secrets is None:
         secrets = [text for text in inputs.texts if text.is_secret]
-    of_any = of_secrets = _unexplained(inputs, work, files, inputs.texts)
+    unexplained = partial(_unexplained, inputs, work, only_to_hide=only_to_hide)
+    of_any = of_secrets = unexplained(files, inputs.texts)
     if not secrets:
         of_secrets = _Unexplained({})
     elif of_any.fragments and len(secrets) < len(inputs.texts):
-        of_secrets = _unexplained(inputs, work, {n: files[n] for n in of_any.fragments}, secrets)
+        of_secrets = unexplained({name: files[name] for name in of_any.fragments}, secrets)
 
     private = {fragment.text for in_file in of_any.fragments.values() for fragment in in_file}
     private.update(text.text for text in inputs.texts)
@@ -103,12 +109,17 @@ def _unexplained(
     work: Work,
     files: Mapping[str, Destination],
     texts: Iterable[PrivateText],
+    *,
+    only_to_hide: bool,
 ) -> _Unexplained:
     """Return the fragments that cannot be had without these texts."""
-    hidden = {text.text for text in texts}
+    hidden = frozenset(text.text for text in texts)
     public = inputs.without(hidden)
     new = _lacking({n: _new_fragments(n, f, public.known) for n, f in files.items()}, public.known)
-    if all(fragment.text in hidden for fragments in new.values() for fragment in fragments):
+    undecided = {fragment.text for fragments in new.values() for fragment in fragments} - hidden
+    if only_to_hide:
+        undecided = {text for text in undecided if not _contains_any(text, hidden)}
+    if not undecided:
         return _Unexplained(new)
     if work.repeat is None:
         return _Unexplained(new, is_certain=False)
@@ -122,6 +133,11 @@ def _unexplained(
     unwritten = (files.keys() & public.local.entries.keys()) - {change.path for change in changes}
     kept = KnownText(public.local.read(name).decode(errors="replace") for name in unwritten)
     return _Unexplained(_lacking(new, written + kept + KnownText(_typed_later(work, hidden))))
+
+
+def _contains_any(text: str, parts: Collection[str]) -> bool:
+    in_text = KnownText([text])
+    return any(part in text and part in in_text for part in parts)
 
 
 def _typed_later(work: Work, hidden: Collection[str]) -> Iterator[str]:

@@ -19,7 +19,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
-from functools import cached_property
+from functools import cache, cached_property
 from itertools import chain, filterfalse
 from typing import TYPE_CHECKING, Final, NamedTuple
 
@@ -39,6 +39,7 @@ from pkgupdate.planning.private.rules import recorded_values, values_from_files
 from pkgupdate.planning.private.storage import Storage
 from pkgupdate.planning.private.used_files import used_among
 from pkgupdate.planning.trees import changed_paths, may_have_mutators
+from pkgupdate.secrets.numbers import is_hidden_number, is_public_number
 from pkgupdate.settings.policy_file import POLICY_FILES, is_policy_file
 from pkgupdate.sources.fragments import Fragment, find_fragments, lines_without, replace_fragments
 from pkgupdate.sources.known_text import WORD, KnownText
@@ -58,8 +59,7 @@ if TYPE_CHECKING:
 Repeat = Callable[[Tree, "Snapshot | None"], Sequence[FileChange]]
 """Does the same work with other local files and another download. Raises PkgUpdateError."""
 
-_ORDINARY: Final = regex(r"(?i)true|false|null|~|[-+]?\d+(?:\.\d+)?")
-_LONG_NUMBER: Final = regex(r"\d{5,}")
+_CONSTANT: Final = regex(r"(?i)true|false|null|~")
 _ENCRYPTED: Final = (Privacy.FILTERED, Privacy.DECRYPTED)
 _KPT_COMMENTS: Final = ("kpt-merge:", "kpt-set:")
 _KPT_ANNOTATIONS: Final = ("internal.kpt.dev/", "internal.config.kubernetes.io/")
@@ -113,6 +113,7 @@ class PrivateInputs:
         self._storage, self._work = storage, work
         self._after = {change.path: change.after for change in work.changes}
         self._fragments: dict[str, list[Fragment]] = {}
+        self.without = cache(self._without)
         self._privacy = storage.private_files(work.before, work.changes)
         self.files = {
             name: _privacy_of_kptfile(privacy) if is_kptfile(name) else privacy
@@ -132,11 +133,11 @@ class PrivateInputs:
 
     @cached_property
     def long_numbers(self) -> set[str]:
-        """Those that only private files have. Numbers are not followed, but may name an account."""
+        """Those that only private files have, and that reports hide even if Git may get them."""
         numbers = set[str]()
         for name in filterfalse(self._is_own, self._used):
             texts = (f.text for f in self._fragments_of(name) if not is_tracking_data(name, f))
-            numbers.update(filter(_LONG_NUMBER.fullmatch, texts))
+            numbers.update(filter(is_hidden_number, texts))
         return {number for number in numbers if number not in self.public}
 
     @cached_property
@@ -233,7 +234,7 @@ class PrivateInputs:
         """What Git or upstream has in plain text."""
         return self._known_with(self._download_without({text.text for text in self._downloaded}))
 
-    def without(self, hidden: Collection[str]) -> PublicInputs:
+    def _without(self, hidden: frozenset[str]) -> PublicInputs:
         """Return the inputs with a stand-in for each of these fragments."""
         local = {}
         for name, texts in self._local_texts.items():
@@ -448,7 +449,8 @@ def _is_public_by_kind(fragment: Fragment) -> bool:
     if fragment.is_comment:
         return fragment.text.startswith(_KPT_COMMENTS)
     is_from_kpt = any(step.startswith(_KPT_ANNOTATIONS) for step in fragment.steps)
-    is_ordinary = _ORDINARY.fullmatch(fragment.text) is not None and not fragment.is_credential
+    is_plain = bool(_CONSTANT.fullmatch(fragment.text)) or is_public_number(fragment.text)
+    is_ordinary = is_plain and not fragment.is_credential
     is_sealed = fragment.steps[:2] == ("spec", "encryptedData")
     is_type = fragment.steps in (("apiVersion",), ("kind",))
     return is_from_kpt or is_sealed or is_type or is_ordinary or is_reference(fragment.text)

@@ -24,13 +24,13 @@ from typing import TYPE_CHECKING, Final
 
 from pkgupdate.kptfile import BASE_FILE
 from pkgupdate.package.changes import FileChange
-from pkgupdate.package.tree import EMPTY_TREE, Overlay, read_file_state
+from pkgupdate.package.tree import EMPTY_TREE, Overlay, Tree, read_file_state
 from pkgupdate.planning.checkout import Checkout
 from pkgupdate.planning.private import messages
 from pkgupdate.planning.private.filters import StoredForm, is_ciphertext_file
 from pkgupdate.planning.private.flow import Dependencies, Destination, find_dependencies
 from pkgupdate.planning.private.hiding import Hiding
-from pkgupdate.planning.private.inputs import PrivateInputs, Work, is_needed_by_every_clone
+from pkgupdate.planning.private.inputs import PrivateInputs, Repeat, Work, is_needed_by_every_clone
 from pkgupdate.planning.private.moves import Move, find_moves, moves_of
 from pkgupdate.planning.private.storage import Storage, WorkTree
 from pkgupdate.planning.record import Staging
@@ -45,6 +45,7 @@ from pkgupdate.verdict.rules import VerdictRules
 
 if TYPE_CHECKING:
     from pkgupdate.planning.package_plan import Plan
+    from pkgupdate.sources.snapshot import Snapshot
 
 _NO_RULES: Final = VerdictRules()
 
@@ -69,6 +70,8 @@ class StagingDecision:
     """The decision about the files that one command writes to a package."""
 
     def __init__(self, storage: Storage, work: Work, rules: VerdictRules = _NO_RULES) -> None:
+        if work.repeat:  # staging and hiding ask for the same repetitions
+            work = work._replace(repeat=_once_per_input(work.repeat))
         self._storage, self._work, self._rules = storage, work, rules
         self._inputs = PrivateInputs(storage, work)
         self._changed = {change.path: change.after for change in work.changes}
@@ -122,7 +125,8 @@ class StagingDecision:
         files = {
             n: Destination(state) for n, state in self._changed.items() if state and n in names
         }
-        return find_dependencies(self._inputs, self._work, files, self._inputs.output_secrets)
+        secrets = self._inputs.output_secrets
+        return find_dependencies(self._inputs, self._work, files, secrets, only_to_hide=True)
 
     @cached_property
     def _counting_exposures(self) -> list[messages.Exposure]:
@@ -267,6 +271,18 @@ class StagingDecision:
             return privacy.is_meant_for_git
         stored = self._storage.filtered_values_file(values_file)
         return stored is None or any(map(stored.has, secrets))
+
+
+def _once_per_input(repeat: Repeat) -> Repeat:
+    """`PrivateInputs.without` returns one tree for each set of stand-ins."""
+    results: dict[Tree, Sequence[FileChange]] = {}
+
+    def repeat_once(local: Tree, snapshot: Snapshot | None) -> Sequence[FileChange]:
+        if local not in results:
+            results[local] = repeat(local, snapshot)
+        return results[local]
+
+    return repeat_once
 
 
 def _ends(moves: Collection[Move]) -> tuple[list[str], list[str]]:
