@@ -19,11 +19,46 @@ FILE: Final = ("", "file")
 """The pseudo-path of the feature that holds the file name."""
 _BOILERPLATE: Final = ((), ("",), ("metadata",))
 """Path prefixes that say little about identity: unparsed lines, the location and metadata."""
+_ADDRESS: Final = (("apiVersion",), ("kind",), ("metadata", "name"), ("metadata", "namespace"))
 
 
 def value_features(data: MaybeValue) -> Features:
     """Return a document's scalars. List indexes are omitted, so an insertion shifts nothing."""
     return Counter(f for f in _leaf_features(data, ()) if f[0] not in (("apiVersion",), ("kind",)))
+
+
+def content_features(data: MaybeValue) -> Features:
+    """Return what a document says, without what every patch of an object repeats to address it.
+
+    That is the type, the metadata and the names of containers. Labels and annotations count if
+    there is nothing else. A list item's name is part of its path, so `A=1` and `B=1` share nothing.
+    """
+    body: Features = Counter()
+    metadata: Features = Counter()
+    for path, text in _keyed_features(data, ()):
+        is_container_name = path[-3:] == ("containers", "[]", "name")
+        if path not in _ADDRESS and not is_container_name:
+            (metadata if path[:1] == ("metadata",) else body)[path, text] += 1
+    return body or metadata
+
+
+def _keyed_features(data: MaybeValue, path: tuple[str, ...]) -> Iterator[Feature]:
+    if isinstance(data, dict) and data:
+        for key, value in data.items():
+            yield from _keyed_features(value, (*path, str(key)))
+    elif isinstance(data, list) and data:
+        for item in data:
+            # A container is often renamed along with its workload.
+            name = "" if path[-1:] == ("containers",) else _item_name(item)
+            yield from _keyed_features(item, (*path, f"[{name}]"))
+    else:
+        yield path, repr(data)
+
+
+def _item_name(item: MaybeValue) -> str:
+    if isinstance(item, dict):
+        return str(item.get("name", ""))
+    return item.partition("=")[0] if isinstance(item, str) else ""
 
 
 def line_features(text: str) -> Features:

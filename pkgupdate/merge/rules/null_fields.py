@@ -13,6 +13,7 @@ team wrote remains one too: it may be meant to clear the field.
 
 from __future__ import annotations
 
+from pkgupdate import profiles
 from pkgupdate.document.values import MISSING, NULL
 from pkgupdate.merge.decisions import Kind, Rule
 from pkgupdate.merge.rules.context import Node, Proposal
@@ -30,6 +31,9 @@ def keep_filled_field(node: Node, proposal: Proposal) -> Proposal | None:
     if not (is_field and isinstance(local, dict | list)):
         return None
     assert isinstance(node.sides.local, Slot)
-    if is_helm_value(node.sides.local, node.path) or node.context.options.may_be_patch():
+    is_in_patch = any(key in node.path for key in profiles.names("merge_rules", "inline_patch"))
+    if is_in_patch or is_helm_value(node.sides.local, node.path):
+        return None
+    if node.context.options.may_be_patch():
         return None
     return Proposal(Outcome(Kind.KEPT, Rule.LOCAL_ONLY, "local"))

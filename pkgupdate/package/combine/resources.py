@@ -248,7 +248,7 @@ class UnitMerger:
     def _merge_addition(self, unit: Unit, upstream: Resource) -> Merged:
         if upstream.path in self._loaded.blocked:
             return Merged(unit, None, "")
-        verdict = self._judge_whole_resource(unit)
+        verdict = self._judge_arrival(unit, upstream)
         if verdict.rule is Rule.UPSTREAM_ONLY and (twin := self._twin_in_kept_file(upstream)):
             verdict = verdict._replace(kind=Kind.WITHHELD, winner="local")
             note = f"its file was deleted locally, and {twin} has it too"
@@ -256,6 +256,12 @@ class UnitMerger:
         merged = self._add_if_upstream_wins(unit, upstream, verdict)
         is_blank = merged.text is not None and not upstream.bare_text.strip()
         return replace(merged, decisions=[]) if is_blank else merged
+
+    def _judge_arrival(self, unit: Unit, upstream: Resource) -> Verdict:
+        """Protections and answers name the file that would get the resource."""
+        case = resource_case(unit, self._policy)
+        place = case.place._replace(file=self._destination(upstream).path)
+        return pick_winner(resource_outcome(unit), self._policy, case._replace(place=place))
 
     def _twin_in_kept_file(self, new: Resource) -> str:
         """Return another file with a resource that upstream adds to a locally deleted file.
@@ -313,7 +319,7 @@ class UnitMerger:
             is_applied = verdict.kind is Kind.APPLIED
             verdict = verdict._replace(rule=Rule.DERIVED) if is_applied else verdict
         path, guess = self._destination(upstream)
-        decisions = [verdict.decision(note=note)._replace(file=path)]
+        decisions = [verdict.decision(note=note)]
         decisions = attach_match(decisions, guess) if guess else decisions
         return Merged(unit, self._text_of_added_resource(upstream), path, decisions)
 
@@ -336,7 +342,7 @@ class UnitMerger:
             return Merged(unit, None, "")
         if self._policy.merges_branches and differs_only_in_fetch_metadata(original, upstream):
             return Merged(unit, None, "")
-        verdict = self._judge_whole_resource(unit)
+        verdict = self._judge_arrival(unit, upstream)
         if upstream.path in self._loaded.blocked:
             verdict = verdict._replace(kind=Kind.WITHHELD, winner="local")
         return self._add_if_upstream_wins(unit, upstream, verdict)
@@ -531,6 +537,7 @@ class UnitMerger:
         verdict = pick_winner(outcome._replace(rule=move_rule(unit)), self._policy, case)
         note = self._why_cannot_move_to_json(original, upstream, local)
         note = note or self._why_encrypted_file_stays(upstream, local)
+        note = note or self._why_file_is_closed(paths.upstream)
         if verdict.winner == "upstream" and note:
             return local.path, [
                 note_decision(resource_case(unit, self._policy), move_rule(unit), note)
@@ -550,6 +557,12 @@ class UnitMerger:
         if has_left_upstream == has_left_locally:
             return Sides(original.path, target, local.path)
         return Sides(local.path if has_left_upstream else target, target, local.path)
+
+    def _why_file_is_closed(self, path: str) -> str:
+        """A protected file is restored after the merge, which would drop what moved into it."""
+        if path in self._loaded.sources.local.paths and self._policy.is_protected("", path, ()):
+            return f"upstream has it in {path} now, which is protected"
+        return ""
 
     def _why_encrypted_file_stays(self, upstream: Resource, local: Resource) -> str:
         """Explain why a resource that was encrypted locally cannot join other documents."""

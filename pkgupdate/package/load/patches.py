@@ -6,7 +6,7 @@ from functools import cache
 
 from pkgupdate.package.load.resource import Resource
 from pkgupdate.package.model.manifests import split_manifests
-from pkgupdate.package.model.patches import is_patch
+from pkgupdate.package.model.patches import is_patch, may_be_patch
 from pkgupdate.package.model.sources import PackageVersion
 from pkgupdate.references.index import Manifest, ReferenceIndex
 
@@ -20,3 +20,7 @@ class Patches:
 
     def _is_patch(self, resource: Resource) -> bool:
         return is_patch(Manifest(resource.part, resource.identity), self._index)
+
+    def may_include(self, resource: Resource) -> bool:
+        """Return whether a document is a patch, or could be one for a kustomization elsewhere."""
+        return may_be_patch(Manifest(resource.part, resource.identity), self._index)

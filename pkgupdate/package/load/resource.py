@@ -15,7 +15,13 @@ from pkgupdate.merge.rules.setters import Setters, substitute_into_upstream
 from pkgupdate.package.load.document_text import normalize_document_text
 from pkgupdate.package.load.normalize import without_fetch_metadata
 from pkgupdate.package.model.identity import Identity, document_identity, identity_when_fetched
-from pkgupdate.package.similarity import FILE, line_features, string_features, value_features
+from pkgupdate.package.similarity import (
+    FILE,
+    content_features,
+    line_features,
+    string_features,
+    value_features,
+)
 from pkgupdate.secrets.encryption import mentions_ciphertext
 from pkgupdate.util.regex import regex
 
@@ -126,6 +132,14 @@ class Resource:
             folder, _, name = self.path.rpartition("/")
             features.update([(("", "folder"), folder), (FILE, name)])
         return features
+
+    @cached_property
+    def content(self) -> Features:
+        """The values that distinguish it from other documents of its kind and name."""
+        try:
+            return content_features(without_fetch_metadata(self.part.document.data))
+        except DocumentError:
+            return line_features(self.part.text)
 
     @cached_property
     def key_strings(self) -> Set[Feature]:

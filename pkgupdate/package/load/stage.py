@@ -122,7 +122,7 @@ class Loaded:
 
     def may_be_patch(self, resource: Resource) -> bool:
         """Return whether a local document may be a patch. One file alone does not show that."""
-        return self.policy.sees_one_file or self.is_local_patch(resource)
+        return self.policy.sees_one_file or self._patches.may_include(resource)
 
     def merge_as_text(self, reasons: Mapping[str, Reason]) -> None:
         """Record files that cannot be merged as data."""

@@ -247,8 +247,10 @@ class Successors:
         for old, new in self.successor_files.items():
             if is_kustomization(old) and posixpath.dirname(old) == path:
                 yield sorted(map(posixpath.dirname, new))
-        is_neighbour = user and posixpath.dirname(user) == posixpath.dirname(path)
-        if not (is_neighbour and user in self._sources.original.paths - self.other.paths):
+        is_neighbour = posixpath.dirname(user) == posixpath.dirname(path)
+        original, other = self._sources.original.paths, self.other.paths
+        are_removed = all(name in original and name not in other for name in (user, path))
+        if not (is_neighbour and are_removed):
             yield [new_path(path, self.renamed_folders)]
 
 

@@ -23,7 +23,7 @@ from pkgupdate.merge.match.item_names import profile
 from pkgupdate.package.load.resource import Resource
 from pkgupdate.package.match import paths
 from pkgupdate.package.match.files import NO_RENAMES, RenamedFiles
-from pkgupdate.package.match.namesakes import NameEvidence, Namesakes, has_similar_content
+from pkgupdate.package.match.namesakes import NameEvidence, Namesakes
 from pkgupdate.package.match.rename_evidence import confirms_rename, metadata_name
 from pkgupdate.package.match.surroundings import (
     Finder,
@@ -151,13 +151,13 @@ class ResourceMatcher(Matcher[Resource]):
         if old.path == self.file_of(new):
             return True
         if old not in self.edited:
-            return not self.names.involves_patch(old, new) or has_similar_content(old, new)
+            return not self.names.involves_patch(old, new) or self.names.are_similar(old, new)
         assert old.identity
         if not old.identity.is_cluster_object and self.around.moved_without_neighbours(old, new):
             return False
         if self.names.proves_match(old, new) or self.have_unique_text(old, new):
             return True
-        if not has_similar_content(old, new):
+        if not self.names.are_similar(old, new):
             return False
         return self.around.is_unique(old, new) or self._keeps_distinctive_features(old, new)
 

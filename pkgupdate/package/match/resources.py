@@ -85,10 +85,11 @@ def match_resource_versions(
     upstream.edited = {old for old in upstream.removed_items() if _is_changed(old, local, setters)}
     upstream.run_passes(MOVE_PASSES)
     local.edited = {old for old in local.removed_items() if _is_changed(old, upstream, _no_setters)}
-    extended_files = set(map(upstream.file_of, upstream.added_items()))
     for old in local.run_passes(MOVE_PASSES).removed_items():
         is_changed = old in local.edited or upstream.pairs[old].path != old.path
-        if old.is_named and (is_changed or old.path in extended_files):
+        # Where the rest of a removed file went decides where its entry and its additions go.
+        is_file_gone = sources is not None and old.path not in sources.local.paths
+        if old.is_named and (is_changed or is_file_gone):
             _search_for_moved_resource(local, old)
     if renames == "position" and any(m.edited - m.pairs.keys() for m in (upstream, local)):
         from pkgupdate.package.match.position import match_by_position

@@ -37,6 +37,11 @@ def is_patch(document: Manifest, index: ReferenceIndex) -> bool:
     return bool(namesakes) and path not in namesakes
 
 
+def may_be_patch(document: Manifest, index: ReferenceIndex) -> bool:
+    """Like `is_patch`, for a caller to whom "a patch" is the safe answer in doubt."""
+    return is_patch(document, index) or _is_incomplete(document)
+
+
 def _is_incomplete(document: Manifest) -> bool:
     """Return whether the API server would refuse a document as the definition of an object."""
     if "$patch:" in document.text:

@@ -3,7 +3,7 @@
 import pytest
 
 from pkgupdate.merge.decisions import Rule
-from pkgupdate.merge.policy import OnConflict, Policy
+from pkgupdate.merge.policy import OnConflict, Policy, Target
 from pkgupdate.package.match import resources
 from tests.package.support import collisions, merge, resource, texts
 
@@ -58,6 +58,7 @@ EDIT = "      hostname: mine\n"
 SCALE, PAUSE, HISTORY = (
     patch(f"  {field}\n") for field in ("replicas: 2", "paused: true", "revisionHistoryLimit: 1")
 )
+GROWTH = "  paused: true\n  minReadySeconds: 5\n  progressDeadlineSeconds: 60\n"
 A, B, C = map(resource, "abc")
 EXACT = Policy(matching="exact")
 
@@ -128,6 +129,27 @@ EXACT = Policy(matching="exact")
             in_base(package(app=web("app", more=EDIT))),
             id="listed-through-a-new-base",
         ),
+        pytest.param(
+            package(web=web(), p1=SCALE),
+            package(web=web(), p1=SCALE.replace("2", "3")),
+            package(web=web(), p2=SCALE + GROWTH),
+            package(web=web(), p2=SCALE.replace("2", "3") + GROWTH),
+            id="a-renamed-patch-may-grow",
+        ),
+        pytest.param(
+            package(x=A, y=B, z=C),
+            package(x=A, y=joined(B, C)),
+            package(x=joined(A, B), z=C),
+            package(x=joined(A, B, C)),
+            id="a-move-into-a-file-that-local-joined",
+        ),
+        pytest.param(
+            package(x=A, y=joined(B, C)),
+            package(x=A, y=C, z=B),
+            package(x=joined(A, B, C)),
+            package(x=joined(A, C), z=B),
+            id="a-split-of-a-file-that-local-joined",
+        ),
     ],
 )
 def test_merges_without_a_collision(original, upstream, local, expected):
@@ -144,6 +166,45 @@ def test_a_change_to_a_deleted_patch_does_not_enter_a_local_one(folder):
     files, result = merged(original, package(web=web(), p1=PAUSE + "  replicas: 3\n"), local)
     assert files == local
     assert [d.file for d in result.decisions if d.rule is Rule.EDIT_DELETE] == ["p1.yaml"]
+
+
+@pytest.mark.parametrize(
+    ("field", "theirs", "ours"),
+    [
+        ("env", "{name: DEBUG, value: 'true'}", "{name: PROXY, value: 'true'}"),
+        ("args", "--debug=true", "--region=eu"),
+    ],
+)
+def test_patches_of_different_list_items_are_different(field, theirs, ours):
+    def with_items(items):
+        return patch(
+            f"  template: {{spec: {{containers: [{{name: main, {field}: [{items}]}}]}}}}\n"
+        )
+
+    original, local = (
+        package(web=web(), p1=with_items(theirs)),
+        package(web=web(), p2=with_items(ours)),
+    )
+    assert merged(original, original | {"p1.yaml": with_items(theirs) + GROWTH}, local)[0] == local
+
+
+@pytest.mark.parametrize(("comment", "is_renamed"), [(" # kpt-merge: /web", True), ("", False)])
+def test_a_file_without_the_merge_comments_of_its_copy_is_the_teams_own(comment, is_renamed):
+    marked = A.replace("metadata:", "metadata: # kpt-merge: /a")
+    own = web("app").replace("metadata:", f"metadata:{comment}", 1)
+    sides = package(a=A, web=web()), package(a=A, web=web(image="shop:2"))
+    files, _ = merged(*sides, package(a=marked, app=own))
+    assert ("shop:2" in files["app.yaml"]) is is_renamed
+
+
+@pytest.mark.parametrize("name", ["x", "mine"])
+def test_nothing_enters_a_protected_file_and_nothing_is_lost(name):
+    local = package(**{name: A}, y=B + "  B: mine\n")
+    policy = Policy(protected=(Target(f"{name}.yaml"),))
+    files, result = merged(package(x=A, y=B), package(x=joined(A, B, C)), local, policy)
+    assert files == local
+    withheld = [(d.file, d.resource) for d in result.decisions if d.rule is Rule.PROTECTED]
+    assert (f"{name}.yaml", "ConfigMap/c") in withheld
 
 
 def test_a_renamed_patch_does_not_continue_a_deleted_one():
