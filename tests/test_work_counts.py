@@ -15,6 +15,7 @@ import pytest
 
 from tests.support.command_fixtures import isolated_home, run
 from tests.support.conda_programs import program
+from tests.support.example import git
 from tests.support.flux_repositories import large_cluster, listing
 from tests.support.forked_charts import CHART, DROPS_BACKUP, MOVES_PROD, WITH_PROD
 from tests.support.forks import Fork, config_map
@@ -37,6 +38,8 @@ class Work(NamedTuple):
 FOLDER = Work(git_processes=7, renders=0, merges=3, parsed_documents=33)
 LARGE_FILE = Work(git_processes=7, renders=0, merges=2, parsed_documents=35)
 BLUEPRINT = Work(git_processes=7, renders=3, merges=1, parsed_documents=132)
+ENCRYPTED = Work(git_processes=68, renders=9, merges=15, parsed_documents=597)
+"""The plan is not repeated only to mask the report."""
 DRIVER = Work(git_processes=2, renders=0, merges=1, parsed_documents=7)
 CHART_ADDITION = Work(git_processes=14, merges=2, parsed_documents=24, input_searches=2)
 """The same as without the searches for a removed path or value."""
@@ -137,6 +140,22 @@ def test_an_update_of_a_rendered_blueprint(fork):
     setters = {"setters.yaml": config_map("setters", owner="nobody", zone="east")}
     fork.release(setters | resources(3, size="large", owner=owner), "v1.0.1")
     assert work_of("update", "p@v1.0.1") == BLUEPRINT
+
+
+def test_an_update_of_an_encrypted_blueprint(fork):
+    git(fork.local, "config", "filter.vault.clean", "base64")
+    git(fork.local, "config", "filter.vault.smudge", "base64 -d")
+    Path(".gitattributes").write_text("p/*.yaml filter=vault\n")
+    owner = "nobody # kpt-set: ${owner}"
+    pipeline = {"Kptfile": KPTFILE, "setters.yaml": config_map("setters", owner="nobody")}
+    fork.release(pipeline | resources(7, owner=owner), "v1.0.0")
+    fork.get("v1.0.0", {"setters.yaml": config_map("setters", owner="wickerby")})
+    fork.edit({})
+    fork.ok("render", "p")
+    fork.edit({})
+    fork.release(resources(7, owner=owner, sink="nobody/logs # kpt-set: ${owner}/logs"), "v1.0.1")
+    assert work_of("update", "p@v1.0.1", "--render") == ENCRYPTED
+    assert "wickerby/logs" in Path("p/r0.yaml").read_text()
 
 
 def test_an_update_among_many_flux_kustomizations(fork, monkeypatch):

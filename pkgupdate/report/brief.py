@@ -16,7 +16,7 @@ from pkgupdate.document.values import MISSING, MaybeValue, Missing
 from pkgupdate.document.write.render import flow_text
 from pkgupdate.field_paths import Foreign, Keyed, Path, Segment, format_path, positional_segments
 from pkgupdate.kptfile import is_kptfile
-from pkgupdate.merge.decisions import Decision, Kind, Subject, list_item_resource
+from pkgupdate.merge.decisions import ONLY_A_PATCH, Decision, Kind, Subject, list_item_resource
 from pkgupdate.merge.resource_id import CRD_KIND, parse_resource_id
 from pkgupdate.references.importance import is_workload
 from pkgupdate.references.rbac import PolicyRule, read_plain_rule
@@ -499,7 +499,7 @@ def note_items(report: Report) -> Iterator[Item]:
         value = decision._replace(subject=Subject.VALUE)
         is_stale = decision.subject is Subject.COMMENT_LINE and value.key in replaced
         is_left_out = decision.subject in COMMENTS and decision.upstream != decision.original
-        has_note = decision.note not in ("", DOCUMENT) and not decision.check
+        has_note = decision.note not in ("", DOCUMENT, ONLY_A_PATCH) and not decision.check
         is_reported = (is_stale or is_left_out) and decision.kind is Kind.KEPT
         if is_stale and is_reported:
             note = decision.note or "beside a new value"

@@ -176,6 +176,9 @@ def _make_entry(item: Item, names: Names) -> Entry:
     name, sign = names.name_of(decision), change_sign(decision.local, decision.result)
     listed = list_item_resource(decision.path) if len(decision.path) == 2 else ""
     is_whole = decision.is_whole or (listed and decision.subject is Subject.VALUE)
+    if decision.removes_patch:  # the object stays, and loses what the patch set
+        change = Change(DELETED, f"the patch in {printable(decision.file)}")
+        return Entry(Topic.REMOVED_SETTINGS, name, change, decision)
     if is_whole and sign != CHANGED:
         topic = Topic.ADDED if sign == ADDED else Topic.REMOVED
         kind, namespace, last = kind_and_name(listed or decision.resource)

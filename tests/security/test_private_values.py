@@ -86,9 +86,11 @@ def team(source, keeps, tmp_path, run, monkeypatch):
     releases = {"v1.0.0": ("web", "old"), "v1.0.1": ("web", "sweeper")}
     with helm_repository(tmp_path) as charts:
         if source == "pipeline":
-            fetch_blueprint(team, Repo(tmp_path / "catalog"), releases)
+            team.upstream = Repo(tmp_path / "catalog")
+            fetch_blueprint(team, team.upstream, releases)
             monkeypatch.setenv("PKGUPDATE_RENDER", "true")
         else:
+            team.upstream = charts
             fetch_chart(team, charts, releases)
         for file in Path("p").glob("*.yaml"):
             file.write_text(file.read_text().replace("/srv/v1.0.0", "/srv/ours", 1))
@@ -171,3 +173,36 @@ def test_private_values_appear_only_where_the_manual_says(team, source, keeps):
     if keeps == "ignored":  # in an encrypted manifest, every private value is a secret
         for outputs, kinds in documented_rows():
             assert set().union(*(shown[output] for output in outputs)) == kinds, outputs
+
+
+FAILING_SCRIPT = """\
+apiVersion: fn.kpt.dev/v1alpha1
+kind: StarlarkRun
+metadata: {name: check, annotations: {config.kubernetes.io/local-config: "true"}}
+source: |
+  for item in ctx.resource_list["items"]:
+    if "lark" in str(item.get("data", {}).get("tenant")):
+      fail("refused: " + " ".join(item["data"].values()))
+"""
+SCRIPT_STEP = "  - {image: 'starlark:v0.4', configPath: check.yaml}\n"
+
+
+@pytest.mark.matrix("source", "keeps")
+@pytest.mark.parametrize("keeps", ["ignored", "vault"])
+@pytest.mark.parametrize("source", ["pipeline", "chart"])
+def test_a_failing_program_quotes_no_private_value(team, source, keeps):
+    if source == "pipeline":
+        pipeline = kptfile("app", more=PIPELINE + SCRIPT_STEP)
+        team.upstream.commit({"Kptfile": pipeline, "check.yaml": FAILING_SCRIPT}, "v1.0.2")
+    else:
+        values = " ".join(f".Values.{key}" for key in OURS)
+        refusal = f'{{{{ fail (cat "refused:" {values}) }}}}'
+        team.upstream.publish("v1.0.2", refusal, repr(DEFAULTS))
+    runs = [("update", "p@v1.0.2", f"--format={form}") for form in ("text", "markdown", "json")]
+    runs.append(("plan", "p@v1.0.2", "--output=../plan.json"))
+    if keeps == "vault":  # a job's clone has no ignored files
+        runs.append(("bot",))
+    for words in runs:
+        outcome = team.run(*words)
+        assert outcome.code != 0 and "refused:" in outcome.shown, (words, outcome.shown)
+        assert not kinds_in(outcome.shown), (words, outcome.shown)

@@ -5,6 +5,8 @@ import pytest
 from pkgupdate.package.model.manifests import index_of_tree
 from pkgupdate.package.model.patches import is_patch
 from pkgupdate.planning.findings.package_manifests import PackageManifests, find_deletions
+from pkgupdate.report.effects import Topic, classify_changes
+from pkgupdate.report.report import make_report
 from tests.package.support import after, merge, resource, tree
 
 
@@ -61,3 +63,10 @@ def test_a_removed_patch_is_no_removed_object(listing, is_object, comment):
     before = after(local, merge(original, original, local))
     deletions = find_deletions(PackageManifests(before), PackageManifests(after(local, result)))
     assert [old.name for old in deletions] == (["data"] if is_object else [])
+
+
+def test_the_report_lists_a_removed_patch_as_a_removed_setting():
+    original = {"claim.yaml": CLAIM, "x.yaml": LARGER, "kustomization.yaml": BASE}
+    result = merge(original, {"claim.yaml": CLAIM, "kustomization.yaml": BASE}, original)
+    [entry] = classify_changes(make_report("merge", result.decisions))
+    assert (entry.topic, entry.change.what) == (Topic.REMOVED_SETTINGS, "the patch in x.yaml")
