@@ -68,5 +68,5 @@ def test_a_removed_patch_is_no_removed_object(listing, is_object, comment):
 def test_the_report_lists_a_removed_patch_as_a_removed_setting():
     original = {"claim.yaml": CLAIM, "x.yaml": LARGER, "kustomization.yaml": BASE}
     result = merge(original, {"claim.yaml": CLAIM, "kustomization.yaml": BASE}, original)
-    [entry] = classify_changes(make_report("merge", result.decisions))
+    [entry] = classify_changes(make_report("merge", result.decisions, result.changes))
     assert (entry.topic, entry.change.what) == (Topic.REMOVED_SETTINGS, "the patch in x.yaml")
