@@ -143,8 +143,8 @@ def test_an_update_of_a_rendered_blueprint(fork):
 
 
 def test_an_update_of_an_encrypted_blueprint(fork):
-    git(fork.local, "config", "filter.vault.clean", "base64")
-    git(fork.local, "config", "filter.vault.smudge", "base64 -d")
+    for direction in ("clean", "smudge"):
+        git(fork.local, "config", f"filter.vault.{direction}", "tr a-z n-za-m")
     Path(".gitattributes").write_text("p/*.yaml filter=vault\n")
     owner = "nobody # kpt-set: ${owner}"
     pipeline = {"Kptfile": KPTFILE, "setters.yaml": config_map("setters", owner="nobody")}

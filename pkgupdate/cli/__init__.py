@@ -66,7 +66,9 @@ def run_command(words: list[str]) -> int:
     """Parse and run a command. The caller reports its errors."""
     from pkgupdate.cli.app import build_root_command
     from pkgupdate.cli.completion import bash_words_joined
+    from pkgupdate.util.run_id import begin_run
 
+    begin_run()
     options = {"prog_name": "pkgupdate", "standalone_mode": False}
     with bash_words_joined():
         code = build_root_command().main(args=words, **options, obj=tuple(words))

@@ -89,6 +89,14 @@ def supported_version(entry: Map, mirrors: Sequence[str]) -> profiles.Row:
     raise Unsupported(f"version {version} is not built in (only {tags})")
 
 
+def may_generate(name: str) -> bool:
+    """Return whether a function may add resources. The built-in ones only edit, except scripts."""
+    editing = {
+        row["name"] for row in profiles.rows("functions", "version") if row["runs"] != "starlark"
+    }
+    return name not in editing
+
+
 def requested_version(entry: Map) -> str:
     """Return the tag, range or digest that a pipeline entry asks for."""
     image = parse_image(entry.get("image"))

@@ -62,6 +62,7 @@ from pkgupdate.verdict.notes import NamedNote, Note
 SKIP_ADVICE: Final = (
     "skip the function with `update --render=best-effort` or `render --best-effort`"
 )
+_INSTALL_KPT: Final = "install kpt and, for an image, a container engine"
 _MIRROR_HINT: Final = (
     f"if {IMAGE_PREFIX} names a mirror of the catalog, add its value to `functionMirrors` in your "
     "user settings, or to PKGUPDATE_FUNCTION_MIRRORS. Otherwise, "
@@ -207,7 +208,7 @@ def render(
     runner.steps, runner.surroundings, runner.context = steps, surroundings, context
     if pipelines:  # the files' own settings wrote their texts
         runner.context = context._replace(earlier=lambda: [*context.earlier(), texts_of(tree)])
-    for step in steps:
+    for number, step in enumerate(steps):
         is_validator = step.section == "validators"
         before = [replace(item) for item in resources.items]
         try:
@@ -227,6 +228,7 @@ def render(
                     MergeWarning("validator-failed", step.kptfile, "", (), message)
                 )
             else:
+                _name_later_steps(error, runner, steps[number:], resources)
                 raise
     rendered, result.outputs = resources.edited_tree(), resources.items
     if not edits_encrypted:
@@ -235,6 +237,33 @@ def render(
     result.unread_configs, result.unclear_fields = runner.unread_configs, runner.unclear_fields
     result.substituted = runner.substituted
     return result
+
+
+def _not_built_in(
+    runner: _StepRunner, steps: Sequence[PipelineStep], resources: Resources
+) -> list[PipelineStep]:
+    """Return the mutators that need kpt. No image or program starts on this unfinished input."""
+    built_in_only, needing_kpt = replace(runner, external=None), []
+    for step in steps:
+        try:
+            if step.section == "mutators":
+                resources = built_in_only.run(step, resources) or resources
+        except PackageError as error:
+            if error.code in _CANNOT_RUN:
+                needing_kpt.append(step)
+    return needing_kpt
+
+
+def _name_later_steps(
+    error: PackageError, runner: _StepRunner, steps: Sequence[PipelineStep], resources: Resources
+) -> None:
+    """If the first of these steps cannot run, say all that `--best-effort` would skip."""
+    if error.code not in _CANNOT_RUN:
+        return
+    failed, *later = steps
+    needing_kpt = _not_built_in(runner, later, resources)
+    if names := dict.fromkeys(step.name for step in needing_kpt if step.name != failed.name):
+        error.why += f"\nthese later steps need kpt too: {', '.join(names)}"
 
 
 def inspect_step(
@@ -344,7 +373,7 @@ class _StepRunner:
                 f"cannot run the function {step.name}",
                 where=Location(step.kptfile),
                 why=f"{reason}, and kpt is not available",
-                hint=f"{mirror_hint}install kpt, or {SKIP_ADVICE}",
+                hint=f"{mirror_hint}{_INSTALL_KPT}; or {SKIP_ADVICE}",
             )
         try:
             configs = self._other_configs(step, resources) or resources

@@ -42,6 +42,7 @@ from pkgupdate.journal.change_record import (
     temporary_paths,
 )
 from pkgupdate.journal.folder import ChangedError, Folder, Found, open_directory
+from pkgupdate.journal.last_run import add_to_last_run, is_in_last_run
 from pkgupdate.journal.state import (
     PENDING,
     has_unfinished_change,
@@ -115,6 +116,7 @@ def apply_changes(
         _apply_change_record(folder, state, record, kept)
         if earlier is not None:
             _write_record(state, combine_records(earlier, record, amends=True), _UNDO)
+        add_to_last_run(root, (earlier or record).id)
 
 
 def begin_walk(root: Path) -> None:
@@ -150,6 +152,11 @@ def last_update_contents(root: Path, *, whole_walk: bool = False) -> dict[str, t
 def last_update_options(root: Path) -> MergeOptions | None:
     """Return the options of the last update, if it recorded them. Raises as `undo_changes`."""
     return _last_record(root, whole_walk=False).options
+
+
+def was_changed_by_last_run(root: Path) -> bool:
+    """Return whether the last command made the change to undo. Raises as `undo_changes`."""
+    return is_in_last_run(root, _last_record(root, whole_walk=False).id)
 
 
 def _last_record(root: Path, *, whole_walk: bool) -> ChangeRecord:

@@ -12,7 +12,11 @@ from pkgupdate.errors import ApplyError
 from pkgupdate.git.repository.commit import undo_update
 from pkgupdate.git.repository.decrypted_files import decrypted_among
 from pkgupdate.git.repository.process import Git
-from pkgupdate.journal.journal import protections_from_last_update, undo_changes
+from pkgupdate.journal.journal import (
+    protections_from_last_update,
+    undo_changes,
+    was_changed_by_last_run,
+)
 from pkgupdate.journal.stopped_walk import load_stopped_walk, save_walk_progress
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.operations.protect import Note, suggest_policy_commit
@@ -44,6 +48,39 @@ def updated_packages(folder: Path) -> list[Path]:
         else:
             found.append(package)
     return found or [folder]
+
+
+def recently_updated_packages(folder: Path, note: Note) -> list[Path]:
+    """Like `updated_packages`, for an `undo` that names nothing.
+
+    A package keeps its record for good, so this leaves out the committed updates of earlier runs.
+    Raises ApplyError `nothing-to-undo` if there are only such.
+    """
+    packages = updated_packages(folder)
+    if packages == [package_address(folder)]:
+        return packages
+    earlier = [p for p in packages if not was_changed_by_last_run(p) and _is_committed(p)]
+    commands = [command("undo", package) for package in earlier]
+    if earlier == packages:
+        raise ApplyError(
+            "nothing-to-undo",
+            "only committed updates of earlier runs are on record",
+            hint="\n".join(["to revert one, name its package:", *commands]),
+        )
+    for line in commands:
+        note(f"note: an earlier, committed update stays; to revert it: {line}")
+    return [package for package in packages if package not in earlier]
+
+
+def _is_committed(package: Path) -> bool:
+    """Return whether HEAD has any file of the last update. Others may have been edited since."""
+    checkout = Checkout(package)
+    if checkout.repository is None:
+        return False
+    changes = undo_changes(package)
+    # Git says nothing about an ignored file that the update deleted.
+    written = {change.path for change in changes if change.before}
+    return bool(written - checkout.git_status_codes.keys())
 
 
 def undo_package(

@@ -199,6 +199,8 @@ class Caution(StrEnum):
     IN_USE = "in-use"
     KUSTOMIZED = "kustomized"
     """It needs no other care than `ClusterObject.is_kustomized` describes."""
+    GENERATED = "generated"
+    """A function that was skipped may write it again."""
 
 
 class ClusterObject(NamedTuple):

@@ -17,12 +17,14 @@ _DELETE_HEADING: Final = (
 _KUSTOMIZED_HEADING: Final = "Check before you delete: a kustomization may rename or patch these"
 _DEPLOYER_HEADING: Final = "Check before you delete: Flux or Argo CD may rename or prune these"
 _KEEP_HEADING: Final = "Keep in the cluster: the update removes these, but they are still in use"
+_GENERATED_HEADING: Final = "Render before you delete: a skipped function may write these again"
 CUSTOM_RISK: Final = "its controller may delete what it manages, such as a database"
 _ORDER: Final = (
     Caution.NONE,
     Caution.CUSTOM,
     Caution.HOLDS_DATA,
     Caution.KUSTOMIZED,
+    Caution.GENERATED,
     Caution.IN_USE,
 )
 
@@ -68,10 +70,12 @@ def are_all_deployers(builds: Sequence[Build]) -> bool:
 def deletion_steps(deletions: Iterable[ClusterObject]) -> Iterator[DeletionStep]:
     """Yield the delete commands. Those that can destroy data are separate, and say so."""
     groups: dict[tuple[str, bool], list[ClusterObject]] = defaultdict(list)
-    in_use = []
+    in_use, generated = [], []
     for old in sorted(deletions, key=lambda old: (_ORDER.index(old.caution), old.kind)):
         if old.caution == Caution.IN_USE:
             in_use.append(old)
+        elif old.caution == Caution.GENERATED:
+            generated.append(old)
         else:
             groups[_risk(old), old.is_kustomized or old.caution == Caution.KUSTOMIZED].append(old)
     for (risk, is_kustomized), objects in groups.items():
@@ -81,6 +85,9 @@ def deletion_steps(deletions: Iterable[ClusterObject]) -> Iterator[DeletionStep]
         else:
             remark = risk or "removes what the package no longer has"
             yield DeletionStep(_DELETE_HEADING, remark, delete_command(objects))
+    if generated:
+        names = ", ".join(sorted(map(_name_with_namespace, generated)))
+        yield DeletionStep(_GENERATED_HEADING, names=names)
     if in_use:
         yield DeletionStep(_KEEP_HEADING, names=join(sorted(map(_kubectl_name, in_use))))
 

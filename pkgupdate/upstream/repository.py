@@ -81,8 +81,7 @@ class Upstream(CommitGraph):
         if is_neither_branch_nor_tag(ref) and (commit := self._remote_commit(ref)):
             return ResolvedRef(commit, ref, "branch")
         refs = self.refs() if not (self._offline and is_object_id(ref)) else NO_REFS
-        # A moving tag with the name `latest` must not take a package off its releases.
-        asks_for_release = ref == LATEST and fetched and parse_version(fetched.ref)
+        asks_for_release = ref == LATEST and fetched and self._follows_releases(directory, fetched)
         if not asks_for_release and (found := resolve_name(ref, directory, refs)):
             return found
         if is_constraint(ref):
@@ -99,6 +98,18 @@ class Upstream(CommitGraph):
         if is_object_id(ref):
             return ResolvedRef(self._full_id(ref), ref, "commit")
         raise refs.unknown_ref_error(ref, self.repo)
+
+    def _follows_releases(self, directory: str, fetched: Fetched) -> bool:
+        """Return whether `latest` is the keyword. A branch or tag of that name may be stale."""
+        if parse_version(fetched.ref):
+            return True
+        refs = self.refs()
+        named = resolve_name(LATEST, directory, refs)
+        if named and fetched.ref in (LATEST, named.ref):
+            return False
+        return not named or bool(
+            package_versions(refs, directory, self.family_tag(directory, fetched))
+        )
 
     def family_tag(self, directory: str, fetched: Fetched) -> str:
         """Return a tag of an untagged package's family, unless its directory selects that."""

@@ -74,9 +74,10 @@ def undo(
 ) -> None:
     """Revert the last update of each package.
 
-    For a parent folder, revert every package below it that has an update to undo.
+    For a parent folder, revert every package below it that has an update to undo. Without
+    an argument, the committed updates of earlier runs stay.
     """
-    from pkgupdate.operations.undo import undo_package, updated_packages
+    from pkgupdate.operations.undo import recently_updated_packages, undo_package, updated_packages
     from pkgupdate.report.display import count
 
     def print_restored(package: Path, paths: Sequence[str]) -> None:
@@ -85,5 +86,9 @@ def undo(
         console.print_result(f"{_display_name(package)}: {done}\n{names}")
 
     named = search_folders(packages or (), everywhere=False)
-    for package in [package for folder in named for package in updated_packages(folder)]:
+    if packages:
+        chosen = [package for folder in named for package in updated_packages(folder)]
+    else:
+        chosen = recently_updated_packages(named[0], console.print_note)
+    for package in chosen:
         undo_package(package, partial(print_restored, package), console.print_note, whole_walk=walk)

@@ -92,7 +92,7 @@ def render(
         warnings=warnings,
         next_steps=steps,
         dry_run=not is_written,
-        standing="" if warnings else "already rendered.",
+        standing="" if warnings or done.left_out else "already rendered.",
         root=root,
         masks=plan.found.masks,
     )
@@ -102,6 +102,9 @@ def render(
         for warning in warnings:
             text = f"warning: {printable(warning.file)}: {warning.text}"
             console.print_message(text, is_needed=True)
+    if done.left_out:
+        names = printable(", ".join(dict.fromkeys(done.left_out)))
+        console.print_message(f"not fully rendered: skipped {names}", is_needed=True)
     if refusal:
         raise refusal
     return output.report_exit_code(report, wanted=exit_code)

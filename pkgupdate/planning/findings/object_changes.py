@@ -12,7 +12,7 @@ from pkgupdate.package.changes import FileChange
 from pkgupdate.package.model.file_types import is_kustomization
 from pkgupdate.package.model.manifests import split_manifests
 from pkgupdate.package.tree import FileState, Tree, read_file_state
-from pkgupdate.planning.record import ClusterObject, ObjectChanges
+from pkgupdate.planning.record import Caution, ClusterObject, ObjectChanges
 from pkgupdate.util.file_names import MANIFEST_SUFFIXES
 
 
@@ -27,6 +27,21 @@ def object_changes(before: Tree, changes: Sequence[FileChange]) -> ObjectChanges
 def as_kustomized(objects: ObjectChanges) -> ObjectChanges:
     """Mark the removed objects of a package that a kustomization outside it builds."""
     return objects._replace(removed=tuple(old.as_kustomized() for old in objects.removed))
+
+
+def with_skipped_functions(objects: ObjectChanges, skipped: Sequence[str]) -> ObjectChanges:
+    """Mark the removed objects if a mutator that did not run may be their new generator."""
+    if not (skipped and objects.removed):
+        return objects
+    from pkgupdate.functions.catalog import may_generate
+
+    if not any(map(may_generate, skipped)):
+        return objects
+    marked = (
+        old if old.caution == Caution.IN_USE else old._replace(caution=Caution.GENERATED.value)
+        for old in objects.removed
+    )
+    return objects._replace(removed=tuple(marked))
 
 
 def _objects_in_file(path: str, state: FileState | None) -> Iterator[ClusterObject]:

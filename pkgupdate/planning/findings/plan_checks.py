@@ -167,9 +167,15 @@ def _check_changes(
 
         plan.notes += notes_on_kept_values(plan.decisions)
     if plan.changes_content:
-        from pkgupdate.planning.findings.object_changes import object_changes
+        from pkgupdate.planning.findings.object_changes import (
+            object_changes,
+            with_skipped_functions,
+        )
 
-        plan.found = replace(plan.found, objects=object_changes(local, plan.changes))
+        objects = with_skipped_functions(
+            object_changes(local, plan.changes), plan.skipped_functions
+        )
+        plan.found = replace(plan.found, objects=objects)
     if any(positional_segments(target.path) for target in settings.policy.protected):
         from pkgupdate.planning.policy.protected_positions import displaced_protection_notes
 

@@ -251,7 +251,11 @@ def _merge_without_output(
 def render_local(
     fetched: Tree, files: Tree, render: RenderSettings, history: CopyHistory
 ) -> LocalRender:
-    """Render the original and the local files. Raises PackageError if a function cannot start."""
+    """Render the original and the local files, without the steps that cannot start.
+
+    Such a step stops the render of the new version, unless the update removes it.
+    """
+    render = render._replace(best_effort=True)
     if history.rendered_with:  # the merge then replaces that output, as if upstream had changed it
         earlier = RenderedVersion.render_if_possible(fetched, render, history.rendered_with)
         return LocalRender(earlier, files, may_repeat=True)

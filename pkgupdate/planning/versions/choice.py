@@ -41,7 +41,7 @@ from pkgupdate.upstream.refs import (
     version_order,
 )
 from pkgupdate.upstream.remote import same_repo
-from pkgupdate.upstream.versions import LATEST, higher_version, is_constraint
+from pkgupdate.upstream.versions import LATEST, higher_version, is_constraint, parse_version
 
 if TYPE_CHECKING:
     from pkgupdate.planning.repositories import Repositories
@@ -357,12 +357,21 @@ def _resolver(
     upstream: Upstream, package: Followed, settings: VersionSettings, request: VersionRequest
 ) -> Callable[[str], ResolvedRef]:
     lock, directory, prereleases = package.lock, package.directory, settings.prereleases
+    if lock and _turns_to_ref_named_latest(upstream, package, lock):
+        lock = lock._replace(ref=LATEST)
     if not request.is_fetched_next:
         return lambda ref: upstream.resolve(ref, directory, fetched=lock, prereleases=prereleases)
     base = lock.commit if lock and same_repo(lock.repo, package.follows.repo) else ""
     return lambda ref: upstream.fetch_ref(
         ref, directory, fetched=lock, base=base, prereleases=prereleases
     )
+
+
+def _turns_to_ref_named_latest(upstream: Upstream, package: Followed, lock: LockSection) -> bool:
+    """Return whether the Kptfile was edited to follow a branch or tag that has this name."""
+    if package.follows.ref != LATEST or lock.ref == LATEST or parse_version(lock.ref):
+        return False
+    return resolve_name(LATEST, package.directory, upstream.refs()) is not None
 
 
 def _range_constraint(upstream: Upstream, package: Followed, versions: str) -> str:

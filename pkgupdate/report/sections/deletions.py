@@ -26,6 +26,7 @@ _MAX_COMMANDED: Final = 100
 _MOST_SERIOUS_FIRST: Final = (
     Caution.HOLDS_DATA,
     Caution.IN_USE,
+    Caution.GENERATED,
     Caution.CUSTOM,
     Caution.KUSTOMIZED,
     Caution.NONE,
@@ -81,6 +82,10 @@ def _sentence(caution: Caution, objects: Sequence[ClusterObject], names: str) ->
         for kind in dict.fromkeys(old.kind for old in objects):
             if effect := effect_of_deleting(kind):
                 advice += f" **Do not let your deployer prune the {kind}:** that {effect}."
+    elif caution is Caution.GENERATED:
+        advice = (
+            f"**Render before you delete or prune {them}:** a skipped function may write {them}."
+        )
     elif caution is Caution.CUSTOM:
         advice = f"**Check before you delete or prune {them}:** {CUSTOM_RISK}."
     elif caution is Caution.KUSTOMIZED:
