@@ -38,7 +38,7 @@ class Work(NamedTuple):
 FOLDER = Work(git_processes=7, renders=0, merges=3, parsed_documents=33)
 LARGE_FILE = Work(git_processes=7, renders=0, merges=2, parsed_documents=35)
 BLUEPRINT = Work(git_processes=7, renders=3, merges=1, parsed_documents=132)
-ENCRYPTED = Work(git_processes=68, renders=9, merges=15, parsed_documents=597)
+ENCRYPTED = Work(git_processes=65, renders=5, merges=13, parsed_documents=371)
 """The plan is not repeated only to mask the report."""
 DRIVER = Work(git_processes=2, renders=0, merges=1, parsed_documents=7)
 CHART_ADDITION = Work(git_processes=14, merges=2, parsed_documents=24, input_searches=2)

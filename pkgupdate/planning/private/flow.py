@@ -17,6 +17,7 @@ from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from functools import partial
 from typing import NamedTuple
 
+from pkgupdate.document.merge_comment import MERGE_MARK
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.kptfile import BASE_FILE
 from pkgupdate.package.tree import FileState
@@ -161,7 +162,16 @@ def _new_fragments(name: str, file: Destination, known: KnownText) -> list[Fragm
     fragments = find_fragments(name, file.state, known.lines)
     if stored := file.stored:
         fragments = (fragment for fragment in fragments if stored.has(fragment.text))
+    fragments = (fragment for fragment in fragments if not _is_public_name(fragment, known))
     return [fragment for fragment in fragments if not is_tracking_data(name, fragment)]
+
+
+def _is_public_name(fragment: Fragment, known: KnownText) -> bool:
+    """`get` adds merge comments, which upstream lacks although it has the names in them."""
+    comment = fragment.text.removeprefix(MERGE_MARK)
+    if not fragment.is_comment or comment == fragment.text:
+        return False
+    return all(part in known for part in comment.strip().split("/") if part)
 
 
 def _lacking(
