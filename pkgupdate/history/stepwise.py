@@ -43,6 +43,11 @@ from pkgupdate.package.tree import DiskTree, Overlay, Tree
 from pkgupdate.planning.checkout import Checkout
 from pkgupdate.planning.facts import Step, combine_steps
 from pkgupdate.planning.plan import Plan, check_builds_in_checkout, plan_tree, plan_update
+from pkgupdate.planning.planned_tree import (
+    decide_staging_in_checkout,
+    draft_plan,
+    masking_function_errors,
+)
 from pkgupdate.planning.record import UpdateRecord
 from pkgupdate.planning.tracking.package import LocalPackage
 from pkgupdate.planning.trees import changed_tree
@@ -65,6 +70,7 @@ from pkgupdate.verdict.notes import NamedNote
 from pkgupdate.verdict.versions import version_of
 
 if TYPE_CHECKING:
+    from pkgupdate.planning.private.inputs import Work
     from pkgupdate.planning.repositories import Repositories
     from pkgupdate.planning.update_options import PackageSettings, UpdateRequest
 
@@ -212,9 +218,18 @@ class Walk:
         checkout = Checkout(self.root, lists_all=True)
         package = request.package or LocalPackage(self.root, lists_all=True)
         request = request._replace(package=package)
+        settings = masking_function_errors(settings, checkout)
         check_builds = partial(check_builds_in_checkout, checkout, settings, request)
-        plan = plan_tree(tree, settings, request, self.repositories, check_builds=check_builds)
+        draft = draft_plan(tree, settings, request, self.repositories, check_builds=check_builds)
+        plan = draft.plan
         plan.root = self.root
+
+        def describe_work() -> Work:
+            # An earlier step would have committed the files that it added, not left them out.
+            added = tree.entries.keys() - checkout.files.entries.keys()
+            return draft.work(plan.changes)._replace(added=added)
+
+        decide_staging_in_checkout(plan, checkout, describe_work)
         return plan
 
     def _commit_step(self, step: UpstreamStep, outcome: StepOutcome, result: UpdateResult) -> None:
@@ -448,6 +463,7 @@ def differences_from_squash(
     """
     now = DiskTree(root)
     request = request._replace(root=root)
+    settings = masking_function_errors(settings, Checkout(root))
     before = changed_tree(now, _reverting_changes(root))
     squashed = changed_tree(before, plan_tree(before, settings, request, repositories).changes)
     edited = set(_user_edits_during_walk(root, walk))

@@ -40,7 +40,12 @@ from pkgupdate.planning.checkout import Checkout
 from pkgupdate.planning.locked_directory import located_kptfile
 from pkgupdate.planning.origins import attach_origin
 from pkgupdate.planning.package_plan import Plan
-from pkgupdate.planning.planned_tree import decide_staging_in_checkout, draft_plan, plan_tree
+from pkgupdate.planning.planned_tree import (
+    decide_staging_in_checkout,
+    draft_plan,
+    masking_function_errors,
+    plan_tree,
+)
 from pkgupdate.planning.previous_files import UpdateRecord, find_last_update
 from pkgupdate.planning.rendering.unrendered import PENDING_CHECK, RENDER_ONCE
 from pkgupdate.planning.repositories import Repositories
@@ -94,7 +99,7 @@ class LastUpdate:
         recorded = dict(options or ())
         self.before = changed_tree(self._now, changes)
         kptfile = read_kptfile(self._now.read(KPTFILE))
-        self._settings = settings
+        self._settings = masking_function_errors(settings, Checkout(root))
         self._run = run._replace(offline=run.offline or not self.commit)
         self._request = UpdateRequest(
             root=root,

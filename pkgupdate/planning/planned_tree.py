@@ -83,6 +83,15 @@ def decide_staging_in_checkout(plan: Plan, checkout: Checkout, work: Callable[[]
     decide_staging(plan, WorkTree(checkout), work())
 
 
+def masking_function_errors(settings: PackageSettings, checkout: Checkout) -> PackageSettings:
+    """Keep a checkout's private values out of the errors of a plan that renders."""
+    if not settings.render:
+        return settings
+    from pkgupdate.planning.local_masks import with_masked_errors
+
+    return settings._replace(render=with_masked_errors(settings.render, checkout))
+
+
 def adds_ignored_file(plan: Plan, checkout: Checkout) -> bool:
     """Return whether a plan creates a file that Git ignores."""
     added = (change.path for change in plan.changes if change.after and not change.before)

@@ -11,6 +11,7 @@ A number under a name such as `pin` or `password` is a secret; see `profiles/cre
 [(False, False), (True, False), (True, True)]
 """
 
+from decimal import Decimal
 from typing import Final
 
 from pkgupdate.util.regex import regex
@@ -18,6 +19,8 @@ from pkgupdate.util.regex import regex
 _NUMBER: Final = regex(r"[-+]?\d+(?:\.\d+)?")
 _HIDDEN: Final = regex(r"\d{5,}")
 _PRIVATE: Final = regex(r"\d{6,}")
+_TIMES: Final = "\N{MULTIPLICATION SIGN}"
+_SUPERSCRIPTS: Final = str.maketrans("0123456789", "⁰¹²³⁴⁵⁶⁷⁸⁹")
 
 
 def is_hidden_number(text: str) -> bool:
@@ -33,3 +36,18 @@ def is_private_number(text: str) -> bool:
 def is_public_number(text: str) -> bool:
     """Return whether a text is a number that Git may get from a private file."""
     return bool(_NUMBER.fullmatch(text)) and not is_private_number(text)
+
+
+def spellings_in_messages(number: str) -> set[str]:
+    """Return how else Helm prints a number of a values file, which it reads as a float.
+
+    A template writes `6.72e+11`. A schema's error groups the digits, or uses a power of ten.
+    """
+    shortest = Decimal(repr(float(number))).normalize()
+    mantissa, _, exponent = f"{shortest:e}".partition("e+")
+    exponent = exponent.zfill(2)
+    return {
+        f"{Decimal(number):,}",
+        f"{mantissa}e+{exponent}",
+        f"{mantissa}{_TIMES}10{exponent.translate(_SUPERSCRIPTS)}",
+    }

@@ -12,7 +12,7 @@ from typing import Final
 
 from pkgupdate.package.tree import FileKind, FileState
 from pkgupdate.secrets.masks import Masks
-from pkgupdate.secrets.numbers import is_hidden_number, is_public_number
+from pkgupdate.secrets.numbers import is_hidden_number, is_public_number, spellings_in_messages
 from pkgupdate.sources.fragments import find_fragments
 from pkgupdate.sources.known_text import MIN_DISTINCTIVE, WORD, KnownText
 from pkgupdate.util.file_names import MANIFEST_SUFFIXES
@@ -28,7 +28,9 @@ def masks_of_inputs(private: Mapping[str, bytes], public: Iterable[str]) -> Mask
     # A template may split a value, such as a URL, before it refuses a part.
     words = {word for text in texts for word in WORD.findall(text) if len(word) >= MIN_DISTINCTIVE}
     encoded = {b64encode(text.encode(errors="replace")).decode() for text in texts}
-    return Masks(frozenset(texts | encoded | (words - known.words)))
+    numbers = filter(is_hidden_number, texts)
+    reformatted = {spelling for number in numbers for spelling in spellings_in_messages(number)}
+    return Masks(frozenset(texts | encoded | reformatted | (words - known.words)))
 
 
 def _values(name: str, content: bytes) -> Iterator[str]:

@@ -10,6 +10,8 @@ from pkgupdate.sources.program_masks import masks_of_inputs
 VALUES = b"""\
 server: ldap://oakhurst.example:389/staff
 account: 672045519038
+project: 1234500
+tenant: 551234
 port: 389
 tls: true
 mode: strict
@@ -28,6 +30,10 @@ def sanitized(message, name="values.yaml", content=VALUES):
         pytest.param("ldap://oakhurst.example:389/staff", id="whole"),
         pytest.param("oakhurst", id="part"),
         pytest.param("672045519038", id="number"),
+        pytest.param("6.72045519038e+11", id="float-in-a-template"),
+        pytest.param("1.2345e+06", id="float-without-zeros"),
+        pytest.param("1.2345\N{MULTIPLICATION SIGN}10⁰⁶", id="float-in-a-schema"),
+        pytest.param("551,234", id="grouped-digits"),
         pytest.param('two "quoted" words', id="escaped"),
         pytest.param(base64.b64encode(b"672045519038").decode(), id="base64"),
     ],

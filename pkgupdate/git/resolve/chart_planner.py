@@ -13,9 +13,10 @@ from pkgupdate.merge.decisions import Choice, DecisionKey
 from pkgupdate.merge.policy import OnConflict, Policy
 from pkgupdate.merge.warnings import rules_enabling_only
 from pkgupdate.package.tree import MemoryTree, Overlay, Tree
+from pkgupdate.planning.checkout import Checkout
 from pkgupdate.planning.current_source import with_recorded_inputs
 from pkgupdate.planning.package_plan import Plan
-from pkgupdate.planning.planned_tree import draft_plan
+from pkgupdate.planning.planned_tree import draft_plan, masking_function_errors
 from pkgupdate.planning.repositories import Repositories
 from pkgupdate.planning.snapshots import fetch_non_git_versions
 from pkgupdate.planning.strategies import DEFAULT_STRATEGY
@@ -41,6 +42,7 @@ class ChartPlanner:
         # A person finishes a merge, so nothing has to prove that it is routine.
         config = load_config(chart.root, {"verdict": "standard"})
         settings = PackageSettings.from_config(config)
+        settings = masking_function_errors(settings, Checkout(chart.root))
         self._settings = settings._replace(strategy=DEFAULT_STRATEGY, recurse=False)
 
     def fetch(self, copy: ChartCopy) -> Snapshot:
