@@ -113,7 +113,7 @@ class PrivateInputs:
         self._storage, self._work = storage, work
         self._after = {change.path: change.after for change in work.changes}
         self._fragments: dict[str, list[Fragment]] = {}
-        self.without = cache(self._without)
+        self._without_once = cache(self._without)
         self._privacy = storage.private_files(work.before, work.changes)
         self.files = {
             name: _privacy_of_kptfile(privacy) if is_kptfile(name) else privacy
@@ -234,8 +234,11 @@ class PrivateInputs:
         """What Git or upstream has in plain text."""
         return self._known_with(self._download_without({text.text for text in self._downloaded}))
 
-    def _without(self, hidden: frozenset[str]) -> PublicInputs:
+    def without(self, hidden: Collection[str]) -> PublicInputs:
         """Return the inputs with a stand-in for each of these fragments."""
+        return self._without_once(frozenset(hidden))
+
+    def _without(self, hidden: frozenset[str]) -> PublicInputs:
         local = {}
         for name, texts in self._local_texts.items():
             if not any(text.text in hidden for text in texts):
