@@ -76,9 +76,11 @@ class Change(NamedTuple):
     is_counted: the changed lines are only counted.
     grant, crd_changes: the facts that `what` describes.
     is_rbac_rule: the value is a whole RBAC rule. is_layout: only white space changes.
-    grants: what a role gains and loses in all. is_shared: several decisions make this one change.
+    grants: what a role gains and loses in all, or what a new binding or file allows.
+    is_shared: several decisions make this one change.
     is_image_step: it stands for many images that get the same version.
     has_rbac: the added file has a role or a binding.
+    needs_groups: the role keeps such a resource in a different API group than the lost `grant`'s.
     """
 
     sign: str
@@ -95,6 +97,7 @@ class Change(NamedTuple):
     is_shared: bool = False
     is_image_step: bool = False
     has_rbac: bool = False
+    needs_groups: bool = False
 
 
 class Name(NamedTuple):

@@ -3,15 +3,33 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Collection, Sequence
 from functools import partial
+from itertools import chain
 from typing import Final, TypeAlias
 
-from pkgupdate.document.values import MaybeValue
+from pkgupdate.document.values import MISSING, MaybeValue, key_text
 from pkgupdate.field_paths import Path
-from pkgupdate.report.brief import CHANGED, DELETED, Change, short_field_name, value_text
-from pkgupdate.report.entries import RBAC_KINDS, ROLE_RULES, Entry, Topic, adds_file, whole_list
-from pkgupdate.report.permissions import permission_changes
+from pkgupdate.merge.decisions import Decision
+from pkgupdate.merge.resource_id import parse_resource_id
+from pkgupdate.report.brief import (
+    CHANGED,
+    DELETED,
+    Change,
+    short_field_name,
+    short_kind_and_name,
+    value_text,
+)
+from pkgupdate.report.entries import (
+    RBAC_KINDS,
+    ROLE_RULES,
+    Entry,
+    Topic,
+    adds_file,
+    may_add_rbac,
+    whole_list,
+)
+from pkgupdate.report.permissions import describe_binding, permission_changes
 from pkgupdate.report.report import Report
 from pkgupdate.report.resource_versions import ResourceVersions
 
@@ -23,7 +41,7 @@ _ReadVersions: TypeAlias = "Callable[[], tuple[MaybeValue, MaybeValue] | None]"
 def with_resources_read(entries: list[Entry], report: Report) -> list[Entry]:
     """Return the entries, described by their resources where a single decision would mislead."""
     versions = ResourceVersions(report)
-    return _with_rbac_files_marked(_with_lists_compared(entries, versions), versions)
+    return _with_new_access(_with_lists_compared(entries, versions), versions)
 
 
 def _with_lists_compared(entries: list[Entry], versions: ResourceVersions) -> list[Entry]:
@@ -77,12 +95,45 @@ def _describe_rewrite(entries: Sequence[Entry], read: _ReadVersions) -> tuple[To
     return Topic.EXPOSURE if is_exposure else Topic.SETTINGS, change
 
 
-def _with_rbac_files_marked(entries: list[Entry], versions: ResourceVersions) -> list[Entry]:
+def _with_new_access(entries: list[Entry], versions: ResourceVersions) -> list[Entry]:
+    """Add what new bindings allow, and the roles in new files."""
+    added = {
+        position: _added_rbac(entry, versions)
+        for position, entry in enumerate(entries)
+        if may_add_rbac(entry)
+    }
+    new_names = {short_kind_and_name(d.resource) for its in added.values() for d in its}
+    described = list(entries)
+    for position, decisions in added.items():
+        entry = entries[position]
+        if decisions and not entry.change.grants:
+            grants = chain.from_iterable(_access(d, versions, new_names) for d in decisions)
+            change = entry.change._replace(grants=tuple(grants), has_rbac=adds_file(entry))
+            described[position] = entry._replace(change=change)
+    return described
+
+
+def _added_rbac(entry: Entry, versions: ResourceVersions) -> list[Decision]:
     """A new file that needs no merge comments is one decision, whatever resources it has."""
-    marked = []
-    for entry in entries:
-        if adds_file(entry) and versions.kinds_in(entry.decision.file) & RBAC_KINDS:
-            marked.append(entry._replace(change=entry.change._replace(has_rbac=True)))
-        else:
-            marked.append(entry)
-    return marked
+    decision = entry.decision
+    resources = versions.resources_in(decision.file) if adds_file(entry) else [decision.resource]
+    rbac = (name for name in resources if parse_resource_id(name).kind in RBAC_KINDS)
+    return [decision._replace(resource=name) for name in rbac]
+
+
+def _access(
+    added: Decision, versions: ResourceVersions, new_names: Collection[tuple[str, str]]
+) -> tuple[Change, ...]:
+    """A binding of a new role is not described, since that role's permissions are."""
+
+    def read(field: str) -> MaybeValue:
+        _, new = versions.field_versions(added, (field,)) or (MISSING, MISSING)
+        return new
+
+    role = read("roleRef")
+    if not isinstance(role, dict):
+        return permission_changes(MISSING, read("rules")) or ()
+    if (key_text(role.get("kind", "")), key_text(role.get("name", ""))) in new_names:
+        return ()
+    binding = describe_binding(role, read("subjects"))
+    return (binding,) if binding else ()

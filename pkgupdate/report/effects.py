@@ -33,7 +33,7 @@ from pkgupdate.report.brief import (
     variable_name,
 )
 from pkgupdate.report.content_summary import ContentSummary
-from pkgupdate.report.entries import NOT_DESCRIBED, Entry, Topic, adds_file, whole_list
+from pkgupdate.report.entries import NOT_DESCRIBED, Entry, Topic, may_add_rbac, whole_list
 from pkgupdate.report.message import (
     COMMENTS,
     DOCUMENT,
@@ -61,7 +61,7 @@ def classify_changes(report: Report) -> list[Entry]:
             entries.append(Entry(_crd_topic(summary), name, summarize_crd(summary), decision))
         else:
             entries.append(_make_entry(item, names))
-    if any(whole_list(entry) or adds_file(entry) for entry in entries):
+    if any(whole_list(entry) or may_add_rbac(entry) for entry in entries):
         from pkgupdate.report.compared_lists import with_resources_read  # most updates need none
 
         entries = with_resources_read(entries, report)

@@ -74,6 +74,12 @@ def adds_file(entry: Entry) -> bool:
     return entry.topic is Topic.ADDED and not entry.decision.resource
 
 
+def may_add_rbac(entry: Entry) -> bool:
+    """Return whether an entry adds a role, a binding, or a file that may have one."""
+    is_rbac = parse_resource_id(entry.decision.resource).kind in RBAC_KINDS
+    return adds_file(entry) or (entry.topic is Topic.ADDED and is_rbac)
+
+
 def whole_list(entry: Entry) -> Path:
     """Return the path of a role's rules or of a command line, if the entry changes one."""
     decision = entry.decision

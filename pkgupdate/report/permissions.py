@@ -13,9 +13,10 @@ from collections.abc import Iterable, Iterator, Sequence
 from itertools import chain, islice
 from typing import Final
 
-from pkgupdate.document.values import MISSING, NULL, MaybeValue
+from pkgupdate.document.values import MISSING, NULL, MaybeValue, key_text
 from pkgupdate.references.rbac import Permission, PolicyRule, read_plain_rule
 from pkgupdate.report.brief import ADDED, CHANGED, DELETED, Change
+from pkgupdate.secrets.printable import printable
 
 _MAX_PERMISSIONS: Final = 20_000
 """A rule allows the product of its lists, so a short text can stand for millions."""
@@ -37,9 +38,29 @@ def permission_changes(old: MaybeValue, new: MaybeValue) -> tuple[Change, ...] |
     remaining = [p for p in only_new if _is_allowed(p, lost_rules)]
     return (
         *(Change(ADDED, rule.text, grant=rule) for rule in _as_rules(gained)),
-        *(Change(DELETED, rule.text, grant=rule) for rule in lost_rules),
+        *(_loss(rule, new_rules) for rule in lost_rules),
         *(Change(CHANGED, f"still {rule.text}", grant=rule) for rule in _as_rules(remaining)),
     )
+
+
+def _loss(lost: PolicyRule, new_rules: Sequence[PolicyRule]) -> Change:
+    """A role that loses `secrets` in the group `apps`, which has none, can still read Secrets."""
+    in_other_groups = (rule for rule in new_rules if set(rule.groups) - set(lost.groups))
+    needs_groups = any(set(rule.resources) & set(lost.resources) for rule in in_other_groups)
+    return Change(DELETED, lost.text, grant=lost, needs_groups=needs_groups)
+
+
+def describe_binding(role: MaybeValue, subjects: MaybeValue) -> Change | None:
+    """``binds ClusterRole view to Group developers``; None if it binds nobody."""
+    names = [_kind_and_name(s) for s in subjects] if isinstance(subjects, list) else []
+    if not names:
+        return None
+    return Change(ADDED, f"binds {_kind_and_name(role)} to {', '.join(names)}")
+
+
+def _kind_and_name(reference: MaybeValue) -> str:
+    fields = reference if isinstance(reference, dict) else {}
+    return printable(" ".join(key_text(fields[key]) for key in ("kind", "name") if key in fields))
 
 
 def _plain_rules(rules: MaybeValue) -> list[PolicyRule] | None:

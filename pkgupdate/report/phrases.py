@@ -62,8 +62,10 @@ def join_phrases(phrases: Sequence[Phrase], most: int, separator: str = ", ") ->
 def resource_phrases(entries: Sequence[Entry], notation: Notation) -> Iterator[Phrase]:
     """Yield the phrases for the changes of one topic in one resource."""
     changes = dict.fromkeys(entry.change for entry in entries)
-    grants = (grant for change in changes for grant in change.grants or [change])
+    grants = [grant for change in changes for grant in change.grants or [change]]
     yield from _grant_phrases(grants, notation)
+    bindings = (grant for change in changes for grant in change.grants if not grant.grant)
+    yield from (Phrase("+ ", notation.text(binding.what), is_gain=True) for binding in bindings)
     for entry in entries:
         if not (entry.change.grant or entry.change.grants):
             is_gain = entry.topic is Topic.PERMISSIONS and _may_allow_more(entry.decision)
@@ -161,7 +163,7 @@ def _tls_label(decision: Decision) -> str:
     return next((printable(label) for label in labels if any(w in label for w in words)), "")
 
 
-def _grant_phrases(changes: Iterable[Change], notation: Notation) -> list[Phrase]:
+def _grant_phrases(changes: Sequence[Change], notation: Notation) -> list[Phrase]:
     """Word the verbs that are added and removed for each target. New write access comes first."""
     verbs: dict[tuple[str, str], dict[str, None]] = defaultdict(dict)
     sensitive = set()
@@ -174,6 +176,7 @@ def _grant_phrases(changes: Iterable[Change], notation: Notation) -> list[Phrase
         for sign, resource, groups in grants
         if sign == DELETED and resource in added and (resource, groups) not in kept
     }
+    old_groups |= {format_rule_items(c.grant.groups) for c in changes if c.grant and c.needs_groups}
     for (sign, resource, groups), net in grants.items():
         # A bare `*` would read as everything in the cluster.
         is_limited = resource == "*" and groups not in ("", "*")

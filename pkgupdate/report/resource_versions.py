@@ -53,11 +53,10 @@ class ResourceVersions:
             return None
         return old, new
 
-    def kinds_in(self, file: str) -> set[str]:
-        """Return the kinds of the resources that a changed file has after the update."""
+    def resources_in(self, file: str) -> list[str]:
+        """Return the resources that a changed file has after the update."""
         change = self._changes.get(file)
-        by_id = self._manifests(file, change.after) if change else {}
-        return {manifest.kind for manifests in by_id.values() for manifest in manifests}
+        return list(self._manifests(file, change.after)) if change else []
 
 
 def _manifests_by_id(file: str, state: FileState | None) -> dict[str, list[Manifest]]:

@@ -517,6 +517,7 @@ def render_table(section: Section, page: Page, elsewhere: str) -> Iterator[Text]
             if sign == DELETED and len(row.names) > 1:  # a count does not say what is lost
                 members = _format_group_members(row.names, page.width - 4)
                 yield from page.wrap(Text("    ") + members, 4)
+            yield from _render_grants(row, page)
             continue
         head = Text.assemble((f"  {title}", "bold"))
         lines = list(_row_lines(row, Page(page.width - column)))
@@ -530,6 +531,14 @@ def render_table(section: Section, page: Page, elsewhere: str) -> Iterator[Text]
             head = Text()
     if section.omitted:
         yield from page.wrap(Text(f"  … and {section.omitted} more: {elsewhere}", "dim"), 4)
+
+
+def _render_grants(row: Row, page: Page) -> Iterator[Text]:
+    """Say what a new role or binding allows."""
+    for change in row.lines:
+        if isinstance(change, Change):
+            for grant in change.grants:
+                yield from page.wrap(Text.assemble("    ", _styled_sign(grant), " ", grant.what), 6)
 
 
 def _row_lines(row: Row, page: Page) -> Iterator[Text]:

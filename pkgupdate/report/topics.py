@@ -21,6 +21,7 @@ from pkgupdate.report.image_steps import format_image_steps, group_image_steps, 
 from pkgupdate.report.message import DOCUMENT
 from pkgupdate.report.notation import Notation
 from pkgupdate.report.phrases import Phrase, resource_phrases, routine_category, rule_phrases
+from pkgupdate.secrets.printable import printable
 from pkgupdate.util.listing import abbreviate_names
 
 _LESSER_ASPECTS: Final = {
@@ -60,13 +61,13 @@ def summarize_by_topic(entries: Iterable[Entry], notation: Notation, release: st
     by_topic: dict[Topic, list[Entry]] = {topic: [] for topic in Topic}
     for entry in entries:
         by_topic[Topic.VERSIONS if image_step(entry.decision) else entry.topic].append(entry)
-    by_topic[Topic.PERMISSIONS] += map(_as_grants, filter(_is_new_role, by_topic[Topic.ADDED]))
+    by_topic[Topic.PERMISSIONS] += map(_as_grants, filter(_has_grants, by_topic[Topic.ADDED]))
     routine = _routine_changes(by_topic.pop(Topic.ROUTINE), notation)
     rows = {topic: _rows(topic, its, notation, release) for topic, its in by_topic.items() if its}
     return TopicSummary(rows, routine)
 
 
-def _is_new_role(entry: Entry) -> bool:
+def _has_grants(entry: Entry) -> bool:
     return bool(entry.change.grants)
 
 
@@ -137,7 +138,11 @@ def _rank(entry: Entry) -> tuple[bool, ...]:
 
 def _name(entry: Entry) -> Name:
     """Leave out the file and the namespace, so that variants of one resource count once."""
-    return Name(*short_kind_and_name(entry.resource_id)) if entry.name.kind else entry.name
+    if not entry.name.kind:
+        return entry.name
+    kind, name = short_kind_and_name(entry.resource_id)
+    # Only its file identifies a kustomization.
+    return Name(kind, name) if name else Name("", printable(entry.decision.file))
 
 
 def _workloads_first(names: Iterable[Name]) -> list[Name]:

@@ -91,3 +91,34 @@ def test_a_role_with_too_many_combinations_is_not_expanded():
     many = [f"x{number}" for number in range(100)]
     rule = {"apiGroups": many, "resources": many, "verbs": many}
     assert permission_changes(from_plain([]), from_plain([rule])) is None
+
+
+BINDING = """\
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata: {name: b}
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: r}
+subjects: [{kind: Group, name: developers}]
+"""
+
+
+@pytest.mark.parametrize("file", ["w.yaml", "new.yaml"])
+@pytest.mark.parametrize("others", [0, 40], ids=["listing", "summary"])
+@pytest.mark.parametrize(
+    ("added", "access"),
+    [(role("patch"), "patch on pods"), (BINDING, "binds ClusterRole r to Group developers")],
+    ids=["role", "binding"],
+)
+def test_new_access_is_shown_in_a_report_of_any_length(added, access, others, file):
+    old = {"w.yaml": deployment()}
+    new = old | {f"a{number}.txt": "text" for number in range(others)}
+    new[file] = f"{deployment()}---\n{added}" if file in old else added
+    report = report_of(old, new)
+    assert access in short_text(report)
+    assert access in unfolded(report).replace("`", "")
+
+
+def test_a_loss_names_its_group_if_the_resource_stays_in_a_different_one():
+    old = {"r.yaml": role("get").replace("['']", "['', apps]")}
+    report = report_of(old, {"r.yaml": role("get")})
+    assert "get on `pods (apps)`" in unfolded(report)

@@ -5,7 +5,7 @@ import pytest
 from pkgupdate.document.parse import MAX_DEPTH
 from pkgupdate.document.stream import Stream
 from pkgupdate.errors import DocumentError
-from pkgupdate.report import effects
+from pkgupdate.report import effects, entries
 from pkgupdate.report.fitting import Page
 from pkgupdate.report.report import make_report
 from pkgupdate.report.styled import Text
@@ -130,6 +130,7 @@ def test_routine_changes_are_described_only_if_listed(monkeypatch, other_changes
         return change_of(item, **options)
 
     monkeypatch.setattr(effects, "summarize_change", record)
+    monkeypatch.setattr(entries, "summarize_change", record)
     result = merge(config_map("a"), config_map("b"), config_map("a"))
     text = render_text(make_report("merge", result.decisions, result.changes))
     assert ("+300 -300 lines" in text) is is_listed

@@ -91,3 +91,9 @@ def test_a_shortened_path_has_the_same_text_around_its_difference(room):
     old, new = cut_around_difference(path.format(""), path.format("config/"), room)
     assert "indexer/opensearch-security" in old
     assert one_line(new) == old.replace("indexer/", "indexer/config/")
+
+
+def test_a_kustomization_is_named_by_its_file():
+    old = {"a/kustomization.yaml": "kind: Kustomization\nnamePrefix: a-\n"}
+    new = {"a/kustomization.yaml": "kind: Kustomization\nnamePrefix: b-\n"}
+    assert "a/kustomization.yaml" in unfolded(report_of(old, new))
