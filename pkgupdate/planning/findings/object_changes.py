@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
+from typing import TYPE_CHECKING
 
 from pkgupdate.document.encoding import decode
 from pkgupdate.errors import PackageError
@@ -15,6 +16,9 @@ from pkgupdate.package.tree import FileState, Tree, read_file_state
 from pkgupdate.planning.record import Caution, ClusterObject, ObjectChanges
 from pkgupdate.util.file_names import MANIFEST_SUFFIXES
 
+if TYPE_CHECKING:
+    from pkgupdate.builds.gitops_search import Users
+
 
 def object_changes(before: Tree, changes: Sequence[FileChange]) -> ObjectChanges:
     """Compare the changed files. The others are read only if an object is missing from these."""
@@ -24,9 +28,19 @@ def object_changes(before: Tree, changes: Sequence[FileChange]) -> ObjectChanges
     return ObjectChanges(tuple(sorted(new - old)), removed)
 
 
-def as_kustomized(objects: ObjectChanges) -> ObjectChanges:
-    """Mark the removed objects of a package that a kustomization outside it builds."""
-    return objects._replace(removed=tuple(old.as_kustomized() for old in objects.removed))
+def as_deployed_by(users: Users, objects: ObjectChanges) -> ObjectChanges:
+    """Mark the removed objects that the package's users may deploy under a different name.
+
+    A directory source of Argo CD renames nothing, but fills in a missing namespace.
+    """
+    if not (objects.removed and users.folders):
+        return objects
+    plain = {deployer.folder for deployer, _ in users.deployers() if deployer.is_directory_source}
+    keeps_names = plain.issuperset(users.folders)
+    removed = (
+        old if keeps_names and old.namespace else old.as_kustomized() for old in objects.removed
+    )
+    return objects._replace(removed=tuple(removed))
 
 
 def with_skipped_functions(objects: ObjectChanges, skipped: Sequence[str]) -> ObjectChanges:

@@ -244,7 +244,7 @@ def _add_builds(
     progress: Callable[[str], None],
 ) -> BuildReport | None:
     from pkgupdate.planning.findings.deployment import PlannedFiles
-    from pkgupdate.planning.findings.object_changes import as_kustomized
+    from pkgupdate.planning.findings.object_changes import as_deployed_by
 
     steps = (*plan.record.version_steps(), *plan.packages[0].program_steps)
     planned = PlannedFiles(tree, plan.changes, sides, plan.warnings, steps, progress)
@@ -269,6 +269,6 @@ def _add_builds(
         plan.found,
         builds=tuple(report.builds),
         undeployed_images=report.undeployed_images,
-        objects=as_kustomized(plan.found.objects),
+        objects=as_deployed_by(report.users, plan.found.objects),
     )
     return report
