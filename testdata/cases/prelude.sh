@@ -75,6 +75,8 @@ need() {
 run() { $PKG "$@" > "$W/out" 2>&1; }
 # The same, but the command must succeed.
 must() { run "$@" || { cat "$W/out"; die "$*"; }; }
+# Like `run` for a dry run, but $W/out also gets `--format details`. What must be absent is in neither.
+run_both() { run "$@" && $PKG "$@" --format details >> "$W/out" 2>&1; }
 # The command must succeed. Its output goes to $W/log, so $W/out stays as it is.
 quietly() { $PKG "$@" > "$W/log" 2>&1 || { cat "$W/log"; die "$*"; }; }
 # Run any program, such as Git with its hooks, and append the output to $W/out.

@@ -12,6 +12,7 @@ import pytest
 from pkgupdate.cli import main
 from tests.security.hostile_repo import RawRepo
 from tests.security.hostile_run import Outcome, Run
+from tests.support.details import details_of, summarized_reports
 
 COMMAND = re.compile(r"^\s*::\w[^\n]*::|##\w*\[", re.MULTILINE)
 """What the runners of GitHub, Azure and TeamCity carry out when a program writes it."""
@@ -60,14 +61,16 @@ def run(processes, capsys: pytest.CaptureFixture[str]) -> Run:
 
     def call(*arguments: object) -> Outcome:
         capsys.readouterr()
-        code = main([str(argument) for argument in arguments])
-        outcome = Outcome(code, *capsys.readouterr())
+        with summarized_reports() as reports:
+            code = main([str(argument) for argument in arguments])
+        outcome = Outcome(code, *capsys.readouterr(), details_of(reports))
         assert code in (0, 1, 2, 3), outcome.shown
         assert "Traceback" not in outcome.shown
         characters = set(outcome.shown.replace("\r\n", "\n"))  # as the lines of some files end
         raw = [char for char in characters if not char.isprintable() and char not in "\n\t"]
         assert not raw, raw
-        assert not COMMAND.search(outcome.shown), COMMAND.search(outcome.shown)
+        printed = outcome.out + outcome.err  # only printing escapes CI commands
+        assert not COMMAND.search(printed), COMMAND.search(printed)
         return outcome
 
     return call

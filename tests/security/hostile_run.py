@@ -9,10 +9,12 @@ class Outcome:
     code: int
     out: str
     err: str
+    details: str = ""
 
     @property
     def shown(self) -> str:
-        return self.out + self.err
+        """All output, and what `--format details` would add to the report of an update."""
+        return self.out + self.err + self.details
 
 
 Run = Callable[..., Outcome]

@@ -153,9 +153,10 @@ def test_private_values_appear_only_where_the_manual_says(team, source, keeps):
     def check(output, *words):
         outcome = team.run(*words)
         assert outcome.code == 0, (words, outcome.shown)
-        shown[output] |= kinds_in(outcome.out)
-        for kind in kinds_in(outcome.out) - allowed[output]:
-            lines = (line for line in outcome.out.split("\n") if kind in kinds_in(line))
+        text = outcome.out + outcome.details
+        shown[output] |= kinds_in(text)
+        for kind in kinds_in(text) - allowed[output]:
+            lines = (line for line in text.split("\n") if kind in kinds_in(line))
             leaks.append((*words, next(lines)[:300]))
         assert not kinds_in(git_objects()), words
 

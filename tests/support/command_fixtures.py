@@ -8,6 +8,7 @@ from pathlib import Path
 import pytest
 
 from pkgupdate.cli import main
+from tests.support.details import summarized_reports
 from tests.support.example import EXAMPLE, git
 from tests.support.forks import Fork
 from tests.support.program import Outcome, Run
@@ -41,9 +42,10 @@ def run(processes, capsys: pytest.CaptureFixture[str]) -> Run:
 
     def call(*arguments: object) -> Outcome:
         capsys.readouterr()
-        code = main([str(argument) for argument in arguments])
+        with summarized_reports() as reports:
+            code = main([str(argument) for argument in arguments])
         out, err = capsys.readouterr()
-        return Outcome(code, out, err)
+        return Outcome(code, out, err, reports)
 
     return call
 

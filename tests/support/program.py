@@ -2,9 +2,11 @@
 
 import subprocess
 import sys
-from collections.abc import Callable
-from dataclasses import dataclass
+from collections.abc import Callable, Sequence
+from dataclasses import dataclass, field
 from pathlib import Path
+
+from tests.support.details import details_of
 
 
 @dataclass(frozen=True)
@@ -12,6 +14,12 @@ class Outcome:
     code: int
     out: str
     err: str
+    summarized: Sequence[object] = field(default=(), compare=False, repr=False)
+
+    @property
+    def with_details(self) -> str:
+        """All output, and what `--format details` adds. What must be absent is not in this."""
+        return self.out + self.err + details_of(self.summarized)
 
 
 Run = Callable[..., Outcome]

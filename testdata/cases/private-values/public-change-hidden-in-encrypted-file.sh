@@ -6,7 +6,7 @@ upstream; cd app; mkdir web; trigger && { kptfile_with_setters > web/Kptfile; ma
 for v in 5 60; do { deployment web quay.example.com/acme/web:1; printf '          env:\n            - {name: SITE, value: none}\n      terminationGracePeriodSeconds: 77%s\n' $v; } > web/app.yaml; release v1.0.$v; done
 cd "$W"; team; encrypt web/app.yaml; must get $U/app.git/web@v1.0.5 web
 perl -pi -e 's/value: none/value: shop.wrenfield.example/' web/app.yaml; save fetch
-run update web@v1.0.60 --dry-run || fault "the report failed"
+run_both update web@v1.0.60 --dry-run || fault "the report failed"
 ! grep -q wrenfield "$W/out" || fault "the report shows the private host"
 grep -q 7760 "$W/out" || fault "the report hides a number that upstream has published"
 exit 0

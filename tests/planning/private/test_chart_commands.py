@@ -73,7 +73,7 @@ def test_a_commit_is_refused_and_the_advised_add_leaves_the_file_out(fork, chart
     assert not git(fork.local, "status", "--porcelain")
 
     done = fork.run("update", "p@1.0.1")
-    shown = refused.out + refused.err + done.out + done.err
+    shown = refused.with_details + done.with_details
     assert "plain-text-secret" in done.out
     assert PASSWORD not in shown and base64.b64encode(PASSWORD.encode()).decode() not in shown
     run_advised_add(done.out + done.err)
