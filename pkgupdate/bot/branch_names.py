@@ -2,6 +2,7 @@
 
     BRANCH                  all packages
     BRANCH-FOLDER[.patch]   one package, or its patch while a minor step waits
+    BRANCH-FOLDER.inputs    its locked version with edited inputs, while a newer version waits
     BRANCH-ADDON.NUMBER     the copies of an add-on that take one release
 
 A numbered branch does not depend on its members, so none of them takes the history of the others
@@ -22,6 +23,7 @@ from pkgupdate.bot.summary import Outcome
 from pkgupdate.upstream.remote import repository_name
 
 PATCH_SUFFIX: Final = ".patch"
+INPUTS_SUFFIX: Final = ".inputs"
 _MAX_GAP: Final = 1
 """A number stays unused if its pull request could not be created."""
 
@@ -48,6 +50,10 @@ class BranchNames:
         suffix = branches.branch_suffix(folder, self.package_folders)
         return f"{self.prefix}-{suffix}{PATCH_SUFFIX if is_patch else ''}"
 
+    def of_inputs(self, folder: str) -> str:
+        """Return the branch for a package's edited inputs."""
+        return self.own(folder) + INPUTS_SUFFIX
+
     def numbered(self, outcome: Outcome) -> Iterator[str]:
         """Yield the branches that the releases of a package's add-on can have."""
         if outcome.addon:
@@ -70,5 +76,6 @@ class BranchNames:
         """Return all pull requests that may have had a package, in any mode and at any address."""
         folders = (outcome.folder, *outcome.former)
         own = (self.own(folder, is_patch=patch) for folder in folders for patch in (False, True))
-        requests = (request for name in (*own, self.prefix) for request in self.requests_of(name))
+        names = (*own, *map(self.of_inputs, folders), self.prefix)
+        requests = (request for name in names for request in self.requests_of(name))
         return [*requests, *self.release_history(outcome)]

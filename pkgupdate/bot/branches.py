@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import posixpath
 import re
-from collections.abc import Iterable, Sequence
-from contextlib import suppress
+from collections.abc import Iterable, Iterator, Sequence
+from contextlib import contextmanager, suppress
 from enum import Enum, auto
 from functools import cached_property
 from hashlib import sha256
@@ -13,6 +13,7 @@ from pathlib import Path
 from typing import Final
 
 from pkgupdate.bot import seal
+from pkgupdate.bot.changes_id import changes_id, is_changes_id
 from pkgupdate.bot.configured_ci import has_checks
 from pkgupdate.bot.hosts.commands import last_lines, run_command
 from pkgupdate.bot.runner import branch_of_job
@@ -115,6 +116,15 @@ def _subject(commit: str) -> str:
 def drop_commits_after(commit: str) -> None:
     """Take the job's own commits off the current branch. Uncommitted files are kept."""
     _git("reset", "--quiet", "--keep", commit)
+
+
+@contextmanager
+def returning_to_present_branch() -> Iterator[None]:
+    """Afterwards, check out again what is checked out now."""
+    branch = _git_or_empty("branch", "--show-current")
+    target = [branch] if branch else ["--detach", head_commit()]
+    yield
+    _git("switch", "--quiet", *target)
 
 
 def branch_suffix(folder: str, folders: Sequence[str]) -> str:
@@ -221,7 +231,7 @@ class JobCheckout:
         commits = _CheckoutCommits()
         headers, message = commits.read_commit_message("HEAD")
         purpose = seal.RequestPurpose(*map(printable, (package, self.base, version)))
-        plan = seal.changes_id(commits, self.start, "HEAD")
+        plan = changes_id(self.start, "HEAD")
         sealed = seal.with_seal(headers, seal.with_trailers(message, purpose, plan))
         identity = {
             f"GIT_{role.upper()}_{part}": value
@@ -367,13 +377,18 @@ class RemoteBranch:
         if not trailers:
             return self._is_from_earlier_release(tip)
         # A host's "Rebase" breaks the seal, but keeps the changes that the trailers describe.
-        if fork_point and seal.changes_id(self._commits, fork_point, tip) == trailers.plan:
+        if fork_point and self._has_sealed_changes(fork_point, tip, trailers.plan):
             return True
         below = (c for c in self._unmerged_commits(tip)[1:] if trailers.is_intact)
         step_start = next(
-            (c for c in below if seal.changes_id(self._commits, c, tip) == trailers.plan), None
+            (c for c in below if self._has_sealed_changes(c, tip, trailers.plan)), None
         )
         return step_start is not None and self._is_own_work(step_start)
+
+    def _has_sealed_changes(self, old: str, new: str, plan: str) -> bool:
+        if is_changes_id(plan):
+            return changes_id(old, new) == plan
+        return seal.blob_changes_id(self._commits, old, new) == plan
 
     def _is_our_target(self, base: str) -> bool:
         """A job that ran on this very branch sealed a commit on top of other people's."""

@@ -160,7 +160,8 @@ def _find_issue(issues: Sequence[Issue], job_key: str) -> tuple[Issue | None, di
 
 def _key(outcome: Outcome, need: Need) -> str:
     """A newer release does not restart the clock; only a merged update does."""
-    return key_of(outcome.folder, outcome.version, need.value, str(outcome.is_patch))
+    kind = "inputs" if outcome.is_for_inputs else str(outcome.is_patch)
+    return key_of(outcome.folder, outcome.version, need.value, kind)
 
 
 def _dates_to_store(

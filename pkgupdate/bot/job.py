@@ -11,6 +11,7 @@ from pkgupdate.bot import branches
 from pkgupdate.bot.branches import JobCheckout, Owner, RemoteBranch
 from pkgupdate.bot.ci_files import unreviewed_ci_error
 from pkgupdate.bot.dashboard import Dashboard
+from pkgupdate.bot.edited_inputs import hold_back_inputs, input_updates, moves_subpackage
 from pkgupdate.bot.faults import error_without_message
 from pkgupdate.bot.grouping import has_one_branch, missing_members
 from pkgupdate.bot.hosts.host import PullRequest
@@ -75,6 +76,7 @@ class Job:
         self.notes: list[str] = []
         self.has_failed = False
         self._other_failures: list[Outcome] = []
+        self._input_updates: list[Outcome] = []
 
     def run(self) -> list[Outcome]:
         """Return the outcome of every package. One failure does not stop the others."""
@@ -140,6 +142,8 @@ class Job:
             for branch in assigned:
                 if branch.is_release and branch.updated:
                     _note_missing_members(branch.updated, outcomes)
+            if not has_one_branch(self._options.requests):
+                assigned += self._commit_inputs_apart(updates, self._requests, outcomes)
             self._requests.reconcile(assigned, outcomes, versions)
             self.notes += self._requests.notes
         else:
@@ -152,6 +156,7 @@ class Job:
         for folder, error in without_target:
             self._on_error(folder, error)
         _follow_parents(outcomes)
+        outcomes += (o for o in self._input_updates if o.state is not UpdateState.CURRENT)
         self.has_failed |= any(outcome.state is UpdateState.FAILED for outcome in outcomes)
         return outcomes
 
@@ -191,10 +196,35 @@ class Job:
             self._checkout.start_branch(branch.name)
             for outcome in wanted:
                 self._update(updates, outcome, [o.report for o in wanted if o.report])
+            if is_only and self._requests:
+                # A newer version on this branch has the edited inputs already.
+                left_out = [o for o in branch.outcomes if o.state is not UpdateState.AVAILABLE]
+                for outcome in self._plan_input_updates(left_out):
+                    self._update(updates, outcome, ())
+                    wanted = [*wanted, outcome]
             if wanted := [o for o in wanted if o.state is UpdateState.AVAILABLE]:
                 self._seal(branch, wanted)
         except PkgUpdateError as error:
             self._fail(branch.name, wanted, error)
+
+    def _commit_inputs_apart(
+        self, updates: JobUpdates, requests: JobRequests, outcomes: Sequence[Outcome]
+    ) -> list[UpdateBranch]:
+        """Give the edited inputs of each package a branch of their own."""
+        own_branches = [
+            UpdateBranch(requests.names.of_inputs(outcome.folder), [outcome], [outcome])
+            for outcome in self._plan_input_updates(outcomes)
+        ]
+        if own_branches:
+            with branches.returning_to_present_branch():  # for the job's later steps
+                for branch in own_branches:
+                    self._commit_updates(updates, branch)
+        return own_branches
+
+    def _plan_input_updates(self, outcomes: Sequence[Outcome]) -> list[Outcome]:
+        planned = input_updates(outcomes, has_auto_merge=bool(self._options.merge_method))
+        self._input_updates += planned
+        return planned
 
     def _update(
         self,
@@ -211,6 +241,10 @@ class Job:
             _, report, error, _ = updates.update(outcome, earlier)
         except Exception as unexpected:  # a bug in one package must not stop the others
             report, error = None, error_without_message(unexpected)
+        if outcome.is_for_inputs and report and moves_subpackage(report):
+            branches.drop_commits_after(before)
+            outcome.is_wanted = False
+            return
         history: Sequence[PullRequest] = ()
         if report and report.changes:
             if self._requests:
@@ -221,7 +255,10 @@ class Job:
             )
             if commit and not error:
                 error = unreviewed_ci_error(report)
-        if error:
+        if error and outcome.is_for_inputs:
+            hold_back_inputs(outcome, error)
+            branches.drop_commits_after(before)
+        elif error:
             self._fail(outcome.folder, [outcome], error)
         elif outcome.report is None:
             outcome.state = UpdateState.HELD_BACK if outcome.held_back else UpdateState.CURRENT

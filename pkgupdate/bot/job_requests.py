@@ -11,7 +11,7 @@ from typing import Final
 
 from pkgupdate.bot import branches
 from pkgupdate.bot.assignment import Assignment
-from pkgupdate.bot.branch_names import BranchNames, is_numbered
+from pkgupdate.bot.branch_names import INPUTS_SUFFIX, BranchNames, is_numbered
 from pkgupdate.bot.branches import JobCheckout, Owner, RemoteBranch
 from pkgupdate.bot.description import describe, is_titled_like, verdict_of, with_paragraph
 from pkgupdate.bot.grouping import RELEASE, has_one_branch
@@ -51,6 +51,10 @@ from pkgupdate.secrets.printable import printable
 from pkgupdate.verdict.decide import CLEAN, REVIEW
 
 _NOT_OUR_BRANCH: Final = ("branch-foreign", "branch-is-target")
+_ONLY_INPUTS: Final = (
+    "This applies your edited values or rules to the present version. "
+    "Closing it does not decline a newer version."
+)
 _HOW_TO_LIFT: Final = {
     Hold.DRAFT: "mark it as ready",
     Hold.LABEL: f"remove the label `{LABELS[REVIEW]}`",
@@ -362,6 +366,9 @@ class JobRequests:
             return self._leave_to_person(branch.name, outcomes)
         if not outcomes:
             return Drop("its package no longer exists, or now uses a different branch")
+        is_for_inputs = branch.name != self._name and branch.name.endswith(INPUTS_SUFFIX)
+        if is_for_inputs and any(outcome.has_current_inputs for outcome in outcomes):
+            return Drop("the package has no edited inputs left to apply")
         # Only the branch's own update can replace it, and not a patch beside that.
         deciding = [outcome for outcome in outcomes if not outcome.is_patch] or outcomes
         if any(outcome.state is UpdateState.AVAILABLE for outcome in branch.wanted or deciding):
@@ -417,9 +424,14 @@ def _why_paused(outcome: Outcome) -> str:
 
 def _sibling_note(branch: UpdateBranch, group: Sequence[UpdateBranch]) -> str:
     """Say how a patch and the waiting update of the same package affect each other."""
+    if all(outcome.is_for_inputs for outcome in branch.updated):
+        return _ONLY_INPUTS
     folders = {outcome.folder for outcome in branch.updated}
     others = (outcome for other in group if other is not branch for outcome in other.updated)
-    sibling = next((outcome for outcome in others if outcome.folder in folders), None)
+    sibling = next(
+        (outcome for outcome in others if outcome.folder in folders and not outcome.is_for_inputs),
+        None,
+    )
     if not (sibling and sibling.report):
         return ""
     version = escape_prose(short_ref(sibling.report.packages[0].to_ref))

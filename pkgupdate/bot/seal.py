@@ -165,8 +165,8 @@ def makes_same_changes(
     return _changes(commits, base, pushed) == _changes(commits, target, wanted)
 
 
-def changes_id(commits: Commits, old: str, new: str) -> str:
-    """Return a hash of the changes between two commits, which survives a plain rebase."""
+def blob_changes_id(commits: Commits, old: str, new: str) -> str:
+    """Return the `Pkgupdate-Plan` of jobs up to 0.14, a hash of the changed files' blob ids."""
     return _hash(_changes(commits, old, new))
 
 

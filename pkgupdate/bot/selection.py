@@ -11,6 +11,7 @@ from pathlib import Path, PurePosixPath
 from typing import Final
 
 from pkgupdate.advice import PKG, command
+from pkgupdate.bot.edited_inputs import locked_choice
 from pkgupdate.bot.records import folder_key
 from pkgupdate.bot.summary import Outcome
 from pkgupdate.errors import PkgUpdateError, UpstreamError
@@ -93,7 +94,9 @@ class Selection:
                 self._describe_newer(repositories, outcome, f"the range is {KPTFILE_REF}")
             outcomes.append(outcome)
             if outcome.is_wanted and outcome.choice and (patch := outcome.choice.of_patch()):
-                outcomes.append(replace(outcome, choice=patch, held_back="", is_patch=True))
+                outcomes.append(
+                    replace(outcome, choice=patch, held_back="", is_patch=True, locked=None)
+                )
         return outcomes
 
     def add_routes(self, outcomes: Iterable[Outcome], repositories: Repositories) -> None:
@@ -201,6 +204,9 @@ class Selection:
         outcome.is_moving = not is_at_target
         # A later stage may wait for weeks. That must not delay its new values or `customize` rules.
         keeps_own_work = earlier and choice.waiting and choice.ref == package.follows.ref
+        is_too_young = choice.is_waiting and choice.waiting and not keeps_own_work
+        if (outcome.is_moving or is_too_young) and not status.mismatch:
+            outcome.locked = locked_choice(upstream, package, choice)
         if choice.is_waiting and not choice.waiting and (mismatch := status.mismatch):
             outcome.hold_back(mismatch.problem, mismatch.remedy)
         elif choice.is_waiting and not keeps_own_work:

@@ -43,6 +43,8 @@ class Outcome:
     report: its update, if it has one. held_back: why a newer version is not proposed.
     hint: what a person must do, other than a review, for the package to move again.
     is_patch: a second outcome of the package, for a patch while its minor step waits.
+    is_for_inputs: a further outcome of the package; see `edited_inputs.py`.
+    locked: the choice that keeps its version, if a newer one exists and the copy allows that.
     is_left_to_kptfile: its range is `kptfile`, and nobody has edited its ref.
     is_moving: the choice is another version than the locked one.
     on_branch: the version on its branch, if that is left to a person and so was not replaced.
@@ -77,6 +79,8 @@ class Outcome:
     source: Hashable = None
     route: Route | None = None
     is_blocked: bool = False
+    is_for_inputs: bool = False
+    locked: VersionChoice | None = None
 
     @property
     def result(self) -> str:
@@ -87,6 +91,11 @@ class Outcome:
     def is_proposed(self) -> bool:
         """Whether this run updates it to another version."""
         return self.is_wanted and self.is_moving
+
+    @property
+    def has_current_inputs(self) -> bool:
+        """Whether this run updated it to its locked version, and that changed nothing."""
+        return self.is_wanted and not self.is_moving and self.report is None
 
     @property
     def waits_for_earlier_stage(self) -> bool:
@@ -121,9 +130,11 @@ def render_summary(outcomes: Sequence[Outcome], notes: Sequence[str] = ()) -> st
 def _render_table(outcomes: Sequence[Outcome]) -> str:
     if not outcomes:
         return "No package with an upstream was found.\n"
-    sentence = _tally([outcome for outcome in outcomes if not outcome.is_patch], "package")
+    sentence = _tally([o for o in outcomes if not (o.is_patch or o.is_for_inputs)], "package")
     if patches := [outcome for outcome in outcomes if outcome.is_patch]:
         sentence += f" {_tally(patches, 'separate patch update')}"
+    if edited := [outcome for outcome in outcomes if outcome.is_for_inputs]:
+        sentence += f" {_tally(edited, 'separate input update')}"
     if all(outcome.state is UpdateState.CURRENT for outcome in outcomes):
         sentence = "All packages are up to date."
     table = table_lines(("package", "version", "result", "reason"), map(_cells, outcomes))
@@ -139,6 +150,8 @@ def _tally(outcomes: Sequence[Outcome], noun: str) -> str:
 def version_text(outcome: Outcome) -> str:
     """``v1.0.0``, or with an update ``v1.0.0 → v1.1.0``."""
     present = short_ref(outcome.version)
+    if outcome.is_for_inputs:
+        return f"{present} with edited inputs"
     if outcome.on_branch:
         return f"{present} → {short_ref(outcome.on_branch)}"
     if outcome.report is None:

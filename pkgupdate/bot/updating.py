@@ -82,7 +82,8 @@ class JobUpdates:
 
         earlier: the updates that the current branch already has.
         """
-        plan = self._plans.pop((outcome.folder, outcome.is_patch), None)
+        key = outcome.folder, outcome.is_patch
+        plan = None if outcome.is_for_inputs else self._plans.pop(key, None)
         if plan and shares_a_build(plan, earlier):
             plan = None
         updates, target = self._updates_of(outcome)

@@ -13,6 +13,7 @@ from pkgupdate.bot.runner import job_url
 from tests.support.conda_programs import program
 from tests.support.encrypted_secrets import RECIPIENT, sops
 from tests.support.example import git
+from tests.support.forks import POLICY, config_map
 from tests.support.gitea_server import running_gitea
 from tests.support.helm_repository import helm_repository
 
@@ -145,6 +146,25 @@ def test_patches_of_a_chart_with_an_encrypted_secret_merge_themselves(
         body = gitea.ask("config/pulls/4")["body"]
         assert "upstream adds `stringData.salt`; edit your encrypted file with sops" in body
         assert "pkgupdate choose" not in body
+
+
+def test_a_branch_stays_ours_after_the_rebase_button_and_a_decline_delays_no_rule(runner, gitea):
+    runner.publish("v1.1.0")
+    runner.job()
+    runner.push({"a.yaml": "# Ours\n" + config_map(a="v1.0.0")})
+    # Gitea notices the push, and checks for conflicts, in the background.
+    main = runner.pushed("refs/heads/main")
+    while not ((pull := gitea.ask("config/pulls/1"))["mergeable"] and pull["base"]["sha"] == main):
+        time.sleep(0.05)
+    gitea.ask("config/pulls/1/update?style=rebase", "POST")
+    assert runner.pushed() != pull["head"]["sha"]
+    runner.publish("v1.1.1")
+    assert "reviewer's commit" not in runner.job()
+
+    gitea.decline("config", 1)
+    runner.push({"../pkgupdate.yaml": POLICY + "customize: {labels: {team: blue}}\n"})
+    assert "1 declined. 1 separate input update: 1 in review." in runner.job()
+    assert gitea.ask("config/pulls/2")["head"]["ref"] == "up-p.inputs"
 
 
 @pytest.mark.full
