@@ -14,6 +14,7 @@ from pathlib import Path
 from typing import Final
 
 from pkgupdate.journal.state import state_directory
+from pkgupdate.util.locks import atomic_replacement, open_file
 from pkgupdate.util.repository import find_repository
 from pkgupdate.util.run_id import current_run
 
@@ -30,8 +31,10 @@ def add_to_last_run(root: Path, record_id: str) -> None:
     earlier = records if run == current_run() else []
     content = {"format": _FORMAT, "run": current_run(), "records": [*earlier, record_id]}
     with suppress(OSError):
-        file.unlink(missing_ok=True)  # it may belong to another user, and must not become stale
-        file.write_text(json.dumps(content), encoding="utf-8")
+        file.unlink(missing_ok=True)  # if the write fails, the earlier run must not stay the last
+        with atomic_replacement(file) as new:
+            new.touch(0o600)
+            new.write_text(json.dumps(content), encoding="utf-8")
 
 
 def is_in_last_run(root: Path, record_id: str) -> bool:
@@ -44,8 +47,8 @@ def _file_for(root: Path) -> Path:
 
 
 def _read(file: Path) -> tuple[str, Sequence[str]]:
-    with suppress(OSError, ValueError):
-        match json.loads(file.read_bytes()):
+    with suppress(OSError, ValueError), open_file(file) as stream:
+        match json.load(stream):
             case {"format": version, "run": str(run), "records": list(ids)} if version == _FORMAT:
                 return run, ids
     return "", []

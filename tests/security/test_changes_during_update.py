@@ -161,8 +161,9 @@ def test_special_files_in_the_state_folder_are_not_read(
     subprocess.run([*git, *who, "commit", "-qm", "get"], check=True)
     for words in (("blame", "dest"), ("blame", "dest", "*"), ("update", "dest@v2")):
         assert world.run(*words, writes=True).code == 0
-    (state,) = (world.work / ".git/pkgupdate").iterdir()
-    kept = sorted(state.iterdir())
+    last_run = world.work / ".git/pkgupdate/last-run"
+    (state,) = set(last_run.parent.iterdir()) - {last_run}
+    kept = [*sorted(state.iterdir()), last_run]
     assert {"files", "lock", "trace", "undo"} <= {path.name.partition("-")[0] for path in kept}
     for number, path in enumerate(kept):
         path.unlink()
