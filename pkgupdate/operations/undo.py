@@ -13,6 +13,7 @@ from pkgupdate.git.repository.commit import undo_update
 from pkgupdate.git.repository.decrypted_files import decrypted_among
 from pkgupdate.git.repository.process import Git
 from pkgupdate.journal.journal import (
+    last_update_contents,
     protections_from_last_update,
     undo_changes,
     was_changed_by_last_run,
@@ -89,6 +90,7 @@ def undo_package(
     """Revert the last update, pass the restored paths to `show`, and suggest next steps."""
     try:
         protected = protections_from_last_update(package, whole_walk=whole_walk)
+        recorded = last_update_contents(package, whole_walk=whole_walk)
         paths = undo_update(package, whole_walk=whole_walk)
     except ApplyError as error:
         check_package(package)
@@ -104,7 +106,9 @@ def undo_package(
         note(f"note: still protected: {target}; to remove it: {unprotect}")
     if protected:
         suggest_policy_commit(package, "Add a protection", note)
-    if restored and (step := _git_step(package, restored, keeps_policy=bool(protected))):
+    # `choose` may have restored a file already, while HEAD still has the update's version of it.
+    reverted = [*map(site_on_disk(package).stored_name, recorded), *restored]
+    if restored and (step := _git_step(package, reverted, keeps_policy=bool(protected))):
         note(step)
 
 

@@ -1,5 +1,6 @@
 """`undo` without an argument reverts uncommitted updates, and those of the last run."""
 
+import shlex
 from pathlib import Path
 
 import pytest
@@ -51,6 +52,16 @@ def test_uncommitted_updates_of_earlier_runs_are_undone(team, run):
     git(team.local, "add", "--all")
     Path("r/a.yaml").write_text(config_map(size="large", owner="shop"))
     assert (run("undo").code, updated()) == (0, "r")
+
+
+def test_the_advised_commit_has_a_file_that_choose_restored(team, run):
+    team.edit({"a.yaml": config_map(size="medium")})
+    team.ok("update", "p@v1.0.1", "--commit")
+    team.ok("choose", "p", "--on-conflict=local")
+    advice = run("undo").err.partition("next: git ")[2]
+    git(team.local, *shlex.split(advice))
+    assert git(team.local, "status", "--porcelain") == ""
+    assert "medium" in git(team.local, "show", "HEAD:p/a.yaml")
 
 
 @pytest.mark.parametrize("content", [None, "{", '{"format": 2, "run": "", "records": []}'])
