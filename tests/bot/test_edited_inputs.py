@@ -7,12 +7,12 @@ import pytest
 
 from pkgupdate.bot.updating import JobUpdates
 from pkgupdate.errors import PkgUpdateError
-from tests.bot.test_job_requests import merge, open_titles, set_policy
 from tests.support.auto_merge import AUTO
 from tests.support.conda_programs import program
 from tests.support.example import git
 from tests.support.forks import config_map
 from tests.support.helm_repository import helm_repository
+from tests.support.job_requests import merge, open_titles, set_policy
 
 RULE = "customize: {labels: {team: blue}}\n"
 INPUTS = "up-p.inputs"

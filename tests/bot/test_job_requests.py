@@ -8,27 +8,13 @@ import pytest
 from pkgupdate.bot.hosts.host import Description
 from tests.support.auto_merge import AUTO, merging
 from tests.support.example import git
-from tests.support.forks import POLICY, Fork, config_map
+from tests.support.forks import Fork, config_map
+from tests.support.job_requests import merge, open_titles, set_policy
 
 __all__ = ["merging"]
 
 
 pytestmark = pytest.mark.usefixtures("host")
-
-
-def set_policy(runner, text):
-    runner.push({"../pkgupdate.yaml": POLICY + text})
-
-
-def merge(runner, host, number):
-    git(runner.local, "switch", "-q", "main")
-    git(runner.local, "merge", "-q", "--squash", runner.pushed(host.requests[number].branch))
-    runner.push({})
-    host.change(number, state="merged")
-
-
-def open_titles(host):
-    return {request.branch: request.title for request in host.open_requests()}
 
 
 @pytest.mark.parametrize(("policy", "code"), [("range: patch\n", 0), ("range: [\n", 1)])
