@@ -9,7 +9,6 @@ from collections import Counter, defaultdict
 from collections.abc import Iterable, Sequence
 from typing import Final, NamedTuple
 
-from pkgupdate.merge.decisions import ONLY_A_PATCH
 from pkgupdate.references.importance import is_workload
 from pkgupdate.report.applied import with_common_names
 from pkgupdate.report.brief import Name, short_kind_and_name
@@ -80,8 +79,7 @@ def _rows(
 ) -> list[TopicRow]:
     """Return the phrases by the resources that they apply to. Equal changes appear once."""
     if topic in (Topic.REMOVED, Topic.ADDED):
-        # Workloads come first, but not if only a patch of one is removed.
-        ordered = sorted(entries, key=lambda e: _is_patch(e) or not is_workload(_name(e).kind))
+        ordered = sorted(entries, key=lambda e: not is_workload(_name(e).kind))
         return [TopicRow("", list(dict.fromkeys(_name_phrase(e, notation) for e in ordered)))]
     if topic is Topic.RULES:
         return [TopicRow("", rule_phrases(entries, notation))]
@@ -104,13 +102,7 @@ def _rows(
     return rows
 
 
-def _is_patch(entry: Entry) -> bool:
-    return entry.decision.note.startswith(ONLY_A_PATCH)
-
-
 def _name_phrase(entry: Entry, notation: Notation) -> Phrase:
-    if _is_patch(entry):
-        return Phrase("a patch in ", notation.code(entry.decision.file))
     name = _name(entry)
     if name.kind and name.name:
         is_rbac = entry.topic is Topic.ADDED and name.kind in RBAC_KINDS

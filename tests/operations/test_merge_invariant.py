@@ -230,8 +230,10 @@ def test_commit_has_the_locked_version_and_the_edits_of_both_branches(
         for name, (file, _) in tip.items()
         if name in base.keys() - versions[version].keys() and file != base[name][0]
     }
+    # Upstream's additions follow that resource into its file, and so into the file's conflict.
+    renamed_files = [f"{text.partition(': ')[0]}:" for text in moved.values()]
     for question in user.questions:
-        causes = ("team-", *team.deleted, *moved.values())
+        causes = ("team-", *team.deleted, *renamed_files)
         assert any(cause in question for cause in causes), question
     chosen = tips["own" if user.answer == "l" else "other"]
     edited |= {name for name in moved.keys() & chosen.keys() if moved[name] in asked}

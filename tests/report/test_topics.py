@@ -39,8 +39,10 @@ def test_a_removed_patch_is_not_worded_as_its_target():
     removed = decision("spec", "x", MISSING, "apps/Deployment/web")
     removed = removed._replace(path=(), subject=Subject.RESOURCE, note=ONLY_A_PATCH)
     entries = classify_changes(make_report("update", [removed], []))
-    ((_, [phrase], _),) = summarize_by_topic(entries, PLAIN, "").rows[Topic.REMOVED]
-    assert phrase.head + phrase.text == "a patch in a.yaml"
+    rows = summarize_by_topic(entries, PLAIN, "").rows
+    assert Topic.REMOVED not in rows
+    ((_, [phrase], _),) = rows[Topic.REMOVED_SETTINGS]
+    assert phrase.head + phrase.text == "the patch in a.yaml"
 
 
 def test_a_rewritten_command_is_one_change():

@@ -4,9 +4,11 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Callable, Iterator, Mapping, Sequence
+from itertools import product
 from typing import Final, NamedTuple, TypeAlias
 
 from pkgupdate.matching.engine import Evidence, Pass
+from pkgupdate.matching.thresholds import MAX_RENAME_PAIRS
 from pkgupdate.merge.decisions import Decision, Place, Rule, Subject
 from pkgupdate.merge.judge import Case, note_decision
 from pkgupdate.merge.rules.setter_patterns import MARK
@@ -127,15 +129,21 @@ def _match_additions(
     added.original_paths = upstream.original_paths | local.original_paths
     added.run_passes(ADDITION_PASSES)
     names = NameEvidence(upstream.names.after, local.names.after)
-    in_merged_files = group_resources(added.added_items(), lambda r: (r.directory, r.identity))
+    in_merged_files = group_resources(added.added_items(), _name_in_folder)
     pairs: list[tuple[Resource, Resource]] = []
-    for new in added.removed_items():
-        if new.identity and new.is_named:
-            namesakes = in_merged_files[new.directory, new.identity]
-            namesakes = namesakes or _unclaimed_resources(local, new.identity, new.directory)
-            pairs += ((new, own) for own in namesakes if _are_one_addition(names, new, own))
+    for news in group_resources(added.removed_items(), _name_in_folder).values():
+        identity, folder = news[0].identity, news[0].directory
+        if not (identity and identity.is_named):
+            continue
+        owns = in_merged_files[folder, identity] or _unclaimed_resources(local, identity, folder)
+        if len(news) * len(owns) <= MAX_RENAME_PAIRS:
+            pairs += (pair for pair in product(news, owns) if _are_one_addition(names, *pair))
     added.accept_pairs(_FOUND, pairs)
     return added
+
+
+def _name_in_folder(resource: Resource) -> tuple[str, Identity | None]:
+    return resource.directory, resource.identity
 
 
 def _are_one_addition(names: NameEvidence, new: Resource, own: Resource) -> bool:
