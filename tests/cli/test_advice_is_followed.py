@@ -361,6 +361,16 @@ def edit_after_the_update(team):
     return re.sub(r"git revert COMMIT", "", team.run("undo", SHOP))
 
 
+@provokes("nothing-to-undo", f"undo {QUOTED}")
+def only_an_earlier_committed_update_is_on_record(team):
+    team.start()
+    team.update("--commit")
+    team.fork.ok("get", f"{team.address}@v1", "other")
+    team.fork.ok("update", "other@v2", "--allow-dirty")
+    team.fork.ok("undo", "other")
+    return team.run("undo")
+
+
 @provokes("undo-changed", "git revert ")
 def edit_after_the_committed_update(team):
     team.start()
