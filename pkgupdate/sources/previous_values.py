@@ -18,6 +18,7 @@ from pkgupdate.secrets.encryption import is_ciphertext
 from pkgupdate.sources.masking import PLACEHOLDER
 from pkgupdate.sources.scalars import decode_base64_text, split_into_documents, walk_scalars
 from pkgupdate.sources.source import Files
+from pkgupdate.util.lines import plain_lines
 
 _OTHER_SECRET_FIELD: Final = {"data": "stringData", "stringData": "data"}
 
@@ -114,7 +115,7 @@ def recode_secret_entry(text: str, field: str) -> str:
         return ""
     if field == "data":
         return base64.b64encode(text.encode()).decode()
-    return decode_base64_text("".join(text.splitlines()))  # the API server ignores line breaks
+    return decode_base64_text("".join(plain_lines(text)))  # the API server ignores line breaks
 
 
 def _scalars_of_same_length(node: nodes.Node, others: Sequence[nodes.Node]) -> list[nodes.Scalar]:

@@ -230,6 +230,7 @@ WRITERS = {
     "bot/hosts/rate_limit.py": "when a host may next be called",
     "bot/runner.py": "the summary and the outputs of a CI job",
     "onboarding/unfinished.py": "a list of what `setup` has not committed yet",
+    "journal/last_run.py": "which changes the last command made, beside the journals",
     "cli/commands/fleet.py": "a log",
     "cli/ask.py": "a value for the person's editor",
     "cli/crashlog.py": "the log of a crash",
