@@ -54,7 +54,7 @@ def updated_packages(folder: Path) -> list[Path]:
 def recently_updated_packages(folder: Path, note: Note) -> list[Path]:
     """Like `updated_packages`, for an `undo` that names nothing.
 
-    A package keeps its record for good, so this leaves out the committed updates of earlier runs.
+    A package's record never expires, so this leaves out the committed updates of earlier runs.
     Raises ApplyError `nothing-to-undo` if there are only such.
     """
     packages = updated_packages(folder)

@@ -180,8 +180,11 @@ def _cut_with_same_context(old: str, new: str, room: int) -> tuple[str, str] | N
     head, end = before[:start], before[len(before) - tail :]
 
     def excerpts(context: int) -> tuple[str, str]:
-        left = "…" * (start > context) + "".join(head[-context:])
-        right = "".join(end[:context]) + "…" * (tail > context)
+        left, right = "".join(head[-context:]), "".join(end[:context])
+        if start > context:
+            left = f"…{left}"
+        if tail > context:
+            right = f"{right}…"
         return left + differences[0] + right, left + differences[1] + right
 
     for context in _CONTEXT_SEGMENTS:

@@ -60,18 +60,11 @@ def summarize_by_topic(entries: Iterable[Entry], notation: Notation, release: st
     by_topic: dict[Topic, list[Entry]] = {topic: [] for topic in Topic}
     for entry in entries:
         by_topic[Topic.VERSIONS if image_step(entry.decision) else entry.topic].append(entry)
-    by_topic[Topic.PERMISSIONS] += map(_as_grants, filter(_has_grants, by_topic[Topic.ADDED]))
+    granting = [entry for entry in by_topic[Topic.ADDED] if entry.change.grants]
+    by_topic[Topic.PERMISSIONS] += [entry._replace(topic=Topic.PERMISSIONS) for entry in granting]
     routine = _routine_changes(by_topic.pop(Topic.ROUTINE), notation)
     rows = {topic: _rows(topic, its, notation, release) for topic, its in by_topic.items() if its}
     return TopicSummary(rows, routine)
-
-
-def _has_grants(entry: Entry) -> bool:
-    return bool(entry.change.grants)
-
-
-def _as_grants(entry: Entry) -> Entry:
-    return entry._replace(topic=Topic.PERMISSIONS)
 
 
 def _rows(

@@ -134,8 +134,10 @@ def unchecked_builds(report: Report) -> list[Build]:
 
 def unexplained_reason_lines(report: Report, folder: str = "") -> Iterator[str]:
     """Yield the reasons that have no section, note, build or line among the `review_lines`."""
+    if not has_verdict(report):
+        return
     lines = []
-    for reason in decide_verdict(report).reasons if has_verdict(report) else ():
+    for reason in decide_verdict(report).reasons:
         has_place = reason.name in (*_WITH_SECTION, *_ONLY_IN_VERDICT, *_ABOUT_VERSIONS)
         is_noted = any(reason.message in note for note in report.notes)
         if not (has_place or is_noted or reason.build or reason.cause == UNREAD_NOTES_CAUSE):
