@@ -55,12 +55,12 @@ from pkgupdate.planning.update import UpdateResult, write_update
 from pkgupdate.planning.versions.locks import version_of_locked_commit
 from pkgupdate.planning.written import Written
 from pkgupdate.report.message import path_text
+from pkgupdate.report.net_effect import net_effect_of_steps
 from pkgupdate.report.report import (
     Item,
     ReplayLine,
     Report,
     StepLine,
-    net_effect_of_steps,
     report_plan,
 )
 from pkgupdate.secrets.printable import printable

@@ -13,7 +13,8 @@ from pkgupdate.merge.sides import Sides
 from pkgupdate.package.package_merge import merge_trees
 from pkgupdate.package.tree import FileKind, FileState, MemoryTree
 from pkgupdate.report.markdown import render_markdown
-from pkgupdate.report.report import Report, make_report, net_effect_of_steps
+from pkgupdate.report.net_effect import net_effect_of_steps
+from pkgupdate.report.report import Report, make_report
 from pkgupdate.report.text import render_text
 from tests.package.support import merge
 from tests.support.applied_changes import decision, filler, one_line, updated

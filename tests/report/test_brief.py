@@ -24,7 +24,8 @@ from pkgupdate.report.brief import short_field_name, short_name
 from pkgupdate.report.display import cut_around_difference
 from pkgupdate.report.effects import classify_changes
 from pkgupdate.report.markdown import render_markdown
-from pkgupdate.report.report import Item, Report, make_report, net_effect_of_steps
+from pkgupdate.report.net_effect import net_effect_of_steps
+from pkgupdate.report.report import Item, Report, make_report
 from pkgupdate.report.text import render_text
 from pkgupdate.upstream.commits import Commit
 from tests.support.reports import both_texts
