@@ -24,7 +24,7 @@ from pkgupdate.secrets.printable import printable
 from pkgupdate.util.listing import abbreviate_names
 
 if TYPE_CHECKING:
-    from pkgupdate.planning.package_plan import PackagePlan
+    from pkgupdate.planning.plan import PackagePlan
 
 
 def print_report(report: Report, form: Format, policy: Policy | None = None, **extra: Any) -> None:

@@ -11,7 +11,7 @@ from pkgupdate.errors import PkgUpdateError
 from pkgupdate.fleet.overview import format_location, render_name_table, short_names, version_text
 from pkgupdate.fleet.targets import fetch_histories
 from pkgupdate.kptfile.kptfile import format_upstream, normalized_source
-from pkgupdate.planning.locked_directory import path_in_locked_commit
+from pkgupdate.planning.upstream_directory import path_in_locked_commit
 from pkgupdate.report.as_json import API_VERSION, error_json
 from pkgupdate.report.display import count
 from pkgupdate.upstream.address import normalize_directory

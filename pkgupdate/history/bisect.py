@@ -17,7 +17,7 @@ from pkgupdate.errors import PackageError, PkgUpdateError, UsageError
 from pkgupdate.history.upstream_steps import Pace, UpstreamRoute, find_upstream_steps
 from pkgupdate.kptfile.kptfile import read_package_kptfile
 from pkgupdate.package.tree import DiskTree, write_tree
-from pkgupdate.planning.plan import plan_update
+from pkgupdate.planning.on_disk import plan_update
 from pkgupdate.planning.trees import changed_tree
 from pkgupdate.planning.update_options import UpdateRequest
 from pkgupdate.util.scratch import scratch_folder

@@ -42,12 +42,14 @@ from pkgupdate.package.package_merge import merge_trees
 from pkgupdate.package.tree import DiskTree, Overlay, Tree
 from pkgupdate.planning.checkout import Checkout
 from pkgupdate.planning.facts import Step, combine_steps
-from pkgupdate.planning.plan import Plan, check_builds_in_checkout, plan_tree, plan_update
-from pkgupdate.planning.planned_tree import (
+from pkgupdate.planning.in_memory import (
     decide_staging_in_checkout,
     draft_plan,
     masking_function_errors,
+    plan_tree,
 )
+from pkgupdate.planning.on_disk import check_builds_in_checkout, plan_update
+from pkgupdate.planning.plan import Plan
 from pkgupdate.planning.record import UpdateRecord
 from pkgupdate.planning.tracking.package import LocalPackage
 from pkgupdate.planning.trees import changed_tree

@@ -13,8 +13,8 @@ from pkgupdate.merge.decisions import Kind
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.package_merge import merge_trees
-from pkgupdate.planning.locked_directory import located_kptfile, path_in_locked_commit
 from pkgupdate.planning.trees import CommitTree, changed_tree
+from pkgupdate.planning.upstream_directory import located_kptfile, path_in_locked_commit
 from pkgupdate.upstream.address import check_ref, normalize_directory
 from pkgupdate.upstream.refs import Refs, fetched_tag, package_versions
 from pkgupdate.upstream.versions import Version, compare_versions, parse_version

@@ -390,7 +390,7 @@ def complete_porch_directory(directory: str, ref: str) -> str:
     """Complete a directory that Porch wrote relative to the one registered for its repository.
 
     Heuristic: it has no leading slash, unlike kpt's, and the tag is `PREFIX/DIRECTORY/v3` or
-    `PREFIX/DIRECTORY/v2.0.0`. For other refs, see `planning/locked_directory.py`.
+    `PREFIX/DIRECTORY/v2.0.0`. For other refs, see `planning/upstream_directory.py`.
     """
     if directory.startswith("/"):
         return directory

@@ -236,7 +236,7 @@ class _FunctionRun:
                 hint=f"run `{command('update', PKG, ref=self._config.ref or None)}` in a clone",
             )
         from pkgupdate.krm.removed_setters import removed_setter_notes
-        from pkgupdate.planning.plan import plan_tree
+        from pkgupdate.planning.in_memory import plan_tree
         from pkgupdate.planning.repositories import Repositories
         from pkgupdate.planning.update_options import PackageSettings, RunOptions, UpdateRequest
 

@@ -16,12 +16,12 @@ from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.kptfile import GIT_FILES, Kptfile, read_kptfile
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.tree import DiskTree, Tree
-from pkgupdate.planning.locked_directory import located_kptfile
 from pkgupdate.planning.repositories import Repositories, for_each_upstream, public_repo
 from pkgupdate.planning.tracking.package import LocalPackage
 from pkgupdate.planning.tracking.selected_files import selected_files
 from pkgupdate.planning.trees import changed_tree
 from pkgupdate.planning.update_options import RunOptions, UpdateRequest
+from pkgupdate.planning.upstream_directory import located_kptfile
 from pkgupdate.planning.versions.answers import VersionChoice
 from pkgupdate.planning.versions.choice import Followed, VersionRequest, choose_version
 from pkgupdate.planning.versions.commit_pins import newer_commits_note

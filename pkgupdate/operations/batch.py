@@ -10,7 +10,8 @@ from pkgupdate.advice import about, fill_in
 from pkgupdate.errors import PkgUpdateError, UsageError
 from pkgupdate.operations.target import PackageTarget, Targets
 from pkgupdate.package.changes import FileChange
-from pkgupdate.planning.plan import Plan, plan_update
+from pkgupdate.planning.on_disk import plan_update
+from pkgupdate.planning.plan import Plan
 from pkgupdate.planning.repositories import Repositories
 from pkgupdate.planning.update_options import PackageSettings, UpdateRequest
 from pkgupdate.report.display import count

@@ -21,9 +21,9 @@ from pkgupdate.operations.add_commands import add_commands
 from pkgupdate.package.changes import FileChange
 from pkgupdate.planning.checkout import Checkout
 from pkgupdate.planning.last_update import LastUpdate
-from pkgupdate.planning.locked_files import locked_collisions
-from pkgupdate.planning.package_plan import Plan
+from pkgupdate.planning.plan import Plan
 from pkgupdate.planning.policy.policies import add_protection_changes
+from pkgupdate.planning.undecrypted_files import locked_collisions
 from pkgupdate.planning.write_file import store_schema
 from pkgupdate.planning.written import Written
 from pkgupdate.report.display import count

@@ -30,13 +30,13 @@ from pkgupdate.operations.target import apply_plan_command
 from pkgupdate.package.assemble.manual_values import value_source_text
 from pkgupdate.package.tree import EMPTY_TREE, DiskTree
 from pkgupdate.planning.last_update import LastUpdate
-from pkgupdate.planning.plan import (
-    Plan,
+from pkgupdate.planning.on_disk import (
     is_single_resource_merge,
     lock_and_recover,
     normalized_plan,
     plan_update,
 )
+from pkgupdate.planning.plan import Plan
 from pkgupdate.planning.policy.policies import (
     add_protection_changes,
     planned_protections,

@@ -15,7 +15,8 @@ from pkgupdate.merge.decisions import Choices
 from pkgupdate.operations.batch import PlanInputs, Planned, for_each_package
 from pkgupdate.operations.next_steps import keep_functions_hint, next_steps
 from pkgupdate.operations.target import PackageTarget, Targets
-from pkgupdate.planning.plan import Plan, plan_update
+from pkgupdate.planning.on_disk import plan_update
+from pkgupdate.planning.plan import Plan
 from pkgupdate.planning.refusals import check_package
 from pkgupdate.planning.repositories import Repositories
 from pkgupdate.planning.update import UpdateResult, run_update

@@ -33,14 +33,15 @@ from pkgupdate.operations.review_gate import has_private_values, may_commit, rev
 from pkgupdate.operations.target import PackageTarget, Targets
 from pkgupdate.planning.checkout import Checkout
 from pkgupdate.planning.clean_work_tree import require_clean_work_tree
-from pkgupdate.planning.locked_directory import located_kptfile
-from pkgupdate.planning.plan import Plan, lock_and_recover, plan_update
+from pkgupdate.planning.on_disk import lock_and_recover, plan_update
+from pkgupdate.planning.plan import Plan
 from pkgupdate.planning.refusals import check_package, collisions_error
 from pkgupdate.planning.repositories import Repositories
 from pkgupdate.planning.root_version import choose_for_root, examined_root
 from pkgupdate.planning.tracking.package import LocalPackage
 from pkgupdate.planning.update import Merge, UpdateResult, plan_and_ask
 from pkgupdate.planning.update_options import PackageSettings, RunOptions, UpdateRequest
+from pkgupdate.planning.upstream_directory import located_kptfile
 from pkgupdate.planning.versions.answers import VersionChoice
 from pkgupdate.planning.versions.choice import Followed, VersionRequest
 from pkgupdate.planning.versions.copy_notes import describe_copy

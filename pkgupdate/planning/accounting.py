@@ -38,7 +38,7 @@ from pkgupdate.package.model.identity import document_identity
 from pkgupdate.package.model.sources import path_in
 from pkgupdate.package.tree import FileState, Tree, read_file_state
 from pkgupdate.planning.merging import MergeLog
-from pkgupdate.planning.package_plan import Plan, relative_to_root
+from pkgupdate.planning.plan import Plan, relative_to_root
 from pkgupdate.planning.rendering.rendered import renamed_identities
 from pkgupdate.planning.trees import changed_tree
 from pkgupdate.settings.policy_file import is_policy_file

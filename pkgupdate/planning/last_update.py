@@ -37,21 +37,21 @@ from pkgupdate.package.model.subpackages import find_kptfile
 from pkgupdate.package.package_merge import merge_trees
 from pkgupdate.package.tree import DiskTree, MemoryTree, Tree, read_file_state
 from pkgupdate.planning.checkout import Checkout
-from pkgupdate.planning.locked_directory import located_kptfile
-from pkgupdate.planning.origins import attach_origin
-from pkgupdate.planning.package_plan import Plan
-from pkgupdate.planning.planned_tree import (
+from pkgupdate.planning.in_memory import (
     decide_staging_in_checkout,
     draft_plan,
     masking_function_errors,
     plan_tree,
 )
-from pkgupdate.planning.previous_files import UpdateRecord, find_last_update
+from pkgupdate.planning.origins import attach_origin
+from pkgupdate.planning.plan import Plan
+from pkgupdate.planning.previous_files import PreviousFiles, find_last_update
 from pkgupdate.planning.rendering.unrendered import PENDING_CHECK, RENDER_ONCE
 from pkgupdate.planning.repositories import Repositories
 from pkgupdate.planning.resource_merge import merge_with_settings
 from pkgupdate.planning.trees import changed_tree, changes_between, may_have_mutators
 from pkgupdate.planning.update_options import PackageSettings, RunOptions, UpdateRequest
+from pkgupdate.planning.upstream_directory import located_kptfile
 from pkgupdate.planning.versions.next_version import followed_renames
 from pkgupdate.provenance.lookup import trace_package
 from pkgupdate.provenance.marks import origins_at_path
@@ -76,7 +76,7 @@ class LastUpdate:
     """The last update of the package at `root`.
 
     settings: those that it was made with; the policy's choices are ignored.
-    record: the result of `find_last_update`, if the caller has it. before: the pre-update files.
+    previous: the result of `find_last_update`, if the caller has it. before: the pre-update files.
     files: stand in for those on disk, to revisit an earlier update.
     commit: the commit that the update was rebuilt from; empty if the journal has it.
     Raises ApplyError `nothing-to-choose` if no update is on record, PackageError `kptfile-broken`.
@@ -88,14 +88,14 @@ class LastUpdate:
         settings: PackageSettings,
         run: RunOptions,
         *,
-        record: UpdateRecord | None = None,
+        previous: PreviousFiles | None = None,
         files: Tree | None = None,
     ) -> None:
         self._root, self._now = root, files or DiskTree(root)
-        self._record = record or find_last_update(root, self._now)
+        self._previous = previous or find_last_update(root, self._now)
         self._as_made = self
         self._plans: deque[tuple[Policy, Plan]] = deque(maxlen=_KEPT_PLANS)
-        changes, self.commit, options = self._record
+        changes, self.commit, options = self._previous
         recorded = dict(options or ())
         self.before = changed_tree(self._now, changes)
         kptfile = read_kptfile(self._now.read(KPTFILE))
@@ -120,7 +120,9 @@ class LastUpdate:
 
     def with_settings(self, settings: PackageSettings) -> LastUpdate:
         """Return the update as other settings make it. Its changes include that difference."""
-        other = LastUpdate(self._root, settings, self._run, record=self._record, files=self._now)
+        other = LastUpdate(
+            self._root, settings, self._run, previous=self._previous, files=self._now
+        )
         other._as_made = self
         return other
 
@@ -137,7 +139,7 @@ class LastUpdate:
     @property
     def options(self) -> MergeOptions | None:
         """What the journal must record after a change; None if nothing more is known."""
-        recorded, current = self._record.options, self._settings.options
+        recorded, current = self._previous.options, self._settings.options
         if recorded is None or current is None or not self.has_other_settings:
             return None
         return (*current, *(pair for pair in recorded if pair[0] in (ORIGINAL, ACCEPT_UPSTREAM)))
@@ -356,7 +358,7 @@ class LastUpdate:
         plan.changes = list(changes)
         if not self.commit:
             result = changed_tree(self._now, changes)
-            names = sorted({change.path for change in (*self._record.changes, *changes)})
+            names = sorted({change.path for change in (*self._previous.changes, *changes)})
             states = (
                 (n, read_file_state(self.before, n), read_file_state(result, n)) for n in names
             )
@@ -368,7 +370,7 @@ class LastUpdate:
                 draft = draft_plan(self.before, settings, self._request, repositories)
                 work = draft.work(plan.changes)
                 if not self.commit:
-                    written = changed_tree(self.before, self._record.changes)
+                    written = changed_tree(self.before, self._previous.changes)
                     return work._replace(later_edits=changes_between(written, self._now))
                 stored = (checkout.committed_content(f"{self.commit}^", c.path) for c in changes)
                 # Git's history lacks the private files from before the update.

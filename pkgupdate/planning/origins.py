@@ -26,13 +26,13 @@ from pkgupdate.package.tree import (
     read_file_state,
 )
 from pkgupdate.planning.checkout import Checkout
-from pkgupdate.planning.locked_directory import whole_directory
 from pkgupdate.planning.repositories import Repositories
 from pkgupdate.planning.tracking.linked_files import with_linked_files
 from pkgupdate.planning.tracking.selected_files import locked_tree
 from pkgupdate.planning.tracking.views import customized_view, upstream_view
 from pkgupdate.planning.trees import fetched_trees
 from pkgupdate.planning.update_options import RunOptions
+from pkgupdate.planning.upstream_directory import whole_directory
 from pkgupdate.provenance.lookup import Line, Provenance, trace_package
 from pkgupdate.provenance.steps import package_history
 from pkgupdate.provenance.trace import Tracer

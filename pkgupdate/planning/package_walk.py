@@ -30,8 +30,8 @@ from pkgupdate.merge.sides import Sides
 from pkgupdate.package.model.sources import ancestors, path_in
 from pkgupdate.package.model.subpackages import kptfile_dirs, package_dirs
 from pkgupdate.package.tree import Tree
-from pkgupdate.planning.package_plan import PackagePlan
-from pkgupdate.planning.planner import Planner
+from pkgupdate.planning.fetch_and_merge import Planner
+from pkgupdate.planning.plan import PackagePlan
 from pkgupdate.secrets.printable import printable
 from pkgupdate.upstream.address import normalize_directory
 from pkgupdate.upstream.remote import parse_remote, same_repo

@@ -20,8 +20,8 @@ from pkgupdate.settings.config import ORIGINAL, MergeOptions
 _Locks: TypeAlias = Mapping[str, LockSection | None]
 
 
-class UpdateRecord(NamedTuple):
-    """The changes that revert an update.
+class PreviousFiles(NamedTuple):
+    """The files from before an update, as the changes that revert it.
 
     commit: the update's commit, if Git supplied them. options: None unless the journal has them.
     """
@@ -31,7 +31,7 @@ class UpdateRecord(NamedTuple):
     options: MergeOptions | None = None
 
 
-def find_last_update(root: Path, now: Tree) -> UpdateRecord:
+def find_last_update(root: Path, now: Tree) -> PreviousFiles:
     """Return the update that wrote the current locks. Raises ApplyError `nothing-to-choose`.
 
     A clone has no journal, and after a pull or a switch the journal describes a different update.
@@ -47,11 +47,11 @@ def find_last_update(root: Path, now: Tree) -> UpdateRecord:
     old = {c.path: parse_lock(c.after.content if c.after else None) for c in kptfiles}
     new = {c.path: parse_lock(c.before.content if c.before else None) for c in kptfiles}
     if _moves_locks_to_current(locks, old, new):
-        return UpdateRecord(changes, options=options)
+        return PreviousFiles(changes, options=options)
     keeps_locks = bool(changes) and old == new  # as after `render` or `update --original`
     is_merged_again = ORIGINAL in dict(options or ())
     if keeps_locks and is_merged_again and can_undo(root):
-        return UpdateRecord(changes, options=options)
+        return PreviousFiles(changes, options=options)
     checkout = Checkout(root)
     for commit in checkout.commits_changing(locks):
         old, new = (
@@ -62,9 +62,9 @@ def find_last_update(root: Path, now: Tree) -> UpdateRecord:
             break
         # Adding a subpackage is not an update.
         if _moves_locks_to_current(locks, {path: lock for path, lock in old.items() if lock}, new):
-            return UpdateRecord(checkout.changes_to_restore(f"{commit}^"), commit)
+            return PreviousFiles(checkout.changes_to_restore(f"{commit}^"), commit)
     if keeps_locks:
-        return UpdateRecord(changes, options=options)
+        return PreviousFiles(changes, options=options)
     hint = f"check for a newer version: {command('outdated', root)}"
     if checkout.is_shallow():
         hint = "this clone is shallow; fetch the history: git fetch --unshallow"

@@ -26,7 +26,7 @@ from pkgupdate.package.tree import (
 )
 from pkgupdate.package.upstream_paths import check_upstream_paths
 from pkgupdate.package.write_check import check_write
-from pkgupdate.planning.locked_directory import whole_directory
+from pkgupdate.planning.upstream_directory import whole_directory
 from pkgupdate.upstream.address import normalize_directory
 
 if TYPE_CHECKING:

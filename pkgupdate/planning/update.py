@@ -15,7 +15,8 @@ from pkgupdate.errors import PkgUpdateError
 from pkgupdate.merge.decisions import Choices, Decision
 from pkgupdate.merge.policy import Target
 from pkgupdate.merge.warnings import fatal_warning_error
-from pkgupdate.planning.plan import Plan, apply_plan, lock_and_recover
+from pkgupdate.planning.on_disk import apply_plan, lock_and_recover
+from pkgupdate.planning.plan import Plan
 from pkgupdate.planning.policy.policies import (
     add_protection_changes,
     new_policy_file_notes,

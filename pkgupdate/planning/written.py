@@ -13,7 +13,7 @@ from pkgupdate.settings.policy_file import policy_schema_path
 
 if TYPE_CHECKING:
     from pkgupdate.package.changes import FileChange
-    from pkgupdate.planning.package_plan import Plan
+    from pkgupdate.planning.plan import Plan
 
 
 def new_schema_files(written: Mapping[Path, Iterable[FileChange]]) -> list[Path]:

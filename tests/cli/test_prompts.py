@@ -20,7 +20,7 @@ from pkgupdate.merge.sides import Sides
 from pkgupdate.package.changes import PackageMerge
 from pkgupdate.package.package_merge import merge_trees
 from pkgupdate.package.tree import FileKind, FileState, MemoryTree
-from pkgupdate.planning import plan as plan_module
+from pkgupdate.planning import on_disk
 from tests.support.example import git
 from tests.support.program import Run
 from tests.support.terminal import at_a_terminal
@@ -830,14 +830,14 @@ def test_editing_a_plan_does_not_replan_after_each_answer(
 ) -> None:
     """A large package takes a while; only the files that an answer concerns are merged again."""
     plans: list[Path] = []
-    make = plan_module.plan_update
+    make = on_disk.plan_update
 
     def counted(root: Path, *words: object) -> object:
         plans.append(root)
         return make(root, *words)  # type: ignore[arg-type]
 
     monkeypatch.setattr("pkgupdate.operations.plan.plan_update", counted)
-    monkeypatch.setattr(plan_module, "plan_update", counted)
+    monkeypatch.setattr(on_disk, "plan_update", counted)
     numbers = []
     for answers in (["*", ""], ["*", "1", "l", "1", "u", "1", "l", "1", "u", ""]):
         talk = Talk(*answers)

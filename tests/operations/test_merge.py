@@ -136,7 +136,7 @@ def test_dev_null_is_an_absent_file(run: Run, sides: list[str], tmp_path: Path) 
     outcome = run(
         "merge", sides[0], "--upstream=/dev/null", sides[2], f"--output={tmp_path}/l.yaml"
     )
-    assert "taken as empty" not in outcome.out
+    assert "treated as empty" not in outcome.out
     assert not (tmp_path / "l.yaml").exists()
 
 

@@ -6,7 +6,7 @@ from pathlib import Path
 from pkgupdate.document.document import Document
 from pkgupdate.kptfile.rewrite import copy_fields
 from pkgupdate.merge.policy import Policy
-from pkgupdate.planning.plan import plan_update
+from pkgupdate.planning.on_disk import plan_update
 from pkgupdate.planning.update_options import PackageSettings, UpdateRequest
 from pkgupdate.upstream.address import parse_address
 from tests.planning import package_cases

@@ -8,7 +8,7 @@ from pkgupdate.document.values import MISSING
 from pkgupdate.merge.policy import Policy, Target
 from pkgupdate.planning.accounting import account_for_changes
 from pkgupdate.planning.merging import MergeLog
-from pkgupdate.planning.package_plan import PackagePlan, Plan
+from pkgupdate.planning.plan import PackagePlan, Plan
 from pkgupdate.planning.record import PackageRecord
 from pkgupdate.planning.trees import changes_between
 from tests.package.support import merge, resource, tree

@@ -12,7 +12,7 @@ import pytest
 
 from pkgupdate import merge_yaml
 from pkgupdate.package.tree import DiskTree
-from pkgupdate.planning.plan import apply_plan
+from pkgupdate.planning.on_disk import apply_plan
 from tests.support.faults import count
 from tests.support.upstream_repo import (
     Repo,

@@ -14,7 +14,8 @@ import pytest
 
 from pkgupdate.errors import ApplyError
 from pkgupdate.package.tree import blob_id
-from pkgupdate.planning.plan import Plan, apply_plan
+from pkgupdate.planning.on_disk import apply_plan
+from pkgupdate.planning.plan import Plan
 from tests.security.hostile_repo import KPTFILE, RawRepo, config_map, snapshot
 from tests.security.hostile_run import Run
 from tests.security.hostile_world import World

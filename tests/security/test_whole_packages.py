@@ -16,7 +16,8 @@ from hypothesis import strategies as st
 
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.package.tree import DiskTree, FileKind
-from pkgupdate.planning.plan import Plan, apply_plan
+from pkgupdate.planning.on_disk import apply_plan
+from pkgupdate.planning.plan import Plan
 from pkgupdate.upstream.address import parse_address
 from tests.security.hostile_repo import EXEC, FILE, KPTFILE, Entry, RawRepo, link, snapshot
 from tests.support.seeds import rounds

@@ -7,7 +7,7 @@ from pkgupdate.merge.policy import WarningRule
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.tree import FileKind, FileState, MemoryTree
-from pkgupdate.planning.package_plan import PackagePlan, Plan
+from pkgupdate.planning.plan import PackagePlan, Plan
 from pkgupdate.planning.private.filters import StoredForm
 from pkgupdate.planning.private.inputs import Work
 from pkgupdate.planning.private.storage import Storage

@@ -7,7 +7,9 @@ import subprocess
 from pathlib import Path
 
 from pkgupdate.planning.get import get_package
-from pkgupdate.planning.plan import Plan, apply_plan, lock_and_recover, plan_tree, plan_update
+from pkgupdate.planning.in_memory import plan_tree
+from pkgupdate.planning.on_disk import apply_plan, lock_and_recover, plan_update
+from pkgupdate.planning.plan import Plan
 from pkgupdate.planning.repositories import Repositories
 from pkgupdate.planning.update_options import PackageSettings, RunOptions, UpdateRequest
 from tests.support.example import last_commit

@@ -37,9 +37,9 @@ from pkgupdate.operations.next_steps import next_steps
 from pkgupdate.operations.target import enclosing_package
 from pkgupdate.package.tree import DiskTree
 from pkgupdate.planning.last_update import LastUpdate
-from pkgupdate.planning.plan import lock_and_recover
+from pkgupdate.planning.on_disk import lock_and_recover
 from pkgupdate.planning.policy.policies import protection_notes
-from pkgupdate.planning.previous_files import UpdateRecord, find_last_update
+from pkgupdate.planning.previous_files import PreviousFiles, find_last_update
 from pkgupdate.planning.rendering.unrendered import PENDING_CHECK
 from pkgupdate.planning.update_options import PackageSettings
 from pkgupdate.report.masked import masked_copy
@@ -77,18 +77,18 @@ def choose(
     handling = collision_handling(flags.get("on_conflict", "rules"), can_prompt=False)
     is_asked = handling.refuses or flags.keys() <= _RENDER_FLAGS
     with lock_and_recover(root):
-        record = find_last_update(root, DiskTree(root))
+        previous = find_last_update(root, DiskTree(root))
 
         def settings_with(given: Mapping[str, Any]) -> PackageSettings:
-            config = load_settings(context, root, with_flags(record.options, given))
+            config = load_settings(context, root, with_flags(previous.options, given))
             return PackageSettings.from_config(config)
 
-        as_made, wanted = _flags_as_made_and_wanted(flags, record, is_asked=is_asked)
+        as_made, wanted = _flags_as_made_and_wanted(flags, previous, is_asked=is_asked)
         made_with, repeated_with = settings_with(as_made), settings_with(wanted)
-        last = LastUpdate(root, made_with, run_options(context), record=record)
+        last = LastUpdate(root, made_with, run_options(context), previous=previous)
         if _restructuring(made_with) != _restructuring(repeated_with):
             last = last.with_settings(repeated_with)
-        is_render_known = record.options is not None or "render" in flags or made_with.render
+        is_render_known = previous.options is not None or "render" in flags or made_with.render
 
         def caveats(*, is_written: bool = False) -> list[MergeWarning]:
             if is_render_known or not last.has_pipeline:
@@ -163,13 +163,13 @@ def _with_caveats(warnings: list[MergeWarning], caveats: list[MergeWarning]) -> 
 
 
 def _flags_as_made_and_wanted(
-    flags: Mapping[str, Any], record: UpdateRecord, *, is_asked: bool
+    flags: Mapping[str, Any], previous: PreviousFiles, *, is_asked: bool
 ) -> tuple[dict[str, Any], dict[str, Any]]:
     """Return what is added to the recorded options to rebuild the update, and to repeat it."""
     as_made = {name: flags[name] for name in flags if name == "allow_exec"}
     if is_asked:  # the other flags then only decide what is asked
         as_made = {name: flags[name] for name in flags if name not in RESTRUCTURING}
-    if record.options is None and "render" in flags:  # the user says how it was made
+    if previous.options is None and "render" in flags:  # the user says how it was made
         as_made["render"] = flags["render"]
     return as_made, as_made | {name: flags[name] for name in RESTRUCTURING if name in flags}
 

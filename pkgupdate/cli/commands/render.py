@@ -23,8 +23,9 @@ from pkgupdate.operations.next_steps import next_steps
 from pkgupdate.operations.target import enclosing_package
 from pkgupdate.planning.checkout import Checkout
 from pkgupdate.planning.local_masks import with_masked_errors
+from pkgupdate.planning.on_disk import lock_and_recover
 from pkgupdate.planning.packages import own_view
-from pkgupdate.planning.plan import Plan, lock_and_recover
+from pkgupdate.planning.plan import Plan
 from pkgupdate.planning.rendering.copy_history import CopyHistory, setter_context
 from pkgupdate.planning.rendering.own_render import (
     decide_staging_of_render,

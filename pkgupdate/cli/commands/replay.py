@@ -19,7 +19,7 @@ from pkgupdate.operations.next_steps import next_steps
 from pkgupdate.package.model.ownership import package_address
 from pkgupdate.planning.checkout import Checkout
 from pkgupdate.planning.local_masks import local_masks
-from pkgupdate.planning.plan import lock_and_recover
+from pkgupdate.planning.on_disk import lock_and_recover
 from pkgupdate.planning.private.moves import moves_of
 from pkgupdate.planning.private.staging import decide_without_inputs
 from pkgupdate.planning.update import refusal_error

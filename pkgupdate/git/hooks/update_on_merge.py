@@ -11,7 +11,8 @@ from pkgupdate.git.repository.own_work import unstaged_among
 from pkgupdate.git.repository.process import Git
 from pkgupdate.merge.decisions import Decision
 from pkgupdate.merge.policy import OnConflict
-from pkgupdate.planning.plan import Plan, plan_update
+from pkgupdate.planning.on_disk import plan_update
+from pkgupdate.planning.plan import Plan
 from pkgupdate.planning.repositories import Repositories
 from pkgupdate.planning.update import UpdateResult, run_update
 from pkgupdate.planning.update_options import PackageSettings, RunOptions, UpdateRequest

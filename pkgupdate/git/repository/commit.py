@@ -40,7 +40,7 @@ from pkgupdate.util.subjects import with_prefix
 from pkgupdate.verdict.versions import version_of
 
 if TYPE_CHECKING:
-    from pkgupdate.planning.package_plan import PackagePlan
+    from pkgupdate.planning.plan import PackagePlan
     from pkgupdate.planning.repositories import Repositories
     from pkgupdate.planning.update_options import RunOptions
     from pkgupdate.upstream.commits import Commit

@@ -15,8 +15,8 @@ from pkgupdate.merge.warnings import rules_enabling_only
 from pkgupdate.package.tree import MemoryTree, Overlay, Tree
 from pkgupdate.planning.checkout import Checkout
 from pkgupdate.planning.current_source import with_recorded_inputs
-from pkgupdate.planning.package_plan import Plan
-from pkgupdate.planning.planned_tree import draft_plan, masking_function_errors
+from pkgupdate.planning.in_memory import draft_plan, masking_function_errors
+from pkgupdate.planning.plan import Plan
 from pkgupdate.planning.repositories import Repositories
 from pkgupdate.planning.snapshots import fetch_non_git_versions
 from pkgupdate.planning.strategies import DEFAULT_STRATEGY

@@ -130,7 +130,7 @@ def remove_leftovers(root: Path, charts: list[UpdatedChart], notes: list[str]) -
     notes: gets the two versions, if the files lose the changes of one.
     """
     from pkgupdate.journal.journal import apply_changes
-    from pkgupdate.planning.plan import lock_and_recover
+    from pkgupdate.planning.on_disk import lock_and_recover
 
     if not (repository := find_repository(root)):
         return []

@@ -35,12 +35,6 @@ from pkgupdate.operations.adopt.copy import MIN_EXPLAINED, Adoption, LocalCopy, 
 from pkgupdate.operations.adopt.joined import joining_files
 from pkgupdate.operations.adopt.known import recognize_in_repository
 from pkgupdate.package.comparison import Difference, diff_trees
-from pkgupdate.planning.locked_directory import (
-    directory_to_record,
-    is_relative,
-    located_kptfile,
-    whole_directory,
-)
 from pkgupdate.planning.packages import fetched_files
 from pkgupdate.planning.repositories import Repositories
 from pkgupdate.planning.strategies import DEFAULT_STRATEGY
@@ -53,6 +47,12 @@ from pkgupdate.planning.tracking.selected_files import (
 )
 from pkgupdate.planning.tracking.views import record_git_upstream
 from pkgupdate.planning.trees import CommitTree
+from pkgupdate.planning.upstream_directory import (
+    directory_to_record,
+    is_relative,
+    located_kptfile,
+    whole_directory,
+)
 from pkgupdate.references.image_fields import container_images
 from pkgupdate.report.display import count
 from pkgupdate.secrets.printable import printable

@@ -12,7 +12,7 @@ from pkgupdate.package.model.file_types import is_kustomization
 from pkgupdate.package.tree import Tree
 from pkgupdate.planning.checkout import Checkout
 from pkgupdate.planning.customizing.package_rules import PackageRules, own_rules, package_rules
-from pkgupdate.planning.package_plan import PackagePlan
+from pkgupdate.planning.plan import PackagePlan
 from pkgupdate.planning.trees import Workspace
 from pkgupdate.planning.update_options import PackageSettings, UpdateRequest
 from pkgupdate.secrets.printable import printable

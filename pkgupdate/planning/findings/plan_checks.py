@@ -44,7 +44,7 @@ if TYPE_CHECKING:
     from pkgupdate.package.tree import Tree
     from pkgupdate.planning.findings.deployment import CheckBuilds
     from pkgupdate.planning.merging import MergeLog
-    from pkgupdate.planning.package_plan import Plan
+    from pkgupdate.planning.plan import Plan
     from pkgupdate.planning.record import PackageRecord
     from pkgupdate.planning.tracking.package import Package
     from pkgupdate.planning.trees import Workspace

@@ -20,7 +20,7 @@ from pkgupdate.verdict.versions import Effect, VersionStep, describe_major_step,
 if TYPE_CHECKING:
     from pkgupdate.package.changes import FileChange
     from pkgupdate.package.tree import FileState, Tree
-    from pkgupdate.planning.package_plan import PackagePlan
+    from pkgupdate.planning.plan import PackagePlan
     from pkgupdate.references.index import Manifest
 
 

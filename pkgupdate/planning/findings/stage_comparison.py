@@ -52,7 +52,7 @@ from pkgupdate.package.model.ownership import Ownership
 from pkgupdate.package.model.sources import path_in
 from pkgupdate.package.tree import Tree, translated_tree
 from pkgupdate.planning.findings.stage_images import ImageUpdate
-from pkgupdate.planning.package_plan import Plan
+from pkgupdate.planning.plan import Plan
 from pkgupdate.planning.tracking.package import Package
 from pkgupdate.planning.trees import changed_tree
 from pkgupdate.planning.versions.answers import NOT_COMPARED, Promotion, StageChange, StageRun

@@ -34,7 +34,7 @@ from pkgupdate.verdict.notes import NamedNote, Note
 from pkgupdate.verdict.reasons import ReasonName
 
 if TYPE_CHECKING:
-    from pkgupdate.planning.package_plan import Plan
+    from pkgupdate.planning.plan import Plan
 
 
 def settle_policy_files(plan: Plan, local: Tree, package: Package, *, has_policy: bool) -> None:

@@ -31,7 +31,7 @@ from pkgupdate.sources.private_text import PrivateText
 from pkgupdate.util.regex import regex
 
 if TYPE_CHECKING:
-    from pkgupdate.planning.package_plan import Plan
+    from pkgupdate.planning.plan import Plan
 
 _TOKEN: Final = regex(r"""[^\s`'"=,()\[\]…]+""")
 _PART: Final = regex(r"[^/:@]+")

@@ -44,7 +44,7 @@ from pkgupdate.verdict.reasons import ReasonName
 from pkgupdate.verdict.rules import VerdictRules
 
 if TYPE_CHECKING:
-    from pkgupdate.planning.package_plan import Plan
+    from pkgupdate.planning.plan import Plan
     from pkgupdate.sources.snapshot import Snapshot
 
 _NO_RULES: Final = VerdictRules()

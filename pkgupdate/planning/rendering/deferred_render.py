@@ -39,9 +39,8 @@ from pkgupdate.package.package_merge import merge_trees
 from pkgupdate.package.tree import Tree
 from pkgupdate.planning.checkout import Checkout
 from pkgupdate.planning.last_update import LastUpdate
-from pkgupdate.planning.locked_directory import located_kptfile
-from pkgupdate.planning.package_plan import Plan
-from pkgupdate.planning.previous_files import UpdateRecord, find_last_update, parse_lock
+from pkgupdate.planning.plan import Plan
+from pkgupdate.planning.previous_files import PreviousFiles, find_last_update, parse_lock
 from pkgupdate.planning.rendering.rendered_merge import CHECK
 from pkgupdate.planning.rendering.rendered_version import RenderedVersion
 from pkgupdate.planning.repositories import Repositories
@@ -53,6 +52,7 @@ from pkgupdate.planning.trees import (
     may_have_mutators,
 )
 from pkgupdate.planning.update_options import DeferredRender, PackageSettings, UpdateRequest
+from pkgupdate.planning.upstream_directory import located_kptfile
 from pkgupdate.secrets.printable import printable
 from pkgupdate.settings.merge_options import is_rendered, load_with_options
 from pkgupdate.upstream.address import normalize_directory
@@ -81,20 +81,20 @@ def with_deferred_render(
         plan.notes.append(NamedNote(Note.OLD_OUTPUT_UNKNOWN, printable(_MAY_REMAIN + cause)))
 
     try:
-        record = find_last_update(root, now)
+        previous = find_last_update(root, now)
     except ApplyError:
         if may_have_mutators(now.entries, now.read) and checkout.is_shallow():
             note_unknown_output(
                 "this clone is shallow; run `git fetch --unshallow`, and this again"
             )
         return plan
-    if not _may_have_left_output(record, now):
+    if not _may_have_left_output(previous, now):
         return plan
 
     made_with = settings
-    if record.options is not None:
-        made_with = PackageSettings.from_config(load_with_options(root, record.options))
-    plain = LastUpdate(root, made_with._replace(render=None), repositories.run, record=record)
+    if previous.options is not None:
+        made_with = PackageSettings.from_config(load_with_options(root, previous.options))
+    plain = LastUpdate(root, made_with._replace(render=None), repositories.run, previous=previous)
     # A step that upstream has removed must not fail this run for want of a container.
     render = settings.render and settings.render._replace(best_effort=True)
     rendering = plain.with_settings(made_with._replace(render=render))
@@ -129,11 +129,11 @@ def apparent_edits(
     return [d for d in in_resources if d.changes_data and d.place.file not in setting_files]
 
 
-def _may_have_left_output(record: UpdateRecord, now: Tree) -> bool:
-    before = changed_tree(now, record.changes)
-    if is_rendered(record.options) or KPTFILE not in before.entries:
+def _may_have_left_output(previous: PreviousFiles, now: Tree) -> bool:
+    before = changed_tree(now, previous.changes)
+    if is_rendered(previous.options) or KPTFILE not in before.entries:
         return False
-    is_update = bool(record.commit) or record.options is not None or _lock(before) != _lock(now)
+    is_update = bool(previous.commit) or previous.options is not None or _lock(before) != _lock(now)
     return is_update and any(may_have_mutators(t.entries, t.read) for t in (before, now))
 
 

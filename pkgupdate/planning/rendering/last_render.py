@@ -35,7 +35,7 @@ from pkgupdate.package.package_merge import check_result
 from pkgupdate.package.tree import FileState, Tree, read_file_state
 from pkgupdate.planning.checkout import Checkout
 from pkgupdate.planning.merging import MergeLog
-from pkgupdate.planning.package_plan import Plan
+from pkgupdate.planning.plan import Plan
 from pkgupdate.planning.policy.policies import policy_for_subdirectory
 from pkgupdate.planning.rendering.encrypted_setters import missed_setter_warnings
 from pkgupdate.planning.rendering.render_losses import Losses

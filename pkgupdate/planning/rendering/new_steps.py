@@ -34,7 +34,7 @@ from pkgupdate.package.model.sources import FilteredTree, is_below
 from pkgupdate.package.model.subpackages import find_kptfile
 from pkgupdate.package.tree import Tree
 from pkgupdate.planning.merging import MergeLog
-from pkgupdate.planning.package_plan import Plan
+from pkgupdate.planning.plan import Plan
 from pkgupdate.planning.policy.policies import policy_for_subdirectory
 from pkgupdate.planning.trees import Workspace
 from pkgupdate.references.fields import nested_values

@@ -29,8 +29,8 @@ from pkgupdate.package.difference_index import DifferenceIndex, Location, locati
 from pkgupdate.package.tree import Tree
 from pkgupdate.planning.checkout import Checkout
 from pkgupdate.planning.last_update import LastUpdate
-from pkgupdate.planning.package_plan import Plan
-from pkgupdate.planning.previous_files import UpdateRecord, parse_lock
+from pkgupdate.planning.plan import Plan
+from pkgupdate.planning.previous_files import PreviousFiles, parse_lock
 from pkgupdate.planning.rendering.deferred_render import apparent_edits, rebase_render
 from pkgupdate.planning.rendering.rendered_merge import CHECK
 from pkgupdate.planning.repositories import Repositories
@@ -102,12 +102,12 @@ class OldOutput:
     def _unrendered_changes(self, update: _Update) -> list[Difference]:
         """Return what rendering that update would change in the result."""
         settings = self._settings
-        record = UpdateRecord(changes_between(update.after, update.before), update.commit)
+        previous = PreviousFiles(changes_between(update.after, update.before), update.commit)
         plain = LastUpdate(
             self._root,
             settings._replace(render=None),
             self._repositories.run,
-            record=record,
+            previous=previous,
             files=update.after,
         )
         render = settings.render and settings.render._replace(best_effort=True)

@@ -50,7 +50,7 @@ from pkgupdate.verdict.notes import NamedNote, Note
 
 if TYPE_CHECKING:
     from pkgupdate.planning.merging import MergeLog
-    from pkgupdate.planning.package_plan import Plan
+    from pkgupdate.planning.plan import Plan
     from pkgupdate.planning.record import ObjectChanges
     from pkgupdate.planning.tracking.package import Package
     from pkgupdate.planning.update_options import PackageSettings

@@ -12,9 +12,9 @@ from pkgupdate.planning.checkout import Checkout
 from pkgupdate.planning.ciphertext import refuse_copied_ciphertext
 from pkgupdate.planning.customizing.package_rules import applied_rules
 from pkgupdate.planning.findings.plan_checks import outermost_pipeline
-from pkgupdate.planning.package_plan import Plan
+from pkgupdate.planning.in_memory import decide_staging_in_checkout
 from pkgupdate.planning.packages import own_view
-from pkgupdate.planning.planned_tree import decide_staging_in_checkout
+from pkgupdate.planning.plan import Plan
 from pkgupdate.planning.tracking.own_view import OwnView
 from pkgupdate.planning.tracking.package import LocalPackage
 from pkgupdate.planning.trees import changed_tree

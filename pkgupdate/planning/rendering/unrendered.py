@@ -39,7 +39,7 @@ from pkgupdate.package.model.step_configs import (
 )
 from pkgupdate.package.tree import Tree
 from pkgupdate.planning.merging import MergeLog
-from pkgupdate.planning.package_plan import Plan
+from pkgupdate.planning.plan import Plan
 from pkgupdate.planning.trees import Workspace
 from pkgupdate.planning.update_options import PackageSettings
 from pkgupdate.secrets.printable import printable

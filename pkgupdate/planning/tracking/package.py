@@ -14,8 +14,8 @@ from pkgupdate.package.model.ownership import Ownership
 from pkgupdate.package.model.sources import is_below, path_in
 from pkgupdate.package.tree import Tree
 from pkgupdate.planning.checkout import Checkout
-from pkgupdate.planning.locked_directory import located_kptfile
 from pkgupdate.planning.refusals import refuse_part_of_parent
+from pkgupdate.planning.upstream_directory import located_kptfile
 from pkgupdate.settings.policy_file import POLICY_FILES
 from pkgupdate.util.file_names import YAML_SUFFIXES
 from pkgupdate.util.package_site import PackageSite, split_own_file

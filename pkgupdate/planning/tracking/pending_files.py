@@ -15,9 +15,9 @@ from pkgupdate.errors import Location, PackageError
 from pkgupdate.kptfile.kptfile import PENDING, TRACKING_PREFIX, Kptfile, LockSection
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.tree import EMPTY_TREE, Tree, read_file_state
-from pkgupdate.planning.locked_directory import whole_directory
 from pkgupdate.planning.tracking.selected_files import locked_tree
 from pkgupdate.planning.trees import changed_tree
+from pkgupdate.planning.upstream_directory import whole_directory
 from pkgupdate.upstream.address import normalize_directory
 from pkgupdate.upstream.refs import is_commit_id
 

@@ -18,8 +18,8 @@ from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.kptfile import GIT_FILES, GIT_JOINED, TRACKING_PREFIX
 from pkgupdate.package.tree import FileKind, FileState, MemoryTree, Tree, read_file_state
 from pkgupdate.package.upstream_paths import check_upstream_paths
-from pkgupdate.planning.locked_directory import path_in_locked_commit
 from pkgupdate.planning.trees import CommitTree
+from pkgupdate.planning.upstream_directory import path_in_locked_commit
 from pkgupdate.upstream.address import normalize_directory
 from pkgupdate.upstream.refs import is_commit_id
 from pkgupdate.upstream.versions import higher_version

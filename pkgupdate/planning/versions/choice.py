@@ -9,9 +9,9 @@ from typing import TYPE_CHECKING, NamedTuple
 from pkgupdate.advice import PKG
 from pkgupdate.errors import UpstreamError
 from pkgupdate.kptfile.kptfile import CUSTOMIZED, Kptfile, LockSection, UpstreamSection
-from pkgupdate.planning.locked_directory import whole_directory
 from pkgupdate.planning.policy.upstream_age import enforced_minimum_age
 from pkgupdate.planning.tracking.selected_files import upstream_paths
+from pkgupdate.planning.upstream_directory import whole_directory
 from pkgupdate.planning.versions.answers import AS_LOCKED, CopyState, VersionChoice
 from pkgupdate.planning.versions.copy_notes import describe_copy
 from pkgupdate.planning.versions.copy_state import is_at_commit, nearest_release

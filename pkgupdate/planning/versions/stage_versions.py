@@ -20,7 +20,7 @@ from functools import cache, cached_property, partial
 from typing import TYPE_CHECKING, NamedTuple
 
 from pkgupdate.errors import UpstreamError
-from pkgupdate.planning.locked_directory import whole_directory
+from pkgupdate.planning.upstream_directory import whole_directory
 from pkgupdate.planning.versions.answers import StageChange, StageRun
 from pkgupdate.planning.versions.copy_state import is_chart
 from pkgupdate.planning.versions.locks import is_downgrade

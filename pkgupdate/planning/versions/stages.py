@@ -27,10 +27,10 @@ from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.kptfile import UpstreamSection, normalized_source
 from pkgupdate.package.model.sources import is_below
 from pkgupdate.package.model.stage_folders import stage_folder
-from pkgupdate.planning.locked_directory import may_be_same_directory
 from pkgupdate.planning.repositories import Repositories
 from pkgupdate.planning.tracking.package import Package
 from pkgupdate.planning.update_options import RunOptions
+from pkgupdate.planning.upstream_directory import may_be_same_directory
 from pkgupdate.planning.versions.branch_history import BranchHistory
 from pkgupdate.planning.versions.lock_history import Period, read_locked, read_shared_kptfile
 from pkgupdate.planning.versions.stage_versions import EarlierCopy, EarlierStages

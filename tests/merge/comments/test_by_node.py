@@ -265,7 +265,7 @@ def test_a_deleted_map_names_the_comment_at_its_end(indent: str) -> None:
 def test_a_deleted_map_in_a_flow_map_leaves_the_comment_beside_it() -> None:
     merged = merge("a: {m: {x: 1}, n: 1}\n", "a: {n: 1}\n", "a: {m: {x: 1}, n: 1} # mine\n")
     assert merged.text == "a: {n: 1} # mine\n"
-    assert all("goes with it" not in decision.note for decision in merged.decisions)
+    assert all("is removed with it" not in decision.note for decision in merged.decisions)
 
 
 def test_replaced_map_reports_the_local_comments_it_removes() -> None:

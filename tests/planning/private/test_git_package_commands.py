@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from pkgupdate.planning.planner import Planner
+from pkgupdate.planning.fetch_and_merge import Planner
 from tests.support.encrypted_secrets import look_encrypted
 from tests.support.example import git
 from tests.support.forks import config_map

@@ -21,7 +21,7 @@ from pkgupdate.merge.sides import Sides
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.tree import EMPTY_TREE, FileKind, FileState, MemoryTree, Overlay
 from pkgupdate.planning.merging import PackageMerger
-from pkgupdate.planning.package_plan import PackagePlan, Plan
+from pkgupdate.planning.plan import PackagePlan, Plan
 from pkgupdate.planning.record import PackageRecord
 from pkgupdate.planning.rendering.copy_history import CopyHistory
 from pkgupdate.planning.rendering.last_render import LastRender

@@ -43,7 +43,7 @@ from pkgupdate.util.listing import abbreviate_names
 from pkgupdate.verdict.notes import NamedNote, Note
 
 if TYPE_CHECKING:
-    from pkgupdate.planning.package_plan import Plan
+    from pkgupdate.planning.plan import Plan
 
 _NO_VALUES: Final = "new fields do not get its values"
 _REMEDY: Final = (

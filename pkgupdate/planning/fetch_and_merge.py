@@ -39,15 +39,8 @@ from pkgupdate.merge.warnings import apply_warning_rules
 from pkgupdate.package.load.links import external_links
 from pkgupdate.package.model.sources import path_in
 from pkgupdate.package.tree import EMPTY_TREE, Tree
-from pkgupdate.planning.locked_directory import (
-    directory_to_record,
-    is_relative,
-    located_kptfile,
-    path_in_locked_commit,
-    whole_directory,
-)
 from pkgupdate.planning.merging import Narrow, PackageMerger
-from pkgupdate.planning.package_plan import PackagePlan
+from pkgupdate.planning.plan import PackagePlan
 from pkgupdate.planning.policy.policies import policy_for_subdirectory
 from pkgupdate.planning.record import PackageRecord
 from pkgupdate.planning.releases.update_notes import UpdateNotes
@@ -58,6 +51,13 @@ from pkgupdate.planning.tracking.package import LocalPackage, Package
 from pkgupdate.planning.tracking.selected_files import has_per_file_merge_bases, locked_tree
 from pkgupdate.planning.trees import CommitTree, Workspace, changed_paths, prefetch_changed_files
 from pkgupdate.planning.update_options import PackageSettings, UpdateRequest
+from pkgupdate.planning.upstream_directory import (
+    directory_to_record,
+    is_relative,
+    located_kptfile,
+    path_in_locked_commit,
+    whole_directory,
+)
 from pkgupdate.planning.versions.answers import VersionChoice
 from pkgupdate.planning.versions.choice import Followed, VersionRequest, choose_version
 from pkgupdate.planning.versions.copy_notes import (

@@ -10,7 +10,8 @@ import pytest
 from pkgupdate.errors import ApplyError, PackageError, PkgUpdateError, UpstreamError
 from pkgupdate.merge.decisions import Kind, Subject
 from pkgupdate.merge.policy import Policy, Target
-from pkgupdate.planning.plan import Plan, apply_plan
+from pkgupdate.planning.on_disk import apply_plan
+from pkgupdate.planning.plan import Plan
 from pkgupdate.planning.policy.policies import policy_for_subdirectory
 from pkgupdate.upstream.address import parse_address
 from tests.support.faults import snapshot

@@ -1,4 +1,4 @@
-"""Compute an update plan in memory. `plan_tree` is the main path of an update."""
+"""Compute an update plan in memory. `draft_plan` is the main path of an update."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from pkgupdate.advice import PKG, command
 from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.kptfile import BASE_FILE
 from pkgupdate.package.tree import Tree
-from pkgupdate.planning.package_plan import Plan
+from pkgupdate.planning.plan import Plan
 from pkgupdate.planning.policy.policies import add_subpackage_protections
 from pkgupdate.planning.policy.policy_changes import settle_policy_files
 from pkgupdate.planning.record import Staging
@@ -27,9 +27,9 @@ if TYPE_CHECKING:
     from pkgupdate.merge.sides import Sides
     from pkgupdate.package.changes import FileChange
     from pkgupdate.planning.checkout import Checkout
+    from pkgupdate.planning.fetch_and_merge import Planner
     from pkgupdate.planning.findings.deployment import CheckBuilds
     from pkgupdate.planning.merging import Narrow
-    from pkgupdate.planning.planner import Planner
     from pkgupdate.planning.private.inputs import Repeat, Work
     from pkgupdate.planning.repositories import Repositories
     from pkgupdate.sources.snapshot import Snapshot
@@ -127,7 +127,7 @@ def draft_plan(
     check_builds: CheckBuilds | None = None,
 ) -> Draft:
     """Do all of `plan_tree` except for deciding what may be staged."""
-    from pkgupdate.planning.planner import Planner
+    from pkgupdate.planning.fetch_and_merge import Planner
 
     def make_planner(local: Tree, request: UpdateRequest) -> tuple[Planner, PackageSettings]:
         # A subpackage may be merged with its parent, so its protections must be known beforehand.
