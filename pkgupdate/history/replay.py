@@ -21,7 +21,6 @@ from pkgupdate.kptfile.kptfile import (
     Kptfile,
     UpstreamSection,
     format_upstream,
-    normalized_source,
     read_package_kptfile,
 )
 from pkgupdate.merge.policy import OnConflict, Policy
@@ -40,6 +39,7 @@ from pkgupdate.planning.tracking.own_view import view_without_upstream
 from pkgupdate.planning.tracking.package import Package
 from pkgupdate.planning.tracking.team_repository import PastCommit
 from pkgupdate.planning.trees import Workspace, changed_paths
+from pkgupdate.planning.upstream_directory import has_same_upstream
 from pkgupdate.secrets.printable import printable
 from pkgupdate.util.package_site import site_among
 from pkgupdate.util.repository import find_repository, path_in_repository
@@ -49,6 +49,7 @@ if TYPE_CHECKING:
     from pkgupdate.merge.decisions import Decision
     from pkgupdate.merge.warnings import MergeWarning
     from pkgupdate.package.changes import FileChange, PackageMerge
+    from pkgupdate.planning.repositories import Repositories
     from pkgupdate.planning.update_options import PackageSettings
 
 
@@ -72,7 +73,12 @@ class _Pick(NamedTuple):
 
 
 def replay_commits(
-    commits: Sequence[str], onto: Path, settings: PackageSettings, *, self_merge: bool = False
+    commits: Sequence[str],
+    onto: Path,
+    settings: PackageSettings,
+    repositories: Repositories,
+    *,
+    self_merge: bool = False,
 ) -> Replay:
     """Plan the changes that commits or ranges of the current repository make to a package.
 
@@ -90,7 +96,7 @@ def replay_commits(
     view = own_view(onto, checkout.files)
     replayer = _Replayer(checkout, Workspace(view.tree), settings)
     for name in commits:
-        picks = list(_changes_to_pick(git, name, target))
+        picks = list(_changes_to_pick(git, name, target, repositories))
         picks = [pick for pick in picks if changed_paths(pick.before, pick.after)]
         others = [pick for pick in picks if pick.directory != directory and not self_merge]
         own = [pick for pick in picks if pick.directory == directory]
@@ -189,12 +195,19 @@ def _cherry_pick_base(pick: _Pick, current: Tree) -> Tree:
     return Overlay(pick.before, MemoryTree(files)) if files else pick.before
 
 
-def _changes_to_pick(git: Git, name: str, target: Kptfile) -> Iterator[_Pick]:
+def _changes_to_pick(
+    git: Git, name: str, target: Kptfile, repositories: Repositories
+) -> Iterator[_Pick]:
     """Yield the changes that a commit or range made to forks of the target's upstream."""
     for commit, parent, subject in _list_commits(git, name):
         before, after = tree_of_commit(git, parent), tree_of_commit(git, commit)
         for fork in _changed_packages(before, after):
-            if _has_same_upstream(after, fork, target):
+            kptfile = find_kptfile(after.subtree(fork))
+            if (
+                kptfile
+                and kptfile.upstream
+                and has_same_upstream(kptfile, target, repositories.open)
+            ):
                 old, new = _own_files(before, parent, fork), _own_files(after, commit, fork)
                 if find_kptfile(old) is None:  # the commit adopts it
                     old = FilteredTree(old, new.entries.__contains__)
@@ -251,10 +264,3 @@ def _upstream_section(tree: GitTree, directory: str) -> UpstreamSection | None:
     """Return the upstream of the package in a directory."""
     kptfile = find_kptfile(tree.subtree(directory))
     return kptfile.upstream if kptfile else None
-
-
-def _has_same_upstream(tree: GitTree, directory: str, target: Kptfile) -> bool:
-    upstream = _upstream_section(tree, directory)
-    return upstream is not None and normalized_source(upstream) == normalized_source(
-        target.require_upstream()
-    )

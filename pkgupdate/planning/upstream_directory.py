@@ -23,9 +23,14 @@ from typing import TYPE_CHECKING, Final
 from pkgupdate.advice import PKG, command
 from pkgupdate.errors import UpstreamError
 from pkgupdate.kptfile import KPTFILE
-from pkgupdate.kptfile.kptfile import Kptfile, LockSection, complete_porch_directory
+from pkgupdate.kptfile.kptfile import (
+    Kptfile,
+    LockSection,
+    complete_porch_directory,
+)
 from pkgupdate.secrets.printable import printable
 from pkgupdate.upstream.address import normalize_directory
+from pkgupdate.upstream.remote import parse_remote
 from pkgupdate.util.listing import abbreviate_names
 
 if TYPE_CHECKING:
@@ -49,6 +54,26 @@ def may_be_same_directory(one: str, other: str) -> bool:
     shorter, longer = sorted((one, other), key=len)
     ending, whole = normalize_directory(shorter), normalize_directory(longer)
     return whole.endswith(ending) if is_relative(shorter) else whole == ending
+
+
+def has_same_upstream(
+    one: Kptfile, other: Kptfile, open_upstream: Callable[[str], Upstream]
+) -> bool:
+    """Return whether two packages follow one directory of one repository.
+
+    Upstream is asked only if a short directory may be the other's. Raises as `whole_directory`.
+    """
+    first, second = one.require_upstream(), other.require_upstream()
+    is_same_repository = parse_remote(first.repo).key == parse_remote(second.repo).key
+    if not is_same_repository:
+        return False
+    if normalize_directory(first.directory) == normalize_directory(second.directory):
+        return True
+    if not may_be_same_directory(first.directory, second.directory):
+        return False
+    first = located_kptfile(one, open_upstream).require_upstream()
+    second = located_kptfile(other, open_upstream).require_upstream()
+    return normalize_directory(first.directory) == normalize_directory(second.directory)
 
 
 def located_kptfile(

@@ -121,6 +121,25 @@ def test_the_update_can_be_repeated_with_another_choice(fork):
     assert "mine" in fork.read("a.yaml") and WHOLE not in fork.read("Kptfile")
 
 
+@pytest.mark.parametrize(("source", "target"), [("p", "q"), ("q", "p")])
+def test_an_edit_is_replayed_between_a_short_and_a_whole_directory(fork, source, target):
+    base = clone(fork)
+    fork.ok("get", f"{fork.address}/edge/web@{base}", "q")
+    fork.edit({})
+    fork.edit({f"../{source}/a.yaml": settings("mine")})
+    fork.ok("replay", "HEAD", "--onto", target)
+    assert "level: mine" in Path(target, "a.yaml").read_text()
+
+
+def test_an_edit_is_not_replayed_onto_a_different_directory_with_the_same_ending(fork):
+    clone(fork)
+    fork.release({"core/web/Kptfile": KPTFILE, "core/web/a.yaml": settings("old")})
+    fork.ok("get", f"{fork.address}/core/web@main", "q")
+    fork.edit({})
+    fork.edit({"a.yaml": settings("mine")})
+    assert "commit-unrelated" in fork.run("replay", "HEAD", "--onto", "q").err
+
+
 def test_a_later_stage_waits_for_a_copy_with_a_short_directory(fork):
     clone(fork)
     staging = {f"../staging/other/{name}": fork.read(name) for name in ("Kptfile", "a.yaml")}

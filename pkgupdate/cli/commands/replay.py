@@ -9,7 +9,7 @@ import typer
 
 from pkgupdate.cli import output
 from pkgupdate.cli.completion import complete_package
-from pkgupdate.cli.options import ExitCodeOption, Format, FormatOption, load_settings
+from pkgupdate.cli.options import ExitCodeOption, Format, FormatOption, load_settings, run_options
 from pkgupdate.cli.terminal import merge_with_answers
 from pkgupdate.history.replay import Replay, replay_commits
 from pkgupdate.journal.journal import apply_changes
@@ -22,6 +22,7 @@ from pkgupdate.planning.local_masks import local_masks
 from pkgupdate.planning.on_disk import lock_and_recover
 from pkgupdate.planning.private.moves import moves_of
 from pkgupdate.planning.private.staging import decide_without_inputs
+from pkgupdate.planning.repositories import Repositories
 from pkgupdate.planning.update import refusal_error
 from pkgupdate.planning.update_options import PackageSettings
 from pkgupdate.report.report import make_report
@@ -58,7 +59,8 @@ def replay(
 
     def replay_with_choices(choices: Choices) -> Replay:
         settings = PackageSettings.from_config(config, choices)
-        return replay_commits(commits, onto, settings, self_merge=self_merge)
+        with Repositories(run_options(context)) as repositories:
+            return replay_commits(commits, onto, settings, repositories, self_merge=self_merge)
 
     with lock_and_recover(onto) as notes:
         done = merge_with_answers(config, None, replay_with_choices)
