@@ -35,25 +35,30 @@ validation:
   unrecognized_links: warn
 nav:
   - Home: index.md
-  - Tutorial: first-minutes.md
   - Guides:
+      - Start: first-minutes.md
       - Adopt a copy: adopt.md
+      - Update a package: update.md
       - Customise by rule: customize.md
       - Helm charts: helm.md
-      - Secrets: secrets.md
-      - Update a package with a pipeline: rendering.md
       - Overlays, Flux and Argo CD: overlays.md
+      - Secrets: secrets.md
+      - The bot:
+          - Set up the bot: unattended.md
+          - Working with the bot: everyday.md
+          - Staging and production: stages.md
       - Git hooks and merge driver: git.md
-      - Switch from kpt: coming-from-kpt.md
-      - KRM function: krm-function.md
-      - Work with history: history.md
-      - Publish a package: authors.md
       - Troubleshooting: troubleshooting.md
-  - Automate updates:
-      - Set up the bot: unattended.md
-      - Working with the bot: everyday.md
-      - Staging and production: stages.md
+  - For users of kpt:
+      - Switch from kpt: coming-from-kpt.md
+      - Update a package with a pipeline: rendering.md
+      - KRM function: krm-function.md
+      - Publish a package: authors.md
+  - Fleets, history, patches and the API:
       - Update a fleet: fleet.md
+      - Work with history: history.md
+      - Patches and drift: patches.md
+      - Python API: api.md
   - Reference:
       - Glossary: glossary.md
       - Commands: cli.md
@@ -71,11 +76,9 @@ nav:
       - How secrets are detected: secrets-reference.md
       - Security: security.md
       - The bot and CI jobs: ci.md
-      - Python API: api.md
       - Decision format: decision-format.md
-      - Patches and drift: patches.md
       - Changelog: changelog.md
-  - Background:
+  - For contributors:
       - Architecture: architecture.md
       - Measurements: measurements.md
       - Decisions:
