@@ -6,7 +6,7 @@ import os
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from concurrent.futures import Future, ThreadPoolExecutor
 from dataclasses import replace
-from functools import cache, cached_property, partial
+from functools import cached_property, partial
 from typing import TYPE_CHECKING, Final, NamedTuple
 
 from pkgupdate.builds.comparison import BuildComparison, BuildVersion, ChangedCrds
@@ -16,7 +16,7 @@ from pkgupdate.builds.gitops_search import Users
 from pkgupdate.builds.image_pins import unmatched_image_pins
 from pkgupdate.builds.inputs import REMOTE, BuildInputs, find_build_inputs
 from pkgupdate.builds.kustomize import Builder, BuildOutput, BuildSkipped
-from pkgupdate.builds.local_patches import local_patch_targets
+from pkgupdate.builds.local_patches import LocalPatches
 from pkgupdate.builds.outcome import Build
 from pkgupdate.builds.remote_parts import add_stand_ins
 from pkgupdate.builds.resources import (
@@ -324,6 +324,7 @@ class _BuildCheck:
             after,
             lambda: self._build_with_upstream_overrides(target, before),
             lambda path: _read_resources(self._update.original, path),
+            LocalPatches(target, self._update),
             may_patch_schemas=_mentions_schemas(target.before) or _mentions_schemas(target.after),
         )
         warnings: list[MergeWarning] = []
@@ -360,8 +361,7 @@ class _BuildCheck:
         # Only the output shows a privilege that a JSON patch or a newly listed file adds.
         privileges = new_privileges(before, after, lambda: after)
         yield from privileges
-        patch_targets = cache(lambda: local_patch_targets(target.before, self._update))
-        yield from undeployed_resources(comparison, patch_targets)
+        yield from undeployed_resources(comparison)
         yield from resources_outside_artifact(target, comparison, self._update.after)
         if self._is_strict:
             yield from strict_reasons(comparison, privileges, self._steps)

@@ -9,6 +9,7 @@ from functools import cached_property, lru_cache
 from typing import Any, Final, NamedTuple
 
 from pkgupdate.builds.fields import FieldVersions, overridden_fields
+from pkgupdate.builds.local_patches import LocalPatches, values_at
 from pkgupdate.builds.resources import Layers, match_previous_resources
 from pkgupdate.document.kubernetes_values import kubernetes_data
 from pkgupdate.field_paths import Keyed, Path
@@ -39,6 +40,7 @@ RESOURCE_CHECKS: Final = (
 HIDDEN_CHANGE: Final = "hidden-change"
 """In place of a check's name, marks a finding that is reported as a note."""
 _HIDES_EDIT: Final = "Move the edit into the kustomization, or remove the override."
+_HIDES_PATCH: Final = "List your patch after upstream's, or remove upstream's override."
 
 
 class ChangedCrds(NamedTuple):
@@ -75,6 +77,7 @@ class BuildComparison:
     after: BuildVersion
     upstreams: Callable[[], Sequence[Manifest]]
     unedited: Callable[[str], Sequence[Manifest]]
+    patches: LocalPatches
     may_patch_schemas: bool
 
     @cached_property
@@ -91,7 +94,10 @@ class BuildComparison:
     def override_warnings(self) -> Iterator[MergeWarning]:
         """Yield lost overrides, hidden local edits and hidden upstream changes."""
         for new, old in self.previous_resources.items():
-            yield from self._lost_override_warnings(old, new)
+            lost = list(self._lost_override_warnings(old, new))
+            yield from lost
+            reported = {warning.path for warning in lost}
+            yield from (w for w in self._hidden_patch_warnings(old, new) if w.path not in reported)
             yield from self._hidden_edit_warnings(old, new)
         yield from self._report_undeleted_resources()
 
@@ -131,6 +137,24 @@ class BuildComparison:
                 message = f"the build of {self.name} now overrides this local value"
                 warning = self._make_warning("stale-override", new, path, message)
                 yield warning._replace(hint=_HIDES_EDIT)
+
+    def _hidden_patch_warnings(self, old: Manifest, new: Manifest) -> Iterator[MergeWarning]:
+        """Report a value that a local patch still sets, and that something later now replaces."""
+        source = self.before.files.find_source_resource(old)
+        if source is None or old.text == new.text:
+            return
+        base = self.before.bases.find_source_resource(old) or source
+        patched = self.patches.kept_values((source, base, old))
+        if not patched:
+            return
+        versions = FieldVersions(source, self.after.files.find_source_resource(new), old, new)
+        for path, field in self._changed_fields(versions):
+            if not field.replaces_override or _only_adds_affix(field, path):
+                continue
+            if not patched.isdisjoint(values_at(path, field.old_built)):
+                message = f"the build of {self.name} now overrides the value of a local patch"
+                warning = self._make_warning("stale-override", new, path, message)
+                yield warning._replace(hint=_HIDES_PATCH)
 
     def _report_undeleted_resources(self) -> Iterator[MergeWarning]:
         """Report resources that a local patch used to delete."""
@@ -237,9 +261,9 @@ def _describe_override(field: FieldVersions, path: Path) -> str:
 
 def _only_adds_affix(field: FieldVersions, path: Path) -> bool:
     """Return whether a name only got a prefix or suffix, as all references to it did."""
-    source, built = field.new_source, field.new_built
+    before, after = field.old_built, field.new_built
     is_name = str(path[-1]).lower().endswith("name")
-    return is_name and isinstance(source, str) and isinstance(built, str) and source in built
+    return is_name and isinstance(before, str) and isinstance(after, str) and before in after
 
 
 class _ResourceTree:

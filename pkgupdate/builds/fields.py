@@ -51,6 +51,13 @@ class FieldVersions(NamedTuple):
         return bool(is_input_unchanged and was_passed_through and self.new_built != self.new_source)
 
     @property
+    def replaces_override(self) -> bool:
+        """Whether the build overrides the field before and after, with different results."""
+        was_overridden = self.old_source != self.old_built
+        is_overridden = self.new_source != self.new_built
+        return bool(was_overridden and is_overridden and self.old_built != self.new_built)
+
+    @property
     def outlives_input(self) -> bool:
         """Whether the build overrode the field, and still sets it now that the input lacks it."""
         was_overridden = self.old_source is not None and self.old_source != self.old_built

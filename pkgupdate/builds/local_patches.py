@@ -1,36 +1,116 @@
-"""Find the resources of a build that the team's own patches change."""
+"""Find the resources and values of a build that the team's own patches change."""
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Set
+from collections import Counter
+from collections.abc import Callable, Iterable, Iterator, Sequence, Set
 from contextlib import suppress
-from typing import Any
+from functools import cached_property
+from typing import Any, TypeAlias
 
 from pkgupdate.builds.inputs import BuildInputs
-from pkgupdate.builds.targets import RepositoryUpdate
+from pkgupdate.builds.targets import RepositoryUpdate, Target
 from pkgupdate.builds.usage import RepositoryFile
 from pkgupdate.document.encoding import decode_lenient
+from pkgupdate.document.kubernetes_values import kubernetes_data
+from pkgupdate.field_paths import Path
 from pkgupdate.functions.failures import Unsupported
 from pkgupdate.functions.selection import matches_label_selector
-from pkgupdate.package.checks.patches import Patch, find_patches, target_names
+from pkgupdate.package.checks.patches import Patch, find_patches, pointer_steps, target_names
 from pkgupdate.package.model.manifests import split_manifests
+from pkgupdate.package.similarity import ADDRESS, value_features
 from pkgupdate.references.fields import value_at_path
 from pkgupdate.references.index import Manifest, ReferenceIndex, labels_at_path
 
 _SELECTORS = {"labelSelector": "metadata.labels", "annotationSelector": "metadata.annotations"}
 
+PatchedValue: TypeAlias = tuple[tuple[str, ...], str]
+"""The keys that lead to a scalar, without list items, and its text."""
+
 
 def local_patch_targets(inputs: BuildInputs, update: RepositoryUpdate) -> list[Any]:
     """Return the `target` of each patch in a build that upstream did not ship."""
-    paths = inputs.non_resource_files
-    shipped = _patches({path for path in paths if update.is_in_package(path)}, update.original)
     # Fetching adds comments to a patch file, so the data is compared.
-    upstreams = [(patch.document.data, patch.target) for patch in shipped]
-    return [
-        target or {"kind": document.kind, "name": document.name}
-        for document, target in _patches(paths, inputs.files.get)
-        if (document.data, target) not in upstreams
-    ]
+    upstreams = [(patch.document.data, patch.target) for patch in _shipped_patches(inputs, update)]
+    patches = _patches(inputs.non_resource_files, inputs.files.get)
+    return [_target(p) for p in patches if (p.document.data, p.target) not in upstreams]
+
+
+class LocalPatches:
+    """The patches of one build that upstream did not ship, or that were edited locally."""
+
+    def __init__(self, build: Target, update: RepositoryUpdate) -> None:
+        self._build, self._update = build, update
+
+    @cached_property
+    def targets(self) -> list[Any]:
+        """The `target` of each before the update."""
+        return local_patch_targets(self._build.before, self._update)
+
+    def kept_values(self, versions: Sequence[Manifest]) -> Set[PatchedValue]:
+        """Return the local values that patches give a resource, both before and after the update.
+
+        versions: the resource in each layer, since a patch may use a name with or without a prefix.
+        """
+        before = _patched_values(self._before, versions)
+        local = before - _patched_values(self._shipped, versions)
+        if not local:
+            return set()
+        removed = before - _patched_values(self._after, versions)
+        return local.keys() - removed.keys()
+
+    @cached_property
+    def _shipped(self) -> list[Patch]:
+        return list(_shipped_patches(self._build.before, self._update))
+
+    @cached_property
+    def _before(self) -> list[Patch]:
+        return list(_patches(self._build.before.non_resource_files, self._build.before.files.get))
+
+    @cached_property
+    def _after(self) -> list[Patch]:
+        return list(_patches(self._build.after.non_resource_files, self._build.after.files.get))
+
+
+def _target(patch: Patch) -> Any:
+    return patch.target or {"kind": patch.document.kind, "name": patch.document.name}
+
+
+def _patched_values(
+    patches: Iterable[Patch], versions: Sequence[Manifest]
+) -> Counter[PatchedValue]:
+    values: Counter[PatchedValue] = Counter()
+    for patch in patches:
+        if any(selects(_target(patch), version) for version in versions):
+            values.update(_values_in_patch(kubernetes_data(patch.document.value)))
+    return values
+
+
+def _values_in_patch(data: Any) -> Iterator[PatchedValue]:
+    if not isinstance(data, list):  # a strategic merge patch
+        yield from values_at((), data)
+        return
+    for operation in data:
+        if value_at_path(operation, "op") in ("add", "replace"):
+            steps = pointer_steps(str(value_at_path(operation, "path")))
+            keys = (step for step in steps if step != "-" and not step.isdigit())
+            yield from values_at(tuple(keys), value_at_path(operation, "value"))
+
+
+def values_at(path: Path, data: Any) -> Iterator[PatchedValue]:
+    """Yield the scalars of a field, except those by which a patch addresses its resource.
+
+    >>> list(values_at(("spec", "ports", 0), {"port": 80}))
+    [(('spec', 'ports', 'port'), '80')]
+    """
+    for inner, text in value_features(data):
+        keys = tuple(key for key in (*path, *inner) if isinstance(key, str) and key != "[]")
+        if keys not in ADDRESS:
+            yield keys, text
+
+
+def _shipped_patches(inputs: BuildInputs, update: RepositoryUpdate) -> Iterable[Patch]:
+    return _patches(set(filter(update.is_in_package, inputs.non_resource_files)), update.original)
 
 
 def _patches(paths: Set[str], read: Callable[[str], RepositoryFile | None]) -> Iterable[Patch]:

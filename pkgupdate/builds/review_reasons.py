@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Sequence
-from typing import Any, NamedTuple
+from collections.abc import Iterator, Sequence
+from typing import NamedTuple
 
 from pkgupdate.builds.comparison import BuildComparison
 from pkgupdate.builds.local_patches import selects
@@ -26,13 +26,8 @@ from pkgupdate.verdict.reasons import ReasonName, review_finding
 from pkgupdate.verdict.versions import VersionStep
 
 
-def undeployed_resources(
-    build: BuildComparison, patch_targets: Callable[[], Sequence[Any]]
-) -> Iterator[MergeWarning]:
-    """Report a build that becomes empty, and locally changed resources that leave a build.
-
-    patch_targets: returns the targets of the build's local patches.
-    """
+def undeployed_resources(build: BuildComparison) -> Iterator[MergeWarning]:
+    """Report a build that becomes empty, and locally changed resources that leave a build."""
     if build.before.built and not build.after.built:
         yield review_finding(ReasonName.UNDEPLOYED, f"the build of {build.name} is now empty")
     for old in _removed_resources(build):
@@ -46,7 +41,9 @@ def undeployed_resources(
             continue
         # A patch may use the name from before or after a prefix.
         versions = (local, build.before.bases.find_source_resource(old) or local, old)
-        if any(selects(target, version) for target in patch_targets() for version in versions):
+        if any(
+            selects(target, version) for target in build.patches.targets for version in versions
+        ):
             message = f"a local patch changes it, and the build of {build.name} no longer has it"
             yield review_finding(ReasonName.UNDEPLOYED, message, local.file, local.id)
 

@@ -19,7 +19,7 @@ FILE: Final = ("", "file")
 """The pseudo-path of the feature that holds the file name."""
 _BOILERPLATE: Final = ((), ("",), ("metadata",))
 """Path prefixes that say little about identity: unparsed lines, the location and metadata."""
-_ADDRESS: Final = (("apiVersion",), ("kind",), ("metadata", "name"), ("metadata", "namespace"))
+ADDRESS: Final = (("apiVersion",), ("kind",), ("metadata", "name"), ("metadata", "namespace"))
 
 
 def value_features(data: MaybeValue) -> Features:
@@ -37,7 +37,7 @@ def content_features(data: MaybeValue) -> Features:
     metadata: Features = Counter()
     for path, text in _keyed_features(data, ()):
         is_container_name = path[-3:] == ("containers", "[]", "name")
-        if path not in _ADDRESS and not is_container_name:
+        if path not in ADDRESS and not is_container_name:
             (metadata if path[:1] == ("metadata",) else body)[path, text] += 1
     return body or metadata
 

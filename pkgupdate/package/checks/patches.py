@@ -103,12 +103,17 @@ def shifted_indexes(ctx: CheckContext) -> Iterator[Finding]:
                 yield Finding(Place(document.file), message)
 
 
+def pointer_steps(pointer: str) -> list[str]:
+    """Split the path of a JSON patch."""
+    return [step.replace("~1", "/").replace("~0", "~") for step in pointer.split("/")[1:]]
+
+
 def _stale_pointers(patch: Manifest, old: Manifest, new: Manifest) -> Iterator[tuple[str, str]]:
     """Yield the JSON pointers of a patch that the update invalidates, each with the reason."""
     for operation in field_values(patch.data, "*"):
         verb = value_at_path(operation, "op")
         for pointer in map(str, field_values(operation, "path", "from")):
-            steps = [step.replace("~1", "/").replace("~0", "~") for step in pointer.split("/")[1:]]
+            steps = pointer_steps(pointer)
             if verb == "add":
                 steps = steps[:-1]  # the last step need not exist
             schema = schema_of_data(new.data)
