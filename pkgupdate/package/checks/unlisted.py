@@ -61,14 +61,35 @@ def unlisted_additions(ctx: CheckContext) -> Iterator[Finding]:
         yield Finding(Place(path), NOT_LISTED.format(path))
 
 
+def unlisted_returning_files(ctx: CheckContext) -> Iterator[Finding]:
+    """Report a file that returns with upstream's additions, after its entry was removed locally.
+
+    A team splits `all.yaml`, and lists the parts instead. Upstream then adds to `all.yaml`.
+    """
+    added = ctx.result.paths - ctx.local.paths
+    if ctx.original.paths <= ctx.local.paths:
+        return
+    kept_kustomizations = kustomization_index(ctx.result).paths
+    expected = added & listed_paths(ctx.upstream.for_files(kept_kustomizations))
+    if not expected:
+        return
+    reported = {file for detector, file in ctx.reported if detector is unlisted_additions}
+    for path in sorted(expected - listed_paths(ctx.result) - reported):
+        if _is_manifest(ctx, path):
+            yield Finding(Place(path), NOT_LISTED.format(path))
+
+
 def manifests_omitted_by_upstream(ctx: CheckContext) -> Iterator[Finding]:
     """Report local manifests in a folder that gets its first kustomization from upstream."""
     old = set(map(posixpath.dirname, kustomization_index(ctx.local).paths))
     new = set(map(posixpath.dirname, kustomization_index(ctx.result).paths))
     own = ctx.local.paths & ctx.result.paths - ctx.original.paths - ctx.upstream.paths
     paths = {path for path in own if posixpath.dirname(path) in new - old}
-    listed = listed_paths(ctx.result) if paths else set()
-    for path in new_files_not_listed(sorted(paths - listed), ctx.original.paths, listed):
+    if not paths:
+        return
+    unlisted = sorted(paths - listed_paths(ctx.result))
+    # Only upstream's own names show whether it lists the folder, since either side may rename.
+    for path in new_files_not_listed(unlisted, ctx.upstream.paths, listed_paths(ctx.upstream)):
         if _is_manifest(ctx, path):
             yield Finding(Place(path), "upstream's new kustomization does not list this file")
 

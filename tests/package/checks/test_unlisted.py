@@ -1,52 +1,40 @@
-"""Warnings about local files that no kustomization lists."""
-
-from __future__ import annotations
+"""A manifest that an update leaves out of the build gets one warning."""
 
 import pytest
 
-from pkgupdate.merge.policy import Policy
-from tests.package.support import Files, merge, resource
+from tests.package.support import merge, resource
 
 
-def kustomization(*files: str) -> str:
-    return "kind: Kustomization\nresources:\n" + "".join(f"  - {file}\n" for file in files)
+def listed(files):
+    entries = "".join(f"- {path}\n" for path in files)
+    return files | {"kustomization.yaml": f"resources:\n{entries}"}
 
 
-FILES: Files = {
-    "kustomization.yaml": kustomization("base", "app.yaml"),
-    "app.yaml": resource("app"),
-    "base/kustomization.yaml": kustomization("one.yaml", "two.yaml"),
-    "base/one.yaml": resource("one", "a: 1\n"),
-    "base/two.yaml": resource("two", "a: 1\n"),
-}
-LATER: Files = {"kustomization.yaml": kustomization("app.yaml"), "app.yaml": resource("app")}
-EDITED: Files = {"base/one.yaml": resource("one", "a: 2\n")}
-OWN: Files = {
-    "base/kustomization.yaml": kustomization("one.yaml", "two.yaml", "own.yaml"),
-    "base/own.yaml": resource("own"),
-}
+def manifests(*names):
+    return "---\n".join(resource(name, f"data:\n  {name}: a\n") for name in names)
 
 
-@pytest.mark.parametrize(
-    ("changes", "reported"),
-    [({}, []), (EDITED, ["base/one.yaml"]), (OWN, ["base/kustomization.yaml"])],
-)
-def test_local_files_in_a_folder_that_upstream_deleted_are_reported(
-    changes: Files, reported: list[str]
-) -> None:
-    result = merge(FILES, LATER, FILES | changes)
-    assert [d.file for d in result.decisions if "lists this file" in d.note] == reported
+def unlisted(*sides):
+    return [warning.file for warning in merge(*sides).warnings if warning.check == "unlisted-file"]
 
 
-def test_no_warning_if_upstream_has_the_same_problem() -> None:
-    """A file that it names nowhere, or that is somewhere else."""
-    unnamed = FILES | {"base/kustomization.yaml": kustomization("two.yaml")}
-    moved = {path.replace("base/", "parts/"): text for path, text in FILES.items()}
-    moved["kustomization.yaml"] = kustomization("parts", "app.yaml")
-    for upstream in (unnamed, moved):
-        assert not any(d.note for d in merge(FILES, upstream, FILES | EDITED).decisions)
+SPLIT = listed({f"{name}.yaml": manifests(name) for name in ("web", "api", "db")})
+JOINED = {"all.yaml": manifests("web", "api", "db")}
 
 
-def test_kpt_compat_adds_no_decision() -> None:
-    result = merge(FILES, LATER, FILES | EDITED, Policy(kpt_compat=True))
-    assert not any(d.note for d in result.decisions)
+def test_an_addition_to_a_file_that_was_split_is_reported():
+    upstream = listed({"all.yaml": manifests("web", "api", "db", "worker")})
+    assert unlisted(listed(JOINED), upstream, SPLIT) == ["all.yaml"]
+
+
+def test_a_new_file_is_listed_beside_the_split_ones():
+    upstream = listed(JOINED | {"worker.yaml": manifests("worker")})
+    assert unlisted(listed(JOINED), upstream, SPLIT) == []
+
+
+@pytest.mark.parametrize("upstream_path", ["web.yaml", "theirs.yaml"])
+@pytest.mark.parametrize("local_path", ["web.yaml", "ours.yaml"])
+def test_upstreams_first_kustomization_misses_a_local_file(upstream_path, local_path):
+    web = manifests("web")
+    local = {local_path: web, "own.yaml": manifests("own")}
+    assert "own.yaml" in unlisted({"web.yaml": web}, listed({upstream_path: web}), local)
