@@ -17,7 +17,8 @@ MIN_STRING_SCORE: Final = 0.25  # strings that cannot reach this score 0
 SHORT_STRING: Final = 60  # longer strings are compared by word, not by character
 
 # Documents and files
-SIMILAR_CONTENT: Final = 0.6  # a file counts as renamed (Git uses 0.5)
+SIMILAR_CONTENT: Final = 0.6  # a resource, or a file of resources, counts as renamed
+SIMILAR_LINES: Final = 0.5  # any other file counts as renamed, as in Git
 SIMILAR_NAMESAKE: Final = 0.5  # two resources with one name count as one moved resource
 SIMILAR_UNNAMED: Final = 0.8  # an unnamed resource counts as moved to a different file
 SIMILAR_IN_PLACE: Final = 0.5  # a resource counts as the renamed one whose position it took

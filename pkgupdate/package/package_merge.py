@@ -25,6 +25,7 @@ from pkgupdate.package.match.stage import (
     align_directories,
     align_subpackages,
     match_files_and_resources,
+    require_whole_templates,
 )
 from pkgupdate.package.match.subpackages import add_subpackage_moves
 from pkgupdate.package.model.file_types import NotMergeable, is_kustomization
@@ -123,6 +124,7 @@ def _run_stages(trees: Sides[Tree], policy: Policy, options: MergeOptions) -> Pa
         try:
             matched = match_files_and_resources(loaded)
             combined = merge_files_and_resources(loaded, matched)
+            require_whole_templates(loaded, matched)
             written = result = assemble_package(loaded, matched, combined)
             if loaded.local.templates:
                 from pkgupdate.package.assemble.templates import restore_templates

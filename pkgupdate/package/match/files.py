@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import posixpath
-from collections.abc import Callable, Mapping, Set
+from collections.abc import Mapping, Set
 from functools import cached_property
 from itertools import chain, islice
 from types import MappingProxyType
@@ -12,7 +12,7 @@ from typing import Final, NamedTuple
 from pkgupdate.document.encoding import decode
 from pkgupdate.matching.engine import Evidence, Matcher, Pairs, Pass, unambiguous_pairs
 from pkgupdate.matching.scores import Features, match_by_score
-from pkgupdate.matching.thresholds import MAX_CANDIDATES
+from pkgupdate.matching.thresholds import MAX_CANDIDATES, SIMILAR_LINES
 from pkgupdate.merge.decisions import Decision, Kind, MatchedBy, Place, Rule, Subject
 from pkgupdate.merge.judge import Case, Verdict, note_decision, pick_winner
 from pkgupdate.merge.match.guesses import describe_match, note_refused_match
@@ -20,6 +20,7 @@ from pkgupdate.merge.match.rows import LOCAL, UPSTREAM
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.three_way import decide_three_way, forced_collision
+from pkgupdate.package.load.stage import Loaded
 from pkgupdate.package.match.paths import (
     are_environment_variants,
     pairs_by_words,
@@ -28,7 +29,6 @@ from pkgupdate.package.match.paths import (
 )
 from pkgupdate.package.model.sources import (
     PackageVersion,
-    PackageVersions,
     has_same_lines,
     with_unix_line_ends,
 )
@@ -81,11 +81,10 @@ def judge_move(paths: Sides[str], rule: Rule, policy: Policy) -> Verdict:
     return pick_winner(outcome._replace(rule=rule), policy, case)
 
 
-def find_moves(
-    sources: PackageVersions, is_plain: Callable[[str], bool]
-) -> tuple[list[Move], list[Decision]]:
+def find_moves(loaded: Loaded) -> tuple[list[Move], list[Decision]]:
     """Find the plain files that upstream moved, or that local moved and upstream changed."""
-    original, upstream, local = sources
+    original, upstream, local = loaded.sources
+    is_plain = loaded.merges_by_lines
 
     def edited_paths(side: PackageVersion, paths: Set[str]) -> set[str]:
         return {p for p in paths if is_plain(p) and not has_same_lines(original, side, p)}
@@ -95,7 +94,10 @@ def find_moves(
     ) -> FileMatcher:
         olds = sorted(filter(is_plain, old))
         news = sorted(filter(is_plain, side.paths - original.paths - known)) if olds else []
-        return match_plain_files(original, olds, side, news, edits)
+        matcher = match_plain_files(original, olds, side, news, edits)
+        if not matcher.edited.isdisjoint(matcher.removed_items()):
+            _match_to_yaml_files(matcher, loaded, side.paths - original.paths - known)
+        return matcher
 
     removed = (original.paths & local.paths) - upstream.paths
     theirs = make_file_matcher(upstream, removed, local.paths, edited_paths(local, removed))
@@ -117,6 +119,24 @@ def find_moves(
         guess = a.heuristic_match(old, UPSTREAM) or b.heuristic_match(old, LOCAL)
         moves.append(Move(Sides(old, a.pairs[old], b.pairs[old]), b.pairs[old], guess))
     return moves, theirs.unfollowed_move_notes() + ours.unfollowed_move_notes()
+
+
+def _match_to_yaml_files(matcher: FileMatcher, loaded: Loaded, added: Set[str]) -> None:
+    """Add the matches of templates whose new file would otherwise be read as resources."""
+    from pkgupdate.package.match.template_files import may_hold_yaml, possible_successors
+
+    original, side = matcher.sources
+    templates = set(filter(may_hold_yaml, matcher.removed_items())) & matcher.edited
+    if not templates:
+        return
+    # A chart's templates resemble each other, so every removed one may claim its own successor.
+    removed = sorted(filter(may_hold_yaml, original.paths - side.paths - matcher.pairs.keys()))
+    candidates = possible_successors(loaded, side, added)
+    to_yaml = match_plain_files(original, removed, side, candidates, templates)
+    for old in sorted(templates & to_yaml.pairs.keys()):
+        matcher.pairs[old] = to_yaml.pairs[old]
+        matcher.evidence[old] = to_yaml.evidence[old]
+        matcher.taken.add(to_yaml.pairs[old])
 
 
 def describe_heuristic_match(m: Matcher[str], old: str, side: int) -> MatchedBy | None:
@@ -280,9 +300,8 @@ def _match_by_similar_lines(m: FileMatcher) -> Pairs[str]:
         if directory_and_suffix(p) in kinds
     )
     siblings = islice(chain(sorted({*m.old} - {*olds}), kept), MAX_CANDIDATES)
-    pairs = [
-        *match_by_score(m, olds, m.added_items(), m.file_features, map(m.file_features, siblings))
-    ]
+    shared = map(m.file_features, siblings)
+    pairs = [*match_by_score(m, olds, m.added_items(), m.file_features, shared, SIMILAR_LINES)]
     variants = (pair for pair in pairs if are_environment_variants(*pair, *m.sources))
     m.variants = [pair for pair in variants if pair not in m.listed_instead]
     return (pair for pair in pairs if pair not in m.variants)

@@ -27,7 +27,7 @@ from pkgupdate.package.match.subpackages import (
     find_renamed_subpackages,
 )
 from pkgupdate.package.match.unedited_files import WholeFiles
-from pkgupdate.package.model.file_types import Route
+from pkgupdate.package.model.file_types import Reason, Route
 from pkgupdate.package.tree import Tree
 
 if TYPE_CHECKING:
@@ -68,6 +68,24 @@ def match_files_and_resources(loaded: Loaded) -> Matched:
     )
     matched = Matched(files, moves, [], notes, in_upstream, in_local, {}, file_guesses)
     return _with_matched_resources(loaded, matched, pool) if pool else matched
+
+
+def require_whole_templates(loaded: Loaded, matched: Matched) -> None:
+    """Raise NotMergeable if both sides changed a template that a version lacks, and it was split.
+
+    Call this after the merge, whose own refusal also names the files to which documents moved.
+    """
+    contested = []
+    for path in sorted({resource.path for unit in matched.units for resource in unit if resource}):
+        original, upstream, local = (source.entry(path) for source in loaded.sources)
+        both_changed = original not in (upstream, local)
+        if both_changed and None in (original, upstream, local) and path not in loaded.as_text:
+            contested.append(path)
+    if contested:
+        from pkgupdate.package.match.template_files import refuse_split_templates
+
+        sides = matched.in_upstream, matched.in_local
+        refuse_split_templates(loaded, contested, [side.renamed_files.paths for side in sides])
 
 
 def _with_matched_resources(loaded: Loaded, matched: Matched, pool: list[str]) -> Matched:
@@ -137,7 +155,7 @@ def _with_other_names(pool: list[str], renamed: Sides[RenamedFiles]) -> list[str
 
 def _moved_files(loaded: Loaded) -> tuple[list[Move], list[Decision], dict[str, MatchedBy]]:
     """Return the moves to follow, notes on doubtful ones, and the guesses by path."""
-    found, notes = find_moves(loaded.sources, loaded.merges_by_lines)
+    found, notes = find_moves(loaded)
     moves = []
     guesses: dict[str, MatchedBy] = {}
     for move in (move for move in found if move.path not in loaded.blocked):
@@ -147,6 +165,9 @@ def _moved_files(loaded: Loaded) -> tuple[list[Move], list[Decision], dict[str, 
             moves.append(move)
         elif len({*move.paths}) == len(move.paths):  # no deletion collides with an edit here
             notes += refused_rename_collision(move.path, move.guess)
+    # Otherwise the matching of resources would claim the YAML end of a move too.
+    yaml_ends = (path for move in moves for path in move.paths if not loaded.merges_by_lines(path))
+    loaded.merge_as_text(dict.fromkeys(yaml_ends, Reason("it comes from a template")))
     return moves, notes, guesses
 
 
