@@ -160,6 +160,39 @@ def test_committing_an_autostashed_pipeline_change_warns(team, change):
     assert "a.yaml" not in done.stderr
 
 
+@pytest.mark.parametrize("has_new_label", [True, False])
+def test_committing_an_update_warns_if_it_was_stashed_across_a_pipeline_change(team, has_new_label):
+    add_step(team)
+    git(team.local, "switch", "-qc", "colleague")
+    if has_new_label:
+        change_label(team)
+    team.edit({"notes.txt": "colleague"})
+    git(team.local, "switch", "-q", "main")
+    team.ok("update", "p@v1.0.1", "--render")
+    git(team.local, "pull", "--autostash", "--ff-only", ".", "colleague")
+    git(team.local, "add", "p")
+    assert ("pkgupdate update p --render" in hook_output(team)) == has_new_label
+    team.edit({})
+    team.ok("update", "p", "--render")
+    assert ("team: green" in team.read("b.yaml")) == has_new_label
+
+
+@pytest.mark.parametrize("step", ["pick", "edit", "squash"])
+def test_a_rebase_warns_about_an_early_commit_whatever_the_later_steps(team, monkeypatch, step):
+    add_step(team)
+    update_on_branch(team, "--render")
+    change_label(team)
+    team.edit({})
+    team.edit({"notes.txt": "later"})
+    monkeypatch.setenv("GIT_SEQUENCE_EDITOR", f"perl -pi -e 's/pick/{step}/ if $. == 2'")
+    monkeypatch.setenv("GIT_EDITOR", "true")
+    subprocess.run(["git", "rebase", "-qi", "update"], cwd=team.local, check=True)
+    if step == "edit":
+        git(team.local, "commit", "--amend", "-m", "Reworded")
+        git(team.local, "rebase", "--continue")
+    assert "p/b.yaml: warning: render-pending" in team.run("hook", "run", "post-rewrite").out
+
+
 def test_committing_a_rendered_pipeline_change_is_quiet(team):
     add_step(team)
     change_label(team)

@@ -95,13 +95,16 @@ def pipeline_warnings_of_parents(
 
 
 def staged_pipeline_warnings(git: Git, root: Path) -> list[MergeWarning]:
-    """A stash or a revert may have carried a pipeline change across an update.
+    """A stash or a revert may have carried a pipeline change across an update, or the reverse.
 
     This never stops the commit, which is no merge: the rest of the output may be in the next one.
     """
     if not may_change_pipeline(git):
         return []
-    from pkgupdate.git.hooks.unrendered_files import incomplete_change_warnings
+    from pkgupdate.git.hooks.unrendered_files import (
+        incomplete_change_warnings,
+        unrendered_update_warnings,
+    )
 
     head, index = tree_of_commit(git, "HEAD"), index_tree(git)
     warnings = []
@@ -112,6 +115,9 @@ def staged_pipeline_warnings(git: Git, root: Path) -> list[MergeWarning]:
             old, new = head.own_files(package, ()), index.own_files(package, ())
             config = config_after_merge(root / package)
             pending = incomplete_change_warnings(old, new, config["function_mirrors"])
+            pending += unrendered_update_warnings(
+                root / package, old, new, config["function_mirrors"]
+            )
             pending = apply_warning_rules(pending, config.policy())
             warnings += located_warnings(pending, root / package, package)
     return [warning._replace(is_fatal=False) for warning in warnings]

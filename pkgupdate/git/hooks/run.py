@@ -107,22 +107,25 @@ def check_staged_merge(root: Path, commits: MergeCommits) -> HookOutcome:
         outcome.findings += (PackageProblem(Code.MARKERS, p, 0, "not merged yet") for p in unmerged)
         return outcome
     state = MergeState.read(git, commits)
+    rebase = _whole_rebase(git, commits)
+    whole = rebase or state
     touched = state.touched_packages()
     for package, inner in touched.items():
         findings, warnings = _check_package(root, state, package, inner, outcome.notes)
-        if not findings and state.sides_of(package) and not commits.may_include_staged_changes:
-            warnings += warnings_of_package(root, state, package, inner, outcome.notes)
+        if not findings and whole.sides_of(package) and not commits.may_include_staged_changes:
+            warnings += warnings_of_package(root, whole, package, inner, outcome.notes)
         if not findings:
             moves = replayed_move_warnings(root, state, package, inner)
             warnings += [warning for warning in moves if warning not in warnings]
         outcome.findings += [finding for finding in findings if finding not in outcome.findings]
         outcome.warnings += _not_reported_yet(warnings, outcome)
     if not (outcome.findings or commits.may_include_staged_changes):
-        of_parents = pipeline_warnings_of_parents(root, state, touched.keys())
+        of_parents = pipeline_warnings_of_parents(root, whole, touched.keys())
         outcome.warnings += _not_reported_yet(of_parents, outcome)
     outcome.warnings += conflicted_lock_warnings(root, commits)
     outcome.notes += unrendered_values_warnings(root, state)
-    outcome.notes += _rebased_update_warnings(root, commits)
+    if rebase:
+        outcome.notes += _rebased_update_warnings(root, rebase)
     return outcome
 
 
@@ -132,13 +135,22 @@ def _not_reported_yet(warnings: Iterable[MergeWarning], outcome: HookOutcome) ->
     return [warning for warning in warnings if warning._replace(hint="") not in known]
 
 
-def _rebased_update_warnings(root: Path, commits: MergeCommits) -> Iterator[str]:
-    """Compare a finished rebase with a merge, unless the user left a commit out on purpose."""
+def _whole_rebase(git: Git, commits: MergeCommits) -> MergeState | None:
+    """Describe a finished rebase as one merge, unless the user left a commit out on purpose.
+
+    `commits` has only the picks after the last stop, and no hook has seen the clean ones before it.
+    """
     replay = commits.replay
     if not (replay and commits.is_committed) or replay.dropped:
-        return
+        return None
+    only_rewrites_own_commits = replay.base == replay.ours
+    if only_rewrites_own_commits:
+        return None
     whole = commits._replace(base=replay.base, theirs=(replay.theirs,), ours=replay.ours)
-    state = MergeState.read(Git(root), whole)
+    return MergeState.read(git, whole)
+
+
+def _rebased_update_warnings(root: Path, state: MergeState) -> Iterator[str]:
     for package, inner in state.touched_packages().items():
         yield from same_update_warnings(root, state, package, inner)
 

@@ -18,6 +18,7 @@ from contextlib import suppress
 from pathlib import Path
 from typing import Final
 
+from pkgupdate.advice import PKG, command
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.functions.output import PipelineOutput
 from pkgupdate.functions.pipeline_change import PipelineChange, local_configs
@@ -68,10 +69,26 @@ def incomplete_change_warnings(old: Tree, new: Tree, mirrors: Sequence[str]) -> 
     return warnings
 
 
+def unrendered_update_warnings(
+    root: Path, old: Tree, new: Tree, mirrors: Sequence[str]
+) -> list[MergeWarning]:
+    """Warn about the files of an update, which may have been stashed across a pipeline change."""
+    if not _is_update(old, new):
+        return []
+    written = set(changed_paths(old, new))
+    hint = f"After the commit, run `{command('update', PKG, '--render')}`."
+    warnings = unrendered_file_warnings(root, new, mirrors)
+    pending = (w for w in warnings if w.check == PENDING_CHECK and w.file in written)
+    return [warning._replace(hint=hint) for warning in pending]
+
+
+def _is_update(old: Tree, new: Tree) -> bool:
+    return locked_commit(find_kptfile(old)) != locked_commit(find_kptfile(new))
+
+
 def _is_local_change(old: Tree, new: Tree) -> bool:
     """An update has reported what its own change of the pipeline leaves to do."""
-    is_update = locked_commit(find_kptfile(old)) != locked_commit(find_kptfile(new))
-    return not is_update and PipelineChange(old, new).has_other_settings
+    return not _is_update(old, new) and PipelineChange(old, new).has_other_settings
 
 
 def _remaining_output(old: Tree, new: Tree, mirrors: Sequence[str]) -> list[MergeWarning]:
