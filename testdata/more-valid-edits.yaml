@@ -243,6 +243,7 @@
   - {minAvailable: 50%}
   - {maxUnavailable: 0}
   - {selector.matchExpressions.0.values: [a]}
+  - {selector.matchExpressions.0.values: [""]}
   - {selector.matchExpressions.0.values: [b]}
   - {selector.matchExpressions.0: {key: a, operator: Exists}}
 - base: {apiVersion: v1, kind: ConfigMap, data: {a: a}}

@@ -144,13 +144,11 @@ class BuildComparison:
         if source is None or old.text == new.text:
             return
         base = self.before.bases.find_source_resource(old) or source
-        patched = self.patches.kept_values((source, base, old))
-        if not patched:
-            return
         versions = FieldVersions(source, self.after.files.find_source_resource(new), old, new)
         for path, field in self._changed_fields(versions):
             if not field.replaces_override or _only_adds_affix(field, path):
                 continue
+            patched = self.patches.kept_values((source, base, old))
             if not patched.isdisjoint(values_at(path, field.old_built)):
                 message = f"the build of {self.name} now overrides the value of a local patch"
                 warning = self._make_warning("stale-override", new, path, message)
