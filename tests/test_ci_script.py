@@ -158,6 +158,27 @@ def test_every_module_and_compatibility_test_runs_by_default(tmp_path, folder, s
     assert "runs only with --full" in done.stderr
 
 
+ROUTES = """\
+import pytest
+
+pytestmark = pytest.mark.routes("source")
+
+@pytest.mark.parametrize("case", [1, 2, 3])
+@pytest.mark.parametrize("source", ["git", "url", "chart"])
+def test_everywhere(source, case): ...
+
+@pytest.mark.parametrize("source", ["chart"])
+def test_only_charts(source): ...
+"""
+
+
+@pytest.mark.usefixtures("processes")
+def test_the_main_route_keeps_every_case_and_each_other_route_a_sample(tmp_path):
+    listed = collect_sweep(tmp_path / "merge", ROUTES).stdout
+    expected = ["git-1", "git-2", "git-3", "url-1", "chart-2", "chart"]
+    assert re.findall(r"::\w+\[(.*)\]", listed) == expected
+
+
 MARKED = """\
 import pytest
 

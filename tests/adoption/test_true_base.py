@@ -14,6 +14,8 @@ from tests.support.scanning import write
 
 __all__ = ["assets"]
 
+pytestmark = pytest.mark.routes("source")
+
 
 KUSTOMIZATION = "apiVersion: kustomize.config.k8s.io/v1beta1\nkind: Kustomization\nresources: []\n"
 STYLES = {

@@ -59,6 +59,7 @@ def test_recorded_case_gives_the_expected_output(name: str, run: Run, tmp_path: 
     assert all(any(text in message for message in told) for text in case["must_report"]), told
 
 
+@pytest.mark.sweep(20)
 @pytest.mark.parametrize("name", NAMES)
 def test_unchanged_upstream_and_repeated_merge_change_nothing(
     name: str, run: Run, tmp_path: Path
@@ -75,6 +76,7 @@ def test_unchanged_upstream_and_repeated_merge_change_nothing(
         assert content(output) == content(mine), difference(output, mine)
 
 
+@pytest.mark.sweep(20)
 @pytest.mark.parametrize("name", NAMES)
 def test_unchanged_local_package_becomes_upstream(name: str, run: Run, tmp_path: Path) -> None:
     """But for layout: merging that result with upstream as the original finds nothing local."""

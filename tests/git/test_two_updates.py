@@ -14,6 +14,8 @@ from tests.support.upstream_repo import write_files
 
 __all__ = ["fork", "isolated_home", "run"]
 
+pytestmark = pytest.mark.routes("kind")
+
 BASE = ".pkgupdate-base"
 kinds = pytest.mark.parametrize("kind", ["git", "generator"])
 

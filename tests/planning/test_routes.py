@@ -35,6 +35,7 @@ def catalog(tmp_path_factory):
         yield Catalog(folder, repositories)
 
 
+@pytest.mark.sweep(40)
 @pytest.mark.parametrize("name", NAMES)
 def test_each_route_agrees_with_the_plain_update(name, catalog, tmp_path):
     """One test has all the invariants, because fetching the case takes most of its time."""

@@ -6,6 +6,7 @@
     range(rounds(400, default=50))              50 rounds; also for Hypothesis' `max_examples`
     @pytest.mark.sweep(5)                       five of the test's cases, evenly spaced
     @pytest.mark.matrix("source", "command")    the fewest cases that have each value of both
+    @pytest.mark.routes("source")               each case of the first source, a third of the others
     @pytest.mark.full                           nothing
 
 These are for repetition: seeds, and one assertion over a product of tables. Distinct handwritten
@@ -15,7 +16,7 @@ Every test module, and every compatibility test, must also run by default. A tes
 line names with `::` runs all its cases, so that it includes one that failed in CI.
 """
 
-from collections import Counter
+from collections import Counter, defaultdict
 from itertools import groupby
 from pathlib import Path
 
@@ -50,6 +51,7 @@ def pytest_configure(config):
     config.addinivalue_line("markers", "full: runs only with --full")
     config.addinivalue_line("markers", "sweep(count): without --full, only this many cases run")
     config.addinivalue_line("markers", "matrix(*names): without --full, each value once")
+    config.addinivalue_line("markers", "routes(name): without --full, a sample of later values")
 
 
 def _evenly_spaced(cases, count):
@@ -75,6 +77,25 @@ def _covering(cases, names):
     return chosen
 
 
+def _unsampled_routes(items):
+    """Yield the cases of a module's later routes, except every third one."""
+    routes_by_module = defaultdict(lambda: defaultdict(list))
+    for item in items:
+        marker = item.get_closest_marker("routes")
+        arguments = item.callspec.params if hasattr(item, "callspec") else {}
+        is_sampled = item.get_closest_marker("matrix") or item.get_closest_marker("sweep")
+        if marker and marker.args[0] in arguments and not is_sampled:
+            routes_by_module[item.path][arguments[marker.args[0]]].append(item)
+    for routes in routes_by_module.values():
+        main, *others = routes.values()
+        on_main_route = {case.originalname for case in main}
+        for number, cases in enumerate(others):
+            repeated = [case for case in cases if case.originalname in on_main_route]
+            # Each route starts at a different case.
+            sample = repeated[number % 3 :: 3] or repeated
+            yield from (case for case in repeated if case not in sample)
+
+
 def _default_cases(items):
     by_test = sorted(items, key=lambda item: item.nodeid.partition("[")[0])
     for _, group in groupby(by_test, key=lambda item: item.nodeid.partition("[")[0]):
@@ -96,7 +117,9 @@ def pytest_collection_modifyitems(config, items):
     named = {
         Path(argument.partition("::")[0]).resolve() for argument in config.args if "::" in argument
     }
-    running = set(_default_cases(items)) | {item for item in items if item.path in named}
+    running = set(_default_cases(items))
+    running -= set(_unsampled_routes([item for item in items if item in running]))
+    running |= {item for item in items if item.path in named}
     left_out = [item for item in items if item not in running]
     items[:] = [item for item in items if item in running]
     config.hook.pytest_deselected(items=left_out)

@@ -16,6 +16,8 @@ from tests.support.conda_programs import program
 from tests.support.example import git
 from tests.support.github_server import running_github
 
+pytestmark = pytest.mark.routes("host")
+
 COMMIT = "a" * 40
 TEXT = Description("main", "Title", "Body")
 CLOUD, ENTERPRISE = "github.localhost", "enterprise.localhost"

@@ -12,6 +12,8 @@ from tests.bot.stages.team import IMAGE, flux, overlay, pin
 from tests.support.copies import SOURCES, deployment, settings, stream
 from tests.support.upstream_repo import git
 
+pytestmark = pytest.mark.routes("source")
+
 STAGING, PROD = "staging/gate", "prod/gate"
 MANIFEST, OVERLAY = f"{STAGING}/gate.yaml", "staging/kustomization.yaml"
 OLD_IMAGE = "the image was set to `gate:v1.0.0`, not `gate:v1.0.1`"

@@ -16,6 +16,8 @@ from tests.support.copies import SOURCES, deployment
 from tests.support.forks import POLICY
 from tests.support.upstream_repo import git
 
+pytestmark = pytest.mark.routes("source")
+
 STAGING, PROD = "staging/gate", "prod/gate"
 WAITS = f"v1.0.1 waits for {STAGING}"
 FOLLOWS = "v1.0.1 follows staging on 2"

@@ -16,6 +16,8 @@ from tests.support.forks import config_map
 from tests.support.helm_repository import helm_repository
 from tests.support.public_hosts import public_hosts
 
+pytestmark = pytest.mark.routes("project")
+
 REPO = "https://github.com/o/app"
 API = "https://api.github.com/repos/o/app/releases/tags"
 CHANGELOG = "## v1.0.1\n\n### Breaking changes\n\n- Tapes are gone.\n- `maxAge` is in days.\n"

@@ -8,7 +8,7 @@ import pytest
 from tests.support.copies import SOURCES, deployment, settings, stream
 from tests.support.upstream_repo import git
 
-pytestmark = pytest.mark.parametrize("source", SOURCES)
+pytestmark = [pytest.mark.parametrize("source", SOURCES), pytest.mark.routes("source")]
 FILE = "sys/gate.yaml"
 FLAGS = ("--one=1", "--two=2", "--verify=true")
 RELEASES = {

@@ -8,6 +8,8 @@ import pytest
 from tests.support.copies import NAMESPACE, deployment, settings, stream
 from tests.support.upstream_repo import git
 
+pytestmark = pytest.mark.routes("source")
+
 FILE, BESIDE, OUTSIDE = "sys/gate.yaml", "sys/rules.yaml", "access/rules.yaml"
 WORKLOAD = deployment("1.0.0")
 COPY = stream(WORKLOAD, settings(1))
