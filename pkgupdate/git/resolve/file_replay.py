@@ -7,6 +7,7 @@ from contextlib import suppress
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
+from pkgupdate.document.encoding import decode
 from pkgupdate.git.driver.branch_merge import NotStructural, merge_file
 from pkgupdate.git.driver.line_merge import has_same_documents
 from pkgupdate.git.repository.file_texts import read_text
@@ -36,6 +37,21 @@ def unexplained_paths(
             texts = tuple(_text(tree, path) for tree in (theirs, ours))
             is_explained = readings == branches or texts in _merges(git, sides, path)
         if not is_explained:
+            yield path
+
+
+def merged_without_conflict(git: Git, current: GitTree) -> Iterator[str]:
+    """Yield the files that the index lists as resolved, but that are Git's own clean merge.
+
+    The strategy `recursive`, the default before Git 2.34, lists each file whose content it merged.
+    """
+    for path, stages in index_stages(git, "--resolve-undo").items():
+        blobs = git.read_blobs([*stages.values()])
+        base, ours, theirs = (decode(blobs.get(stages.get(n, ""), b"")) or "" for n in (1, 2, 3))
+        if base in (ours, theirs):  # a question of `resolve`, since Git had nothing to merge
+            continue
+        text = _text(current, path)
+        if (text, text) in _merges_of_texts(git, Sides(base, theirs, ours), path):
             yield path
 
 
@@ -89,7 +105,10 @@ def is_contained_in_head(git: Git, commit: str) -> bool:
 
 def _merges(git: Git, sides: Sides[GitTree], path: str) -> Iterator[tuple[str, ...]]:
     """Yield both readings of a file, as Git merges it by line, and as the driver does."""
-    texts = sides.map(lambda tree: _text(tree, path))
+    return _merges_of_texts(git, sides.map(lambda tree: _text(tree, path)), path)
+
+
+def _merges_of_texts(git: Git, texts: Sides[str], path: str) -> Iterator[tuple[str, ...]]:
     if not all(texts[1:]):  # a deleted or binary file is chosen as a whole
         return
     with TemporaryDirectory(prefix="pkgupdate-") as folder:

@@ -38,7 +38,11 @@ from pkgupdate.git.repository.trees import (
     index_tree,
     tree_of_commit,
 )
-from pkgupdate.git.resolve.file_replay import merged_without_staged_changes, unexplained_paths
+from pkgupdate.git.resolve.file_replay import (
+    merged_without_conflict,
+    merged_without_staged_changes,
+    unexplained_paths,
+)
 from pkgupdate.git.resolve.open_files import OpenFile, is_valid_resolution
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.tree import FileKind, FileState, read_file_state
@@ -133,6 +137,8 @@ def resolved_paths(git: Git, state: MergeState, current: GitTree, readings: Read
         if result and unexplained:
             unexplained -= merged_without_staged_changes(git, state, result, unexplained)
         resolved |= unexplained
+    if result is None:
+        resolved.difference_update(merged_without_conflict(git, current))
     return resolved
 
 
