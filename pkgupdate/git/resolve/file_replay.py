@@ -40,18 +40,27 @@ def unexplained_paths(
             yield path
 
 
-def merged_without_conflict(git: Git, current: GitTree) -> Iterator[str]:
+def merged_without_conflict(git: Git, sides: Sides[GitTree], current: GitTree) -> Iterator[str]:
     """Yield the files that the index lists as resolved, but that are Git's own clean merge.
 
     The strategy `recursive`, the default before Git 2.34, lists each file whose content it merged.
     """
+    stage_of = Sides(original=1, upstream=3, local=2)
+    # Git may have followed a rename, so a blob counts under any path.
+    known = {
+        (stage, entry.oid)
+        for stage, tree in zip(stage_of, sides, strict=True)
+        for entry in tree.git_entries.values()
+    }
     for path, stages in index_stages(git, "--resolve-undo").items():
-        blobs = git.read_blobs([*stages.values()])
-        base, ours, theirs = (decode(blobs.get(stages.get(n, ""), b"")) or "" for n in (1, 2, 3))
-        if base in (ours, theirs):  # a question of `resolve`, since Git had nothing to merge
+        is_question_of_resolve = not known.issuperset(stages.items())
+        if is_question_of_resolve or len({*stages.values()}) < len(stages):
             continue
+        blobs = git.read_blobs([*stages.values()])
+        contents = (blobs.get(stages.get(stage, ""), b"") for stage in stage_of)
+        texts = Sides(*(decode(content) or "" for content in contents))
         text = _text(current, path)
-        if (text, text) in _merges_of_texts(git, Sides(base, theirs, ours), path):
+        if (text, text) in _merges_of_texts(git, texts, path):
             yield path
 
 

@@ -138,7 +138,7 @@ def resolved_paths(git: Git, state: MergeState, current: GitTree, readings: Read
             unexplained -= merged_without_staged_changes(git, state, result, unexplained)
         resolved |= unexplained
     if result is None:
-        resolved.difference_update(merged_without_conflict(git, current))
+        resolved.difference_update(merged_without_conflict(git, sides, current))
     return resolved
 
 
