@@ -451,7 +451,7 @@ MovedOption = Annotated[
     typer.Option(
         "--moved",
         metavar="OLD=NEW",
-        help="Follow the upstream path OLD to NEW, if a rename is ambiguous. Repeatable.",
+        help="Upstream moved the Kptfile's path OLD to NEW. Repeatable.",
     ),
 ]
 FormatOption = Annotated[
