@@ -27,7 +27,8 @@ class SetterIsNoList(InvalidConfig):
 
     hint = (
         'write the value in that file as a quoted list, such as "[a, b]"\n'
-        "if an update makes the setter a list, commit that edit and repeat the update"
+        "if an update makes the setter a list, give the items the shape of upstream's default, "
+        "commit that edit and repeat the update"
     )
 
 
