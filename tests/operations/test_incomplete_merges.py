@@ -186,11 +186,12 @@ def test_a_rebase_warns_about_an_early_commit_whatever_the_later_steps(team, mon
     team.edit({"notes.txt": "later"})
     monkeypatch.setenv("GIT_SEQUENCE_EDITOR", f"perl -pi -e 's/pick/{step}/ if $. == 2'")
     monkeypatch.setenv("GIT_EDITOR", "true")
-    subprocess.run(["git", "rebase", "-qi", "update"], cwd=team.local, check=True)
+    team.ok("git", "enable")
+    done = subprocess.run(["git", "rebase", "-i", "update"], capture_output=True, text=True)
     if step == "edit":
         git(team.local, "commit", "--amend", "-m", "Reworded")
-        git(team.local, "rebase", "--continue")
-    assert "p/b.yaml: warning: render-pending" in team.run("hook", "run", "post-rewrite").out
+        done = subprocess.run(["git", "rebase", "--continue"], capture_output=True, text=True)
+    assert "p/b.yaml: warning: render-pending" in done.stdout + done.stderr
 
 
 def test_committing_a_rendered_pipeline_change_is_quiet(team):
