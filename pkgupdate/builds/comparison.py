@@ -40,7 +40,7 @@ RESOURCE_CHECKS: Final = (
 HIDDEN_CHANGE: Final = "hidden-change"
 """In place of a check's name, marks a finding that is reported as a note."""
 _HIDES_EDIT: Final = "Move the edit into the kustomization, or remove the override."
-_HIDES_PATCH: Final = "List your patch after upstream's, or remove upstream's override."
+_HIDES_PATCH: Final = "Remove upstream's override. If it is a patch, you can list yours after it."
 
 
 class ChangedCrds(NamedTuple):

@@ -104,7 +104,7 @@ def plan_update(
         plan.root, plan.changes = root, checkout.to_work_tree_form(plan.changes)
         decide_staging_in_checkout(plan, checkout, partial(draft.work, plan.changes))
         _report_unshared_files(plan, checkout)
-        _report_locked_files(plan, checkout)
+        _report_undecrypted_files(plan, checkout)
         report_borrowed_rules(plan)
         return plan
     except OSError as e:
@@ -138,7 +138,7 @@ def _report_unshared_files(plan: Plan, checkout: Checkout) -> None:
         plan.notes += reverted_update_notes(checkout, plan.root, plan.packages[0].to_commit)
 
 
-def _report_locked_files(plan: Plan, checkout: Checkout) -> None:
+def _report_undecrypted_files(plan: Plan, checkout: Checkout) -> None:
     # The system's attributes file can name a filter too, and ciphertext has no resources.
     if checkout.may_have_filters or any(not collision.resource for collision in plan.collisions):
         from pkgupdate.planning.undecrypted_files import locked_file_notes

@@ -12,6 +12,7 @@ from pkgupdate.merge.decisions import Kind, Place
 from pkgupdate.package.checks.context import CheckContext, Finding
 from pkgupdate.package.load.resource_index import file_documents
 from pkgupdate.package.match.paths import are_environment_variants
+from pkgupdate.package.match.template_files import may_hold_yaml, resource_names
 from pkgupdate.package.model.file_types import Route, file_type
 from pkgupdate.package.model.identity import Identity
 from pkgupdate.package.model.sources import old_path
@@ -72,6 +73,31 @@ def unmatched_copies(ctx: CheckContext) -> Iterator[Finding]:
         for copy in copies:
             if not upstream or copy.bare_text != upstream.bare_text:
                 yield Finding(Place(copy.path, str(copy.identity)), message, hint=_ONE_COPY)
+
+
+def copies_of_templates(ctx: CheckContext) -> Iterator[Finding]:
+    """Report a manifest with a changed resource of a template that counts as deleted locally.
+
+    A team saves `web.yaml.template` as `ours.yaml`, and `all.yaml.template` matches just as well.
+    """
+    original, upstream, local = ctx.sources
+    deleted = {d.file for d in ctx.decisions if d.is_deleted_locally and not d.resource}
+    changed_in: dict[tuple[str, str], str] = {}
+    for template in sorted(filter(may_hold_yaml, deleted)):
+        kept = {new.bare_text for new in file_documents(upstream, template)}
+        for old in file_documents(original, template):
+            if old.identity and old.is_named and old.bare_text not in kept:
+                changed_in[old.identity.kind, old.identity.name] = template
+    if not changed_in:
+        return
+    unmatched = local.paths - original.paths - upstream.paths - ctx.results.keys()
+    for path in sorted(filter(ctx.finder.holds_resources, unmatched)):
+        for kind, name in sorted(resource_names(local, path) & changed_in.keys()):
+            other_sources = {old.file for old in ctx.original.find_by_name(kind, name)} - deleted
+            if not any(map(ctx.finder.holds_resources, other_sources)):
+                source = changed_in[kind, name]
+                message = f"this file did not get upstream's change to {kind} `{name}` in {source}"
+                yield Finding(Place(path), message)
 
 
 def _path_variants(path: str) -> Iterator[tuple[str, str]]:

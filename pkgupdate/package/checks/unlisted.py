@@ -79,6 +79,26 @@ def unlisted_returning_files(ctx: CheckContext) -> Iterator[Finding]:
             yield Finding(Place(path), NOT_LISTED.format(path))
 
 
+def relisted_resources(ctx: CheckContext) -> Iterator[Finding]:
+    """Report a resource whose entry was removed locally, and that moves into a listed file."""
+    edited = set(filter(is_kustomization, ctx.customized_files))
+    if not edited:
+        return
+    dropped = listed_paths(ctx.original.for_files(edited)).intersection(ctx.changed_files)
+    dropped -= listed_paths(ctx.local.for_files(edited))
+    before, after = (
+        {m.id for m in side.for_files(dropped).manifests} for side in (ctx.local, ctx.result)
+    )
+    moved_out = before - after
+    if not moved_out:
+        return
+    listed = listed_paths(ctx.result.for_files(edited))
+    for new in ctx.arriving_resources:
+        if new.name and new.id in moved_out and new.file in listed:
+            message = "its file was taken out of a kustomization locally, but this one is listed"
+            yield Finding(Place(new.file, new.id), message)
+
+
 def manifests_omitted_by_upstream(ctx: CheckContext) -> Iterator[Finding]:
     """Report local manifests in a folder that gets its first kustomization from upstream."""
     old = set(map(posixpath.dirname, kustomization_index(ctx.local).paths))

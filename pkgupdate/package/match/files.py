@@ -27,6 +27,7 @@ from pkgupdate.package.match.paths import (
     pairs_in_moved_folders,
     pairs_in_renamed_folders,
 )
+from pkgupdate.package.model.file_types import file_type
 from pkgupdate.package.model.sources import (
     PackageVersion,
     has_same_lines,
@@ -123,7 +124,11 @@ def find_moves(loaded: Loaded) -> tuple[list[Move], list[Decision]]:
 
 def _match_to_yaml_files(matcher: FileMatcher, loaded: Loaded, added: Set[str]) -> None:
     """Add the matches of templates whose new file would otherwise be read as resources."""
-    from pkgupdate.package.match.template_files import may_hold_yaml, possible_successors
+    from pkgupdate.package.match.template_files import (
+        may_be_copy,
+        may_hold_yaml,
+        possible_successors,
+    )
 
     original, side = matcher.sources
     templates = set(filter(may_hold_yaml, matcher.removed_items())) & matcher.edited
@@ -134,6 +139,8 @@ def _match_to_yaml_files(matcher: FileMatcher, loaded: Loaded, added: Set[str]) 
     candidates = possible_successors(loaded, side, added)
     to_yaml = match_plain_files(original, removed, side, candidates, templates)
     for old in sorted(templates & to_yaml.pairs.keys()):
+        if not may_be_copy(original, old, side, to_yaml.pairs[old]):
+            continue
         matcher.pairs[old] = to_yaml.pairs[old]
         matcher.evidence[old] = to_yaml.evidence[old]
         matcher.taken.add(to_yaml.pairs[old])
@@ -302,7 +309,9 @@ def _match_by_similar_lines(m: FileMatcher) -> Pairs[str]:
     siblings = islice(chain(sorted({*m.old} - {*olds}), kept), MAX_CANDIDATES)
     shared = map(m.file_features, siblings)
     pairs = [*match_by_score(m, olds, m.added_items(), m.file_features, shared, SIMILAR_LINES)]
-    variants = (pair for pair in pairs if are_environment_variants(*pair, *m.sources))
+    # `nfd-master.yaml.template` is no variant of `discovery-master.yaml`, but its source.
+    of_one_type = ((old, new) for old, new in pairs if file_type(old) is file_type(new))
+    variants = (pair for pair in of_one_type if are_environment_variants(*pair, *m.sources))
     m.variants = [pair for pair in variants if pair not in m.listed_instead]
     return (pair for pair in pairs if pair not in m.variants)
 

@@ -85,7 +85,9 @@ def require_whole_templates(loaded: Loaded, matched: Matched) -> None:
         from pkgupdate.package.match.template_files import refuse_split_templates
 
         sides = matched.in_upstream, matched.in_local
-        refuse_split_templates(loaded, contested, [side.renamed_files.paths for side in sides])
+        refuse_split_templates(
+            loaded, contested, matched.units, [side.renamed_files.paths for side in sides]
+        )
 
 
 def _with_matched_resources(loaded: Loaded, matched: Matched, pool: list[str]) -> Matched:

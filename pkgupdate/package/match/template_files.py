@@ -21,16 +21,21 @@ from pkgupdate.util.file_names import YAML_SUFFIXES
 
 if TYPE_CHECKING:
     from pkgupdate.package.load.stage import Loaded
+    from pkgupdate.package.match.resources import Unit
     from pkgupdate.package.model.sources import PackageVersion
 
 
 def refuse_split_templates(
-    loaded: Loaded, paths: Iterable[str], renames: Sequence[Mapping[str, str]]
+    loaded: Loaded,
+    paths: Iterable[str],
+    units: Sequence[Unit],
+    renames: Sequence[Mapping[str, str]],
 ) -> None:
     """Raise NotMergeable for the templates among these files, and for their new names."""
     reasons = {}
     for path in paths:
-        if reason := _why_template(loaded.sources, path):
+        reason = _why_template(loaded.sources, path)
+        if reason and not _has_become_manifests(loaded, path, units):
             reasons[path] = reason
             for new_paths in renames:
                 reasons[new_paths.get(path, path)] = reason
@@ -61,6 +66,31 @@ def possible_successors(loaded: Loaded, side: PackageVersion, added: Set[str]) -
         return all(known.isdisjoint((new.identity, new.fetched_identity)) for new in documents)
 
     return [path for path in files if _why_template([side], path) or is_unexplained(path)]
+
+
+def may_be_copy(original: PackageVersion, template: str, side: PackageVersion, path: str) -> bool:
+    """Any two Deployments share half of their lines, so a manifest must keep a name too."""
+    names = resource_names(side, path)
+    if not names or _why_template([side], path):
+        return True
+    return not names.isdisjoint(resource_names(original, template))
+
+
+def resource_names(version: PackageVersion, path: str) -> set[tuple[str, str]]:
+    """Return the kinds and names in a file. A template often leaves the namespace open."""
+    named = (resource.identity for resource in file_documents(version, path) if resource.is_named)
+    return {(identity.kind, identity.name) for identity in named if identity}
+
+
+def _has_become_manifests(loaded: Loaded, path: str, units: Iterable[Unit]) -> bool:
+    """Return whether the team moved documents of a file to plain YAML, and deleted the rest."""
+    local = loaded.sources.local
+    new_paths = {new.path for old, _, new in units if old and new and old.path == path}
+    return (
+        bool(new_paths)
+        and path not in local.paths
+        and not any(_why_template([local], new) for new in new_paths)
+    )
 
 
 def _why_template(versions: Iterable[PackageVersion], path: str) -> Reason | None:

@@ -73,3 +73,30 @@ def test_a_renamed_manifest_is_not_the_successor_of_its_deleted_template():
     upstream = {"web.yaml": edited(WEB, "first"), "web.yaml.template": edited(WEB, "last")}
     local = {"ours.yaml": WEB}
     assert texts(local, merge(original, upstream, local)) == {"ours.yaml": upstream["web.yaml"]}
+
+
+def test_the_copy_of_a_template_may_replace_a_word_of_its_name():
+    name, local = "nfd-master.yaml.template", {"discovery-master.yaml": edited(WEB, "first")}
+    result = merge({name: WEB}, {name: edited(WEB, "last")}, local)
+    assert texts(local, result) == {"discovery-master.yaml": WEB.replace("old", "new")}
+    assert [warning.check for warning in result.warnings] == ["heuristic-match"]
+
+
+def test_a_different_resource_is_no_copy_of_an_example():
+    name, local = "web.yaml.example", {"billing.yaml": resource("billing", DATA)}
+    result = merge({name: WEB}, {name: edited(WEB, "last")}, local)
+    assert (texts(local, result), result.warnings) == (local, [])
+
+
+def test_a_copy_that_several_templates_explain_is_reported():
+    original = {"web.yaml.template": WEB, "all.yaml.template": f"{WEB}---\n{resource('db')}"}
+    upstream = {path: edited(text, "last") for path, text in original.items()}
+    warnings = merge(original, upstream, {"ours.yaml": f"# ours\n{WEB}"}).warnings
+    assert [(warning.check, warning.file) for warning in warnings] == [("stale-copy", "ours.yaml")]
+
+
+def test_a_manifest_that_was_taken_out_of_a_template_is_updated():
+    template = f"{WEB}---\n{resource('a')}---\n{resource('b')}---\n{IF}{resource('c')}{END}"
+    local = {"web.yaml": WEB}
+    result = merge({"all.yaml": template}, {"all.yaml": edited(template, "last")}, local)
+    assert texts(local, result) == {"web.yaml": edited(WEB, "last")}
