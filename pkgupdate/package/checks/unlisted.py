@@ -100,11 +100,16 @@ def relisted_resources(ctx: CheckContext) -> Iterator[Finding]:
 
 
 def manifests_omitted_by_upstream(ctx: CheckContext) -> Iterator[Finding]:
-    """Report local manifests in a folder that gets its first kustomization from upstream."""
+    """Report local manifests below a folder that gets its first kustomization from upstream."""
     old = set(map(posixpath.dirname, kustomization_index(ctx.local).paths))
     new = set(map(posixpath.dirname, kustomization_index(ctx.result).paths))
-    own = ctx.local.paths & ctx.result.paths - ctx.original.paths - ctx.upstream.paths
-    paths = {path for path in own if posixpath.dirname(path) in new - old}
+    if new <= old:
+        return
+    all_folders, paths = old | new, set()
+    for path in ctx.local.paths & ctx.result.paths - ctx.upstream.paths:
+        nearest = next((folder for folder in (*ancestors(path), "") if folder in all_folders), None)
+        if nearest is not None and nearest not in old:
+            paths.add(path)
     if not paths:
         return
     unlisted = sorted(paths - listed_paths(ctx.result))

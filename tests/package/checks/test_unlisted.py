@@ -95,3 +95,11 @@ def test_a_resource_that_was_taken_out_of_the_build_is_reported_if_it_returns(is
     local = original | listed(web) if is_unlisted else original
     warnings = [(w.check, w.file) for w in merge(original, upstream, local).warnings]
     assert warnings == ([("deleted-returns", "database.yaml")] if is_unlisted else [])
+
+
+def test_upstreams_first_kustomization_misses_a_kept_file_and_a_subfolder_but_no_overlay():
+    web = {"web.yaml": manifests("web")}
+    overlay = {f"prod/{path}": text for path, text in listed({"a.yaml": manifests("a")}).items()}
+    own = {"db.yaml": manifests("db") + "  edited: a\n", "common/own.yaml": manifests("own")}
+    original = web | {"db.yaml": manifests("db")}
+    assert unlisted(original, listed(web), web | own | overlay) == ["common/own.yaml", "db.yaml"]
