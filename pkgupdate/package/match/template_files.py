@@ -20,15 +20,16 @@ from pkgupdate.package.model.file_types import NotMergeable, Reason, Route, why_
 from pkgupdate.util.file_names import YAML_SUFFIXES
 
 if TYPE_CHECKING:
+    from pkgupdate.merge.sides import Sides
+    from pkgupdate.package.load.resource import Resource
     from pkgupdate.package.load.stage import Loaded
-    from pkgupdate.package.match.resources import Unit
     from pkgupdate.package.model.sources import PackageVersion
 
 
 def refuse_split_templates(
     loaded: Loaded,
     paths: Iterable[str],
-    units: Sequence[Unit],
+    units: Sequence[Sides[Resource | None]],
     renames: Sequence[Mapping[str, str]],
 ) -> None:
     """Raise NotMergeable for the templates among these files, and for their new names."""
@@ -82,7 +83,9 @@ def resource_names(version: PackageVersion, path: str) -> set[tuple[str, str]]:
     return {(identity.kind, identity.name) for identity in named if identity}
 
 
-def _has_become_manifests(loaded: Loaded, path: str, units: Iterable[Unit]) -> bool:
+def _has_become_manifests(
+    loaded: Loaded, path: str, units: Iterable[Sides[Resource | None]]
+) -> bool:
     """Return whether the team moved documents of a file to plain YAML, and deleted the rest."""
     local = loaded.sources.local
     new_paths = {new.path for old, _, new in units if old and new and old.path == path}
