@@ -243,7 +243,9 @@ def finished_rebase(git: Git) -> MergeCommits | None:
     stops = tuple((commit, originals.get(author)) for commit, author in stopped)
     successors = {author for _, author in _authorships(git, f"{onto}..HEAD")}
     vanished = tuple(commit for commit, author in picks if author not in successors)
-    dropped = dropped_commits(git, onto, old_head, vanished)
+    with_new_subject = set(map(_without_subject, successors - originals.keys()))
+    reworded = {commit for commit, author in picks if _without_subject(author) in with_new_subject}
+    dropped = dropped_commits(git, onto, old_head, set(vanished) - reworded)
     return commits._replace(replay=Replay(base, old_head, onto, stops, dropped, vanished))
 
 
@@ -302,6 +304,10 @@ def _authorships(git: Git, *revisions: str) -> list[tuple[str, str]]:
     """Return each commit with its date, author and subject, which are all that a pick keeps."""
     lines = git.run(*LOG, "--format=%H %at %ae %s", *revisions, "--").output_names
     return [line.partition(" ")[::2] for line in lines]
+
+
+def _without_subject(authorship: str) -> tuple[str, ...]:
+    return tuple(authorship.split(" ")[:2])
 
 
 def heads_in_environment() -> list[str]:

@@ -17,7 +17,6 @@ _RECORD = "pkgupdate-dropped-commits"
 _FORMAT = "1"
 _DROP = ("drop", "d")
 _SQUASH = ("squash", "s", "fixup", "f")
-_AMEND = ("reword", "r", "edit", "e")
 _SHORTEST_ID = 7
 
 
@@ -41,9 +40,8 @@ def dropped_commits(
     skipped: list[str] = []
     steps = _done_steps(git)
     if steps and not (git.own_folder / "rebase-merge/drop_redundant_commits").exists():
-        # A successor is recognized by its subject, which these steps may change.
-        rewritten = _operands(step for step in steps if step[0] in (*_SQUASH, *_AMEND))
-        skipped = [commit for commit in without_successor if not commit.startswith(rewritten)]
+        squashed = _operands(step for step in steps if step[0] in _SQUASH)
+        skipped = [commit for commit in without_successor if not commit.startswith(squashed)]
     originals = git.run("rev-list", "--no-merges", f"{onto}..{old_head}").text.split()
     return tuple(c for c in originals if c in skipped or not c.startswith(picked))
 
