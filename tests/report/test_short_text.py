@@ -188,7 +188,7 @@ def test_notes_to_act_on_come_first_and_unchecked_builds_follow_the_verdict():
 def test_details_are_a_format_of_update_and_of_a_stored_plan(tmp_path, run, processes, monkeypatch):
     fork = Fork(tmp_path, run)
     monkeypatch.chdir(fork.local)
-    old, new = ({f"c{n}.yaml": config_map(f"c{n}", k=f"{v}{n}") for n in range(30)} for v in "ab")
+    old, new = ({f"c{n}.yaml": config_map(f"c{n}", k=f"{v}{n}") for n in range(30)} for v in "vw")
     fork.release(old, "v1.0.0")
     fork.release(new, "v1.0.1")
     fork.get("v1.0.0", {})
@@ -199,8 +199,8 @@ def test_details_are_a_format_of_update_and_of_a_stored_plan(tmp_path, run, proc
         ("plan", "show", plan),
     ):
         short, details = fork.ok(*words), fork.ok(*words, "--format", "details")
-        assert "--format details lists more" in short and short.count(" → b") < 30
-        assert "Would apply (30)" in details and details.count(" → b") == 30
+        assert "--format details lists more" in short and short.count(" → w") < 30
+        assert "Would apply (30)" in details and details.count(" → w") == 30
         assert fork.ok(*words, "--format", "details", "-q") == fork.ok(*words, "-q")
     applied = fork.ok("update", "p@v1.0.1")
     assert "the git command below shows all" in applied and "\nnext: git diff" in applied
