@@ -158,6 +158,12 @@ def _syntax_error(text: str, pos: int) -> UsageError:
     )
 
 
+def pointer_path(pointer: str) -> tuple[str, ...]:
+    """Split a JSON pointer (RFC 6901) into keys. List indexes remain strings."""
+    steps = pointer.split("/")[1:]
+    return tuple(step.replace("~1", "/").replace("~0", "~") for step in steps)
+
+
 def matches_path(pattern: Pattern, path: Path) -> bool:
     """Return whether `pattern` matches exactly `path`."""
     return len(pattern) in _reachable_positions(pattern, path)[-1]

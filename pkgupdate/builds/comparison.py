@@ -145,11 +145,16 @@ class BuildComparison:
             return
         base = self.before.bases.find_source_resource(old) or source
         versions = FieldVersions(source, self.after.files.find_source_resource(new), old, new)
-        for path, field in self._changed_fields(versions):
-            if not field.replaces_override or _only_adds_affix(field, path):
-                continue
-            patched = self.patches.kept_values((source, base, old))
-            if not patched.isdisjoint(values_at(path, field.old_built)):
+        replaced = [
+            (path, field.old_built)
+            for path, field in self._changed_fields(versions)
+            if field.replaces_override and not _only_adds_affix(field, path)
+        ]
+        if not replaced:
+            return
+        patched = self.patches.kept_values((source, base, old))
+        for path, old_value in replaced:
+            if not patched.isdisjoint(values_at(path, old_value)):
                 message = f"the build of {self.name} now overrides the value of a local patch"
                 warning = self._make_warning("stale-override", new, path, message)
                 yield warning._replace(hint=_HIDES_PATCH)

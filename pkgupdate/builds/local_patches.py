@@ -13,10 +13,10 @@ from pkgupdate.builds.targets import RepositoryUpdate, Target
 from pkgupdate.builds.usage import RepositoryFile
 from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.document.kubernetes_values import kubernetes_data
-from pkgupdate.field_paths import Path
+from pkgupdate.field_paths import Path, pointer_path
 from pkgupdate.functions.failures import Unsupported
 from pkgupdate.functions.selection import matches_label_selector
-from pkgupdate.package.checks.patches import Patch, find_patches, pointer_steps, target_names
+from pkgupdate.package.checks.patches import Patch, find_patches, target_names
 from pkgupdate.package.model.manifests import split_manifests
 from pkgupdate.package.similarity import ADDRESS, value_features
 from pkgupdate.references.fields import value_at_path
@@ -30,10 +30,7 @@ PatchedValue: TypeAlias = tuple[tuple[str, ...], str]
 
 def local_patch_targets(inputs: BuildInputs, update: RepositoryUpdate) -> list[Any]:
     """Return the `target` of each patch in a build that upstream did not ship."""
-    # Fetching adds comments to a patch file, so the data is compared.
-    upstreams = [(patch.document.data, patch.target) for patch in _shipped_patches(inputs, update)]
-    patches = _patches(inputs.non_resource_files, inputs.files.get)
-    return [_target(p) for p in patches if (p.document.data, p.target) not in upstreams]
+    return _local_targets(_all_patches(inputs), _shipped_patches(inputs, update))
 
 
 class LocalPatches:
@@ -45,7 +42,7 @@ class LocalPatches:
     @cached_property
     def targets(self) -> list[Any]:
         """The `target` of each before the update."""
-        return local_patch_targets(self._build.before, self._update)
+        return _local_targets(self._before, self._shipped)
 
     def kept_values(self, versions: Sequence[Manifest]) -> Set[PatchedValue]:
         """Return the local values that patches give a resource, both before and after the update.
@@ -65,11 +62,17 @@ class LocalPatches:
 
     @cached_property
     def _before(self) -> list[Patch]:
-        return list(_patches(self._build.before.non_resource_files, self._build.before.files.get))
+        return list(_all_patches(self._build.before))
 
     @cached_property
     def _after(self) -> list[Patch]:
-        return list(_patches(self._build.after.non_resource_files, self._build.after.files.get))
+        return list(_all_patches(self._build.after))
+
+
+def _local_targets(patches: Iterable[Patch], shipped: Iterable[Patch]) -> list[Any]:
+    # Fetching adds comments to a patch file, so the data is compared.
+    upstreams = [(patch.document.data, patch.target) for patch in shipped]
+    return [_target(p) for p in patches if (p.document.data, p.target) not in upstreams]
 
 
 def _target(patch: Patch) -> Any:
@@ -92,7 +95,7 @@ def _values_in_patch(data: Any) -> Iterator[PatchedValue]:
         return
     for operation in data:
         if value_at_path(operation, "op") in ("add", "replace"):
-            steps = pointer_steps(str(value_at_path(operation, "path")))
+            steps = pointer_path(str(value_at_path(operation, "path")))
             keys = (step for step in steps if step != "-" and not step.isdigit())
             yield from values_at(tuple(keys), value_at_path(operation, "value"))
 
@@ -107,6 +110,10 @@ def values_at(path: Path, data: Any) -> Iterator[PatchedValue]:
         keys = tuple(key for key in (*path, *inner) if isinstance(key, str) and key != "[]")
         if keys not in ADDRESS:
             yield keys, text
+
+
+def _all_patches(inputs: BuildInputs) -> Iterable[Patch]:
+    return _patches(inputs.non_resource_files, inputs.files.get)
 
 
 def _shipped_patches(inputs: BuildInputs, update: RepositoryUpdate) -> Iterable[Patch]:

@@ -19,7 +19,6 @@ from pkgupdate.git.repository.trees import GitTree, differing_paths, tree_of_com
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.kptfile import (
     Kptfile,
-    UpstreamSection,
     format_upstream,
     read_package_kptfile,
 )
@@ -202,12 +201,8 @@ def _changes_to_pick(
     for commit, parent, subject in _list_commits(git, name):
         before, after = tree_of_commit(git, parent), tree_of_commit(git, commit)
         for fork in _changed_packages(before, after):
-            kptfile = find_kptfile(after.subtree(fork))
-            if (
-                kptfile
-                and kptfile.upstream
-                and has_same_upstream(kptfile, target, repositories.open)
-            ):
+            kptfile = _kptfile_with_upstream(after, fork)
+            if kptfile and has_same_upstream(kptfile, target, repositories.open):
                 old, new = _own_files(before, parent, fork), _own_files(after, commit, fork)
                 if find_kptfile(old) is None:  # the commit adopts it
                     old = FilteredTree(old, new.entries.__contains__)
@@ -254,13 +249,12 @@ def _changed_packages(before: GitTree, after: GitTree) -> Iterable[str]:
     found = dict.fromkeys(site.address for site in after.sharing_packages_with(changed))
     for path in sorted(changed):
         for directory in (*ancestors(path), ""):
-            if directory in packages and _upstream_section(after, directory):
+            if directory in packages and _kptfile_with_upstream(after, directory):
                 found[directory] = None
                 break
     return found
 
 
-def _upstream_section(tree: GitTree, directory: str) -> UpstreamSection | None:
-    """Return the upstream of the package in a directory."""
+def _kptfile_with_upstream(tree: GitTree, directory: str) -> Kptfile | None:
     kptfile = find_kptfile(tree.subtree(directory))
-    return kptfile.upstream if kptfile else None
+    return kptfile if kptfile and kptfile.upstream else None

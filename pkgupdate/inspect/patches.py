@@ -11,6 +11,7 @@ from pkgupdate.document.encoding import decode
 from pkgupdate.document.stream import Stream
 from pkgupdate.document.values import Missing
 from pkgupdate.errors import DocumentError
+from pkgupdate.field_paths import pointer_path
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.kptfile import without_fields
 from pkgupdate.merge.sides import Sides
@@ -23,7 +24,6 @@ from pkgupdate.package.model.identity import Identity
 from pkgupdate.package.model.krmignore import Ignore
 from pkgupdate.package.tree import Tree
 from pkgupdate.patch.directives import DELETE, PATCH, REPLACE
-from pkgupdate.patch.json_patch import pointer_path
 from pkgupdate.patch.kubernetes_data import resource_data
 from pkgupdate.patch.local import identity_fields, local_patches, to_yaml
 from pkgupdate.report.masked import masked_copy

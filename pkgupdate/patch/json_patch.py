@@ -43,9 +43,3 @@ def apply(original: Data, operations: Data) -> Data:
                 hint="check that the path exists and that a test has the expected value",
             ) from error
     return result
-
-
-def pointer_path(pointer: str) -> tuple[str, ...]:
-    """Split a JSON pointer (RFC 6901) into keys. List indexes remain strings."""
-    steps = pointer.split("/")[1:]
-    return tuple(step.replace("~1", "/").replace("~0", "~") for step in steps)

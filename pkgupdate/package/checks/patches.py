@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from fnmatch import fnmatchcase
 from typing import Any, NamedTuple
 
 from pkgupdate import profiles
+from pkgupdate.field_paths import pointer_path
 from pkgupdate.merge.decisions import Place
 from pkgupdate.package.checks.context import CheckContext, Finding, kustomization_index
 from pkgupdate.package.model.kustomization import kustomizations_in
@@ -103,17 +104,12 @@ def shifted_indexes(ctx: CheckContext) -> Iterator[Finding]:
                 yield Finding(Place(document.file), message)
 
 
-def pointer_steps(pointer: str) -> list[str]:
-    """Split the path of a JSON patch."""
-    return [step.replace("~1", "/").replace("~0", "~") for step in pointer.split("/")[1:]]
-
-
 def _stale_pointers(patch: Manifest, old: Manifest, new: Manifest) -> Iterator[tuple[str, str]]:
     """Yield the JSON pointers of a patch that the update invalidates, each with the reason."""
     for operation in field_values(patch.data, "*"):
         verb = value_at_path(operation, "op")
         for pointer in map(str, field_values(operation, "path", "from")):
-            steps = pointer_steps(pointer)
+            steps = pointer_path(pointer)
             if verb == "add":
                 steps = steps[:-1]  # the last step need not exist
             schema = schema_of_data(new.data)
@@ -121,7 +117,9 @@ def _stale_pointers(patch: Manifest, old: Manifest, new: Manifest) -> Iterator[t
                 yield pointer, problem
 
 
-def _describe_index_shift(old: Any, new: Any, schema: Schema, steps: list[str], verb: Any) -> str:
+def _describe_index_shift(
+    old: Any, new: Any, schema: Schema, steps: Sequence[str], verb: Any
+) -> str:
     from pkgupdate.merge.match.two_way import match_plain_positions
 
     for step in steps:

@@ -127,7 +127,7 @@ def _match_to_yaml_files(matcher: FileMatcher, loaded: Loaded, added: Set[str]) 
     from pkgupdate.package.match.template_files import (
         may_be_copy,
         may_hold_yaml,
-        possible_successors,
+        unexplained_yaml_files,
     )
 
     original, side = matcher.sources
@@ -136,7 +136,7 @@ def _match_to_yaml_files(matcher: FileMatcher, loaded: Loaded, added: Set[str]) 
         return
     # A chart's templates resemble each other, so every removed one may claim its own successor.
     removed = sorted(filter(may_hold_yaml, original.paths - side.paths - matcher.pairs.keys()))
-    candidates = possible_successors(loaded, side, added)
+    candidates = unexplained_yaml_files(loaded, side, added)
     to_yaml = match_plain_files(original, removed, side, candidates, templates)
     for old in sorted(templates & to_yaml.pairs.keys()):
         if not may_be_copy(original, old, side, to_yaml.pairs[old]):

@@ -54,7 +54,7 @@ def may_hold_yaml(path: str) -> bool:
     return has_yaml_suffix or without_template_suffix(path) != path
 
 
-def possible_successors(loaded: Loaded, side: PackageVersion, added: Set[str]) -> list[str]:
+def unexplained_yaml_files(loaded: Loaded, side: PackageVersion, added: Set[str]) -> list[str]:
     """Return the new YAML files that are templates, or have no resource of the original's YAML."""
     files = sorted(path for path in added if loaded.file_type(path) is Route.RESOURCES)
     if not files:
