@@ -15,6 +15,10 @@ from pkgupdate.package.model.sources import ancestors
 from pkgupdate.references.index import ReferenceIndex
 
 NOT_LISTED: Final = "no local kustomization lists the new file {}, so it is not built"
+_UNLIST_AGAIN: Final = (
+    "If you do not want it, remove the file's entry from the kustomization. "
+    "If you need the file's other resources, delete only this one from it."
+)
 
 
 def listed_paths(index: ReferenceIndex) -> set[str]:
@@ -96,7 +100,7 @@ def relisted_resources(ctx: CheckContext) -> Iterator[Finding]:
     for new in ctx.arriving_resources:
         if new.name and new.id in moved_out and new.file in listed:
             message = "its file was taken out of a kustomization locally, but this one is listed"
-            yield Finding(Place(new.file, new.id), message)
+            yield Finding(Place(new.file, new.id), message, hint=_UNLIST_AGAIN)
 
 
 def manifests_omitted_by_upstream(ctx: CheckContext) -> Iterator[Finding]:

@@ -97,6 +97,15 @@ def test_a_resource_that_was_taken_out_of_the_build_is_reported_if_it_returns(is
     assert warnings == ([("deleted-returns", "database.yaml")] if is_unlisted else [])
 
 
+def test_an_unlisted_resource_is_reported_if_it_moves_into_a_file_that_was_always_listed():
+    """Both sides remove the same entry, so the update leaves the kustomization as it is."""
+    web = {"web.yaml": manifests("web")}
+    original = listed(web | {"db.yaml": manifests("db")})
+    upstream = listed({"web.yaml": manifests("web", "db")})
+    warnings = merge(original, upstream, original | listed(web)).warnings
+    assert [(w.check, w.file) for w in warnings] == [("deleted-returns", "web.yaml")]
+
+
 def test_upstreams_first_kustomization_misses_a_kept_file_and_a_subfolder_but_no_overlay():
     web = {"web.yaml": manifests("web")}
     overlay = {f"prod/{path}": text for path, text in listed({"a.yaml": manifests("a")}).items()}
