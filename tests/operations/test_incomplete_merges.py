@@ -194,6 +194,29 @@ def test_a_rebase_warns_about_an_early_commit_whatever_the_later_steps(team, mon
     assert "p/b.yaml: warning: render-pending" in done.stdout + done.stderr
 
 
+@pytest.mark.parametrize("is_committed_again", [True, False])
+def test_a_reset_at_an_edit_stop_drops_a_commit_unless_it_is_committed_again(
+    team, monkeypatch, is_committed_again
+):
+    add_step(team)
+    update_on_branch(team, "--render")
+    change_label(team)
+    team.edit({})
+    team.edit({"notes.txt": "later"})
+    # Commits with one date and subject cannot be distinguished after a rebase.
+    git(team.local, "commit", "--amend", "--date=2002-03-04T05:06:07", "-m", "Add notes")
+    monkeypatch.setenv("GIT_SEQUENCE_EDITOR", "perl -pi -e 's/pick/edit/ if $. == 2'")
+    team.ok("git", "enable")
+    git(team.local, "rebase", "-i", "update")
+    git(team.local, "reset", "--soft" if is_committed_again else "--hard", "HEAD^")
+    if is_committed_again:
+        git(team.local, "commit", "--date=2001-02-03T04:05:06", "-m", "A part")
+    done = subprocess.run(["git", "rebase", "--continue"], capture_output=True, text=True)
+    assert done.returncode == 0
+    assert ("render-pending" in done.stdout + done.stderr) == is_committed_again
+    assert (team.local / ".git/pkgupdate-dropped-commits").exists() != is_committed_again
+
+
 def test_committing_a_rendered_pipeline_change_is_quiet(team):
     add_step(team)
     change_label(team)

@@ -24,7 +24,11 @@ from pkgupdate.git.repository.git_state import (
     uncommitted_result,
 )
 from pkgupdate.git.repository.process import Git
-from pkgupdate.git.repository.rebase_steps import dropped_commits, is_stopped_after_pick
+from pkgupdate.git.repository.rebase_steps import (
+    dropped_commits,
+    is_stopped_after_pick,
+    picks_followed_by_commit,
+)
 from pkgupdate.git.repository.replay_check import GitResult
 from pkgupdate.git.repository.stashes import conflicted_stash
 from pkgupdate.kptfile import BASE_FILE
@@ -239,13 +243,15 @@ def finished_rebase(git: Git) -> MergeCommits | None:
     picks = _authorships(git, "--no-merges", f"{base}..{old_head}")
     originals = {author: commit for commit, author in picks}
     by_hand = [move.commit for move in moves[:start] if move.rebase_step in ("continue", None)]
-    stopped = _authorships(git, "--no-walk", *by_hand) if by_hand else []
+    stopped = _authorships_of(git, by_hand)
     stops = tuple((commit, originals.get(author)) for commit, author in stopped)
     successors = {author for _, author in _authorships(git, f"{onto}..HEAD")}
     vanished = tuple(commit for commit, author in picks if author not in successors)
     with_new_subject = set(map(_without_subject, successors - originals.keys()))
     reworded = {commit for commit, author in picks if _without_subject(author) in with_new_subject}
-    dropped = dropped_commits(git, onto, old_head, set(vanished) - reworded)
+    edited = _authorships_of(git, picks_followed_by_commit(moves[:start]))
+    split = {originals[author] for _, author in edited if author in originals}
+    dropped = dropped_commits(git, onto, old_head, set(vanished) - reworded - split)
     return commits._replace(replay=Replay(base, old_head, onto, stops, dropped, vanished))
 
 
@@ -304,6 +310,10 @@ def _authorships(git: Git, *revisions: str) -> list[tuple[str, str]]:
     """Return each commit with its date, author and subject, which are all that a pick keeps."""
     lines = git.run(*LOG, "--format=%H %at %ae %s", *revisions, "--").output_names
     return [line.partition(" ")[::2] for line in lines]
+
+
+def _authorships_of(git: Git, commits: list[str]) -> list[tuple[str, str]]:
+    return _authorships(git, "--no-walk", *commits) if commits else []
 
 
 def _without_subject(authorship: str) -> tuple[str, ...]:

@@ -6,10 +6,10 @@ list is deleted right after `post-rewrite`, so the hook stores the dropped commi
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable
+from collections.abc import Collection, Iterable, Sequence
 from contextlib import suppress
 
-from pkgupdate.git.repository.git_state import read_state_file
+from pkgupdate.git.repository.git_state import Move, read_state_file
 from pkgupdate.git.repository.process import Git
 from pkgupdate.util.lines import plain_lines
 
@@ -44,6 +44,23 @@ def dropped_commits(
         skipped = [commit for commit in without_successor if not commit.startswith(squashed)]
     originals = git.run("rev-list", "--no-merges", f"{onto}..{old_head}").text.split()
     return tuple(c for c in originals if c in skipped or not c.startswith(picked))
+
+
+def picks_followed_by_commit(moves: Sequence[Move]) -> list[str]:
+    """Return the picks at whose `edit` stop the user committed. The last move comes first.
+
+    A commit is split with `git reset HEAD^` and new commits, which keep neither date nor subject.
+    """
+    picks = []
+    has_committed = False
+    for move in moves:
+        if move.rebase_step == "edit" and has_committed:
+            picks.append(move.commit)
+        if move.rebase_step:
+            has_committed = False
+        elif move.message.startswith("commit"):
+            has_committed = True
+    return picks
 
 
 def store_dropped_commits(git: Git, onto: str, old_head: str, dropped: tuple[str, ...]) -> None:
