@@ -85,7 +85,10 @@ def unlisted_returning_files(ctx: CheckContext) -> Iterator[Finding]:
 
 def relisted_resources(ctx: CheckContext) -> Iterator[Finding]:
     """Report a resource whose entry was removed locally, and that moves into a listed file."""
-    edited = set(filter(is_kustomization, ctx.customized_files))
+    original, _, local = ctx.sources
+    # This runs for every update, and `customized_files` would hash the entire package.
+    kustomizations = filter(is_kustomization, original.paths | local.paths)
+    edited = {path for path in kustomizations if original.entry(path) != local.entry(path)}
     if not edited:
         return
     dropped = listed_paths(ctx.original.for_files(edited)).intersection(ctx.changed_files)
