@@ -116,6 +116,7 @@ def test_an_update_is_decided_by_keyboard(browser: Browser, shop: Path) -> None:
     with reviewing("shop@v2", "--show-secrets", cwd=shop.parent) as (process, address):
         page.goto(address)
         page.get_by_role("heading", name="Summary").wait_for()
+        page.wait_for_load_state()  # the heading shows before the scripts listen for keys
         page.keyboard.press("j")
         page.get_by_role("heading", name="Secret web-session").wait_for()
         page.get_by_text("correct-horse").first.wait_for()
@@ -237,7 +238,8 @@ def test_large_update_shows_its_first_files_before_the_rest_is_merged(
         with page.expect_request("**/whole"):
             page.goto(address)
         page.get_by_text("110 more files are being merged").wait_for()
-        page.get_by_role("link", name="Go to the collisions").click()
+        with page.expect_request("**/whole"):  # the new page shows its card before it asks
+            page.get_by_role("link", name="Go to the collisions").click()
         page.locator(".card").wait_for()
         assert page.locator(".card").count() == 1
         held.pop().continue_()
