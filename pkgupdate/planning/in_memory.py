@@ -141,6 +141,11 @@ def draft_plan(
 
     planner, protected = make_planner(tree, request)
     plan = _plan_with(planner, tree, protected, request, repositories, check_builds)
+    if planner.snapshot and planner.snapshot.is_generating and plan.changes:
+        from pkgupdate.planning.private.copied_secrets import masks_of_snapshot
+        from pkgupdate.planning.private.masked_plan import hide_in_plan
+
+        hide_in_plan(plan, masks_of_snapshot(planner.snapshot, request.root))
     log = planner.merger.log
     return Draft(plan, tree, log.sides, planner.snapshot, repeat, log.fetched)
 

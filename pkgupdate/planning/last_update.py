@@ -21,7 +21,7 @@ from pkgupdate.errors import DocumentError, PackageError, PkgUpdateError
 from pkgupdate.field_paths import Path as FieldPath
 from pkgupdate.field_paths import positional_segments
 from pkgupdate.journal.journal import last_update_contents
-from pkgupdate.kptfile import KPTFILE
+from pkgupdate.kptfile import BASE_FILE, KPTFILE
 from pkgupdate.kptfile.kptfile import Kptfile, read_kptfile
 from pkgupdate.merge.decisions import FreeValue, Kind, Rule, Subject
 from pkgupdate.merge.policy import OnConflict, Policy
@@ -55,7 +55,7 @@ from pkgupdate.planning.upstream_directory import located_kptfile
 from pkgupdate.planning.versions.next_version import followed_renames
 from pkgupdate.provenance.lookup import trace_package
 from pkgupdate.provenance.marks import origins_at_path
-from pkgupdate.secrets.masks import Masks
+from pkgupdate.secrets.masks import Masks, combine_masks
 from pkgupdate.settings.config import ACCEPT_UPSTREAM, ORIGINAL, MergeOptions
 from pkgupdate.util.lines import lines_of
 
@@ -383,7 +383,11 @@ class LastUpdate:
         """Return what an output about the update must not show."""
         plan = Plan(self._root)
         self.decide_staging(plan, {}, [])
-        return plan.found.masks
+        if BASE_FILE not in self._now.entries:
+            return plan.found.masks
+        # Planning finds the passwords that a chart or a generator copied.
+        planned = self._plan_with_policy(self._settings.policy)
+        return combine_masks([planned.found.masks, plan.found.masks])
 
     def _plan_with_policy(self, policy: Policy) -> Plan:
         """One command needs most plans several times, and each may run the whole pipeline."""

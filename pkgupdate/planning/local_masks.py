@@ -14,7 +14,7 @@ from pkgupdate.package.changes import FileChange
 from pkgupdate.package.model.subpackages import find_kptfile
 from pkgupdate.package.tree import EMPTY_TREE, Tree
 from pkgupdate.planning.checkout import Checkout
-from pkgupdate.secrets.masks import NO_MASKS, Masks
+from pkgupdate.secrets.masks import NO_MASKS, Masks, combine_masks
 
 if TYPE_CHECKING:
     from pkgupdate.functions.kpt_render import RenderSettings
@@ -35,17 +35,24 @@ def local_masks(
     original, upstream: as fetched, before any function ran. Without them, fewer values are public.
     changes: they are not written yet.
     """
-    if not (checkout.may_have_private_files or (snapshot and snapshot.private)):
-        return NO_MASKS
+    may_have_private_input = checkout.may_have_private_files or bool(snapshot and snapshot.private)
+    snapshot = snapshot or stored_snapshot(checkout.files)
+    copied = NO_MASKS
+    if snapshot and snapshot.is_generating:
+        from pkgupdate.planning.private.copied_secrets import masks_of_snapshot
+
+        copied = masks_of_snapshot(snapshot, checkout.top / checkout.site.folder)
+    if not may_have_private_input:
+        return copied
     from pkgupdate.planning.private.hiding import Hiding
     from pkgupdate.planning.private.inputs import PrivateInputs, Work
     from pkgupdate.planning.private.storage import WorkTree
 
     files = checkout.files
     sides = {"": Sides(original, upstream or original, files)}
-    work = Work(files, changes, sides, snapshot or stored_snapshot(files), added=added)
+    work = Work(files, changes, sides, snapshot, added=added)
     inputs = PrivateInputs(WorkTree(checkout), work)
-    return Hiding(inputs, (), inputs.files_to_hide).masks
+    return combine_masks([copied, Hiding(inputs, (), inputs.files_to_hide).masks])
 
 
 def with_masked_errors(settings: RenderSettings, checkout: Checkout) -> RenderSettings:
@@ -55,8 +62,8 @@ def with_masked_errors(settings: RenderSettings, checkout: Checkout) -> RenderSe
 
 def stored_snapshot(files: Tree) -> Snapshot | None:
     """The base of a chart or download says which of its values are private."""
-    kptfile = find_kptfile(files)
-    if kptfile is None or BASE_FILE not in files.entries:
+    kptfile = find_kptfile(files) if BASE_FILE in files.entries else None
+    if kptfile is None:
         return None
     from pkgupdate.sources.base_file import read_base, read_base_tree
     from pkgupdate.sources.snapshot import Snapshot

@@ -18,7 +18,7 @@ from pkgupdate.sources.scalars import decode_base64_text
 from pkgupdate.util.regex import regex
 
 WORD: Final = regex(r"[^\W_]+")
-_BASE64: Final = regex(r"[A-Za-z0-9+/]{6,}={0,2}")
+BASE64: Final = regex(r"[A-Za-z0-9+/]{6,}={0,2}")
 _BASE64_DEPTH: Final = 2
 """An image pull Secret encodes its password twice."""
 MIN_DISTINCTIVE: Final = 6
@@ -83,6 +83,6 @@ class KnownText:
         """What the base64 in the texts decodes to, and the base64 in that."""
         layers = ["\n".join(self.texts)]
         for _ in range(self._depth):
-            encoded = dict.fromkeys(_BASE64.findall(layers[-1]))
+            encoded = dict.fromkeys(BASE64.findall(layers[-1]))
             layers.append("\n".join(filter(None, map(decode_base64_text, encoded))))
         return layers[1:]

@@ -216,13 +216,13 @@ class Masker:
 
     def _candidate_values(self, masked: Iterable[str], trees: Iterable[Tree]) -> Iterator[str]:
         """Yield possible values of masked copies. Their Secret may be deleted or encrypted."""
-        files = {
-            p: s
-            for t in trees
-            for p in t.entries
-            if p != BASE_FILE and (s := read_file_state(t, p))
-        }
-        local = "\n".join(_decode_files(files).values())
+        # After a password has changed, only the local version of a file has the old one.
+        texts: list[str] = []
+        for tree in trees:
+            paths = (path for path in tree.entries if path != BASE_FILE)
+            states = {path: state for path in paths if (state := read_file_state(tree, path))}
+            texts += _decode_files(states).values()
+        local = "\n".join(texts)
         for line in (line for text in masked for line in text.split("\n")):
             if set(PLACEHOLDER.findall(line)) - self._known.keys():
                 yield from candidates_for_masked_gaps(PLACEHOLDER.split(line.strip()), local)

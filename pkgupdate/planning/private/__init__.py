@@ -9,7 +9,9 @@
     moves.py      what moves from tracked files into those that stay out of Git
     staging.py    the decision
     messages.py   its notes
-    hiding.py     keeps the same fragments out of reports, which become commit messages
+    hiding.py     the masks for the same fragments, since reports become commit messages
+    copied_secrets.py  those for the passwords that a render copies into ordinary fields
+    masked_plan.py  applies masks to a plan
     uncommitted.py  asks the same about work that is in the way of an update
 
 Whatever stages, commits or advises `git add` only reads the resulting `Staging`.

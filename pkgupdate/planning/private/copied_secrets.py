@@ -1,0 +1,47 @@
+"""The secrets that a chart or a generator copied into ordinary fields, even if Git has them."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from contextlib import suppress
+from pathlib import Path
+
+from pkgupdate.document.encoding import file_text
+from pkgupdate.package.tree import Tree, read_file_state
+from pkgupdate.planning.snapshots import file_states
+from pkgupdate.secrets.masks import Masks
+from pkgupdate.sources.base_file import Base
+from pkgupdate.sources.masking import PLACEHOLDER, PRIVATE_PLACEHOLDER_START
+from pkgupdate.sources.render_masks import masks_of_render
+from pkgupdate.sources.secret_copies import candidates_for_masked_gaps
+from pkgupdate.sources.snapshot import Snapshot
+
+
+def masks_of_snapshot(snapshot: Snapshot, root: Path | None) -> Masks:
+    """Return the masks for both versions. root: the package, if it is on disk."""
+    renders = file_states(snapshot.original), file_states(snapshot.upstream)
+    earlier = _secrets_behind_digests(snapshot.old, snapshot.original)
+    return masks_of_render(_values_files(snapshot, root), renders, earlier)
+
+
+def _values_files(snapshot: Snapshot, root: Path | None) -> Iterator[bytes]:
+    if snapshot.download:
+        yield from (content for _, content in snapshot.download.values)
+    elif root:
+        for name in snapshot.values_files:
+            with suppress(OSError):  # the base still has digests of most of its secrets
+                if (root / name).is_file():
+                    yield (root / name).read_bytes()
+
+
+def _secrets_behind_digests(base: Base, restored: Tree) -> Iterator[str]:
+    """The values files no longer have a password that was changed since the last update."""
+    for path, state in base.files.items():
+        masked_lines = set(file_text(state).split("\n"))
+        plain_lines = file_text(read_file_state(restored, path)).split("\n")
+        with_secrets = "\n".join(line for line in plain_lines if line not in masked_lines)
+        if not with_secrets:
+            continue
+        for line in filter(PLACEHOLDER.search, masked_lines):
+            if PRIVATE_PLACEHOLDER_START not in line:
+                yield from candidates_for_masked_gaps(PLACEHOLDER.split(line.strip()), with_secrets)
