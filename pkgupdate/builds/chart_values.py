@@ -11,20 +11,13 @@ from __future__ import annotations
 
 import posixpath
 from collections.abc import Iterator, Sequence
-from fnmatch import fnmatchcase
-from functools import cached_property
 from typing import Any, NamedTuple
 
+from pkgupdate.builds.argo_values import ArgoValues
 from pkgupdate.builds.flux_values import FluxValues
-from pkgupdate.builds.gitops_argo import all_sources_of
-from pkgupdate.builds.gitops_argo_generators import generated_applications
-from pkgupdate.builds.gitops_deployer import (
-    SOURCE_REFERENCE,
-    folder_in_repository,
-    values_file_pattern,
-)
-from pkgupdate.builds.located_data import Located, embedded_documents, value_at_helm_key
+from pkgupdate.builds.located_data import Located
 from pkgupdate.builds.team_files import TeamFiles
+from pkgupdate.builds.value_layers import Form, Layer, located_maps
 from pkgupdate.package.checks.helm_values import (
     DEPENDENCY_FILES,
     Keys,
@@ -51,67 +44,38 @@ class ChartValues:
     """The users of the charts in a repository."""
 
     def __init__(self, files: TeamFiles) -> None:
-        self._files, self._flux = files, FluxValues(files)
+        self._files, self._flux, self._argo = files, FluxValues(files), ArgoValues(files)
 
     def given_to(self, chart: str, subcharts: Sequence[str] = ()) -> Iterator[GivenValue]:
         """Yield each value for the chart in a folder. subcharts: those that led to this one."""
-        sources = (
-            *self._flux.values_for(chart),
+        layers = (
+            *self._flux.layers_for(chart),
             *self._of_kustomizations(chart),
-            *self._of_applications(chart),
+            *self._argo.layers_for(chart),
         )
-        for values in sources:
-            yield from _leaves(values)
+        for layer in layers:
+            for values in located_maps(layer, self._files):
+                yield from _leaves(values)
         for parent, name in self._parents(chart):
             if parent not in (chart, *subcharts):
                 yield from self._of_parent(parent, name, (chart, *subcharts))
 
-    def _of_kustomizations(self, chart: str) -> Iterator[Any]:
+    def indirect_users(self, chart: str) -> Iterator[str]:
+        """Describe the users of a chart that are neither HelmReleases nor Applications."""
+        files = dict.fromkeys(layer.file for layer in self._of_kustomizations(chart))
+        yield from (f"`helmCharts` in `{file}`" for file in files)
+        parents = dict.fromkeys(parent for parent, _ in self._parents(chart) if parent != chart)
+        yield from (f"the parent chart `{parent or '.'}`" for parent in parents)
+
+    def _of_kustomizations(self, chart: str) -> Iterator[Layer]:
         for file, data in self._files.documents_with("helmCharts"):
             kustomization = Kustomization(file, data)
             for folder, entry in local_charts(kustomization):
                 if folder != chart or not is_kustomization(file):
                     continue
-                yield value_at_path(entry, "valuesInline")
+                yield Layer(Form.MAP, value_at_path(entry, "valuesInline"), file=file)
                 for name in field_values(entry, "valuesFile", "additionalValuesFiles.*"):
-                    yield from self._files.documents(join_path(kustomization.folder, str(name)))
-
-    @cached_property
-    def _applications(self) -> list[Any]:
-        applications = []
-        for _, data in self._files.documents_with("argoproj.io/v1alpha1", "helm"):
-            kind = value_at_path(data, "kind")
-            if kind == "Application":
-                applications.append(data)
-            elif kind == "ApplicationSet":
-                generated = generated_applications(data.get("spec"), self._files.paths)
-                applications += (application for application, _ in generated)
-        return applications
-
-    def _of_applications(self, chart: str) -> Iterator[Any]:
-        for application in self._applications:
-            sources = all_sources_of(application)
-            for source in sources:
-                path, url = value_at_path(source, "path"), value_at_path(source, "repoURL")
-                if path and folder_in_repository(path) == chart and self._files.is_own_url(url):
-                    yield from self._of_source(value_at_path(source, "helm"), chart, sources)
-
-    def _of_source(self, helm: Any, chart: str, sources: Sequence[Any]) -> Iterator[Any]:
-        # Argo CD ignores `values` if there is a `valuesObject`.
-        inline = field_values(helm, "valuesObject")
-        yield from inline or embedded_documents(value_at_path(helm, "values"))
-        for name in field_values(helm, "parameters.*.name", "fileParameters.*.name"):
-            yield value_at_helm_key(name, name)
-        elsewhere = (s for s in sources if not self._files.is_own_url(value_at_path(s, "repoURL")))
-        foreign_refs = [value_at_path(source, "ref") for source in elsewhere]
-        for name in map(str, field_values(helm, "valueFiles.*")):
-            reference, pattern = SOURCE_REFERENCE.match(name), values_file_pattern(name, chart)
-            if not pattern or (reference and reference[1] in foreign_refs):
-                continue
-            for path in self._files.paths:
-                # A parameter that stood for several folders would match other charts' values.
-                if fnmatchcase(path, pattern) and path.count("/") == pattern.count("/"):
-                    yield from self._files.documents(path)
+                    yield Layer(Form.PATH, join_path(kustomization.folder, str(name)), file=file)
 
     def _metadata(self, chart: str) -> Any:
         documents = self._files.documents(path_in(chart, CHART_FILE))

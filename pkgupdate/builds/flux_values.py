@@ -6,24 +6,17 @@ Each cluster may have its own release of one name. A patch or a ConfigMap belong
 from __future__ import annotations
 
 import posixpath
-from base64 import b64decode
 from collections.abc import Iterator, Sequence
-from contextlib import suppress
 from functools import cached_property
 from typing import Any, Final, NamedTuple
 
 from pkgupdate.builds.gitops_deployer import folder_in_repository, nearest_to
-from pkgupdate.builds.located_data import (
-    Located,
-    embedded_documents,
-    located_documents,
-    moved_to,
-    value_at_helm_key,
-)
+from pkgupdate.builds.located_data import embedded_documents
 from pkgupdate.builds.team_files import TeamFiles
-from pkgupdate.document.encoding import decode_lenient
+from pkgupdate.builds.value_layers import Form, Layer, unknown_layer
 from pkgupdate.references.fields import field_values, value_at_path
 from pkgupdate.references.files import join_path
+from pkgupdate.references.index import Manifest
 
 _PATCH_LISTS: Final = ("patches.*", "patchesStrategicMerge.*", "spec.patches.*")
 _GENERATORS: Final = {"ConfigMap": "configMapGenerator", "Secret": "secretGenerator"}
@@ -51,21 +44,80 @@ class FluxValues:
     def __init__(self, files: TeamFiles) -> None:
         self._files = files
 
-    def values_for(self, chart: str) -> Iterator[Any]:
-        """Yield the maps of values that the chart in a folder gets."""
+    def layers_for(self, chart: str) -> Iterator[Layer]:
+        """Yield the layers of all users of the chart in a folder, and of all their patches."""
         for release in self._releases:
-            specs = [spec for spec in self._chart_specs(release) if self._is_folder(*spec, chart)]
+            specs = self._specs_of_folder(release, chart)
             if not specs:
                 continue
             patches = list(self._patches_of(release))
-            specs += ((p.file, value_at_path(p.data, "spec.chart.spec")) for p in patches)
+            specs += (value_at_path(patch.data, "spec.chart.spec") for patch in patches)
             for version in (release, *patches):
-                yield value_at_path(version.data, "spec.values")
+                yield Layer(Form.MAP, value_at_path(version.data, "spec.values"))
                 for reference in field_values(version.data, "spec.valuesFrom.*"):
-                    yield from self._referenced(version, reference)
-            for _, spec in specs:
-                for name in field_values(spec, "valuesFiles.*", "valuesFile"):
-                    yield from self._files.documents(folder_in_repository(name) or "")
+                    if target := value_at_path(reference, "targetPath"):
+                        yield Layer(Form.SET, key=target)
+                    else:
+                        yield from self._referenced(version, reference)
+            for spec in specs:
+                yield from self._default_files(spec)
+
+    def release_names(self, chart: str) -> set[str]:
+        """Return the names of the releases and patches that have the chart in a folder."""
+        return {str(r.name) for r in self._releases if self._specs_of_folder(r, chart)}
+
+    def deployed_layers(
+        self, written: Manifest, data: Any, chart: str, cluster: str, built: Sequence[Manifest]
+    ) -> list[Layer] | None:
+        """Return one release's layers, the weakest first; None if it has a different chart.
+
+        data: the release after its patches. cluster: see `Route`. built: what is deployed with it.
+        """
+        specs = self._specs_of_folder(_Release(written.file, data, written.name), chart)
+        if not specs:
+            return None
+        release = next(
+            (r for r in self._releases if (r.file, r.name) == (written.file, written.name)),
+            _Release(written.file, data, written.name),
+        )
+        maps, single_values = [], []
+        for reference in field_values(data, "spec.valuesFrom.*"):
+            layer = self._deployed_reference(release, reference, cluster, built)
+            if not (target := value_at_path(reference, "targetPath")):
+                maps.append(layer)
+                continue
+            form = Form.SET_STRING if value_at_path(reference, "literal") else Form.SET
+            if layer.form is Form.PATH:
+                layer = layer._replace(content=self._files.text(layer.content), file=layer.content)
+            single_values.append(layer._replace(form=form, key=target))
+        inline = Layer(Form.MAP, value_at_path(data, "spec.values"))
+        return [*self._default_files(specs[-1]), *maps, inline, *single_values]
+
+    def _specs_of_folder(self, release: _Release, chart: str) -> list[Any]:
+        specs = self._chart_specs(release)
+        return [spec for file, spec in specs if self._is_folder(file, spec, chart)]
+
+    def _default_files(self, spec: Any) -> Iterator[Layer]:
+        for name in field_values(spec, "valuesFile", "valuesFiles.*"):
+            path = folder_in_repository(name) or ""
+            if self._files.followed(path) or not value_at_path(spec, "ignoreMissingValuesFiles"):
+                yield Layer(Form.PATH, path, is_default=True)
+
+    def _deployed_reference(
+        self, release: _Release, reference: Any, cluster: str, built: Sequence[Manifest]
+    ) -> Layer:
+        kind, name, key = _reference_parts(reference)
+        unknown = unknown_layer(f"{kind} `{name}`")
+        if kind != "ConfigMap":
+            return unknown
+        layers: list[Layer] = []
+        for resource in built:
+            if (resource.kind, resource.name) == (kind, name):
+                layers += _written_values(resource.file, resource.data, key)
+        if not layers:
+            written = self._referenced(release, reference)
+            layers = nearest_to(cluster, written, lambda layer: layer.file)
+        return layers[0] if len(layers) == 1 else unknown
 
     @cached_property
     def _releases(self) -> list[_Release]:
@@ -104,13 +156,9 @@ class FluxValues:
             if not patch.has_chart and _belongs_to(release, complete, patch.file, patch.namespace):
                 yield patch
 
-    def _referenced(self, release: _Release, reference: Any) -> Iterator[Any]:
-        """Yield the values of an entry of `valuesFrom`."""
-        if target := value_at_path(reference, "targetPath"):
-            yield value_at_helm_key(target, target)
-            return
-        kind, name = str(value_at_path(reference, "kind")), str(value_at_path(reference, "name"))
-        key = str(value_at_path(reference, "valuesKey") or "values.yaml")
+    def _referenced(self, release: _Release, reference: Any) -> Iterator[Layer]:
+        """Yield what the files have for an entry of `valuesFrom`."""
+        kind, name, key = _reference_parts(reference)
         users = [
             r for r in self._releases if name in field_values(r.data, "spec.valuesFrom.*.name")
         ]
@@ -118,17 +166,24 @@ class FluxValues:
             if not _belongs_to(release, users, file, value_at_path(data, "metadata.namespace")):
                 continue
             if _is(data, kind, name):
-                yield from _written_values(data, key)
+                yield from _written_values(file, data, key)
             elif kind in _GENERATORS:
                 for generator in field_values(data, f"{_GENERATORS[kind]}.*"):
                     if value_at_path(generator, "name") == name:
-                        yield from self._generated_values(file, generator, key)
+                        yield from _generated_values(file, generator, key)
 
-    def _generated_values(self, kustomization: str, generator: Any, key: str) -> Iterator[Any]:
-        for source in map(str, field_values(generator, "files.*")):
-            given_key, _, name = source.rpartition("=")
-            if (given_key or posixpath.basename(name)) == key:
-                yield from self._files.documents(join_path(posixpath.dirname(kustomization), name))
+
+def _reference_parts(reference: Any) -> tuple[str, str, str]:
+    kind, name = str(value_at_path(reference, "kind")), str(value_at_path(reference, "name"))
+    return kind, name, str(value_at_path(reference, "valuesKey") or "values.yaml")
+
+
+def _generated_values(kustomization: str, generator: Any, key: str) -> Iterator[Layer]:
+    for source in map(str, field_values(generator, "files.*")):
+        given_key, _, name = source.rpartition("=")
+        if (given_key or posixpath.basename(name)) == key:
+            path = join_path(posixpath.dirname(kustomization), name)
+            yield Layer(Form.PATH, path, file=kustomization)
 
 
 def _is(data: Any, kind: str, name: str) -> bool:
@@ -142,14 +197,9 @@ def _belongs_to(release: _Release, rivals: Sequence[_Release], file: str, namesp
     return any(rival is release for rival in nearest)
 
 
-def _written_values(resource: Any, key: str) -> Iterator[Any]:
+def _written_values(file: str, resource: Any, key: str) -> Iterator[Layer]:
     for field in ("data", "stringData"):
         entries = resource.get(field)
-        text = entries.get(key) if isinstance(entries, dict) else None
-        is_encoded = field == "data" and resource["kind"] == "Secret"
-        if not is_encoded:
-            yield from embedded_documents(text)
-        elif isinstance(text, Located):
-            with suppress(ValueError):  # SOPS's ciphertext, or a placeholder
-                decoded = decode_lenient(b64decode("".join(text.split()), validate=True))
-                yield from moved_to(located_documents(text.file, decoded), text)
+        if isinstance(entries, dict) and key in entries:
+            is_encoded = field == "data" and resource["kind"] == "Secret"
+            yield Layer(Form.BASE64 if is_encoded else Form.YAML, entries[key], file=file)

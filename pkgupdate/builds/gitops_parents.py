@@ -206,13 +206,24 @@ class Parents:
                 self._waiting.discard(resource)
         return self._known_routes[resource]
 
-    def as_deployed(self, resource: Manifest) -> list[DeployedResource]:
-        """Return each deployed version of a resource."""
+    def as_deployed(
+        self, resource: Manifest, *, with_metadata: bool = False
+    ) -> list[DeployedResource]:
+        """Return each deployed version of a resource.
+
+        with_metadata: also build an overlay that can only change its name or namespace.
+        """
         return [
             DeployedResource(version, route)
             for route in self.routes(resource)
-            for version in self._versions(resource, route)
+            for version in self._versions(resource, route, with_metadata=with_metadata)
         ]
+
+    def output_of(self, route: Route) -> Sequence[Manifest]:
+        """Return all that a route's build deploys; nothing if it cannot be built."""
+        if route.inputs is None or self._builder is None:
+            return ()
+        return self._output(route.inputs) or ()
 
     def _find_routes(self, file: str) -> list[Route]:
         routes = [*self._routes_of_deployers(file), *self._routes_of_overlays(file)]
@@ -279,8 +290,10 @@ class Parents:
             self._deployer_inputs[key] = inputs_of(deployer, self._repository)
         return self._deployer_inputs[key]
 
-    def _versions(self, resource: Manifest, route: Route) -> list[Manifest]:
-        if route.inputs is None or self._builder is None or not route.may_change(resource):
+    def _versions(self, resource: Manifest, route: Route, *, with_metadata: bool) -> list[Manifest]:
+        if route.inputs is None or self._builder is None:
+            return [resource]
+        if not (route.may_change(resource) or (with_metadata and route.inputs.changes_resources)):
             return [resource]
         built = self._output(route.inputs)
         versions = None if built is None else _built_versions(resource, route.inputs, built)

@@ -65,8 +65,8 @@ class DeployerReader:
         self._resources = [
             resource for path in files for resource in _documents(path, repository.text(path))
         ]
-        self._parents = Parents(repository, lambda: self._written, self._as_parent, builder)
-        keys = cache(partial(find_keys, repository, self._parents))
+        self.parents = Parents(repository, lambda: self._written, self._as_parent, builder)
+        keys = cache(partial(find_keys, repository, self.parents))
         self._flux = FluxReader(repository, FluxSources(self._resources), keys)
 
     def deployers(self, may_reach: Callable[[Deployer], bool]) -> dict[str, Deployer]:
@@ -120,7 +120,7 @@ class DeployerReader:
     def _as_deployed(self, resource: Manifest) -> list[Deployer]:
         """Return one deployer for each different build, named after its route if it needs that."""
         by_build: dict[tuple[str, str], tuple[Deployer, str]] = {}
-        for deployed in self._parents.as_deployed(resource):
+        for deployed in self.parents.as_deployed(resource):
             route = deployed.route
             if self._may_be_example(resource.file) and self._may_be_example(route.cluster):
                 continue
@@ -135,7 +135,7 @@ class DeployerReader:
         return [d._replace(name=f"{d.name}@{label or '.'}") for d, label in by_build.values()]
 
     def _deployed_source(self, cluster: str, source: Manifest) -> Manifest:
-        versions = self._parents.as_deployed(source)
+        versions = self.parents.as_deployed(source)
         nearest = nearest_to(cluster, versions, lambda version: version.route.cluster)
         return nearest[-1].resource if nearest else source
 

@@ -53,12 +53,21 @@ class TeamFiles:
             if all(word in text for word in words) and not self.is_from_upstream(path):
                 yield from ((path, data) for data in self.documents(path))
 
-    def _read_documents(self, path: str) -> list[Any]:
+    def followed(self, path: str) -> str:
+        """Return a tracked file's path, or that of its target if it is a symlink; else nothing."""
         file = self.update.after(path) if path in self._tracked else None
         if file and file.is_link:
             path = join_path(posixpath.dirname(path), os.fsdecode(file.content))
             file = self.update.after(path) if path in self._tracked else None
-        return located_documents(path, file_text(file)) if file else []
+        return path if file else ""
+
+    def before_update(self) -> TeamFiles:
+        """Return the files as they were."""
+        return TeamFiles(self.update._replace(after=self.update.before), self.paths, self._remotes)
+
+    def _read_documents(self, path: str) -> list[Any]:
+        path = self.followed(path)
+        return located_documents(path, self.text(path)) if path else []
 
     def is_own_url(self, url: object) -> bool:
         """Return whether an address may mean this repository, as a missing one does."""

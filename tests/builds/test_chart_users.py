@@ -1,0 +1,161 @@
+"""The merged values that each HelmRelease and Application gives to a chart."""
+
+import pytest
+
+from pkgupdate.builds.chart_users import find_chart_users
+from tests.support.deployers import resource
+from tests.support.team_files import PACKAGE, helm_application, helm_release, team_files
+
+MAP = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: given}\ndata:\n  %s\n"
+FROM_MAP = "valuesFrom: [{kind: ConfigMap, name: given}]"
+FROM_KEY = "valuesFrom: [{kind: ConfigMap, name: given, valuesKey: k, targetPath: a}]"
+PATCH = "resources: [../base]\npatches: [{path: p.yaml}]\n"
+
+
+def users(local, *, may_build=False):
+    files = team_files(local, {"Chart.yaml": "name: web\n"})
+    return find_chart_users(files, PACKAGE, may_build=may_build)
+
+
+def release(spec, **others):
+    return {"r.yaml": helm_release(spec)} | {f"{name}.yaml": text for name, text in others.items()}
+
+
+def application(helm, **others):
+    files = {f"{name}.yaml": text for name, text in others.items()}
+    return {"app.yaml": helm_application(helm)} | files
+
+
+def application_set(helm):
+    template = {"metadata": {"name": "web"}, "spec": {"source": {"path": PACKAGE, "helm": helm}}}
+    spec = {"generators": [{"clusters": {}}], "template": template}
+    return {"app.yaml": resource("argoproj.io/v1alpha1", "ApplicationSet", spec)}
+
+
+CASES = {
+    "types": (
+        release("values: {a: 1, b: '1', c: yes, d: null, e: '{{ .Release.Name }}'}"),
+        {"a": 1, "b": "1", "c": True, "d": None, "e": "{{ .Release.Name }}"},
+        (),
+    ),
+    "values win over valuesFrom": (
+        release(f"values: {{a: 1}}\n  {FROM_MAP}", m=MAP % "values.yaml: '{a: 2, b: 2}'"),
+        {"a": 1, "b": 2},
+        (),
+    ),
+    "targetPath wins over values": (
+        release(f"values: {{a: 1}}\n  {FROM_KEY}", m=MAP % "k: '2'"),
+        {"a": 2},
+        (),
+    ),
+    "an absent ConfigMap": (release(FROM_MAP), {}, ("ConfigMap `given`",)),
+    "a Secret": (
+        release(
+            FROM_MAP.replace("ConfigMap", "Secret"),
+            s=MAP.replace("ConfigMap", "Secret") % "values.yaml: YTogMQo=",
+        ),
+        {},
+        ("Secret `given`",),
+    ),
+    "a variable": (release("values: {a: {b: '${B}', c: 1}}"), {"a": {"c": 1}}, ("variables",)),
+    "postRenderers": (release("postRenderers: [{kustomize: {}}]"), {}, ("`postRenderers`",)),
+    "Argo CD's order": (
+        application(
+            "{valueFiles: [/v.yaml, /w.yaml], values: '{c: 3, d: 3}',"
+            " parameters: [{name: d, value: '4'}]}",
+            v="{a: 1, b: 1}",
+            w="\ufeffb: 2\r\nc: 2\r\n",
+        ),
+        {"a": 1, "b": 2, "c": 3, "d": 4},
+        (),
+    ),
+    "parameters": (
+        application(
+            r"{parameters: [{name: 'a[1].b\.c', value: 'true'},"
+            " {name: d, value: '1', forceString: true}]}"
+        ),
+        {"a": [None, {"b.c": True}], "d": "1"},
+        (),
+    ),
+    "a missing file": (application("{valueFiles: [/v.yaml]}"), {}, ("`/v.yaml`",)),
+    "a file that may be missing": (
+        application("{valueFiles: [/v.yaml], ignoreMissingValueFiles: true}"),
+        {},
+        (),
+    ),
+    "an invalid file": (application("{valueFiles: [/v.yaml]}", v="a: ["), {}, ("`v.yaml`",)),
+    "an address": (application("{valueFiles: ['https://a/v.yaml?t=1']}"), {}, ("`v.yaml`",)),
+    "a set's open parameter": (
+        application_set({"valuesObject": {"a": "{{name}}", "b": 1}}),
+        {"b": 1},
+        ("variables",),
+    ),
+    "a set's open file": (
+        application_set({"valueFiles": ["/x/{{name}}.yaml"]}) | {"x/prod.yaml": "a: 1"},
+        {},
+        ("`/x/{{name}}.yaml`",),
+    ),
+}
+
+
+@pytest.mark.parametrize(("local", "values", "unknown"), CASES.values(), ids=CASES)
+def test_values_are_merged_in_the_order_of_their_tool(local, values, unknown):
+    found = users(local)
+    [user] = found.known
+    assert (user.values, user.unknown, found.are_complete) == (values, unknown, not unknown)
+
+
+def test_values_files_of_flux_replace_the_defaults():
+    local = {"r.yaml": helm_release("", chart_fields="valuesFiles: [./v.yaml]"), "v.yaml": "a: 1"}
+    [user] = users(local).known
+    assert (user.release.defaults, user.values) == ({"a": 1}, {})
+    assert user.inputs == {"r.yaml", "v.yaml"}
+
+
+def test_a_release_is_named_as_flux_names_it():
+    [user] = users(release("targetNamespace: shop")).known
+    assert user.release[:2] == ("shop-web", "shop")
+
+
+def test_other_users_make_the_values_incomplete():
+    charts = "helmGlobals: {chartHome: vendor}\nhelmCharts: [{name: web}]\n"
+    found = users(release("values: {}", kustomization=charts))
+    assert (found.others, found.are_complete) == (["`helmCharts` in `kustomization.yaml`"], False)
+
+
+def two_clusters():
+    local = {
+        "base/r.yaml": helm_release("values: {a: 1, b: 1}"),
+        "base/kustomization.yaml": "resources: [r.yaml]\n",
+    }
+    for number, cluster in enumerate(("lab", "prod"), 2):
+        local[f"{cluster}/kustomization.yaml"] = f"{PATCH}namespace: {cluster}\n"
+        local[f"{cluster}/p.yaml"] = helm_release(f"values: {{b: {number}}}", chart="")
+    return local
+
+
+@pytest.mark.usefixtures("processes")
+@pytest.mark.parametrize("may_build", [False, True])
+def test_each_overlay_is_a_user_and_its_base_is_none(may_build):
+    found = users(two_clusters(), may_build=may_build)
+    assert {user.build_name: user.values for user in found.known} == {
+        "base/r.yaml#web@lab": {"a": 1, "b": 2},
+        "base/r.yaml#web@prod": {"a": 1, "b": 3},
+    }
+    assert found.are_complete == may_build
+
+
+@pytest.mark.usefixtures("processes")
+def test_a_generated_config_map_is_taken_from_the_build_of_its_cluster():
+    generator = "configMapGenerator: [{name: given, files: [values.yaml]%s}]\n"
+    local = {
+        "base/r.yaml": helm_release(FROM_MAP),
+        "base/values.yaml": "a: 1\n",
+        "base/kustomization.yaml": "resources: [r.yaml]\n"
+        + generator % ", options: {disableNameSuffixHash: true}",
+        "prod/values.yaml": "a: 2\n",
+        "prod/kustomization.yaml": "resources: [../base]\n" + generator % ", behavior: replace",
+    }
+    [user] = users(local, may_build=True).known
+    assert (user.values, user.is_complete) == ({"a": 2}, True)
+    assert "prod/values.yaml" in user.inputs
