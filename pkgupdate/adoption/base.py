@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Collection, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from enum import Enum, auto
 from math import inf
 from typing import Final, NamedTuple
@@ -30,6 +30,7 @@ from pkgupdate.upstream.address import Address
 from pkgupdate.upstream.refs import ResolvedRef, tag_prefixes
 from pkgupdate.upstream.repository import Upstream
 from pkgupdate.upstream.versions import versions_with_tag_prefix
+from pkgupdate.util.file_names import CHART_FILE
 
 SAMPLES: Final = 4
 """Versions of a folder in which the copied files are looked for; names change over time."""
@@ -117,12 +118,25 @@ class BaseFinder:
         """Search the versions up to a time. Raises UpstreamError, such as `directory-missing`."""
         revisions = self._candidate_revisions(until)
         is_file = self._upstream.is_file(revisions[-1].commit, revisions[-1].path)
+        if coverage is not Coverage.COPIED and self._is_copy_of_chart(revisions):
+            coverage = Coverage.WHOLE
+            revisions = list(map(self._without_omitted_documentation, revisions))
         if not is_file and coverage is not Coverage.WHOLE:
             partial_copy = self._score_copied_files(revisions, coverage)
             if partial_copy:
                 return partial_copy
         whole_copy, _ = self._rank_candidates(revisions)
         return whole_copy
+
+    def _is_copy_of_chart(self, revisions: Sequence[Revision]) -> bool:
+        """However many files a fork omits, it needs the new `appVersion` and the new templates."""
+        return CHART_FILE in self._local and any(CHART_FILE in each.blobs for each in revisions)
+
+    def _without_omitted_documentation(self, revision: Revision) -> Revision:
+        """A release extends the changelog, so the commit before it would always be closer."""
+        omitted = {name for name in revision.blobs if name.endswith(".md")} - self._local.keys()
+        blobs = {name: oid for name, oid in revision.blobs.items() if name not in omitted}
+        return replace(revision, blobs=blobs)
 
     def _candidate_revisions(self, until: float) -> list[Revision]:
         upstream, path = self._upstream, self._address.directory

@@ -12,8 +12,9 @@ from pkgupdate.upstream.address import Address
 from pkgupdate.upstream.refs import package_versions
 from pkgupdate.upstream.release_images import ReleaseImages, images_in_release, scan_images
 from pkgupdate.upstream.repository import Upstream
-from pkgupdate.upstream.tag_families import family_tag_of_images
+from pkgupdate.upstream.tag_families import family_tag_of_chart, family_tag_of_images
 from pkgupdate.upstream.versions import Version, compare_versions, parse_version
+from pkgupdate.util.file_names import CHART_FILE
 
 CLOSE_LINES: Final = 10
 """A release that the copy names wins if it is at most this many lines further from the copy."""
@@ -50,9 +51,10 @@ class Releases:
         refs, path, in_copy = upstream.refs(), self._paths[0], scan_images(contents)
         read = cache(partial(images_in_release, upstream, self._paths, only=self._only))
         has_release_ref = address.ref in refs.tags and parse_version(address.ref)
-        family_tag = (
-            address.ref if has_release_ref else family_tag_of_images(refs, path, in_copy, read)
-        )
+        family_tag = address.ref if has_release_ref else None
+        if not family_tag and CHART_FILE in revisions[-1].blobs:
+            family_tag = family_tag_of_chart(refs, path)
+        family_tag = family_tag or family_tag_of_images(refs, path, in_copy, read)
         self.versions = package_versions(refs, path, family_tag or "")
         images = ReleaseImages(self.versions, read)
         by_images = images.named_by(in_copy)

@@ -196,8 +196,10 @@ class Scan:
     def _with_charts(self, proposals: Sequence[Proposal]) -> Iterator[Proposal]:
         """Add the vendored charts. Their CRDs must not be updated apart from their templates."""
         caveat = "these CRDs are in a chart; if you copied all of it, adopt the chart instead"
+        names = profiles.names("upstreams", "chart_crd_folder")
+        crd_folders = [f"{chart}/{name}" for chart in self._charts for name in names]
         for proposal in proposals:
-            if any(is_below(f"{proposal.path}/", f"{chart}/crds") for chart in self._charts):
+            if any(is_below(f"{proposal.path}/", folder) for folder in crd_folders):
                 yield proposal._replace(caveats=(*proposal.caveats, caveat))
             else:
                 yield proposal

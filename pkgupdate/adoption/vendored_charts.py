@@ -32,9 +32,10 @@ def vendored_charts(
     for chart in sorted(charts):
         file, crds = f"{chart}/Chart.yaml", f"{chart}/crds"
         documents = split_manifests("", read(file))
-        urls = (url for d in documents for url in field_values(d.data, "sources.*", "home"))
-        sources = [source for source in map(_git_source, map(str, urls)) if source]
-        is_own = any(source.is_in(own_addresses) for source in sources)
+        listed, homes = (_git_sources(documents, field) for field in ("sources.*", "home"))
+        sources = [*listed, *homes]
+        # A fork may get a home of its own, and keep upstream's `sources`.
+        is_own = any(source.is_in(own_addresses) for source in listed or homes)
         is_own = is_own or _only_wraps_dependency(chart, documents, paths, read)
         path = chart if f"{chart}/templates" in folders and not is_own else crds
         sources = [source for source in sources if not source.is_in(own_addresses)]
@@ -74,6 +75,11 @@ def chart_field(files: Mapping[str, bytes], key: str) -> str:
     """Return a field of a folder's `Chart.yaml`; empty if the folder is not a chart."""
     documents = split_manifests("", decode_lenient(files.get("Chart.yaml", b"")))
     return next((str(value) for d in documents for value in field_values(d.data, key)), "")
+
+
+def _git_sources(metadata: Sequence[Manifest], field: str) -> list[Source]:
+    urls = (str(url) for document in metadata for url in field_values(document.data, field))
+    return [source for source in map(_git_source, urls) if source]
 
 
 def _git_source(url: str) -> Source | None:

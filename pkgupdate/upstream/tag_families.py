@@ -41,6 +41,7 @@ from pkgupdate.upstream.versions import (
     parse_version,
     versions_with_tag_prefix,
 )
+from pkgupdate.util.file_names import CHART_FILE
 from pkgupdate.util.regex import regex
 
 _WORD: Final = regex(r"[a-z0-9]+")
@@ -103,6 +104,33 @@ def tag_named_by_images(refs: Refs, directory: str, numbers: Set[str]) -> str | 
     return _tag_of_only_family(named)
 
 
+def family_tag_of_chart(refs: Refs, directory: str) -> str | None:
+    """Return a tag of the family that releases a chart apart from its program, if there is one.
+
+    Between two releases of the chart, the program's tags have whatever was on the branch.
+    """
+    if _has_prefix(package_versions(refs, directory, "")):
+        return None
+    versions = filter(None, map(parse_version, refs.tags))
+    of_charts = [version for version in versions if mentions_chart(version.family)]
+    name_words = set(_WORD.findall(directory.rpartition("/")[2].lower()))
+
+    def names_no_other_chart(version: Version) -> bool:
+        words = _WORD.findall(version.family.lower())
+        return all(word in name_words or mentions_chart(word) for word in words)
+
+    return _tag_of_only_family(list(filter(names_no_other_chart, of_charts)))
+
+
+def _family_tag_if_chart(upstream: _Repository, commit: str, directory: str) -> str | None:
+    tag = family_tag_of_chart(upstream.refs(), directory)
+    if tag is None:  # spares the fetch
+        return None
+    upstream.fetch_trees([commit])
+    is_chart = upstream.content_id(commit, f"{directory.rstrip('/')}/{CHART_FILE}")
+    return tag if is_chart else None
+
+
 def _has_prefix(family: Sequence[Version]) -> bool:
     return bool(family and family[0].family)
 
@@ -110,7 +138,7 @@ def _has_prefix(family: Sequence[Version]) -> bool:
 def family_tag_of_commit(upstream: _Repository, commit: str, directory: str) -> str | None:
     """Return a tag of the family that releases a directory; None for its usual family.
 
-    The table of add-ons decides first, then the images, then the commit's history.
+    The table of add-ons decides first, then a chart's own tags, the images and the history.
     Raises UpstreamError if the commit cannot be fetched.
     """
     refs = upstream.refs()
@@ -120,6 +148,8 @@ def family_tag_of_commit(upstream: _Repository, commit: str, directory: str) -> 
     known = _known_families(upstream.repo, directory) - {""}
     versions = filter(None, map(parse_version, refs.tags))
     if tag := _tag_of_only_family([version for version in versions if version.family in known]):
+        return tag
+    if tag := _family_tag_if_chart(upstream, commit, directory):
         return tag
     if not others:  # spares the fetch
         return None
@@ -143,6 +173,8 @@ def tags_with_content(upstream: _Repository, commit: str, paths: Sequence[str]) 
         return []  # the path has its own family
     families = {version.family for version in filter(None, map(parse_version, refs.tags))}
     known = _known_families(upstream.repo, path)
+    if chart_version := parse_version(_family_tag_if_chart(upstream, commit, path) or ""):
+        known = {chart_version.family}
     other_folders = _folder_names(upstream, commit) - set(path.split("/"))
 
     def may_release_path(family: str) -> bool:

@@ -36,3 +36,19 @@ def test_a_wrapper_may_have_values_per_stage_and_a_file_of_requirements(listing)
     assert [*vendored_charts(files.keys(), files.get, ())]
     files[f"shop/{listing}"] = f"{chart}dependencies: [{{name: store}}]\n"
     assert not [*vendored_charts(files.keys(), files.get, ())]
+
+
+@pytest.mark.parametrize(
+    ("home", "sources", "is_offered"),
+    [("team", "acme", True), ("acme", "team", False), ("acme", "team acme", False)],
+)
+def test_a_fork_may_have_its_own_home_but_keeps_upstreams_sources(home, sources, is_offered):
+    def url(owner):
+        return f"https://git.example.com/{owner}/shop.git"
+
+    listed = ", ".join(map(url, sources.split()))
+    files = {
+        "shop/Chart.yaml": f"name: shop\nhome: {url(home)}\nsources: [{listed}]\n",
+        "shop/templates/a.yaml": "kind: Deployment\n",
+    }
+    assert bool([*vendored_charts(files.keys(), files.get, [url("team")])]) == is_offered

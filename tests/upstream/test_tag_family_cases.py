@@ -6,6 +6,7 @@ import pytest
 
 from pkgupdate.upstream.refs import Refs
 from pkgupdate.upstream.tag_families import (
+    family_tag_of_chart,
     family_tag_of_commit,
     later_tag_with_changes,
     successor_tag,
@@ -33,6 +34,8 @@ class History:
         return self.commit_time(commit) > self.commit_time(ancestor)
 
     def content_id(self, commit, path):
+        if path.endswith("/Chart.yaml") and not path.startswith("/charts/"):
+            return ""
         return "same" if commit in self._same else commit
 
     def tree(self, commit, directory):
@@ -121,3 +124,23 @@ def test_the_table_says_which_families_release_an_add_on():
     assert successor_tag(History(tags, repo=repo), "controller-v0.30.0", "/deploy") is None
     history = History(tags, same=["head", *tags.split()], repo=repo)
     assert tags_with_content(history, "head", ["/deploy"]) == ["controller-v0.30.0"]
+
+
+@pytest.mark.parametrize(
+    ("tags", "tag"),
+    [
+        pytest.param("v2.0.0 helm-chart-1.0.0", "helm-chart-1.0.0", id="the only chart"),
+        pytest.param("db-chart-1.0.0 web-chart-1.0.0", "web-chart-1.0.0", id="one of two"),
+        pytest.param("v2.0.0 db-chart-1.0.0", None, id="a different chart"),
+        pytest.param("web-1.0.0 chart-1.0.0", None, id="the folder has its own tags"),
+        pytest.param("helm-1.0.0 chart-1.0.0", None, id="unclear"),
+    ],
+)
+def test_a_chart_follows_the_tags_that_are_named_for_it(tags, tag):
+    assert family_tag_of_chart(History(tags).refs(), "/charts/web") == tag
+
+
+def test_a_chart_at_a_commit_does_not_follow_the_programs_tags():
+    history = History("v2.0.0 helm-chart-1.0.0")
+    assert family_tag_of_commit(history, "v2.0.0", "/charts/web") == "helm-chart-1.0.0"
+    assert tags_with_content(history, "v2.0.0", ["/charts/web"]) == []

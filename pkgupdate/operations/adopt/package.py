@@ -38,6 +38,7 @@ from pkgupdate.report.brief import kind_and_name
 from pkgupdate.secrets.printable import printable
 from pkgupdate.sources.addresses import SourceAddress, parse_source
 from pkgupdate.upstream.remote import same_repo
+from pkgupdate.util.file_names import CHART_FILE
 from pkgupdate.util.letter_case import spelled_as_on_disk
 from pkgupdate.verdict.rules import VerdictRules
 
@@ -226,7 +227,10 @@ def _require_same_folder(copy: LocalCopy, adoption: Adoption) -> None:
     """Refuse a parent of the copied folder, whose other files every update would add.
 
     Heuristic: all resources moved out of one subfolder, and files outside it were not copied.
+    Of a chart, only the CRDs are resources, so their move says nothing about the templates.
     """
+    if CHART_FILE in copy.contents and CHART_FILE in adoption.original.entries:
+        return
     changes = adoption.local_changes
     moved = [d.place.file for d in changes if d.change_type == "moved" and d.place.resource]
     if not moved or len(moved) < _count_matched_resources(copy, adoption):
