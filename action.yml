@@ -71,6 +71,11 @@ runs:
       run: |
         need() { if ! command -v "$1" && git grep -qE "$2" -- '*Kptfile' '*Kptfile.*'; then echo "$1=true" >>"$GITHUB_OUTPUT"; fi; }
         need helm 'pkgupdate.dev/type: .?helm'
+        if ! command -v helm; then  # an update renders a forked chart
+          while IFS= read -r -d '' kptfile; do
+            if [ -n "$(git -C "./${kptfile%Kptfile}" ls-files Chart.yaml '*/Chart.yaml')" ]; then echo helm=true >>"$GITHUB_OUTPUT"; break; fi
+          done < <(git ls-files -z Kptfile '*/Kptfile')
+        fi
         need oras 'pkgupdate.dev/source: .?oci://'
     - uses: azure/setup-helm@9bc31f4ebc9c6b171d7bfbaa5d006ae7abdb4310 # v5.0.1
       if: steps.missing.outputs.helm

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import posixpath
 from collections import Counter, defaultdict
 from collections.abc import Iterable, Mapping, Sequence
 from contextlib import suppress
@@ -34,6 +35,7 @@ from pkgupdate.upstream.address import normalize_directory
 from pkgupdate.upstream.refs import ResolvedRef, package_versions
 from pkgupdate.upstream.repository import Upstream
 from pkgupdate.upstream.versions import LATEST, parse_version
+from pkgupdate.util.file_names import CHART_FILE
 from pkgupdate.util.listing import abbreviate_names
 from pkgupdate.util.package_site import package_path
 from pkgupdate.util.regex import regex
@@ -71,6 +73,11 @@ class TrackedPackage:
         """The manifests that it is limited to; empty if it owns its folder."""
         return sorted(set(self.kptfile.listed_files))
 
+    @property
+    def has_chart(self) -> bool:
+        """Whether it is a forked chart, or contains one."""
+        return any(posixpath.basename(path) == CHART_FILE for path in self.tree.entries)
+
 
 def tracked_packages(adopted: Mapping[Path, Sequence[FileChange]]) -> list[TrackedPackage]:
     """List the packages below the working directory. adopted: may not be written yet."""
@@ -93,10 +100,10 @@ def _read_file(root: Path, changes: Sequence[FileChange], name: str) -> bytes:
 
 
 def needed_programs(packages: Iterable[TrackedPackage]) -> set[str]:
-    """Return the programs that fetch these packages."""
+    """Return the programs that fetch these packages, or render them for the verdict."""
     programs = set()
     for package in packages:
-        if package.kptfile.source_type == "helm":
+        if package.kptfile.source_type == "helm" or package.has_chart:
             programs.add("helm")
         if package.kptfile.tracking.get("source", "").startswith("oci://"):
             programs.add("oras")

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import http.server
 import json
+import os
 import shutil
 import subprocess
 import threading
@@ -347,3 +348,24 @@ def test_reviewer_corrects_the_branch_in_a_fresh_clone(job: Job) -> None:
     job.run("git", "switch", "--quiet", "main")
     job.act(packages="shop", branch="updates", pull_requests="one")
     assert job.subjects("updates") == corrected
+
+
+@pytest.mark.parametrize(
+    ("files", "needs_helm"),
+    [
+        pytest.param(["my web/Kptfile", "my web/Chart.yaml"], True, id="a forked chart"),
+        pytest.param(["Kptfile", "charts/web/Chart.yaml"], True, id="a chart in a package"),
+        pytest.param(["web/Kptfile", "own/Chart.yaml"], False, id="the team's own chart"),
+    ],
+)
+def test_helm_is_installed_for_a_forked_chart(tmp_path, processes, files, needs_helm):
+    for name in files:
+        (tmp_path / name).parent.mkdir(parents=True, exist_ok=True)
+        (tmp_path / name).write_text("")
+    (step,) = (step for step in ACTION["runs"]["steps"] if step.get("id") == "missing")
+    without_programs = "command() { false; }"
+    script = f"git init -q; git add .; touch output; {without_programs}\n{step['run']}"
+    variables = os.environ | {"GITHUB_OUTPUT": "output"}
+    command = ["bash", "-eo", "pipefail", "-c", script]
+    subprocess.run(command, cwd=tmp_path, env=variables, check=True)
+    assert (tmp_path / "output").read_text() == ("helm=true\n" if needs_helm else "")

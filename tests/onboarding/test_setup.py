@@ -270,3 +270,19 @@ def test_the_subject_follows_the_history(cluster, subject, expected):
 def test_only_a_real_run_needs_an_address_to_install_from(cluster):
     assert "--install-from" in cluster.ok("setup", "--host=github", "--dry-run")
     assert "install-source" in cluster.run("setup", "--host=github").err
+
+
+def test_a_later_run_adds_helm_to_its_own_job_once_a_package_has_a_chart(cluster):
+    cluster.ok(*SETUP)
+    chart = "apiVersion: v2\nname: web\nversion: 1.0.0\n"
+    Path("own").mkdir()
+    Path("own/Chart.yaml").write_text(chart)
+    git(cluster.local, "add", ".")
+    git(cluster.local, "commit", "-qm", "Add a chart outside any package")
+    cluster.ok(*SETUP)
+    assert "setup-helm" not in UPDATES.read_text()
+    git(cluster.local, "mv", "own", "shop/chart")
+    git(cluster.local, "commit", "-qm", "Move it into the package")
+    cluster.ok(*SETUP)
+    assert committed(cluster) == [str(UPDATES)]
+    assert "setup-helm" in UPDATES.read_text()
