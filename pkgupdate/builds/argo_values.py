@@ -10,7 +10,7 @@ from collections.abc import Iterator, Sequence
 from fnmatch import fnmatchcase
 from typing import Any, Final, NamedTuple
 
-from pkgupdate.builds.gitops_argo import SOURCE_FILE, all_sources_of
+from pkgupdate.builds.gitops_argo import SOURCE_FILE, all_sources_of, sources_of
 from pkgupdate.builds.gitops_argo_generators import generated_applications, has_open_parameter
 from pkgupdate.builds.gitops_deployer import (
     SOURCE_REFERENCE,
@@ -46,10 +46,18 @@ class ArgoValues:
                 if folder_in_repository(source.source["path"]) == chart:
                     yield from self.layers(source, chart)
 
+    def has_user(self, chart: str) -> bool:
+        """Return whether a source has the chart's path, and not only a pattern that fits it."""
+        for _, data in self._files.documents_with(ARGO_API):
+            paths = (used.source["path"] for used in self.sources(data, chart))
+            if chart in map(folder_in_repository, paths):
+                return True
+        return False
+
     def sources(self, resource: Any, chart: str) -> Iterator[ChartSource]:
         """Yield the sources of an Application, or of those of a set, that may be the chart."""
         for application, is_certain in self._applications(resource):
-            for source in all_sources_of(application):
+            for source in sources_of(application):
                 path, url = value_at_path(source, "path"), value_at_path(source, "repoURL")
                 folder = folder_in_repository(path) if path else None
                 if folder is None or not self._files.is_own_url(url):

@@ -67,6 +67,16 @@ class ChartValues:
         parents = dict.fromkeys(parent for parent, _ in self._parents(chart) if parent != chart)
         yield from (f"the parent chart `{parent or '.'}`" for parent in parents)
 
+    def has_user(self, chart: str, subcharts: Sequence[str] = ()) -> bool:
+        """Return whether `given_to` searches any user. A parent chart only passes values on."""
+        if self._flux.release_names(chart) or self._argo.has_user(chart):
+            return True
+        if any(self._of_kustomizations(chart)):
+            return True
+        visited = (chart, *subcharts)
+        parents = (parent for parent, _ in self._parents(chart) if parent not in visited)
+        return any(self.has_user(parent, visited) for parent in parents)
+
     def _of_kustomizations(self, chart: str) -> Iterator[Layer]:
         for file, data in self._files.documents_with("helmCharts"):
             kustomization = Kustomization(file, data)

@@ -66,7 +66,7 @@ def sync_policy_of(application: Any) -> SyncPolicy:
 
 def sources_of(application: Any) -> list[dict[str, Any]]:
     """Return the sources that are folders of a Git repository."""
-    return list(filter(_has_path, all_sources_of(application)))
+    return list(filter(_is_git_folder, all_sources_of(application)))
 
 
 def all_sources_of(application: Any) -> list[Any]:
@@ -77,8 +77,9 @@ def all_sources_of(application: Any) -> list[Any]:
     return []
 
 
-def _has_path(source: Any) -> bool:
-    return bool(value_at_path(source, "path"))
+def _is_git_folder(source: Any) -> bool:
+    """Follow `ApplicationSource.IsHelm`: with `chart`, a source is in a chart repository."""
+    return bool(value_at_path(source, "path")) and not value_at_path(source, "chart")
 
 
 def source_deployers(

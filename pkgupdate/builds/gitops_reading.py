@@ -35,7 +35,9 @@ from pkgupdate.util.regex import regex
 _DEPLOYER_KIND: Final = regex(r"""kind["']?: *["']?(?:Kustomization|Application(?:Set)?)\b""")
 _PATH: Final = regex(r"""\bpath["']?:[ \t]*["']?((?:\{\{.*?\}\}|\$\{.*?\}|[^\s"',}#])+)""")
 _URL: Final = regex(r"""\brepoURL["']?:[ \t]*["']?([^\s"',{}]+)["']?\s*[,}\n]""")
-_OVERRIDE: Final = regex(r"\b(?:kustomize|patches|images|components|targetNamespace):")
+_FLUX_KIND: Final = regex(r"""kind["']?: *["']?Kustomization\b""")
+_FLUX_OVERRIDE: Final = regex(r"\b(?:patches|images|components|targetNamespace):")
+_ARGO_OVERRIDE: Final = regex(r"\bkustomize:")
 _GROUPS: Final = ("kustomize.toolkit.fluxcd.io", "argoproj.io")
 _SOURCE_FIELD: Final = regex(r"\bspec[./](?:path|source|sources|sourceRef|sourceHydrator)\b")
 """The field that a JSON patch or a replacement names if it may redirect a deployer."""
@@ -205,5 +207,11 @@ def _unreadable_deployers(resource: Manifest) -> Iterator[Deployer]:
     url = known_url(urls[0]) if len(urls) == 1 else ""
     for path in dict.fromkeys(map(folder_in_repository, _PATH.findall(resource.text))):
         # A chart of Applications has such templates, whose paths could mean any folder.
-        if path is not None and (ANY_TEXT not in path or _OVERRIDE.search(resource.text)):
+        if path is not None and (ANY_TEXT not in path or _may_override(resource.text)):
             yield unbuilt_deployer(resource, url, path, "is not valid YAML")
+
+
+def _may_override(deployer: str) -> bool:
+    """An Application has its overrides under `kustomize`. Elsewhere, `images` is a Helm value."""
+    has_flux_override = _FLUX_KIND.search(deployer) and _FLUX_OVERRIDE.search(deployer)
+    return bool(has_flux_override or _ARGO_OVERRIDE.search(deployer))

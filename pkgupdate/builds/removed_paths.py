@@ -1,4 +1,4 @@
-"""Find the values in the team's YAML that reference a file or folder which an update removes.
+"""Find the values in the team's YAML and JSON that reference a path which an update removes.
 
 This covers the layouts that no build models, such as a chart that generates Applications.
 The update removes `vendor/web/prod`, and the value is in `vendor/apps.yaml`:
@@ -100,7 +100,7 @@ def _files_to_search(files: TeamFiles, removals: Mapping[str, _Removal]) -> Iter
     # From outside, a path leads through the package's folder, unless it starts at a source.
     above_package = path_in(posixpath.dirname(package), "")
     endings = {path.removeprefix(above_package) for path in removals}
-    for path, text in files.yaml_texts():
+    for path, text in files.yaml_texts(with_json=True):
         if files.update.is_in_package(path):
             # The merge checks the package's own references, but not those of an Application.
             is_wanted = may_have_gitops_resources(text.encode(errors="replace"))

@@ -17,7 +17,7 @@ from pkgupdate.document.encoding import file_text
 from pkgupdate.package.model.file_types import is_kustomization
 from pkgupdate.package.model.manifests import split_manifests
 from pkgupdate.references.files import join_path
-from pkgupdate.util.file_names import YAML_SUFFIXES
+from pkgupdate.util.file_names import MANIFEST_SUFFIXES, YAML_SUFFIXES
 from pkgupdate.util.package_site import split_own_file
 
 
@@ -39,10 +39,11 @@ class TeamFiles:
         """Return a file's text; empty if it is missing."""
         return file_text(self.update.after(path))
 
-    def yaml_texts(self) -> Iterator[tuple[str, str]]:
+    def yaml_texts(self, *, with_json: bool = False) -> Iterator[tuple[str, str]]:
         """Yield each YAML file with its text. A symlink is found under its target's name."""
+        suffixes = MANIFEST_SUFFIXES if with_json else YAML_SUFFIXES
         for path in self.paths:
-            is_yaml = path.endswith(YAML_SUFFIXES) or is_kustomization(path)
+            is_yaml = path.endswith(suffixes) or is_kustomization(path)
             file = self.update.after(path) if is_yaml and not split_own_file(path) else None
             if file and not file.is_link:
                 yield path, file_text(file)

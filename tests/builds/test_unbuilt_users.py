@@ -148,3 +148,87 @@ def test_a_build_that_renders_the_package_as_a_chart_is_not_checked(site, packag
     report = json.loads(site.run("update", f"a/{package}@v2", "--dry-run", "--format=json").out)
     unchecked = [r for r in report["verdict"]["reasons"] if r["name"] == "not-checked"]
     assert [reason["build"] for reason in unchecked] == expected
+
+
+def value_reasons(site):
+    reasons = site._report()["verdict"]["reasons"]
+    return [r["message"] for r in reasons if r.get("cause") == "values-not-checked"]
+
+
+WITHOUT_KNOWN_USER = {
+    "nothing": {"README.md": "Deployed by hand.\n"},
+    "helmfile": {"helmfile.yaml": "releases: [{name: web, chart: ./base}]\n"},
+    "only a parent chart": USERS["parent chart"][0],
+    "the release of a different chart": {"a.yaml": helm_release("values: {}", "./other")},
+    "a set whose path is unknown": helm_set(),
+}
+WITH_KNOWN_USER = {
+    "HelmRelease": {"a.yaml": helm_release("interval: 1h", "./base")},
+    "Application": argo("base"),
+    "helmCharts": {"a/kustomization.yaml": KUSTOMIZED},
+    "of a parent": {"a/Chart.yaml": PARENT, "r.yaml": helm_release("interval: 1h", "./a")},
+}
+
+
+@pytest.mark.parametrize("local", WITHOUT_KNOWN_USER.values(), ids=WITHOUT_KNOWN_USER)
+def test_a_dropped_value_of_a_chart_without_a_known_user_is_not_checked(site, local):
+    site.prepare(CHART, DROPS_BACKUP, local)
+    (message,) = value_reasons(site)
+    assert message.startswith("the chart `base` no longer reads `backup.enabled`, `targets`;")
+
+
+@pytest.mark.parametrize("local", WITH_KNOWN_USER.values(), ids=WITH_KNOWN_USER)
+def test_a_user_that_gives_no_dropped_value_has_been_checked(site, local):
+    site.prepare(CHART, DROPS_BACKUP, local)
+    assert value_reasons(site) == []
+
+
+def test_a_default_that_a_template_still_reads_is_not_dropped(site):
+    template = "# {{ toYaml .Values.backup }} {{ toYaml .Values.targets }}\n"
+    site.prepare(CHART, DROPS_BACKUP | {"templates/backup.yaml": template}, {"README.md": "\n"})
+    assert value_reasons(site) == []
+
+
+def test_unchecked_values_can_be_waived(site):
+    waiver = "warnings: [{check: not-checked/values-not-checked, then: ignore}]\n"
+    site.prepare(CHART, DROPS_BACKUP, {"base/pkgupdate.yaml": POLICY + waiver})
+    assert value_reasons(site) == []
+    assert any("no longer reads" in note for note in site._report()["notes"])
+
+
+@pytest.mark.parametrize(
+    "text",
+    ['{"folder":"base/prod"}', '\ufeff{\r\n\t"folder": "base/prod"\r\n}\r\n'],
+    ids=["compact", "with a BOM, tabs and CRLF"],
+)
+def test_a_removed_path_is_found_in_json(site, text):
+    site.prepare(WITH_PROD, MOVES_PROD, {"app.json": text})
+    assert [warning[:2] for warning in site.warnings()] == [("dangling-reference", "../app.json")]
+
+
+@pytest.mark.parametrize(
+    ("kind", "block", "is_concerned"),
+    [
+        ("Application", "helm: {valuesObject: {images: [web]}}", False),
+        ("Application", "kustomize: {images: [web]}", True),
+        ("Kustomization", "images: [web]", True),
+    ],
+)
+def test_only_an_override_lets_a_templated_deployer_concern_every_package(
+    site, kind, block, is_concerned
+):
+    api = "argoproj.io/v1alpha1" if kind == "Application" else "kustomize.toolkit.fluxcd.io/v1"
+    template = (
+        f"{{{{- range .Values.apps }}}}\napiVersion: {api}\nkind: {kind}\n"
+        f"spec:\n  path: {{{{ .path }}}}\n  {block}\n{{{{- end }}}}\n"
+    )
+    site.prepare(PLAIN, NEW_TAG, {"apps/templates/app.yaml": template})
+    assert ("skipped" in builds(site).values()) == is_concerned
+
+
+@pytest.mark.parametrize(("chart", "is_concerned"), [("", True), ("web", False)])
+def test_a_source_with_a_chart_is_not_in_git(site, chart, is_concerned):
+    source = {"repoURL": URL, "path": "base", "chart": chart}
+    application = resource("argoproj.io/v1alpha1", "Application", {"source": source})
+    site.prepare(BASE, NEW_TAG, {"app.yaml": application})
+    assert ("app.yaml#app" in builds(site)) == is_concerned

@@ -74,6 +74,12 @@ class DroppedValues(NamedTuple):
     removed: Set[Keys]
     still_read: Set[Keys]
 
+    @property
+    def unread(self) -> list[Keys]:
+        """The removed keys whose values have no effect, without those below another such key."""
+        keys = {key for key in self.removed if self.removed_part(key)}
+        return sorted(key for key in keys if not any(key[:end] in keys for end in range(len(key))))
+
     def removed_part(self, key: Keys) -> Keys:
         """Return the removed key that leaves a value unread; empty if it may still be read.
 

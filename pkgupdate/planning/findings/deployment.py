@@ -28,7 +28,7 @@ from pkgupdate.package.model.sources import path_in
 from pkgupdate.package.model.subpackages import find_kptfile
 from pkgupdate.package.tree import DiskTree, translated_tree
 from pkgupdate.planning.checkout import Checkout
-from pkgupdate.planning.findings.unbuilt_users import PackageChange, unbuilt_user_warnings
+from pkgupdate.planning.findings.unbuilt_users import PackageChange, search_unbuilt_users
 from pkgupdate.planning.trees import changed_tree
 from pkgupdate.util.file_names import MANIFEST_SUFFIXES
 from pkgupdate.util.package_site import PackageSite
@@ -164,14 +164,15 @@ def check_in_repository(
 
     followed = report.followed_paths if report else set
     change = PackageChange(planned.before, result, planned.changes, planned.sides)
-    searched = unbuilt_user_warnings(change, planned.warnings, open_files, followed)
-    warnings = apply_warning_rules(searched, settings.policy)
-    if not warnings:
+    searched = search_unbuilt_users(change, planned.warnings, open_files, followed)
+    warnings = apply_warning_rules(searched.warnings, settings.policy)
+    if not (warnings or searched.notes):
         return report
     from pkgupdate.builds.findings import BuildReport
 
     report = report or BuildReport(planned.warnings)
-    return replace(report, warnings=[*report.warnings, *warnings])
+    notes = [*report.notes, *searched.notes]
+    return replace(report, warnings=[*report.warnings, *warnings], notes=notes)
 
 
 def _repository_update(owner: Ownership, users: Users, planned: PlannedFiles) -> RepositoryUpdate:

@@ -257,9 +257,9 @@ def _add_builds(
             w for w in package.warnings if w.below(package.directory) in report.warnings
         ]
     plan.packages[0].warnings += [w for w in report.warnings if w not in planned.warnings]
+    plan.notes += report.notes
     if report.users is None:  # only the searches found something
         return None
-    plan.notes += report.notes
     # The note only lists the users of a changed CRD; a warning says which of them break.
     if any(warning.check == "schema-violation" for warning in report.warnings):
         plan.notes = [note for note in plan.notes if note.name is not Note.CRD_USERS]

@@ -1,8 +1,9 @@
 """Search the team's YAML for what an update takes from users of the package that no build shows.
 
-    the update                            the warning, in the team's file
+    the update                            the finding
     removes or moves a folder or file     `dangling-reference`, for a value that has its path
     stops reading a value of a chart      `stale-override`, where the chart is given that value
+    the same, and no user is found        `values-not-checked`, with the keys
 
 Every update runs this module, so each search loads only if something is removed.
 """
@@ -11,13 +12,17 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Mapping, Sequence, Set
 from functools import cache
-from typing import TYPE_CHECKING, NamedTuple
+from typing import TYPE_CHECKING, Final, NamedTuple
 
+from pkgupdate.field_paths import format_path
 from pkgupdate.merge.warnings import MergeWarning
 from pkgupdate.package.model.sources import is_below, parent_folders, path_in
 from pkgupdate.planning.trees import Workspace
 from pkgupdate.references.files import join_path, relative_path
+from pkgupdate.secrets.printable import printable
 from pkgupdate.util.file_names import CHART_FILE
+from pkgupdate.util.listing import abbreviate_names
+from pkgupdate.verdict.notes import NamedNote, Note
 
 if TYPE_CHECKING:
     from pkgupdate.builds.team_files import TeamFiles
@@ -25,6 +30,8 @@ if TYPE_CHECKING:
     from pkgupdate.package.changes import FileChange
     from pkgupdate.package.checks.helm_values import DroppedValues
     from pkgupdate.package.tree import Tree
+
+_MAX_NAMED_KEYS: Final = 12
 
 
 class PackageChange(NamedTuple):
@@ -36,13 +43,20 @@ class PackageChange(NamedTuple):
     merges: Mapping[str, Sides[Tree]]
 
 
-def unbuilt_user_warnings(
+class UnbuiltFindings(NamedTuple):
+    """The results of the searches. Paths start at the package."""
+
+    warnings: list[MergeWarning]
+    notes: list[NamedNote]
+
+
+def search_unbuilt_users(
     change: PackageChange,
     known: Sequence[MergeWarning],
     open_files: Callable[[], TeamFiles],
     followed: Callable[[], Set[tuple[str, str]]],
-) -> list[MergeWarning]:
-    """Return the new warnings. Like the `known` ones, they have paths from the package.
+) -> UnbuiltFindings:
+    """Return the notes, and the warnings that are not `known`.
 
     followed: see `removed_path_warnings`.
     """
@@ -52,10 +66,13 @@ def unbuilt_user_warnings(
         from pkgupdate.builds.removed_paths import removed_path_warnings
 
         warnings += removed_path_warnings(files(), followed())
+    notes: list[NamedNote] = []
     for chart in _changed_charts(change):
         if dropped := _dropped_values(change, chart):
             warnings += _unread_value_warnings(files(), chart, dropped, known)
-    return [w._replace(file=relative_path(w.file, files().update.package)) for w in warnings]
+            notes += _unknown_user_notes(files(), chart, dropped)
+    warnings = [w._replace(file=relative_path(w.file, files().update.package)) for w in warnings]
+    return UnbuiltFindings(warnings, notes)
 
 
 def _may_remove_path(file: FileChange) -> bool:
@@ -93,7 +110,7 @@ def _unread_value_warnings(
     from pkgupdate.builds.chart_values import ChartValues
 
     package = files.update.package
-    folder = path_in(package, chart).rstrip("/")
+    folder = _folder_of(files, chart)
     stale = (warning for warning in known if warning.check == "stale-override")
     reported = {(path_in(package, warning.file), warning.path[-1:]) for warning in stale}
     first_lines: dict[tuple[str, tuple[str, ...]], int] = {}
@@ -107,3 +124,25 @@ def _unread_value_warnings(
             f"line {line} has no effect: the chart `{folder or '.'}` no longer reads this value"
         )
         yield MergeWarning("stale-override", file, "", removed, message)
+
+
+def _folder_of(files: TeamFiles, chart: str) -> str:
+    """Return the path of a chart in the package, from the top of the repository."""
+    return path_in(files.update.package, chart).rstrip("/")
+
+
+def _unknown_user_notes(
+    files: TeamFiles, chart: str, dropped: DroppedValues
+) -> Iterator[NamedNote]:
+    """The values may come from a tool such as helmfile, or from a different repository."""
+    from pkgupdate.builds.chart_values import ChartValues
+
+    folder = _folder_of(files, chart)
+    keys = [f"`{format_path(key)}`" for key in dropped.unread]
+    if keys and not ChartValues(files).has_user(folder):
+        named = abbreviate_names(keys, most=_MAX_NAMED_KEYS)
+        text = (
+            f"the chart `{folder or '.'}` no longer reads {named}; check the values that you "
+            "give it, since no HelmRelease, Application or `helmCharts` entry for it was found"
+        )
+        yield NamedNote(Note.VALUES_NOT_CHECKED, printable(text))
