@@ -49,6 +49,7 @@ from pkgupdate.verdict.notes import Note
 from pkgupdate.verdict.versions import VersionStep
 
 if TYPE_CHECKING:
+    from pkgupdate.builds.chart_check import ChartCheck
     from pkgupdate.builds.flux_rejections import Rejection
 
 __all__ = ["MAX_BUILDS", "BuildReport", "RepositoryUpdate", "check_builds"]
@@ -75,6 +76,7 @@ def check_builds(
     pending: Sequence[str] = (),
     progress: Callable[[str], None] | None = None,
     notes_all_rejections: bool = False,
+    charts: ChartCheck | None = None,
 ) -> BuildReport:
     """Build the affected kustomizations among the package's `users`.
 
@@ -83,6 +85,7 @@ def check_builds(
     is_strict: also find the changes that only a strict verdict asks about. steps: see `Scope`.
     pending: the addresses of `UpdateRequest.pending`. A build that uses one would be repeated.
     notes_all_rejections: see `_BuildCheck.note_rejections`.
+    charts: renders the package's charts; None if it has none.
     """
     update = update._replace(original=users.with_deployers(update.original))
     targets, deployments = Targets(update, users.folders), Deployments(users)
@@ -96,11 +99,16 @@ def check_builds(
         deployed, unused = deployed + unused, []
     affected = list(filter(check.is_affected, deployed))
     findings.note_shared_base(affected)
+    if charts:
+        charts.run(progress)
+        affected = [target for target in affected if not charts.replaces(target)]
     if affected and not (is_enabled and check.builder.command):
         why = "neither kustomize nor kubectl is on PATH" if is_enabled else "`build` is off"
         findings.note_nothing_built(why)
-        return replace(findings.report([]), users=users)
+        report = replace(findings.report([]), users=users)
+        return charts.added_to(report) if charts else report
     inputs = {path for target in affected for path in target.after.files}
+    inputs.update(charts.inputs if charts else ())
     if any(is_below(f"{path}/", address) for address in pending for path in inputs):
         raise OnlyInParent
     builds = check.build_and_compare(affected, progress)
@@ -113,7 +121,7 @@ def check_builds(
     report.checked = [target for target in targets.all if target.name in checked]
     if (built := check.complete_output(affected)) is not None:
         report.undeployed_images = undeployed_images(update, built)
-    return report
+    return charts.added_to(report) if charts else report
 
 
 class _Jobs(NamedTuple):

@@ -69,6 +69,7 @@ class BuildComparison:
 
     upstreams: returns a build with upstream's earlier overrides; empty if all are local.
     unedited: returns the resources that upstream's previous version has in a file.
+    patches: None for the render of a chart.
     may_patch_schemas: a kustomization or patch refers to CRD schemas, which are slow to compare.
     """
 
@@ -77,7 +78,7 @@ class BuildComparison:
     after: BuildVersion
     upstreams: Callable[[], Sequence[Manifest]]
     unedited: Callable[[str], Sequence[Manifest]]
-    patches: LocalPatches
+    patches: LocalPatches | None
     may_patch_schemas: bool
 
     @cached_property
@@ -150,7 +151,7 @@ class BuildComparison:
             for path, field in self._changed_fields(versions)
             if field.replaces_override and not _only_adds_affix(field, path)
         ]
-        if not replaced:
+        if not (replaced and self.patches):
             return
         patched = self.patches.kept_values((source, base, old))
         for path, old_value in replaced:

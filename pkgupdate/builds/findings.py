@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, field
-from typing import Final, NamedTuple
+from typing import TYPE_CHECKING, Final, NamedTuple
 
 from pkgupdate.builds.comparison import HIDDEN_CHANGE
 from pkgupdate.builds.gitops_search import Users
@@ -28,6 +28,9 @@ from pkgupdate.secrets.printable import printable
 from pkgupdate.util.listing import abbreviate_names
 from pkgupdate.verdict.notes import NamedNote, Note
 from pkgupdate.verdict.rules import VerdictRules
+
+if TYPE_CHECKING:
+    from pkgupdate.builds.chart_render import Render
 
 _MAX_NAMED: Final = 3
 """How many builds or fields a note names."""
@@ -54,6 +57,8 @@ class BuildReport:
     outputs: each changed build, after the update.
     all_review_reasons: also those that `review_reasons` has only for an earlier build.
     users: None if nothing was to be built. checked: the builds that were compared, or now fail.
+    renders: each forked chart that renders before and after, once for each set of values.
+    rendered_templates: those of which the renders show all that is deployed.
     """
 
     warnings: list[MergeWarning]
@@ -66,6 +71,8 @@ class BuildReport:
     outputs: Sequence[BuiltOutput] = ()
     all_review_reasons: Sequence[MergeWarning] = ()
     checked: Sequence[Target] = ()
+    renders: Sequence[Render] = ()
+    rendered_templates: set[str] = field(default_factory=set)
 
     def followed_paths(self) -> set[tuple[str, str]]:
         """Return each path that a checked build follows, after the file that has it."""

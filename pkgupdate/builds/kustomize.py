@@ -40,7 +40,7 @@ _FEWER_COLLECTIONS: Final = {"GOGC": "400"}
 _MAX_SMALL_BYTES: Final = 1_000_000
 _DEAD_PROXY: Final = "http://127.0.0.1:99999"
 """The port is out of range, so Go gives up before it opens a socket."""
-_WITHOUT_HTTP: Final = {
+WITHOUT_HTTP: Final = {
     **dict.fromkeys(("HTTP_PROXY", "http_proxy", "HTTPS_PROXY", "https_proxy"), _DEAD_PROXY),
     **dict.fromkeys(("NO_PROXY", "no_proxy"), ""),
     # Go bypasses proxies for loopback addresses. But in what looks like a CGI program, it
@@ -204,7 +204,7 @@ def _run_kustomize(
             stdin=subprocess.DEVNULL,
             capture_output=True,
             timeout=SECONDS_PER_BUILD,
-            env=_memory_settings(files) | dict(os.environ) | _ENVIRONMENT | _WITHOUT_HTTP,
+            env=_memory_settings(files) | dict(os.environ) | _ENVIRONMENT | WITHOUT_HTTP,
         )
     if not done.returncode:
         return BuildOutput(done.stdout)

@@ -41,9 +41,8 @@ def undeployed_resources(build: BuildComparison) -> Iterator[MergeWarning]:
             continue
         # A patch may use the name from before or after a prefix.
         versions = (local, build.before.bases.find_source_resource(old) or local, old)
-        if any(
-            selects(target, version) for target in build.patches.targets for version in versions
-        ):
+        targets = build.patches.targets if build.patches else ()
+        if any(selects(target, version) for target in targets for version in versions):
             message = f"a local patch changes it, and the build of {build.name} no longer has it"
             yield review_finding(ReasonName.UNDEPLOYED, message, local.file, local.id)
 

@@ -17,6 +17,7 @@ from pkgupdate.package.model.file_types import is_kustomization
 from pkgupdate.package.model.sources import is_below, path_in
 from pkgupdate.package.tree import DiskTree, FileKind, Tree
 from pkgupdate.references.files import join_path
+from pkgupdate.util.file_names import CHART_FILE
 from pkgupdate.util.regex import regex
 from pkgupdate.util.repository import listed_paths_with
 
@@ -127,6 +128,19 @@ def all_listed_paths(listing: str) -> list[str]:
 def tracked_paths(listing: str) -> set[str]:
     """Return the paths of the index in `Checkout.ls_files_output`."""
     return {*all_listed_paths(listing)} - {*_UNTRACKED.findall(listing)}
+
+
+def outermost_charts(paths: Iterable[str]) -> list[str]:
+    """Return the folders of the charts among some files, without their subcharts.
+
+    >>> outermost_charts(["web/Chart.yaml", "web/charts/db/Chart.yaml", "web/values.yaml"])
+    ['web']
+    """
+    charts = {path[: -len(CHART_FILE)] for path in paths if f"/{path}".endswith(f"/{CHART_FILE}")}
+    subcharts = {
+        chart for chart in charts for other in charts if chart.startswith(f"{other}charts/")
+    }
+    return sorted(chart.rstrip("/") for chart in charts - subcharts)
 
 
 def kustomizations_using_package(

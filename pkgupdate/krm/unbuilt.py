@@ -28,13 +28,14 @@ from pkgupdate.package.model.file_types import is_kustomization
 from pkgupdate.package.model.kustomization import Kustomization, path_references
 from pkgupdate.package.model.manifests import split_manifests
 from pkgupdate.package.model.ownership import Ownership
-from pkgupdate.package.model.sources import path_in
+from pkgupdate.package.model.sources import is_below, path_in
 from pkgupdate.package.tree import EMPTY_TREE, MemoryTree, Overlay, Tree
 from pkgupdate.planning.findings.review_reasons import judge_changes
 from pkgupdate.planning.trees import changed_tree
 from pkgupdate.references.image_fields import tagged_images
 from pkgupdate.references.index import Manifest
 from pkgupdate.secrets.printable import printable
+from pkgupdate.util.file_names import CHART_FILE
 from pkgupdate.verdict.notes import NamedNote, Note
 from pkgupdate.verdict.versions import VersionStep
 
@@ -49,6 +50,7 @@ def unbuilt_notes(
 
     originals: upstream's previous version of each package, by directory, parents first.
     """
+    yield from _unrendered_charts(changes, originals)
     update = _UnbuiltUpdate(items, changes, originals, steps)
     for target in update.changed_builds():
         if reason := update.reason_to_build(target):
@@ -58,6 +60,18 @@ def unbuilt_notes(
             )
             yield NamedNote(Note.NOTHING_BUILT, printable(text))
             return  # upstream may ship dozens of overlays of one base
+
+
+def _unrendered_charts(
+    changes: Sequence[FileChange], originals: Mapping[str, Tree]
+) -> Iterator[NamedNote]:
+    for directory, tree in originals.items():
+        if CHART_FILE in tree.entries and any(is_below(c.path, directory) for c in changes):
+            text = (
+                f"only the files of the chart `{directory or '.'}` were checked, not its output: "
+                f"a function runs no Helm, unlike `{command('update', PKG)}`"
+            )
+            yield NamedNote(Note.CHART_NOT_RENDERED, printable(text))
 
 
 class _UnbuiltUpdate:

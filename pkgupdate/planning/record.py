@@ -15,6 +15,7 @@ from itertools import dropwhile
 from typing import Annotated, NamedTuple
 
 from pkgupdate.builds.outcome import Build, final_build_results
+from pkgupdate.builds.rendered_chart import RenderedChart, net_renders
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.merge.warnings import MergeWarning
 from pkgupdate.package.changes import FileChange
@@ -186,6 +187,10 @@ def _final_builds(steps: Sequence[Step[Sequence[Build]]]) -> tuple[Build, ...]:
     return final_build_results(step.value for step in steps)
 
 
+def _net_renders(steps: Sequence[Step[Sequence[RenderedChart]]]) -> tuple[RenderedChart, ...]:
+    return net_renders(written(steps))
+
+
 def _total_effect(steps: Sequence[Step[str]]) -> str:
     return largest_effect(written(steps) or [first(steps)])
 
@@ -345,6 +350,7 @@ class UpdateRecord:
     masks: what no output may show. `report/masks_json.py` stores only a part of them.
     edited_neighbours: the local edits that have no decision, because upstream changed only other
         resources of their file.
+    renders: how the output of each forked chart changes, once for each set of values.
     """
 
     directory: Annotated[str, Fact(first, is_stored=False)] = ""
@@ -364,6 +370,7 @@ class UpdateRecord:
     staging: Annotated[Staging | None, Fact(_all_staging)] = None
     masks: Annotated[Masks, Fact(_all_masks, is_stored=False)] = NO_MASKS
     edited_neighbours: Annotated[tuple[EditedResource, ...], Fact(union)] = ()
+    renders: Annotated[tuple[RenderedChart, ...], Fact(_net_renders)] = ()
 
     @property
     def site(self) -> PackageSite:

@@ -45,6 +45,8 @@ class Topic(StrEnum):
     MOVED = "Renamed or moved"
     RULES = "Prometheus rules"
     OTHER = "Other changes"
+    SWITCHED_OFF = "Switched off"
+    CHART_FILES = "Other files"
     ROUTINE = "Routine changes"
 
 

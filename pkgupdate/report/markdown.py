@@ -6,6 +6,7 @@ The order is: why it asks, what to do, what changes, and then everything else, f
 from __future__ import annotations
 
 from collections.abc import Sequence
+from dataclasses import replace
 from typing import Final, NamedTuple
 
 from pkgupdate.report.effects import classify_changes
@@ -107,7 +108,14 @@ def _render_sections(
 ) -> Sections:
     # The order of the merge depends on which resources were edited.
     entries = sorted(classify_changes(report), key=lambda entry: entry.name.text)
-    images, other_entries = render_images(report, entries)
+    output, with_images = None, report
+    if report.renders:
+        from pkgupdate.report.chart_output import ChartOutput
+
+        output = ChartOutput(report)
+        entries = output.instead_of_files(entries)
+        with_images = replace(report, changes=tuple(output.changes))
+    images, other_entries = render_images(with_images, entries)
     opening = "<br>".join(filter(None, ("" if is_part else render_summary(report), images)))
 
     def render_top(spare_words: int, *, has_mentions: bool) -> Sections:
@@ -125,7 +133,7 @@ def _render_sections(
     if late_mentions:
         top = render_top(0, has_mentions=False)
     words = _UNFOLDED_WORDS - count_words(top.text)
-    changes = render_changes(report, other_entries, words)
+    changes = render_changes(report, other_entries, words, output)
     if any(package.breaking_items for package in report.packages):
         spare_words = (
             _MAX_UNFOLDED_WORDS - count_words(top.text + late_mentions) - count_words(changes)

@@ -13,6 +13,7 @@ from enum import Enum
 from typing import Any, Final, TypeVar, cast
 
 from pkgupdate.builds.outcome import Build
+from pkgupdate.builds.rendered_chart import RenderedChart, RenderedResource
 from pkgupdate.document.encoding import decode
 from pkgupdate.document.values import Typed
 from pkgupdate.merge.decisions import Decision
@@ -33,6 +34,8 @@ _PUBLIC_FIELDS: Final[dict[type, set[str]]] = {
     Decision: {"file", "new_path", "check", "origin", "pipeline_strategy"},
     Item: {"winner", "changed_by"},
     MergeWarning: {"check", "file"},
+    RenderedChart: {"chart", "switched_off"},
+    RenderedResource: {"template"},
     Reason: {"name", "package", "file", "cause", "build", "check", "step", "note", "subject"},
 }
 """Paths in the repository, its history, and our own identifiers."""
@@ -62,6 +65,7 @@ def masked_report(report: Report, *, only_secrets: bool = False) -> Report:
         warnings=masked_copy(report.warnings, masks),
         builds=masked_copy(report.builds, masks),
         review_reasons=masked_copy(report.review_reasons, masks),
+        renders=masked_copy(report.renders, masks),
         objects=masked_copy(report.objects, masks),
         undeployed_images=masked_copy(report.undeployed_images, masks),
         next_steps=masked_copy(report.next_steps, masks),

@@ -185,6 +185,7 @@ def _shared_and_own_changes(members: Sequence[PackageReport]) -> Iterator[Report
             edited_neighbours=tuple(
                 n for n in report.edited_neighbours if (n in edited) != is_rest
             ),
+            renders=() if is_rest else tuple(dict.fromkeys(r for e in reports for r in e.renders)),
             builds=() if is_rest else tuple(build for each in reports for build in each.builds),
         )
 

@@ -121,6 +121,9 @@ def _render_changes(report: Report, page: Page, elsewhere: str) -> Iterator[Text
     entries = classify_changes(report)
     if not entries:
         return
+    if report.renders:
+        yield from _render_chart_output(report, entries, page)
+        return
     title = Text(_changes_title(report), "bold")
     if listing := _short_listing(entries, page):
         yield from (title, *listing)
@@ -141,6 +144,22 @@ def _short_listing(entries: list[Entry], page: Page) -> list[Text]:
     section, *_ = applied_sections(entries)
     lines = [] if section.title else list(text.render_table(section, page, ""))
     return lines if len(lines) <= _WHOLE_LINES else []
+
+
+def _render_chart_output(report: Report, of_files: list[Entry], page: Page) -> Iterator[Text]:
+    from pkgupdate.report.chart_output import ChartOutput
+    from pkgupdate.report.notation import PLAIN
+    from pkgupdate.report.topic_lines import render_topics
+    from pkgupdate.report.topics import summarize_by_topic
+
+    output = ChartOutput(report)
+    entries = output.instead_of_files(of_files)
+    summary = summarize_by_topic(entries, PLAIN, report.packages[0].to_ref)
+    summary = output.with_files(output.with_new_images(summary, PLAIN), PLAIN)
+    given = f", rendered with {printable(output.given)}"
+    outcome = "" if output.entries else ": the output stays the same"
+    yield from page.wrap(Text.assemble(("Upstream's changes", "bold"), given, outcome), 2)
+    yield from render_topics(summary, page, _SUMMARY_LINES)
 
 
 def _changes_title(report: Report) -> str:

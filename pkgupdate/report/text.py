@@ -46,6 +46,7 @@ from pkgupdate.report.display import (
     cut_around_difference,
 )
 from pkgupdate.report.effects import classify_changes
+from pkgupdate.report.entries import Entry
 from pkgupdate.report.fitting import COPIED, WIDTH, Page
 from pkgupdate.report.grouping import (
     Row,
@@ -202,7 +203,14 @@ def render_body(
 def _render_changes(
     report: Report, page: Page, elsewhere: str, *, verbose: bool
 ) -> Iterator[Iterable[Text]]:
-    yield _render_applied(report, page, elsewhere, None if verbose else MAX_LINES)
+    limit = None if verbose else MAX_LINES
+    yield _render_applied(applied_title(report), classify_changes(report), page, elsewhere, limit)
+    if report.renders:
+        from pkgupdate.report.chart_output import ChartOutput
+
+        output = ChartOutput(report)
+        title = f"Rendered with {printable(output.given)}"
+        yield _render_applied(title, output.entries, page, elsewhere, limit)
     yield from render_withheld_and_notes(report, page, elsewhere)
 
 
@@ -490,10 +498,10 @@ def _underline_with_carets(line: Text) -> str:
 
 
 def _render_applied(
-    report: Report, page: Page, elsewhere: str, limit: int | None
+    title: str, entries: Sequence[Entry], page: Page, elsewhere: str, limit: int | None
 ) -> Iterator[Text]:
-    if sections := applied_sections(classify_changes(report), limit):
-        yield Text(applied_title(report), "bold")
+    if sections := applied_sections(entries, limit):
+        yield Text(title, "bold")
     for section in sections:
         margin = "  " if section.title else ""
         if section.title:

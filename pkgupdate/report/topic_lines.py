@@ -23,7 +23,7 @@ _LABELS: Final[dict[Topic, str]] = {
 }
 _FIRST_LINES: Final = {Topic.REMOVED: 4, Topic.REMOVED_SETTINGS: 5, Topic.VERSIONS: 3}
 """These topics grow to that many lines, in this order, before any other grows."""
-_MAX_LINES: Final = {Topic.OTHER: 6, Topic.SETTINGS: 9}
+_MAX_LINES: Final = {Topic.OTHER: 6, Topic.SETTINGS: 9, Topic.SWITCHED_OFF: 3, Topic.CHART_FILES: 2}
 """These are of no more use for being longer."""
 _PER_TURN: Final = 3
 """A row shows this many changes before the next row shows any."""

@@ -463,13 +463,18 @@ def walk_values(keys: Keys, value: Any) -> Iterator[tuple[Keys, Any]]:
 
 
 def split_render(
-    output: bytes, *, is_one_file: bool = False, folder: str | None = None
+    output: bytes,
+    *,
+    is_one_file: bool = False,
+    folder: str | None = None,
+    keeps_hooks: bool = False,
 ) -> tuple[Files, list[str]]:
     """Write each template's documents to one file: `charts/db/templates/a.yaml` to `db/a.yaml`.
 
     Also return the names of the omitted hooks. `kubectl apply` would start an uninstall Job.
     is_one_file: keep the documents together and in their order, also the one-time hooks.
     folder: keep the chart's own paths below it, as `helm template --output-dir` does.
+    keeps_hooks: Helm itself will run them, so only tests are left out.
     """
     documents: dict[str, list[str]] = defaultdict(list)
     omitted = []
@@ -480,7 +485,9 @@ def split_render(
             path = _output_path(source[1].strip(), folder)
         # Helm's own folder has a file for a disabled template that leaves only its licence header.
         keeps_comments = folder is not None and _SOURCE.match(text)
-        if is_teardown_hook(text):
+        if keeps_hooks and (is_teardown_hook(text) or is_one_time_hook(text)):
+            documents[path].append(text)
+        elif is_teardown_hook(text):
             omitted.append(str(document_identity(Part(text, path, 1))))
         elif is_one_time_hook(text) and not is_one_file:
             documents[path.rpartition(".")[0] + INSTALL_SUFFIX].append(text)

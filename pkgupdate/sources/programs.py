@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
+import os
 import subprocess
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Mapping
 
 from pkgupdate.errors import UpstreamError
 from pkgupdate.secrets.masks import Masks
@@ -16,16 +17,22 @@ def run_program(
     timeout: float | None,
     inputs: Iterable[bytes] = (),
     find_masks: Callable[[], Masks] = Masks,
+    environment: Mapping[str, str] | None = None,
 ) -> bytes:
     """Return a program's output. Raises UpstreamError `program-missing` or `source-failed`.
 
     inputs: the files that it reads, whose secrets its errors must not show.
     find_masks: returns the private values among them. It is called only after a failure.
+    environment: variables to set for it.
     """
     command = " ".join(words[:2])
     try:
         done = subprocess.run(
-            words, stdin=subprocess.DEVNULL, capture_output=True, timeout=timeout or LOCAL_SECONDS
+            words,
+            stdin=subprocess.DEVNULL,
+            capture_output=True,
+            timeout=timeout or LOCAL_SECONDS,
+            env={**os.environ, **environment} if environment else None,
         )
     except OSError as error:
         raise UpstreamError(

@@ -84,6 +84,10 @@ class Note(Enum):
     CHART_HOOKS = "chart-hooks", _INFORMATION
     CHART_RENDERED_FOR_INSTALL = "chart-rendered-for-install", _INFORMATION
     CHART_DEPENDS_ON_APIS = "chart-depends-on-apis", _INFORMATION
+    CHART_NOT_RENDERED = "chart-not-rendered", _INFORMATION  # its files are still judged
+    CHART_PARTLY_RENDERED = "chart-partly-rendered", _INFORMATION
+    CHART_OUTPUT_PRIVATE = "chart-output-private", _INFORMATION
+    CHART_NO_LONGER_RENDERS = "chart-no-longer-renders", _INFORMATION
     OTHER_HELM_VERSION = "other-helm-version", ReasonName.NOT_CHECKED
 
     # `customize` rules

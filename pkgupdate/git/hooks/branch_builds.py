@@ -31,8 +31,13 @@ _TARGET_VARIABLES: Final = (
     "CI_DEFAULT_BRANCH",
 )
 _USUAL_TARGETS: Final = ("origin/HEAD", "origin/main", "origin/master", "main", "master")
-_SHOWN_NOTES: Final = (Note.NOTHING_BUILT, Note.STOPS_BUILD)
-_HINT: Final = "fix the kustomization on this branch"
+_SHOWN_NOTES: Final = (
+    Note.NOTHING_BUILT,
+    Note.STOPS_BUILD,
+    Note.CHART_NOT_RENDERED,
+    Note.CHART_NO_LONGER_RENDERS,
+)
+_HINT: Final = "fix the kustomization or chart on this branch"
 
 
 def broken_builds(roots: Sequence[Path], start: Path) -> tuple[list[PackageProblem], list[str]]:

@@ -3,16 +3,23 @@
 from __future__ import annotations
 
 from collections.abc import Set
-from functools import cache
+from functools import cache, partial
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-from pkgupdate.builds.gitops_search import Users, may_have_gitops_resources, with_gitops_users
+from pkgupdate.builds.gitops_search import (
+    Users,
+    may_have_gitops_resources,
+    remote_urls,
+    with_gitops_users,
+)
 from pkgupdate.builds.usage import (
     Reader,
     RepositoryFile,
     disk_reader,
     kustomizations_using_package,
+    no_private_files,
+    outermost_charts,
     reader_with_tree,
 )
 from pkgupdate.document.encoding import decode_lenient
@@ -107,7 +114,8 @@ def check_merged_builds(
     files = state.ours.subtree(package)
     merged = state.index.subtree(package).entries
     changed = [path for path, entry in merged.items() if files.entries.get(path) != entry]
-    if not users.need_checking(package, changed, known):
+    has_charts = bool(outermost_charts(merged))
+    if not (has_charts or users.need_checking(package, changed, known)):
         return None
     from pkgupdate.builds.check import RepositoryUpdate, check_builds
 
@@ -115,6 +123,17 @@ def check_merged_builds(
     # The merge may also have changed the files beside an adopted one, and so their builds.
     owner = owner.including(map(site.stored_name, changed))
     update = RepositoryUpdate(owner, original, users.before, users.after, files, changed)
+    charts = None
+    if has_charts:
+        from pkgupdate.builds.chart_check import ChartCheck
+        from pkgupdate.builds.team_files import TeamFiles
+
+        remotes = partial(remote_urls, lambda *arguments: Git(root).run(*arguments).stdout)
+        team_files = TeamFiles(update, [*state.ours.git_entries, *state.index.git_entries], remotes)
+        # The readers give what Git stores, which is no plain text of an encrypted file.
+        charts = ChartCheck(
+            team_files, no_private_files, config.policy(), is_enabled=config["build"]
+        )
     return check_builds(
         update,
         users,
@@ -123,4 +142,5 @@ def check_merged_builds(
         is_enabled=config["build"],
         builds_all=config["build_all"],
         notes_all_rejections=notes_all_rejections,
+        charts=charts,
     )

@@ -16,6 +16,7 @@ from pkgupdate.builds.usage import (
     disk_reader,
     kustomizations_using_package,
     no_private_files,
+    outermost_charts,
     parse_ls_files,
     reader_with_tree,
     tracked_paths,
@@ -36,6 +37,7 @@ from pkgupdate.util.repository import find_repository, site_in_repository
 from pkgupdate.verdict.versions import VersionStep
 
 if TYPE_CHECKING:
+    from pkgupdate.builds.chart_check import ChartCheck
     from pkgupdate.builds.findings import BuildReport
     from pkgupdate.builds.targets import RepositoryUpdate
     from pkgupdate.builds.team_files import TeamFiles
@@ -75,7 +77,7 @@ class RepositoryFiles(NamedTuple):
     kustomizations: its kustomizations and symlinks.
     add_gitops_users: adds Flux and Argo CD resources, given the paths in the package.
     tracked, remotes: list the files that Git tracks, and the repository's addresses.
-    pending: see `check_builds`.
+    pending: see `check_builds`. find_private: answers for any file, also for the package's.
     """
 
     read: Reader
@@ -117,20 +119,17 @@ def check_deployment(
     addresses = [site_in_repository(other).address for other in pending]
     tracked, remotes = partial(tracked_paths, listing), partial(remote_urls, checkout.search_output)
     files = RepositoryFiles(disk, paths, add_gitops_users, tracked, remotes, addresses)
-    files = files._replace(find_private=partial(_private_files_outside, checkout, owner))
+    files = files._replace(find_private=partial(_private_files, checkout))
     return check_in_repository(owner, files, planned, settings)
 
 
-def _private_files_outside(
-    checkout: Checkout, owner: Ownership, paths: Collection[str]
-) -> list[str]:
-    """The package's own private values are hidden in the whole report, with more knowledge."""
+def _private_files(checkout: Checkout, paths: Collection[str]) -> list[str]:
     from pkgupdate.planning.private.storage import privacy_of_files
 
-    outside = {checkout.top / path: path for path in paths if not owner.owns_path(path)}
-    on_disk = [file for file in outside if checkout.repository and file.is_file()]
+    by_file = {checkout.top / path: path for path in paths}
+    on_disk = [file for file in by_file if checkout.repository and file.is_file()]
     privacy = privacy_of_files(checkout, on_disk).items()
-    return [outside[file] for file, kind in privacy if kind.is_hidden_from_git]
+    return [by_file[file] for file, kind in privacy if kind.is_hidden_from_git]
 
 
 def check_in_repository(
@@ -150,17 +149,31 @@ def check_in_repository(
     after = reader_with_tree(files.read, package, result)
     users = Users(kustomizations_using_package(package, paths, (before, after)), before, after)
     users = files.add_gitops_users(users, in_package)
-    report = None
-    if users.need_checking(package, changed, planned.warnings):
-        update = _repository_update(owner, users, planned)._replace(find_private=files.find_private)
-        report = _build(update, users, files, planned, settings)
 
+    def find_private_outside(paths: Collection[str]) -> Collection[str]:
+        """The package's own private values are hidden in the whole report, with more knowledge."""
+        return files.find_private([path for path in paths if not owner.owns_path(path)])
+
+    @cache
     def open_files() -> TeamFiles:
         from pkgupdate.builds.team_files import TeamFiles
 
         # The update's new files are about to be tracked.
         tracked = [*files.tracked(), *(path_in(package, name) for name in changed)]
         return TeamFiles(_repository_update(owner, users, planned), tracked, files.remotes)
+
+    report = charts = None
+    if outermost_charts(result.entries):
+        from pkgupdate.builds.chart_check import ChartCheck
+
+        is_enabled = bool(settings.build)
+        charts = ChartCheck(
+            open_files(), files.find_private, settings.policy, is_enabled=is_enabled
+        )
+    if charts or users.need_checking(package, changed, planned.warnings):
+        update = _repository_update(owner, users, planned)
+        update = update._replace(find_private=find_private_outside)
+        report = _build(update, users, files, planned, settings, charts)
 
     followed = report.followed_paths if report else set
     change = PackageChange(planned.before, result, planned.changes, planned.sides)
@@ -192,6 +205,7 @@ def _build(
     files: RepositoryFiles,
     planned: PlannedFiles,
     settings: PackageSettings,
+    charts: ChartCheck | None,
 ) -> BuildReport:
     from pkgupdate.builds.check import check_builds
 
@@ -206,6 +220,7 @@ def _build(
         steps=planned.steps,
         pending=files.pending,
         progress=planned.progress,
+        charts=charts,
     )
 
 

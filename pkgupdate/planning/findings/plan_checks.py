@@ -193,6 +193,7 @@ def _check_changes(
         is_strict=settings.is_strict,
         steps=[*filter(None, own_steps), *nested_steps],
         program_steps=plan.packages[0].program_steps,
+        moves={d.file: d.new_path for d in plan.decisions if d.new_path},
     )
     _set_reasons(plan, plan.verdict_rules.without_waived([*findings, *from_upstream.findings]))
     plan.found = replace(plan.found, subpackage_steps=nested_steps, effect=effect.value)
@@ -264,11 +265,18 @@ def _add_builds(
     if any(warning.check == "schema-violation" for warning in report.warnings):
         plan.notes = [note for note in plan.notes if note.name is not Note.CRD_USERS]
     of_builds = report.review_reasons
-    _set_reasons(plan, with_findings_of_builds(plan.review_reasons, of_builds, report.inputs))
+    of_files = plan.review_reasons
+    if report.renders:
+        from pkgupdate.planning.findings import rendered_charts
+
+        of_files = rendered_charts.without_rendered_words(of_files, report)
+    _set_reasons(plan, with_findings_of_builds(of_files, of_builds, report.inputs))
     plan.found = replace(
         plan.found,
         builds=tuple(report.builds),
         undeployed_images=report.undeployed_images,
         objects=as_deployed_by(report.users, plan.found.objects),
     )
+    if report.renders:
+        rendered_charts.add_renders(plan, report.renders)
     return report

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Iterator, Sequence, Set
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence, Set
 from typing import TYPE_CHECKING
 
 from pkgupdate.document.encoding import decode
@@ -32,12 +32,14 @@ def judge_changes(
     is_strict: bool,
     steps: Sequence[VersionStep] = (),
     program_steps: Sequence[VersionStep] = (),
+    moves: Mapping[str, str] | None = None,
 ) -> tuple[list[MergeWarning], Effect]:
     """Return the reasons for a review and the effect, whichever strategy or function made them.
 
     The effect is only examined if the number of a version would ask for a review.
+    moves: the new path of each file that the merge followed.
     """
-    findings = privileges_of_changes(files, result)
+    findings = privileges_of_changes(files, result, moves)
     findings += _new_exec_functions(files)
     findings += _undeployed_by_changes(files, result)
     needs_effect = any(map(describe_minor_step if is_strict else describe_major_step, steps))

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Sequence
 from typing import Final
 
 from pkgupdate.merge.decisions import Kind
@@ -11,6 +11,7 @@ from pkgupdate.report.brief import ADDED, CHANGED, Change, Names
 from pkgupdate.report.build_lines import build_lines
 from pkgupdate.report.display import count, cut_around_difference
 from pkgupdate.report.effects import classify_changes
+from pkgupdate.report.entries import Entry
 from pkgupdate.report.grouping import (
     Row,
     Section,
@@ -59,7 +60,14 @@ def render_all_changes(report: Report, most: int, introduction: Iterable[str] = 
     room = max(most - len(warnings) - sum(map(len, others)), _MIN_APPLIED_SIZE)
     number = report.counts[Kind.APPLIED]
     summary = f"All {number} changes" if number > 1 else "Details"
-    return fold(summary, [*introduction, warnings, _render_applied(report, room), *others])
+    listings = {applied_title(report): classify_changes(report)}
+    if report.renders:
+        from pkgupdate.report.chart_output import ChartOutput
+
+        output = ChartOutput(report)
+        listings[f"Rendered with {escape(output.given)}"] = output.entries
+    applied = (_render_applied(*listing, room // len(listings)) for listing in listings.items())
+    return fold(summary, [*introduction, warnings, *applied, *others])
 
 
 def _render_warnings(report: Report) -> Iterator[str]:
@@ -87,12 +95,12 @@ def _render_steps(report: Report) -> Iterator[str]:
         yield f"- {step.outcome}: {inline_code(step.commit[:7])} {escape(step_text(step))}"
 
 
-def _render_applied(report: Report, room: int) -> str:
+def _render_applied(title: str, entries: Sequence[Entry], room: int) -> str:
     """Render the applied changes, listing fewer of them until they fit in `room` characters."""
-    limit, entries = MAX_LINES, classify_changes(report)
+    limit = MAX_LINES
     while sections := applied_sections(entries, limit):
         tables = ("\n".join(_render_section(section, "####")) for section in sections)
-        text = "\n\n".join([f"### {applied_title(report)}", *tables])
+        text = "\n\n".join([f"### {title}", *tables])
         if len(text) <= room or limit <= 2:
             return text
         limit //= 2

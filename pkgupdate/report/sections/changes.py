@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import posixpath
 from collections.abc import Iterator, Sequence
-from typing import Final, NamedTuple
+from typing import TYPE_CHECKING, Final, NamedTuple
 
 from pkgupdate.kptfile import BASE_FILE, KPTFILE
 from pkgupdate.merge.decisions import Decision, Kind
@@ -20,6 +20,9 @@ from pkgupdate.report.report import Report
 from pkgupdate.report.topics import RoutineChanges, TopicRow, summarize_by_topic
 from pkgupdate.util.listing import abbreviate_names
 from pkgupdate.verdict.reasons import ReasonName
+
+if TYPE_CHECKING:
+    from pkgupdate.report.chart_output import ChartOutput
 
 
 class _Detail(NamedTuple):
@@ -39,7 +42,7 @@ _DETAILS: Final = (
     (_Detail(1, 3), _Detail(1, 3)),
 )
 """The detail for most effects, and for the lesser ones. The first pair that fits is used."""
-_LESSER: Final = (Topic.MOVED, Topic.RULES, Topic.OTHER)
+_LESSER: Final = (Topic.MOVED, Topic.RULES, Topic.OTHER, Topic.SWITCHED_OFF, Topic.CHART_FILES)
 _ABOUT_CHANGES: Final = (ReasonName.NOT_ROUTINE, ReasonName.STRUCTURAL_CHANGE)
 _MIN_WORDS: Final = 80
 """The room that the section has even after many actions."""
@@ -50,7 +53,9 @@ _MAX_GAINS: Final = 100
 """Git hosts limit the size of a description, so even gained permissions have a limit."""
 
 
-def render_changes(report: Report, entries: Sequence[Entry], words: int) -> str:
+def render_changes(
+    report: Report, entries: Sequence[Entry], words: int, output: ChartOutput | None = None
+) -> str:
     """Render the section in about that many words. No effect is ever left out entirely."""
     deleted = {(old.kind, old.name) for old in report.deletions}
 
@@ -58,7 +63,8 @@ def render_changes(report: Report, entries: Sequence[Entry], words: int) -> str:
         kind, _, name = kind_and_name(entry.resource_id)
         return entry.topic is Topic.REMOVED and (kind, name) in deleted
 
-    rows, routine = summarize_by_topic((e for e in entries if not is_action(e)), MARKDOWN, "")
+    summary = summarize_by_topic((e for e in entries if not is_action(e)), MARKDOWN, "")
+    rows, routine = output.with_files(summary, MARKDOWN) if output else summary
     room = max(words, _MIN_WORDS)
     for details in _DETAILS:
         items = [_render_topic(topic, found, *details) for topic, found in rows.items()]
@@ -68,7 +74,11 @@ def render_changes(report: Report, entries: Sequence[Entry], words: int) -> str:
     if _changes_only_version_record(report):
         return "Your manifests stay as they are; only the recorded version changes."
     closing = " ".join([*_routine_sentences(routine, report, bool(text)), *_kept_sentence(report)])
-    return join_blocks(["### What changes" if text else "", text, closing])
+    given = ""
+    if output:
+        outcome = "" if output.entries else " The output stays the same."
+        given = f"Rendered with {escape(output.given)}.{outcome}"
+    return join_blocks(["### What changes" if text else "", given, text, closing])
 
 
 def _changes_only_version_record(report: Report) -> bool:

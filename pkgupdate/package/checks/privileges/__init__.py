@@ -7,7 +7,7 @@ Every update loads this module, so it only decides what can be skipped. The anal
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Callable, Iterable, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from typing import TYPE_CHECKING
 
 from pkgupdate.document.encoding import decode
@@ -21,9 +21,14 @@ if TYPE_CHECKING:
 
 
 def privileges_of_changes(
-    changes: Sequence[FileChange], result: Callable[[], Tree]
+    changes: Sequence[FileChange],
+    result: Callable[[], Tree],
+    moves: Mapping[str, str] | None = None,
 ) -> list[MergeWarning]:
-    """Return the privileges that file changes add, whichever strategy or function made them."""
+    """Return the privileges that file changes add, whichever strategy or function made them.
+
+    moves: the new path of each renamed file.
+    """
     before, after = {}, {}
     for change in changes:
         old, new = _text(change.before), _text(change.after)
@@ -41,13 +46,16 @@ def privileges_of_changes(
 
     old_documents = abridged_manifests(paths, before.__getitem__)
     new_documents = abridged_manifests(paths, after.__getitem__)
-    return new_privileges(old_documents, new_documents, lambda: index_of_tree(result()).manifests)
+    return new_privileges(
+        old_documents, new_documents, lambda: index_of_tree(result()).manifests, moves
+    )
 
 
 def new_privileges(
     before: Iterable[Manifest],
     after: Iterable[Manifest],
     all_resources: Callable[[], Iterable[Manifest]],
+    moves: Mapping[str, str] | None = None,
 ) -> list[MergeWarning]:
     """Return one finding for each resource and class of privilege that it gains.
 
@@ -64,7 +72,7 @@ def new_privileges(
         return []
     from pkgupdate.package.checks.privileges.comparison import compare_privileges
 
-    return list(compare_privileges(before, after, all_resources))
+    return list(compare_privileges(before, after, all_resources, moves or {}))
 
 
 def _text(state: FileState | None) -> str:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import Counter, defaultdict
-from collections.abc import Callable, Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from typing import Final
 
 from pkgupdate import profiles
@@ -16,15 +16,19 @@ from pkgupdate.references.index import Manifest
 from pkgupdate.secrets.printable import redact
 from pkgupdate.util.lines import plain_lines
 from pkgupdate.util.listing import abbreviate_names
+from pkgupdate.util.regex import regex
 from pkgupdate.verdict.reasons import ReasonName, review_finding
 
 _MAX_NAMED: Final = 4
+_NEW_WORDS: Final = "a template with new sensitive lines"
+_IS_OFF: Final = regex(r"[\s-]*\w+: +false\s*(?:#.*)?")
 
 
 def compare_privileges(
     before: Sequence[Manifest],
     after: Sequence[Manifest],
     all_resources: Callable[[], Iterable[Manifest]],
+    moves: Mapping[str, str],
 ) -> Iterator[MergeWarning]:
     """See `new_privileges`."""
     versions = Versions(before, after, all_resources)
@@ -43,7 +47,12 @@ def compare_privileges(
         brief = _message(what, details)
         finding = review_finding(ReasonName.NEW_PRIVILEGES, message, file, resource)
         yield finding if brief == message else finding._replace(brief=brief)
-    yield from _template_privileges(before, after)
+    yield from _template_privileges(before, after, moves)
+
+
+def is_word_in_template(finding: MergeWarning) -> bool:
+    """Return whether a finding comes from the search of a template's text."""
+    return finding.check == ReasonName.NEW_PRIVILEGES and finding.message.startswith(_NEW_WORDS)
 
 
 def _with_holders(gain: Gain) -> str:
@@ -60,13 +69,13 @@ def _message(what: str, details: Iterable[str]) -> str:
 
 
 def _template_privileges(
-    before: Iterable[Manifest], after: Iterable[Manifest]
+    before: Iterable[Manifest], after: Iterable[Manifest], moves: Mapping[str, str]
 ) -> Iterator[MergeWarning]:
     """Search the new lines of templates for words, because they cannot be parsed."""
     # Lines are counted, since a second `privileged: true` is new too.
     old_lines: dict[str, Counter[str]] = defaultdict(Counter)
     for document in before:
-        old_lines[document.file].update(_template_lines(document))
+        old_lines[moves.get(document.file, document.file)].update(_template_lines(document))
     words_by_file: dict[str, list[str]] = defaultdict(list)
     for document in after:
         lines = Counter(_template_lines(document))
@@ -78,11 +87,11 @@ def _template_privileges(
             if any(word in line for line in new_lines):
                 words_by_file[document.file].append(word)
     for file, words in words_by_file.items():
-        message = _message("a template with new sensitive lines", words)
+        message = _message(_NEW_WORDS, words)
         yield review_finding(ReasonName.NEW_PRIVILEGES, message, file)
 
 
 def _template_lines(document: Manifest) -> list[str]:
     if "{{" not in document.text or "kind" not in document.text:
         return []
-    return [line.strip() for line in plain_lines(document.text)]
+    return [line.strip() for line in plain_lines(document.text) if not _IS_OFF.fullmatch(line)]

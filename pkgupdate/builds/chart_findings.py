@@ -1,0 +1,90 @@
+"""Judge what a chart renders with the checks of a build, as far as they hold under Helm.
+
+the render                                              gives no warning, because
+changes a hook, or a Job that is named by the revision  each upgrade creates a new one
+loses an object that Helm keeps, such as one of crds/   it stays in the cluster
+has a very large object, and Argo CD does not apply it  Helm records nothing in an annotation
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator, Sequence
+from functools import cache
+from typing import Final
+
+from pkgupdate.builds.chart_render import Render
+from pkgupdate.builds.comparison import BuildComparison, BuildVersion, ChangedCrds
+from pkgupdate.builds.resources import Layers
+from pkgupdate.merge.policy import Policy
+from pkgupdate.merge.resource_id import parse_resource_id
+from pkgupdate.merge.warnings import MergeWarning
+from pkgupdate.package.checks.deployers import ARGO_CD, DeployedBy, Deployers
+from pkgupdate.package.checks.immutable import IMMUTABLE_FIELD
+from pkgupdate.package.checks.privileges import new_privileges
+from pkgupdate.package.checks.refusals import TOO_LARGE
+from pkgupdate.references.index import Manifest
+from pkgupdate.sources.helm_hooks import hook_events, is_kept_on_removal
+
+_PRIVATE: Final = "its details are not shown, since an input is private"
+
+
+def comparison_of(render: Render) -> BuildComparison:
+    """Return a render as a build that overrides nothing."""
+    before, after = (
+        BuildVersion(built, Layers([built]), Layers([built]))
+        for built in (render.before, render.after)
+    )
+    return BuildComparison(render.name, before, after, list, lambda _: [], None, False)
+
+
+def render_warnings(
+    render: Render,
+    policy: Policy,
+    base: Sequence[Manifest],
+    of_next_revision: Callable[[], Sequence[Manifest] | None],
+) -> Iterator[MergeWarning]:
+    """Yield the warnings about the resources. base: what upstream's earlier defaults render."""
+    argo = tuple(DeployedBy(ARGO_CD, sync=user.sync) for user in render.users if user.sync)
+    deployers = Deployers(argo, is_complete=bool(argo))
+    old, new = ({m.id: m for m in side} for side in (render.before, render.after))
+    later = cache(of_next_revision)
+
+    def is_recreated(resource: Manifest) -> bool:
+        if hook_events(resource.text):
+            return True
+        # Under Argo CD, the revision is always 1.
+        renamed = later() if resource.kind == "Job" and not argo else None
+        return renamed is not None and resource.id not in {other.id for other in renamed}
+
+    def applies(warning: MergeWarning) -> bool:
+        name = warning.resource
+        if warning.check == TOO_LARGE:
+            return bool(argo)
+        if warning.check == IMMUTABLE_FIELD and name in new:
+            return not is_recreated(new[name])
+        if warning.check == "destructive-removal" and name in old and name not in new:
+            return bool(argo) or not is_kept_on_removal(old[name])
+        return True
+
+    crds, comparison = ChangedCrds([], []), comparison_of(render)
+    for warning in comparison.resource_warnings(base, crds, policy, lambda _: deployers):
+        if applies(warning):
+            yield shown_finding(warning, render)
+
+
+def render_privileges(render: Render) -> list[MergeWarning]:
+    """Return what the output newly allows."""
+    privileges = new_privileges(render.before, render.after, lambda: render.after)
+    return [shown_finding(finding, render) for finding in privileges]
+
+
+def shown_finding(finding: MergeWarning, render: Render) -> MergeWarning:
+    """Return a finding about a render as any output may show it."""
+    if render.is_private:  # even a name may then be private
+        kind = parse_resource_id(finding.resource).kind or "resource"
+        message = f"a {kind} in the build of {render.name}; {_PRIVATE}"
+        return MergeWarning(finding.check, finding.file, "", (), message)
+    hide = render.masks.hide
+    return finding._replace(
+        message=hide(finding.message), hint=hide(finding.hint), brief=hide(finding.brief)
+    )

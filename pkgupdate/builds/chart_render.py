@@ -1,0 +1,253 @@
+"""Run `helm template` on temporary copies of a forked chart, before and after an update."""
+
+from __future__ import annotations
+
+import json
+import os
+import time
+from collections.abc import Mapping, Sequence
+from contextlib import suppress
+from functools import lru_cache
+from pathlib import Path
+from typing import Final, NamedTuple
+
+from pkgupdate.builds.chart_copy import VALUES_FILE, ChartCopy
+from pkgupdate.builds.chart_users import ChartUser, Release
+from pkgupdate.builds.kustomize import SECONDS_PER_BUILD, WITHOUT_HTTP
+from pkgupdate.builds.resources import deployable_resources
+from pkgupdate.document.encoding import decode_lenient
+from pkgupdate.document.stream import Part
+from pkgupdate.errors import PkgUpdateError
+from pkgupdate.merge.resource_id import CRD_KIND
+from pkgupdate.package.model.identity import document_identity
+from pkgupdate.package.model.sources import path_in
+from pkgupdate.references.index import Manifest
+from pkgupdate.secrets.masks import Masks, combine_masks
+from pkgupdate.sources.helm import split_render
+from pkgupdate.sources.helm_chart import builtin_api_versions, calls_now
+from pkgupdate.sources.programs import run_program
+from pkgupdate.sources.random_values import keep_generated_values
+from pkgupdate.sources.render_masks import masks_of_render
+from pkgupdate.sources.source import Files
+from pkgupdate.util.regex import regex
+from pkgupdate.util.scratch import scratch_folder
+
+KUBE_VERSION: Final = "v1.34.0"
+"""Each release of Helm assumes a different one, which would give it different verdicts."""
+_ENVIRONMENT: Final = {"HELM_NO_PLUGINS": "1", "HELM_DEBUG": "false", "KUBECONFIG": os.devnull}
+_MAX_MESSAGE: Final = 400
+_ERROR: Final = regex(r"(?ms)^Error: (.*?)(?:^Use --debug.*)?\Z")
+_TEMPLATE: Final = regex(r"""[\w.-]+?/((?:charts/[\w.-]+/)*templates/[^\s:()"']+)""")
+_SOURCE_LINE: Final = regex(r"\A(?:---\n)?\s*(?:# Source: .*\n)*")
+_METADATA: Final = regex(r"(?m)^metadata: *\r?\n(?:[ \t]*(?:#.*)?\r?\n)*(?=( +)[\w\"'])")
+_WORD: Final = regex(r"""[^\s"']{4,}""")
+_REVISION: Final = regex(r"(?:\$\w*)?(?:\.\w+)*\.Release\.Revision\b")
+
+
+class RenderFailure(Exception):
+    """Helm gave no output. template: the one that its message names first, if any.
+
+    is_inconclusive: it may render with a cluster, or with more time.
+    """
+
+    def __init__(self, message: str, *, is_inconclusive: bool = False) -> None:
+        super().__init__(message)
+        named = _TEMPLATE.search(message)
+        self.template = named[1] if named else ""
+        self.is_inconclusive = is_inconclusive
+        self.is_earlier_version = False
+
+
+class Version(NamedTuple):
+    """A chart with the release that is made of it."""
+
+    chart: ChartCopy
+    release: Release
+
+
+class Render(NamedTuple):
+    """A chart that renders before and after an update.
+
+    name: that of its build. chart: its folder, from the top of the repository.
+    users: those that have these values, after the update.
+    before, after: the resources. The `file` of each is its template, from the top too.
+    is_private: Git ignores or encrypts an input, so no output may show a rendered value.
+    masks: the secrets and random values that the resources have in ordinary fields.
+    package: the folder of the package that has the chart.
+    """
+
+    name: str
+    chart: str
+    users: Sequence[ChartUser]
+    before: Sequence[Manifest]
+    after: Sequence[Manifest]
+    is_private: bool
+    masks: Masks
+    package: str
+
+    @property
+    def user(self) -> ChartUser:
+        """The first of its users."""
+        return self.users[0]
+
+
+class Renderer:
+    """Renders the two versions of one release with the same flags."""
+
+    def __init__(self, old: Version, new: Version) -> None:
+        self._old, self._new = old, new
+        self._is_upgrade = True
+        self._checks_schema = not (old.chart.has_outside_schema or new.chart.has_outside_schema)
+
+    def compare(self) -> tuple[list[Manifest], list[Manifest], Masks]:
+        """Return the resources before and after, and their masks. Raises RenderFailure."""
+        try:
+            old, new = self._both_versions()
+        except RenderFailure as failure:
+            # A chart that looks up its passwords refuses an upgrade without a cluster.
+            may_look_up = failure.is_earlier_version or self._new.chart.mentions("lookup ")
+            if not (may_look_up and self._distinguishes_upgrades):
+                raise
+            self._is_upgrade = False
+            old, new = self._both_versions()
+        random_words: set[str] = set()
+        if new != old:
+            new, random_words = self._without_random_changes(old, new)
+        values = [text for side in (self._old, self._new) for text in _values_files(side)]
+        masks = combine_masks([masks_of_render(values, [old, new]), Masks(frozenset(random_words))])
+        return _resources(old, self._old), _resources(new, self._new), masks
+
+    def with_defaults(self, original: ChartCopy) -> list[Manifest] | None:
+        """Return what upstream's own chart renders under the same name; None if it does not."""
+        version = Version(original, self._old.release._replace(values={}, defaults=None))
+        with suppress(RenderFailure):
+            if not original.has_outside_schema or not self._checks_schema:
+                return _resources(self._render(version), version)
+        return None
+
+    def of_next_revision(self) -> list[Manifest] | None:
+        """Return the new resources as a later upgrade names them. `helm template` has no flag."""
+        edited = {}
+        for path, content in self._new.chart.files_for_helm.items():
+            if b".Release.Revision" in content:
+                edited[path] = _REVISION.sub("2", decode_lenient(content)).encode(errors="replace")
+        with suppress(RenderFailure):
+            return _resources(self._render(self._new, edited), self._new) if edited else None
+        return None
+
+    @property
+    def _distinguishes_upgrades(self) -> bool:
+        return any(side.chart.mentions("IsUpgrade", "IsInstall") for side in (self._old, self._new))
+
+    def _both_versions(self) -> tuple[Files, Files]:
+        try:
+            old = self._render(self._old)
+        except RenderFailure as failure:
+            failure.is_earlier_version = True
+            raise
+        return old, self._render(self._new)
+
+    def _without_random_changes(self, old: Files, new: Files) -> tuple[Files, set[str]]:
+        """Give generated values their earlier content, and also return those that have none."""
+        values = map(decode_lenient, _values_files(self._new))
+        if any(map(calls_now, (*self._new.chart.templates.values(), *values))):
+            # A timestamp is recognised as generated only if the two renders differ in it.
+            time.sleep(1 - time.time() % 1)
+        second = self._render(self._new, attempt=2)
+        if second == new:
+            return new, set()
+        stable = keep_generated_values(new, second, old, old)
+        if not stable.new:
+            return stable.files, set()
+        other = keep_generated_values(second, new, old, old).files
+        return stable.files, _words(stable.files) - _words(other)
+
+    def _render(
+        self, version: Version, edited: Mapping[str, bytes] | None = None, attempt: int = 1
+    ) -> Files:
+        release = version.release
+        files = {**version.chart.files_for_helm, **(edited or {})}
+        if release.defaults is not None:
+            files[VALUES_FILE] = _as_json(release.defaults)
+        kube_version = release.kube_version or KUBE_VERSION
+        apis = [*builtin_api_versions(kube_version), *release.api_versions]
+        flags = [
+            f"--namespace={release.namespace}",
+            f"--kube-version={kube_version}",
+            f"--api-versions={','.join(apis)}",
+        ]
+        if release.has_crds:
+            flags.append("--include-crds")
+        if self._is_upgrade:
+            flags.append("--is-upgrade")
+        if not (release.checks_schema and self._checks_schema):
+            flags.append("--skip-schema-validation")
+        words, values = (*flags, "--", release.name), _as_json(release.values)
+        return _run_helm(words, tuple(files.items()), values, attempt)
+
+
+@lru_cache(maxsize=16)  # prompts, reviews and hooks plan the same files repeatedly
+def _run_helm(
+    words: Sequence[str], files: Sequence[tuple[str, bytes]], values: bytes, _attempt: int
+) -> Files:
+    with scratch_folder() as scratch:
+        chart, values_file = Path(scratch, "chart"), Path(scratch, "values.json")
+        inputs = [values, *(content for path, content in files if path.endswith(VALUES_FILE))]
+        try:
+            values_file.write_bytes(values)
+            for path, content in files:
+                (chart / path).parent.mkdir(parents=True, exist_ok=True)
+                (chart / path).write_bytes(content)
+            output = run_program(
+                *("helm", "template", f"--values={values_file}", *words, str(chart)),
+                timeout=SECONDS_PER_BUILD,
+                inputs=inputs,
+                environment=_ENVIRONMENT | WITHOUT_HTTP,
+            )
+            return split_render(output, folder=".", keeps_hooks=True)[0]
+        except OSError as error:
+            message = f"it cannot be copied: {error.strerror}"
+            raise RenderFailure(message, is_inconclusive=True) from None
+        except PkgUpdateError as error:
+            cause = _ERROR.search(error.why.replace(f"{chart}/", "").replace(str(chart), "."))
+            message = " ".join(cause[1].split()) if cause else error.what
+            if len(message) > _MAX_MESSAGE:
+                message = f"{message[:150]} … {message[-240:]}"
+            is_inconclusive = not cause or "requires kubeVersion" in message
+            raise RenderFailure(message, is_inconclusive=is_inconclusive) from None
+
+
+def _as_json(values: object) -> bytes:
+    """Helm reads it as YAML, which refuses the surrogate pairs of JSON's escapes."""
+    return json.dumps(values, default=str, ensure_ascii=False, indent=1).encode(errors="replace")
+
+
+def _values_files(version: Version) -> list[bytes]:
+    given = filter(None, (version.release.values, version.release.defaults))
+    return [*version.chart.default_values, *map(_as_json, given)]
+
+
+def _words(files: Files) -> set[str]:
+    return {word for file in files.values() for word in _WORD.findall(decode_lenient(file.content))}
+
+
+def _resources(files: Files, version: Version) -> list[Manifest]:
+    resources = []
+    for path, file in files.items():
+        without_suffix = path.removesuffix(".yaml")  # which `split_render` adds to any other
+        template = without_suffix if without_suffix in version.chart.templates else path
+        for resource in deployable_resources(path_in(version.chart.folder, template), file.content):
+            resources.append(_as_installed(resource, version.release.namespace))
+    return resources
+
+
+def _as_installed(resource: Manifest, namespace: str) -> Manifest:
+    """Add the release's namespace, so that a template which starts to write it moves nothing."""
+    text = _SOURCE_LINE.sub("", resource.text).rstrip("\n") + "\n"
+    if not (resource.namespace or resource.is_cluster_scoped or resource.kind == CRD_KIND):
+        metadata = _METADATA.search(text)
+        if metadata and "namespace" not in (resource.data or {}).get("metadata", ()):
+            line = f"{metadata[1]}namespace: {json.dumps(namespace)}\n"
+            text = text[: metadata.end()] + line + text[metadata.end() :]
+    part = Part(text, resource.file, 1)
+    return Manifest(part, document_identity(part) or resource.key)

@@ -1,0 +1,52 @@
+"""What a forked chart renders differently after an update, as reports and stored plans have it."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from itertools import chain
+from typing import NamedTuple
+
+
+class RenderedResource(NamedTuple):
+    """A resource that changes, with a label in place of each secret.
+
+    template: its file, from the package.
+    before, after: its YAML; empty if that version lacks it.
+    """
+
+    template: str
+    id: str
+    before: str
+    after: str
+
+
+class RenderedChart(NamedTuple):
+    """The render of a chart with one set of values.
+
+    chart: its folder, from the package. users: whose values; none for the chart's defaults.
+    switched_off: the changed templates that render nothing, from the package too.
+    """
+
+    chart: str
+    users: tuple[str, ...]
+    resources: tuple[RenderedResource, ...]
+    switched_off: tuple[str, ...]
+
+
+def net_renders(steps: Iterable[Iterable[RenderedChart]]) -> tuple[RenderedChart, ...]:
+    """Return the renders of a walk: each resource from its first version to its last."""
+    by_users: dict[tuple[str, tuple[str, ...]], RenderedChart] = {}
+    for render in chain.from_iterable(steps):
+        earlier = by_users.get((render.chart, render.users))
+        by_users[render.chart, render.users] = _followed_by(earlier, render) if earlier else render
+    return tuple(by_users.values())
+
+
+def _followed_by(earlier: RenderedChart, later: RenderedChart) -> RenderedChart:
+    resources = {resource.id: resource for resource in earlier.resources}
+    for resource in later.resources:
+        first = resources.get(resource.id, resource)
+        resources[resource.id] = resource._replace(before=first.before)
+    changed = tuple(r for r in resources.values() if r.before != r.after)
+    switched_off = {*earlier.switched_off, *later.switched_off} - {r.template for r in changed}
+    return later._replace(resources=changed, switched_off=tuple(sorted(switched_off)))
