@@ -83,6 +83,8 @@ class Rule(StrEnum):
     """Upstream deleted what the local side edited."""
     EDIT_DELETE = "edit-delete"
     """Upstream edited what the local side deleted."""
+    DELETED_VERSION = "deleted-version"
+    """Upstream changed only a version in what the local side deleted."""
     WORDS = "words"
     """Both sides edited different words of a line; the report marks them."""
     DERIVED = "derived"

@@ -228,12 +228,14 @@ def _by_default(outcome: Outcome, policy: Policy, case: Case) -> Verdict:
 def _verdict(
     outcome: Outcome, case: Case, kind: Kind, rule: Rule, winner: Winner | FreeValue
 ) -> Verdict:
-    """Two of upstream's changes are `withheld`: worth reporting, but with nothing to decide."""
+    """Three of upstream's changes are `withheld`: worth reporting, but with nothing to decide."""
     # The team deleted a whole file or resource, so it does not want upstream's edits to it.
     is_deleted_locally = outcome.rule is Rule.EDIT_DELETE and case.is_whole_object
     # Upstream changed a default that the team's setters replace anyway.
     is_from_setters = outcome.kind is Kind.KEPT and outcome.rule is Rule.DERIVED
-    if winner == "local" and (is_deleted_locally or is_from_setters):
+    # The team deleted a field, but may have its version elsewhere, in a form that no check finds.
+    is_deleted_version = outcome.rule is Rule.DELETED_VERSION
+    if winner == "local" and (is_deleted_locally or is_from_setters or is_deleted_version):
         kind = Kind.WITHHELD
     return Verdict(case, kind, rule, winner)
 

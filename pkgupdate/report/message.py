@@ -246,6 +246,8 @@ def _describe_withheld(decision: Decision) -> str:
         return "changed upstream; not applied"
     if decision.rule is Rule.EDIT_DELETE:
         return "changed upstream, deleted locally; stays deleted"
+    if decision.rule is Rule.DELETED_VERSION:
+        return _describe_deleted_version(decision)
     original, upstream, local = decision.original, decision.upstream, decision.local
     what = "deletion" if isinstance(upstream, Missing) else "change"
     if isinstance(original, Missing) and isinstance(local, Missing):
@@ -256,6 +258,13 @@ def _describe_withheld(decision: Decision) -> str:
         return f"upstream's {_describe_line_changes(original, upstream)} withheld"
     new, own = format_both_values(decision)
     return f"upstream's {what if what == 'deletion' else new} withheld, local {own} kept"
+
+
+def _describe_deleted_version(decision: Decision) -> str:
+    if isinstance(decision.upstream, dict | list):
+        return "upstream changed a version in it, deleted locally; stays deleted"
+    value = format_value(decision, decision.upstream)
+    return f"now {value} upstream, deleted locally; stays deleted"
 
 
 def format_both_values(decision: Decision) -> Sequence[str]:

@@ -39,7 +39,8 @@ def merge_config_keys(node: Node, format: str) -> Combined | None:
         return pick_config_key_winner(outcome, policy, record.make_case((*node.path, *key), values))
 
     merged = merge_keys(Sides(*texts), format, judge_config_key, node.context.options.merge_data)
-    kinds = {decision.kind for decision in merged.decisions} if merged else set()
+    decisions = merged.decisions if merged else ()
+    kinds = {decision.kind for decision in decisions if decision.rule is not Rule.DELETED_VERSION}
     # Reports omit the parts of a Secret, so a withheld key has to withhold the entire string.
     if merged is None or (is_secret and Kind.WITHHELD in kinds):
         return None

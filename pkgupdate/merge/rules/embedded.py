@@ -317,15 +317,17 @@ def _added_documents(rows: list[Row], upstream: Stream) -> Iterator[tuple[int, s
             yield -1 if after is None else after, upstream.parts[row.upstream].text
 
 
+def _drops_change(decision: Decision) -> bool:
+    keeps_local = decision.kind is Kind.KEPT or decision.rule is Rule.DELETED_VERSION
+    return keeps_local and decision.original != decision.upstream
+
+
 def _wrap_merged_string(text: str, rule: Rule, decisions: list[Decision]) -> Combined:
     """Wrap a merged string, keeping the inner decisions if any need reporting."""
     duplicates = nested_duplicate_warnings(decisions)
     decisions = [decision for decision in decisions if not decision.check]
     collides = any(decision.kind is Kind.COLLISION for decision in decisions)
-    is_reported = collides or any(
-        d.note or d.matched_by or (d.kind is Kind.KEPT and d.original != d.upstream)
-        for d in decisions
-    )
+    is_reported = collides or any(d.note or d.matched_by or _drops_change(d) for d in decisions)
     # Their edits are in `text`, and refer to parse trees, which a worker cannot send.
     parts = tuple(p._replace(edits=()) for d in decisions for p in d.places) if is_reported else ()
     return Combined(text, rule, collides, "", parts, duplicates)

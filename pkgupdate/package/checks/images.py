@@ -147,7 +147,8 @@ def moved_containers(ctx: CheckContext) -> Iterator[Finding]:
     The team may have renamed it or made it a Job, and no update reaches it there.
     """
     for decision in ctx.decisions:
-        if decision.kind is not Kind.KEPT or not isinstance(decision.local, Missing):
+        is_kept = decision.kind is Kind.KEPT or decision.rule is Rule.DELETED_VERSION
+        if not is_kept or not isinstance(decision.local, Missing):
             continue
         from pkgupdate.merge.versions import raised_container_images
 

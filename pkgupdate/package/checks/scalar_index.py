@@ -154,6 +154,8 @@ def scalars(
 ) -> Iterator[tuple[tuple[Path, Scalar], str]]:
     """Yield the items of a value's `_Scalars`, except those that identify a resource or an item.
 
+    A version in a `name` outside `metadata` counts.
+
     >>> for (_, scalar), _ in scalars({"image": "shop/web:v1.4", "app.ini": "log_all = true\\n"}):
     ...     print(scalar)
     Scalar(text='shop/web:v1.4', field='', image='')
@@ -162,10 +164,7 @@ def scalars(
     Scalar(text='true', field='logall', image='')
     """
     if isinstance(value, dict):
-        for key, child in value.items():
-            if key not in _IDENTITY:
-                name = _setting_name(key_text(key), value, field)
-                yield from scalars(child, (*path, key_text(key)), name)
+        yield from _scalars_of_map(value, path, field)
     elif isinstance(value, list):
         for item in value:
             yield from scalars(item, (*path, *_item_selector(item)), field)
@@ -180,6 +179,19 @@ def scalars(
             field, text = assignment.groups()
         for scalar in _parts(text, field):
             yield (path, scalar), field
+
+
+def _scalars_of_map(
+    fields: dict[Value, Value], path: Path, parent: str
+) -> Iterator[tuple[tuple[Path, Scalar], str]]:
+    for key, child in fields.items():
+        if key not in _IDENTITY:
+            name = _setting_name(key_text(key), fields, parent)
+            yield from scalars(child, (*path, key_text(key)), name)
+        elif key == "name" and isinstance(child, str) and "metadata" not in path:
+            # A Flux source may have `name: refs/tags/v1.4.0` in place of `tag: v1.4.0`.
+            for scalar in _versions(child.lower(), "name"):
+                yield ((*path, "name"), scalar), "name"
 
 
 def _setting_name(key: str, fields: dict[Value, Value], parent: str) -> str:

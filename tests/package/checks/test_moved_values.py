@@ -46,6 +46,16 @@ LOST = {
         config("web", "level: quiet"),
         {"values.yaml": "log: verbose\n"},
     ),
+    "a version out of a name": (
+        "ref: {name: refs/tags/v1.4.0}\n",
+        "ref: {name: refs/tags/v1.5.0}\n",
+        "ref: {tag: v1.4.0}\n",
+    ),
+    "a version into a name": (
+        "ref: {tag: v1.4.0}\n",
+        "ref: {tag: v1.5.0}\n",
+        "ref: {name: refs/tags/v1.4.0}\n",
+    ),
     "a boolean that keeps its name": ("a: 1\ntls: true\n", "a: 1\nweb: {TLS: true}\n", "a: 1\n"),
     "from a flag, whose place a different flag takes": (
         pod("{name: web, args: [--level=verbose, --port=80]}"),
@@ -73,6 +83,11 @@ NOT_LOST = {
         "{version: 1.2.3, image: 'x:1.2.3'}",
         "{version: 1.2.4, image: 'x:1.2.3'}",
         "{image: 'x:1.2.3', init: 'x:1.2.3'}",
+    ),
+    "a resource's name has the version": (
+        config("web", "a: b, chart: 1.2.3"),
+        config("web", "a: b, chart: 1.2.4"),
+        config("web", "a: b") + config("notes-1.2.3", "c: d", "Budget"),
     ),
     "a port is no version": ("a: 1\nb: db:5432\n", "a: 1\nc: cache:5432\n", "a: 1\n"),
     "a boolean under another name": ("a: 1\ntls: true\n", "a: 1\ndebug: true\n", "a: 1\n"),
