@@ -308,6 +308,10 @@ class _BuildCheck:
         layers = self._layer_bases(target)
         return [base for base in self._targets.bases_of(inputs) if base in layers]
 
+    def _upstream_layers(self, target: Target) -> list[list[Manifest]]:
+        layers = (target, *self._layers_in(target, target.after))
+        return [self._output_after(t) for t in layers if not self._targets.is_customized(t)]
+
     def _output_before(self, base: Target) -> list[Manifest]:
         return _resources_if_built(self._jobs[base].before, base.before)
 
@@ -334,6 +338,7 @@ class _BuildCheck:
             lambda path: _read_resources(self._update.original, path),
             LocalPatches(target, self._update),
             may_patch_schemas=_mentions_schemas(target.before) or _mentions_schemas(target.after),
+            upstream_layers=partial(self._upstream_layers, target),
         )
         warnings: list[MergeWarning] = []
         if not self._is_overlay_edited(target):

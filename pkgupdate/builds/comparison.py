@@ -39,6 +39,7 @@ RESOURCE_CHECKS: Final = (
 """The checks that judge resources, and so also run on what an overlay builds."""
 HIDDEN_CHANGE: Final = "hidden-change"
 """In place of a check's name, marks a finding that is reported as a note."""
+_VARIABLES: Final = "**.env.*.name"
 _HIDES_EDIT: Final = "Move the edit into the kustomization, or remove the override."
 _HIDES_PATCH: Final = "Remove upstream's override. If it is a patch, you can list yours after it."
 
@@ -71,6 +72,7 @@ class BuildComparison:
     unedited: returns the resources that upstream's previous version has in a file.
     patches: None for the render of a chart.
     may_patch_schemas: a kustomization or patch refers to CRD schemas, which are slow to compare.
+    upstream_layers: returns the new outputs of those kustomizations in it that are only upstream's.
     """
 
     name: str
@@ -80,6 +82,7 @@ class BuildComparison:
     unedited: Callable[[str], Sequence[Manifest]]
     patches: LocalPatches | None
     may_patch_schemas: bool
+    upstream_layers: Callable[[], Iterable[Sequence[Manifest]]] = tuple
 
     @cached_property
     def previous_resources(self) -> Mapping[Manifest, Manifest]:
@@ -204,6 +207,8 @@ class BuildComparison:
             return deployers_of_source(resource.file.removesuffix(".yaml"))
 
         for warning in check_result(sides, after, policy, deployers_of=deployers_of):
+            if self._is_inherited_duplicate(warning):
+                continue
             warning = warning._replace(
                 file=warning.file.removesuffix(".yaml"),
                 message=f"{warning.message}, in the build of {self.name}",
@@ -215,6 +220,34 @@ class BuildComparison:
                 yield warning._replace(resource=source.id)
             elif not warning.resource:
                 yield warning
+
+    def _is_inherited_duplicate(self, warning: MergeWarning) -> bool:
+        """Return whether a variable is repeated by its file, or by upstream's kustomizations alone.
+
+        Upstream may ship such a duplicate. If the merge made it, the file has its own warning.
+        """
+        if warning.check != "invalid-combination":
+            return False
+        from pkgupdate.package.checks.combinations import server_side_violations
+
+        built = next((new for new in self.after.built if new.id == warning.resource), None)
+        if built is None or warning.message not in server_side_violations(built):
+            return False
+        sources = [self.after.files.find_source_resource(built)]
+        if not self._has_local_variables(built):
+            sources.append(Layers(self.upstream_layers()).find_source_resource(built))
+        return any(
+            source and warning.message in server_side_violations(source) for source in sources
+        )
+
+    def _has_local_variables(self, built: Manifest) -> bool:
+        """Return whether a resource's file had variables that upstream's version lacked."""
+        local = self.before.files.find_source_resource(self.previous_resources.get(built, built))
+        if local is None:
+            return False
+        original = match_previous_resources(self.unedited(local.file), [local]).get(local)
+        shipped = field_values(original.data, _VARIABLES) if original else []
+        return any(name not in shipped for name in field_values(local.data, _VARIABLES))
 
     def _changed_fields(
         self, versions: FieldVersions, unedited: Manifest | None = None

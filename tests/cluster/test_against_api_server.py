@@ -66,6 +66,19 @@ def test_warnings_agree_with_the_api_server(api_server, file):
     assert len(missed) <= 0.05 * rejected and len(false) <= 0.01 * accepted
 
 
+@pytest.mark.slow
+def test_only_server_side_apply_refuses_a_repeated_variable(api_server):
+    def pod(*names):
+        container = {"name": "web", "image": "web:1", "env": [{"name": name} for name in names]}
+        head = {"apiVersion": "v1", "kind": "Pod", "metadata": {"name": "variables"}}
+        return head | {"spec": {"containers": [container]}}
+
+    assert not api_server.apply(pod("A", "B"), "variables", dry_run=True)
+    assert not api_server.validate(pod("A", "A"))
+    reason = api_server.apply(pod("A", "A"), "variables", dry_run=True)
+    assert 'duplicate entries for key [name="A"]' in reason
+
+
 CSI_DRIVER_EDITS = {
     "attachRequired": (True, False),
     "volumeLifecycleModes": (["Persistent"], ["Persistent", "Ephemeral"]),

@@ -26,17 +26,25 @@ from pkgupdate.schema.quantity import parse_quantity
 from pkgupdate.util.limits import MIN_PARALLEL_CHARACTERS
 
 _UNMET_SELECTOR: Final = "`selector` does not match the template's label"
+_SERVER_SIDE_HINT: Final = (
+    "Keep one of them. Server-side apply refuses the resource, and otherwise the last one wins."
+)
 
 
 class _Violation(NamedTuple):
+    """is_server_side: only server-side apply refuses it."""
+
     path: Path
     message: str
+    is_server_side: bool = False
 
 
 def invalid_combinations(ctx: CheckContext) -> Iterator[Finding]:
     """Report violations in the result that neither the local nor the upstream version has."""
     custom_rows = [{**row, "unions": [row["fields"]]} for row in ctx.policy_table_rows("unions")]
     rows = [*profiles.rows("validation", "rules"), *custom_rows]
+    if not ctx.local.paths:  # a single version does not show what upstream ships
+        rows = _rules_for_creation(rows)
     combined = ctx.resources_from_both_sides
     results = [result for result, _ in combined]
     previous = {new: old for old, new in ctx.changed_resources.edited}
@@ -49,12 +57,22 @@ def invalid_combinations(ctx: CheckContext) -> Iterator[Finding]:
 
 def new_violations(old: Manifest, new: Manifest) -> list[Finding]:
     """Return why the API server would not create `new`, whichever side caused it."""
-    rows = profiles.rows("validation", "rules")
+    rows = _rules_for_creation(profiles.rows("validation", "rules"))
     before, after = (list(_find_violations(version, rows)) for version in (old, new))
     # A message names values, so an old violation may only read differently.
     if len(set(after)) <= len(set(before)):
         return []
     return list(_as_findings(_introduced_violations(after, [before]), old, new))
+
+
+def server_side_violations(manifest: Manifest) -> set[str]:
+    """Return the messages for what only server-side apply refuses in a resource."""
+    violations = _find_violations(manifest, profiles.rows("validation", "rules"))
+    return {violation.message for violation in violations if violation.is_server_side}
+
+
+def _rules_for_creation(rows: Iterable[Row]) -> list[Row]:
+    return [row for row in rows if not row.get("server_side")]
 
 
 def _introduced_violations(
@@ -70,8 +88,9 @@ def _introduced_violations(
 def _as_findings(
     violations: Iterable[_Violation], old: Manifest | None, new: Manifest
 ) -> Iterator[Finding]:
-    for path, message in violations:
-        finding = Finding(place_of(new), message, path)
+    for path, message, is_server_side in violations:
+        hint = _SERVER_SIDE_HINT if is_server_side else ""
+        finding = Finding(place_of(new), message, path, hint=hint)
         if old and message.startswith(_UNMET_SELECTOR):
             finding = describe_changed_selector(old, new) or finding
         yield finding
@@ -116,7 +135,7 @@ def _find_violations(manifest: Manifest, rows: Sequence[Row]) -> Iterator[_Viola
             if isinstance(data, dict) and _all_hold(data, row.get("when", ())):
                 objects_by_type[row.get("type", "")].append((path, data))
                 for message in _evaluate_rule(row, data):
-                    yield _Violation(path, message)
+                    yield _Violation(path, message, bool(row.get("server_side")))
 
 
 def _all_hold(data: Any, conditions: Iterable[str]) -> bool:
