@@ -18,12 +18,16 @@ from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.resource_id import parse_resource_id
 from pkgupdate.merge.warnings import MergeWarning, apply_warning_rules
 from pkgupdate.package.model.file_types import is_kustomization
-from pkgupdate.package.model.kustomization import Kustomization
+from pkgupdate.package.model.kustomization import (
+    Kustomization,
+    included_resources,
+    kustomizations_in,
+)
 from pkgupdate.package.model.manifests import split_manifests
 from pkgupdate.package.model.stage_folders import is_production
-from pkgupdate.references.files import relative_path
+from pkgupdate.references.files import join_path, relative_path
 from pkgupdate.references.importance import important_first
-from pkgupdate.references.index import Manifest
+from pkgupdate.references.index import Manifest, ReferenceIndex
 from pkgupdate.secrets.printable import printable
 from pkgupdate.util.listing import abbreviate_names
 from pkgupdate.verdict.notes import NamedNote, Note
@@ -93,6 +97,16 @@ class BuildReport:
 
 def _kustomizations(inputs: BuildInputs) -> list[tuple[str, bytes]]:
     return [(path, file.content) for path, file in inputs.files.items() if is_kustomization(path)]
+
+
+def _overrides_namespace(inputs: BuildInputs, file: str) -> bool:
+    """Return whether a kustomization of a build includes a file, and sets `namespace`."""
+    files = inputs.files
+    index = ReferenceIndex(
+        files.keys(), lambda p: decode_lenient(files[p].content), split_manifests
+    )
+    overriding = [k.path for k in kustomizations_in(index, "namespace") if k.namespace]
+    return any(resource.file == file for resource, _ in included_resources(index, overriding))
 
 
 class _Subject(NamedTuple):
@@ -208,11 +222,26 @@ class Findings:
             self.add_note(Note.BUILDS_SKIPPED, f"builds were skipped: {'; '.join(reasons)}")
         are_all_compared = all(build.path in self._compared for build in builds)
         inputs = self._compared_inputs() if are_all_compared else set()
-        kept = (w for w in self._warnings if w.file not in inputs or not self._is_replaced_job(w))
+        kept = (w for w in self._warnings if w.file not in inputs or not self._is_refuted(w))
         warnings = list(map(self._with_other_builds, kept))
         report = BuildReport(warnings, builds, self._notes, self._review_reasons, inputs)
         report.all_review_reasons = self._all_review_reasons
         return report
+
+    def _is_refuted(self, warning: MergeWarning) -> bool:
+        """Return whether the builds show that a finding does not hold for what is deployed."""
+        return self._is_replaced_job(warning) or self._is_overridden_namespace(warning)
+
+    def _is_overridden_namespace(self, warning: MergeWarning) -> bool:
+        """A target seems to stay in the old namespace, but each overlay sets its own anyway."""
+        has_target_elsewhere = bool(parse_resource_id(warning.related).namespace)
+        if warning.check != "dangling-reference" or not has_target_elsewhere:
+            return False
+        file = join_path(self._package, warning.file)
+        readers = [target for target in self._compared.values() if file in target.after.files]
+        bases = {base for target in readers for base in target.after.folders - {target.folder}}
+        outermost = [target.after for target in readers if target.folder not in bases]
+        return bool(outermost) and all(_overrides_namespace(inputs, file) for inputs in outermost)
 
     def _is_replaced_job(self, warning: MergeWarning) -> bool:
         """An overlay may add the annotation that makes a deployer replace the Job."""

@@ -15,7 +15,8 @@ from pkgupdate.references.index import Manifest, Reference, ReferenceIndex, find
 from pkgupdate.references.mentions import expanded_variables, scalar_tokens
 
 
-def _outgoing_references(ctx: CheckContext, owner: Manifest) -> Iterator[Reference]:
+def outgoing_references(ctx: CheckContext, owner: Manifest) -> Iterator[Reference]:
+    """Yield a resource's references by name."""
     for row in (*profiles.rows("references", "reference"), *ctx.policy_table_rows("references")):
         if "selector" not in row:
             yield from find_references(owner, row)
@@ -30,12 +31,13 @@ def _incoming_references(
             continue
         if names.isdisjoint(scalar_tokens(owner.text)):
             continue
-        for ref in _outgoing_references(ctx, owner):
+        for ref in outgoing_references(ctx, owner):
             if ref.name in names:
                 yield owner, ref
 
 
-def _target_exists(ref: Reference, index: ReferenceIndex) -> bool:
+def target_exists(ref: Reference, index: ReferenceIndex) -> bool:
+    """Return whether a resource, generator or template of the index may define the target."""
     namesakes = index.find_by_name(ref.kind, ref.name, ref.namespace)
     return (
         any(not is_patch(manifest, index) for manifest in namesakes)
@@ -56,7 +58,7 @@ def references_to_removed_resources(ctx: CheckContext) -> Iterator[Finding]:
         )
         if ref.key or is_reported_as_port:
             continue
-        if _target_exists(ref, ctx.before) and not _target_exists(ref, ctx.result):
+        if target_exists(ref, ctx.before) and not target_exists(ref, ctx.result):
             message = f"references {ref.kind} `{ref.name}`, which this update removes"
             yield Finding(place_of(owner), message, ref.path, related=f"{ref.kind}/{ref.name}")
 
@@ -110,7 +112,7 @@ def new_dangling_references(ctx: CheckContext) -> Iterator[Finding]:
         kept = local.find_by_name(ref.kind, ref.name)
         if len(kept) >= len(fetched) or ctx.before.find_by_name(ref.kind, ref.name):
             continue
-        if not _target_exists(ref._replace(namespace=""), ctx.result):
+        if not target_exists(ref._replace(namespace=""), ctx.result):
             message = f"references {ref.kind} `{ref.name}`, which was removed or renamed locally"
             yield Finding(place_of(owner), message, ref.path)
 
@@ -118,8 +120,8 @@ def new_dangling_references(ctx: CheckContext) -> Iterator[Finding]:
 def _added_references(
     ctx: CheckContext, old: Manifest | None, new: Manifest
 ) -> Iterator[Reference]:
-    known = {(ref.kind, ref.name) for ref in _outgoing_references(ctx, old)} if old else set()
-    for ref in _outgoing_references(ctx, new):
+    known = {(ref.kind, ref.name) for ref in outgoing_references(ctx, old)} if old else set()
+    for ref in outgoing_references(ctx, new):
         if not ref.key and (ref.kind, ref.name) not in known:
             yield ref
 

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Iterator, Mapping
-from typing import Final
 
 from pkgupdate.matching.scores import Features, similarity
 from pkgupdate.matching.thresholds import SIMILAR_CONTENT
@@ -16,11 +15,6 @@ from pkgupdate.package.match.template_files import may_hold_yaml, resource_names
 from pkgupdate.package.model.file_types import Route, file_type
 from pkgupdate.package.model.identity import Identity
 from pkgupdate.package.model.sources import old_path
-
-_ONE_COPY: Final = (
-    "Repeat the change in each copy. Updates reach only one, "
-    "so use overlays, or a separate package for each."
-)
 
 
 def stale_copies(ctx: CheckContext) -> Iterator[Finding]:
@@ -48,31 +42,6 @@ def stale_copies(ctx: CheckContext) -> Iterator[Finding]:
         if copies:
             note = f"upstream's changes were not applied to a possible copy: {', '.join(copies)}"
             yield Finding(Place(path), note)
-
-
-def unmatched_copies(ctx: CheckContext) -> Iterator[Finding]:
-    """Report a changed resource that counts as deleted locally, because several files have it now.
-
-    A team moves `web.yaml` to both `dev/` and `prod/`, and neither is the better match.
-    """
-    units = [merged.unit for merged in ctx.merged]
-    matched = {(u.local.path, u.local.identity) for u in units if u.original and u.local}
-    for original, upstream, local in units:
-        if local or not (original and original.identity and original.is_named):
-            continue
-        if upstream and upstream.bare_text == original.bare_text:
-            continue
-        namesakes = ctx.finder.find_by_identity(original.identity)
-        copies = [copy for copy in namesakes if (copy.path, copy.identity) not in matched]
-        if len(copies) < 2:
-            continue
-        change = "changed" if upstream else "removed"
-        message = (
-            f"upstream {change} it in {original.path}, but you have {len(copies)} copies of it"
-        )
-        for copy in copies:
-            if not upstream or copy.bare_text != upstream.bare_text:
-                yield Finding(Place(copy.path, str(copy.identity)), message, hint=_ONE_COPY)
 
 
 def copies_of_templates(ctx: CheckContext) -> Iterator[Finding]:

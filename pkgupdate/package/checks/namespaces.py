@@ -33,13 +33,9 @@ _IN_STRING: Final = regex(
 def vacated_namespaces(ctx: CheckContext) -> Iterator[Finding]:
     """Report new resources and new `namespace` fields, such as the subject of a RoleBinding."""
     for finding, is_field in _uses_of_vacated_namespaces(ctx):
-        file = finding.place.file
         # A transformer rewrites `namespace` fields, but not flags or DNS names.
-        if is_field and _pipeline_sets_namespace(file, ctx.result):
-            continue
-        if is_field and _kustomization_sets_namespace(file, ctx.result):
-            continue
-        yield finding
+        if not (is_field and transformer_sets_namespace(finding.place.file, ctx.result)):
+            yield finding
 
 
 def placeholder_namespaces(ctx: CheckContext) -> Iterator[Finding]:
@@ -129,6 +125,11 @@ def _namespace_replacements(ctx: CheckContext) -> dict[str, str]:
 
 def _namespaced_keys(index: ReferenceIndex) -> set[tuple[str, str, str, str]]:
     return {manifest.key for manifest in index.manifests if manifest.namespace}
+
+
+def transformer_sets_namespace(file: str, index: ReferenceIndex) -> bool:
+    """Return whether a pipeline or kustomization replaces the namespaces that a file has."""
+    return _pipeline_sets_namespace(file, index) or _kustomization_sets_namespace(file, index)
 
 
 def _pipeline_sets_namespace(file: str, index: ReferenceIndex) -> bool:

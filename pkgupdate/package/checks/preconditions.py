@@ -136,6 +136,11 @@ def restructures_resources(ctx: CheckContext) -> bool:
     return bool(ctx.restructured_resources)
 
 
+def may_move_references(ctx: CheckContext) -> bool:
+    """Require a resource with a namespace that changed in more than labels and images."""
+    return any("namespace" in new.text for _, new in ctx.restructured_resources)
+
+
 def mixes_both_sides_of_resource(ctx: CheckContext) -> bool:
     """Require a resource that differs from both sides."""
     return bool(ctx.resources_from_both_sides)
