@@ -18,7 +18,7 @@ from typing import Final
 
 from pkgupdate.builds.chart_copy import ChartCopy
 from pkgupdate.builds.chart_findings import comparison_of, render_privileges, render_warnings
-from pkgupdate.builds.chart_render import Render, Renderer, RenderFailure, Version
+from pkgupdate.builds.chart_render import ChartUse, Render, Renderer, RenderFailure, Version
 from pkgupdate.builds.chart_users import ChartUser, ChartUsers, default_user, find_chart_users
 from pkgupdate.builds.findings import BuildReport
 from pkgupdate.builds.gitops_argo import NEEDS_HELM
@@ -59,6 +59,7 @@ class ChartCheck:
         self._policy, self._is_enabled = policy, is_enabled
         self._deadline = time.monotonic() + SECONDS_IN_TOTAL
         self._renders: list[Render] = []
+        self._users: dict[str, tuple[ChartCopy, Sequence[ChartUser]]] = {}
         self._builds: list[Build] = []
         self._notes: list[NamedNote] = []
         self._warnings: list[MergeWarning] = []
@@ -84,6 +85,7 @@ class ChartCheck:
     def _check_chart(self, old: ChartCopy, new: ChartCopy) -> None:
         update, folder = self._update, new.folder
         users = earlier = find_chart_users(self._files, folder, may_build=self._is_enabled)
+        self._users[folder] = old, users.known
         inputs = {path for user in users.known for path in user.inputs}
         if any(update.before(path) != update.after(path) for path in inputs):
             files = self._files.before_update()
@@ -260,8 +262,22 @@ class ChartCheck:
             review_reasons=[*report.review_reasons, *dict.fromkeys(reasons)],
             all_review_reasons=[*report.all_review_reasons, *reasons],
             renders=self._renders,
+            chart_uses=self._uses_of,
             rendered_templates={relative_path(path, package) for path in self._judged_templates},
         )
+
+    def _uses_of(self, folder: str) -> list[ChartUse]:
+        if folder not in self._users:
+            return []
+        chart, known = self._users[folder]
+        renders = [render for render in self._renders if render.chart == folder]
+        uses = []
+        for user in _with_distinct_names(known) or [default_user(folder)]:
+            if render := next((r for r in renders if user in r.users), None):
+                uses.append(ChartUse(user, render, render.is_private))
+            else:
+                uses.append(ChartUse(user, None, self._has_private_input(chart, [user])))
+        return uses
 
     def _placed(self, findings: Iterable[MergeWarning]) -> list[MergeWarning]:
         package = self._update.package

@@ -24,10 +24,10 @@ from pkgupdate.package.model.sources import path_in
 from pkgupdate.references.fields import field_values, value_at_path
 from pkgupdate.sources.content import read_archive
 from pkgupdate.sources.helm_chart import load_values
+from pkgupdate.util.file_names import VALUES_FILE
 from pkgupdate.util.package_site import split_own_file
 from pkgupdate.util.regex import regex
 
-VALUES_FILE: Final = "values.yaml"
 _SCHEMA: Final = "values.schema.json"
 _ARCHIVE: Final = ".tgz"
 _ARCHIVE_VERSION: Final = regex(r"-v?\d+\.\d.*\.tgz\Z")

@@ -11,7 +11,7 @@ from functools import lru_cache
 from pathlib import Path
 from typing import Final, NamedTuple
 
-from pkgupdate.builds.chart_copy import VALUES_FILE, ChartCopy
+from pkgupdate.builds.chart_copy import ChartCopy
 from pkgupdate.builds.chart_users import ChartUser, Release
 from pkgupdate.builds.kustomize import SECONDS_PER_BUILD, WITHOUT_HTTP
 from pkgupdate.builds.resources import deployable_resources
@@ -29,6 +29,7 @@ from pkgupdate.sources.programs import run_program
 from pkgupdate.sources.random_values import keep_generated_values
 from pkgupdate.sources.render_masks import masks_of_render
 from pkgupdate.sources.source import Files
+from pkgupdate.util.file_names import VALUES_FILE
 from pkgupdate.util.regex import regex
 from pkgupdate.util.scratch import scratch_folder
 
@@ -89,6 +90,14 @@ class Render(NamedTuple):
     def user(self) -> ChartUser:
         """The first of its users."""
         return self.users[0]
+
+
+class ChartUse(NamedTuple):
+    """A user of a chart. render: None without Helm, or if a version fails."""
+
+    user: ChartUser
+    render: Render | None = None
+    is_private: bool = False
 
 
 class Renderer:

@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Final, NamedTuple
 
 from pkgupdate.builds.comparison import BuildComparison, BuildVersion, ChangedCrds
 from pkgupdate.builds.deployments import Deployments, checked_with_deployers
-from pkgupdate.builds.findings import BuildReport, BuiltOutput, Findings
+from pkgupdate.builds.findings import BuildReport, BuiltOutput, Comparisons, Findings
 from pkgupdate.builds.gitops_search import Users
 from pkgupdate.builds.image_pins import unmatched_image_pins
 from pkgupdate.builds.inputs import REMOTE, BuildInputs, find_build_inputs
@@ -23,10 +23,8 @@ from pkgupdate.builds.resources import (
     Layers,
     built_resources,
     deployable_resources,
-    source_resources,
 )
 from pkgupdate.builds.review_reasons import (
-    held_images,
     resources_outside_artifact,
     strict_reasons,
     undeployed_resources,
@@ -102,10 +100,12 @@ def check_builds(
     if charts:
         charts.run(progress)
         affected = [target for target in affected if not charts.replaces(target)]
-    if affected and not (is_enabled and check.builder.command):
+    builder = check.builder if is_enabled and check.builder.command else None
+    comparisons = Comparisons(update, targets.all, deployed, check.compared, builder)
+    if affected and not builder:
         why = "neither kustomize nor kubectl is on PATH" if is_enabled else "`build` is off"
         findings.note_nothing_built(why)
-        report = replace(findings.report([]), users=users)
+        report = replace(findings.report([]), users=users, comparisons=comparisons)
         return charts.added_to(report) if charts else report
     inputs = {path for target in affected for path in target.after.files}
     inputs.update(charts.inputs if charts else ())
@@ -117,6 +117,7 @@ def check_builds(
     if is_enabled and notes_all_rejections:
         check.note_rejections(deployed)
     report = replace(findings.report(builds), users=users, outputs=check.outputs)
+    report.comparisons = comparisons
     checked = {build.path for build in builds if build.status not in ("skipped", "broken")}
     report.checked = [target for target in targets.all if target.name in checked]
     if (built := check.complete_output(affected)) is not None:
@@ -148,6 +149,7 @@ class _BuildCheck:
         self._policy, self._findings = policy, findings
         self.builder = Builder(update.find_private)
         self.outputs: list[BuiltOutput] = []
+        self.compared: dict[Target, tuple[BuildVersion, BuildVersion]] = {}
         self._pool = ThreadPoolExecutor(min(os.cpu_count() or 1, 8))
         self._jobs: dict[Target, _Jobs] = {}
 
@@ -268,7 +270,7 @@ class _BuildCheck:
             status, remarks = "changed", ["nothing to compare with"]
         else:
             layers = [self._output_after(b) for b in self._layers_in(target, target.after)]
-            count = self._compare(target, before, _version(new, target.after, layers))
+            count = self._compare(target, before, BuildVersion.of_output(new, target.after, layers))
             status, remarks = "changed" if count else "unchanged", _remarks(target, count)
         if rejection := self._rejection(target.after, self._output_after(target)):
             remarks.append("but Flux's `postBuild` rejects it")
@@ -301,7 +303,7 @@ class _BuildCheck:
         if output.error:
             return None
         layers = [self._output_before(b) for b in self._layers_in(target, target.before)]
-        return _version(output, target.before, layers)
+        return BuildVersion.of_output(output, target.before, layers)
 
     def _layers_in(self, target: Target, inputs: BuildInputs) -> list[Target]:
         """Return the `_layer_bases` that one version of a build has, the nearest first."""
@@ -340,6 +342,7 @@ class _BuildCheck:
             may_patch_schemas=_mentions_schemas(target.before) or _mentions_schemas(target.after),
             upstream_layers=partial(self._upstream_layers, target),
         )
+        self.compared[target] = before, after
         warnings: list[MergeWarning] = []
         if not self._is_overlay_edited(target):
             warnings += comparison.override_warnings()
@@ -366,8 +369,6 @@ class _BuildCheck:
     def _review_reasons(
         self, target: Target, comparison: BuildComparison
     ) -> Iterator[MergeWarning]:
-        if self._targets.is_customized(target):  # upstream may pin its own images
-            yield from held_images(comparison)
         if not comparison.changed_resource_count:
             return
         before, after = comparison.before.built, comparison.after.built
@@ -466,15 +467,6 @@ def _remarks(target: Target, changed_count: int) -> list[str]:
     if target.after.stand_ins:
         remarks.append("without its remote parts")
     return remarks
-
-
-def _version(
-    output: BuildOutput, inputs: BuildInputs, layers: Sequence[Sequence[Manifest]]
-) -> BuildVersion:
-    """Pair a finished build with the bases and files that it started from."""
-    files = source_resources(inputs)
-    built = built_resources(output, inputs)
-    return BuildVersion(built, Layers([*layers, files]), Layers([files]))
 
 
 def _resources_if_built(job: Future[BuildOutput] | None, inputs: BuildInputs) -> list[Manifest]:

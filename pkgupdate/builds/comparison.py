@@ -9,8 +9,15 @@ from functools import cached_property, lru_cache
 from typing import Any, Final, NamedTuple
 
 from pkgupdate.builds.fields import FieldVersions, overridden_fields
+from pkgupdate.builds.inputs import BuildInputs
+from pkgupdate.builds.kustomize import BuildOutput
 from pkgupdate.builds.local_patches import LocalPatches, values_at
-from pkgupdate.builds.resources import Layers, match_previous_resources
+from pkgupdate.builds.resources import (
+    Layers,
+    built_resources,
+    match_previous_resources,
+    source_resources,
+)
 from pkgupdate.document.kubernetes_values import kubernetes_data
 from pkgupdate.field_paths import Keyed, Path
 from pkgupdate.merge.policy import Policy
@@ -58,6 +65,14 @@ class BuildVersion:
     built: Sequence[Manifest]
     bases: Layers
     files: Layers
+
+    @classmethod
+    def of_output(
+        cls, output: BuildOutput, inputs: BuildInputs, layers: Sequence[Sequence[Manifest]] = ()
+    ) -> BuildVersion:
+        """Pair a finished build with the bases and files that it started from."""
+        files = source_resources(inputs)
+        return cls(built_resources(output, inputs), Layers([*layers, files]), Layers([files]))
 
     def with_crds(self, crds: Iterable[Manifest]) -> list[Manifest]:
         """Return the built resources, and those of some CRDs that this build does not read."""

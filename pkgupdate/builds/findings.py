@@ -3,15 +3,16 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Iterable, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Final, NamedTuple
 
-from pkgupdate.builds.comparison import HIDDEN_CHANGE
+from pkgupdate.builds.comparison import HIDDEN_CHANGE, BuildVersion
 from pkgupdate.builds.gitops_search import Users
 from pkgupdate.builds.inputs import BuildInputs
+from pkgupdate.builds.kustomize import Builder
 from pkgupdate.builds.outcome import Build
-from pkgupdate.builds.targets import Target
+from pkgupdate.builds.targets import RepositoryUpdate, Target
 from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.field_paths import Path
 from pkgupdate.merge.policy import Policy
@@ -34,7 +35,7 @@ from pkgupdate.verdict.notes import NamedNote, Note
 from pkgupdate.verdict.rules import VerdictRules
 
 if TYPE_CHECKING:
-    from pkgupdate.builds.chart_render import Render
+    from pkgupdate.builds.chart_render import ChartUse, Render
 
 _MAX_NAMED: Final = 3
 """How many builds or fields a note names."""
@@ -53,6 +54,20 @@ class BuiltOutput(NamedTuple):
     resources: Sequence[Manifest]
 
 
+class Comparisons(NamedTuple):
+    """The builds of an update, for a check that also needs upstream's own output.
+
+    deployed: those of the `targets` that are deployed, also if the update does not affect them.
+    outputs: before and after. builder: None if nothing can be built.
+    """
+
+    update: RepositoryUpdate
+    targets: Sequence[Target]
+    deployed: Sequence[Target]
+    outputs: Mapping[Target, tuple[BuildVersion, BuildVersion]]
+    builder: Builder | None
+
+
 @dataclass
 class BuildReport:
     """The result of all builds. `warnings` includes those about the files that remain relevant.
@@ -60,6 +75,7 @@ class BuildReport:
     inputs: the files that builds read, if the output of all of them was compared.
     outputs: each changed build, after the update.
     all_review_reasons: also those that `review_reasons` has only for an earlier build.
+    chart_uses: returns the ways in which the chart in a folder is installed.
     users: None if nothing was to be built. checked: the builds that were compared, or now fail.
     renders: each forked chart that renders before and after, once for each set of values.
     rendered_templates: those of which the renders show all that is deployed.
@@ -77,6 +93,8 @@ class BuildReport:
     checked: Sequence[Target] = ()
     renders: Sequence[Render] = ()
     rendered_templates: set[str] = field(default_factory=set)
+    comparisons: Comparisons | None = None
+    chart_uses: Callable[[str], Sequence[ChartUse]] = lambda folder: ()
 
     def followed_paths(self) -> set[tuple[str, str]]:
         """Return each path that a checked build follows, after the file that has it."""

@@ -65,21 +65,9 @@ def resources_outside_artifact(
                 yield review_finding(ReasonName.UNDEPLOYED, message, local.file, local.id)
 
 
-def held_images(build: BuildComparison) -> Iterator[MergeWarning]:
-    """Report images whose version changes in what a build starts from, but not in its output."""
-    for source, earlier, now in _raised_images(build):
-        is_held = earlier.deployed.version == now.deployed.version
-        if is_held and not _has_version(now.deployed, now.wanted):
-            message = (
-                f"the build of {build.name} keeps {''.join(now.deployed)}, "
-                f"but the new manifests are for {''.join(now.wanted)}"
-            )
-            yield review_finding(ReasonName.HELD_IMAGE, message, source.file, source.id, now.path)
-
-
 def unknown_tags(build: BuildComparison) -> Iterator[str]:
     """Describe the images that a build renames to no mirror, and that follow upstream's version."""
-    for _, earlier, now in _raised_images(build):
+    for earlier, now in _raised_images(build):
         deployed, wanted = now.deployed, now.wanted
         follows = deployed.version == wanted.version and deployed != earlier.deployed
         if follows and not is_mirror_of(deployed.name, wanted.name):
@@ -92,10 +80,8 @@ class _ImageOverride(NamedTuple):
     deployed: ImageRef
 
 
-def _raised_images(
-    build: BuildComparison,
-) -> Iterator[tuple[Manifest, _ImageOverride, _ImageOverride]]:
-    """Yield each image whose version changes in a build's base: its resource, before and after."""
+def _raised_images(build: BuildComparison) -> Iterator[tuple[_ImageOverride, _ImageOverride]]:
+    """Yield each image whose version changes in a build's base, before and after."""
     for new, old in build.previous_resources.items():
         # The nearest base has applied upstream's own `images`, which often hold the version.
         old_base = build.before.bases.find_source_resource(old)
@@ -110,7 +96,7 @@ def _raised_images(
             # Upstream may rename the container or the image.
             earlier = before.get(name) or by_path.get(now.path)
             if earlier and earlier.wanted.version != now.wanted.version:
-                yield build.after.files.find_source_resource(new) or new_base, earlier, now
+                yield earlier, now
 
 
 def _image_overrides(base: Manifest, built: Manifest) -> dict[str, _ImageOverride]:
@@ -165,10 +151,3 @@ def _removed_resources(build: BuildComparison) -> list[Manifest]:
 def _images(resource: Manifest) -> dict[Path, ImageRef]:
     images = ((path, parse_image(value)) for path, value in find_fields(resource.data, "**.image"))
     return {path: image for path, image in images if image}
-
-
-def _has_version(deployed: ImageRef, wanted: ImageRef) -> bool:
-    """Return whether an overlay was raised ahead of the update, perhaps to `v1.1.0-arm64`."""
-    if wanted.digest and deployed.digest == wanted.digest:
-        return True
-    return bool(wanted.tag) and f"{deployed.tag}-".startswith(f"{wanted.tag}-")

@@ -297,9 +297,12 @@ class _FunctionRun:
         return workspace.changes()
 
     def _merge_supplied_versions(self, settings: Config, dry_run: bool) -> _Merged:
+        from pkgupdate.builds.held_images.check import ImageUpdate, held_image_reasons
+        from pkgupdate.builds.held_images.package import MergedPackage
         from pkgupdate.package.package_merge import merge_trees
         from pkgupdate.planning.policy.policy_guard import keep_local_policy
         from pkgupdate.planning.policy.policy_notes import merge_policy_notes
+        from pkgupdate.planning.trees import changed_tree
 
         original, upstream = (
             ItemPackage(self._items, self._sets[side], is_required=False)
@@ -328,6 +331,10 @@ class _FunctionRun:
             notes=notes,
             warnings=merge.warnings,
         )
+        result, policy = changed_tree(self._local, merge.changes), settings.policy()
+        packages = [MergedPackage("", trees)]
+        update = ImageUpdate(packages, self._local, result, policy, lambda: merge.decisions)
+        report = replace(report, review_reasons=tuple(held_image_reasons(update)))
         return _Merged(report, merge.changes, [])
 
     def _check_results(self) -> Iterator[Result]:

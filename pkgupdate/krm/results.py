@@ -88,8 +88,8 @@ def report_results(report: Report, locate: Locate, *, collisions_fail: bool) -> 
         yield found | ({"field": {"path": path_text(warning.path)}} if warning.path else {})
     for reason in report.review_reasons:
         if reason.check != ReasonName.NOT_APPLIED:  # each skipped file has a result of its own
-            text, tags = f"{reason.check}: {reason.text}", {"check": str(reason.check)}
-            yield make_result(text, WARNING, file=reason.file, tags=tags)
+            text = ". ".join(filter(None, (f"{reason.check}: {reason.text}", reason.hint)))
+            yield make_result(text, WARNING, file=reason.file, tags={"check": str(reason.check)})
     yield from decision_results(Kind.WITHHELD)
     for note in report.notes:
         yield make_result(note, WARNING)

@@ -26,6 +26,7 @@ from pkgupdate.errors import PackageError, PkgUpdateError, UpstreamError
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.kptfile import (
     CUSTOMIZED,
+    GIT_TYPES,
     PENDING,
     Kptfile,
     LockSection,
@@ -48,7 +49,11 @@ from pkgupdate.planning.repositories import Repositories, public_repo
 from pkgupdate.planning.root_version import choose_for_root, examined_root, relies_on_lock
 from pkgupdate.planning.strategies import DEFAULT_STRATEGY, RESETTING, find_strategy
 from pkgupdate.planning.tracking.package import LocalPackage, Package
-from pkgupdate.planning.tracking.selected_files import has_per_file_merge_bases, locked_tree
+from pkgupdate.planning.tracking.selected_files import (
+    has_per_file_merge_bases,
+    locked_tree,
+    tracked_upstream_files,
+)
 from pkgupdate.planning.trees import CommitTree, Workspace, changed_paths, prefetch_changed_files
 from pkgupdate.planning.update_options import PackageSettings, UpdateRequest
 from pkgupdate.planning.upstream_directory import (
@@ -229,7 +234,20 @@ class Planner:
         self._record_version(plan, version)
         # The merge may have changed the Kptfile, so it is read again.
         self._write_lock(directory, self.kptfile(directory), following, resolved)
+        has_single_files = kptfile.source_type in GIT_TYPES and bool(sides.original.entries)
+        if lock and has_single_files and same_repo(lock.repo, upstream.repo):
+            self._find_untracked_kustomizations(directory, kptfile, upstream, lock)
         return plan
+
+    def _find_untracked_kustomizations(
+        self, directory: str, before: Kptfile, upstream: Upstream, lock: LockSection
+    ) -> None:
+        """A package of single files lacks the kustomization that may set their tags."""
+        from pkgupdate.planning.tracking.untracked_kustomizations import untracked_kustomizations
+
+        old = tracked_upstream_files(upstream, before, lock)
+        new = tracked_upstream_files(upstream, self.kptfile(directory))
+        self.merger.log.neighbours[directory] = untracked_kustomizations(upstream, old, new)
 
     def _start_plan(
         self, directory: str, kptfile: Kptfile, target: _Target, strategy: str | None

@@ -213,7 +213,7 @@ def _plan_with(
     if request.deferred:
         known = set(plan.warnings)
         plan.packages[0].warnings += (w for w in request.deferred.warnings if w not in known)
-    from pkgupdate.planning.findings.plan_checks import check_files, check_users
+    from pkgupdate.planning.findings.plan_checks import check_files, check_held_images, check_users
 
     check_files(plan, workspace, planner.package(""), log, settings, request)
 
@@ -221,9 +221,13 @@ def _plan_with(
         _name_version_in_render_hints(plan)
 
     # Build last, because the output of a build can confirm or clear a warning about the files.
-    if check_builds and settings.build is not None and not log.is_partial:
+    builds = None
+    if settings.build is None or log.is_partial:
+        check_builds = None
+    if check_builds:
         show_build = partial(show_step, "building what uses")
-        check_users(plan, tree, request.package, log.sides, check_builds, show_build)
+        builds = check_users(plan, tree, request.package, log.sides, check_builds, show_build)
+    check_held_images(plan, workspace, log, settings, builds, check_builds)
     show_step("preparing the report of", f"{len(plan.changes):,} changed files")
     return plan
 

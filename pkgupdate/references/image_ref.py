@@ -38,6 +38,15 @@ def parse_image(value: object) -> ImageRef | None:
     return ImageRef(found["name"], found["tag"] or "", found["digest"] or "") if found else None
 
 
+def split_image(value: object) -> ImageRef | None:
+    """Like `parse_image`, but also accept a word with a placeholder, such as `web:${TAG}`."""
+    if not isinstance(value, str) or value.split() != [value]:
+        return None
+    name = image_name(value)
+    tag, at, digest = value.removeprefix(name).partition("@")
+    return ImageRef(name, tag, at + digest)
+
+
 def base_name(name: str) -> str:
     """Return the final path component of an image's name, which a mirror keeps."""
     return name.rpartition("/")[2]

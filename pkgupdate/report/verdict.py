@@ -158,13 +158,18 @@ def review_lines(report: Report, folder: str = "") -> Iterator[str]:
     """
     in_headings = {(p.from_ref, p.to_ref) for p in report.packages}
     reasons = decide_verdict(report).reasons if has_verdict(report) else ()
-    lines = []
+    hints = {(f.file, f.resource, f.message): f.hint for f in report.review_reasons}
+    lines: list[str] = []
     for reason in reasons:
         step = reason.step
         is_in_heading = step and (step.old, step.new) in in_headings and not reason.is_uncertain
         is_unseen_step = reason.name in _ABOUT_VERSIONS and not is_in_heading
         if reason.name in _ONLY_IN_VERDICT or is_unseen_step:
             lines.append(_reason_line(reason, folder))
+            if hint := hints.get((reason.file, reason.resource, reason.message)):
+                # Several findings may share one, which then follows the last.
+                lines = [line for line in lines if line != f"hint: {hint}"]
+                lines.append(f"hint: {hint}")
     yield from dict.fromkeys(lines)  # each variant of a bundle has the same resources
     if reasons:  # a clean update needs no reading
         from pkgupdate.report.needed_secrets import newly_needed_secrets

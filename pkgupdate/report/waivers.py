@@ -2,9 +2,6 @@
 
 from __future__ import annotations
 
-import glob
-import json
-import re
 from collections.abc import Iterable
 from typing import Final, NamedTuple
 
@@ -17,21 +14,16 @@ from pkgupdate.secrets.documents import HIDDEN
 from pkgupdate.secrets.printable import redact
 from pkgupdate.settings.policy_file import POLICY_METADATA
 from pkgupdate.verdict.decide import Reason
+from pkgupdate.verdict.policy_entries import (
+    PolicyEntry,
+    ignoring_entry,
+    policy_entry,
+    resource_pattern,
+)
 from pkgupdate.verdict.reasons import REASONS, WAIVABLE, ReasonName
 
 _HEADER: Final = ("apiVersion: pkgupdate.dev/v1alpha1", "kind: UpdatePolicy", POLICY_METADATA)
 _FOR_WHOLE_PACKAGE: Final = (ReasonName.COLLISION, ReasonName.WARNING)
-
-
-class PolicyEntry(NamedTuple):
-    """One item of a list in a policy file: the list's key, and the item in flow style."""
-
-    key: str
-    item: str
-
-    def for_one_package(self) -> PolicyEntry:
-        """Return the entry that no other package inherits."""
-        return self._replace(item=f"{self.item.removesuffix('}')}, inherit: false}}")
 
 
 class Waivers(NamedTuple):
@@ -79,28 +71,24 @@ def _policy_entries(reason: Reason, report: Report) -> list[PolicyEntry]:
     """
     if reason.name == ReasonName.WARNING:
         own = (w for w in report.warnings if report.package_of(w.file) == reason.package)
-        return [_ignoring(w.check, w.resource or w.file) for w in own if w.check == reason.check]
+        return [
+            ignoring_entry(w.check, w.resource or w.file) for w in own if w.check == reason.check
+        ]
     if reason.name == ReasonName.COLLISION:
         collided = (item.decision for item in report.items_of_kind(Kind.COLLISION))
         targets = (
             protection_target(d) for d in collided if report.package_of(d.file) == reason.package
         )
         return [
-            _entry("protect", resource=_resource_pattern(t.resource), path=_path_pattern(t.path))
+            policy_entry(
+                "protect", resource=resource_pattern(t.resource), path=_path_pattern(t.path)
+            )
             for t in targets
         ]
     if reason.name not in WAIVABLE:
         return []
     check = f"{reason.name}/{reason.cause}" if reason.cause else reason.name
-    return [_ignoring(check, reason.build or reason.resource or reason.waived_path)]
-
-
-def _ignoring(check: str, place: str) -> PolicyEntry:
-    return _entry("warnings", check=check, resource=_resource_pattern(place), then="ignore")
-
-
-def _resource_pattern(resource: str) -> str:
-    return glob.escape(resource).replace(HIDDEN, "*")
+    return [ignoring_entry(check, reason.build or reason.resource or reason.waived_path)]
 
 
 def _path_pattern(path: Pattern) -> str:
@@ -110,14 +98,3 @@ def _path_pattern(path: Pattern) -> str:
         written = format_path((segment,), is_continued=bool(text))
         text += "[*]" if HIDDEN in written else written
     return text
-
-
-def _entry(key: str, **fields: str) -> PolicyEntry:
-    entry = ", ".join(f"{name}: {_scalar(value)}" for name, value in fields.items() if value)
-    return PolicyEntry(key, f"{{{entry}}}")
-
-
-def _scalar(text: str) -> str:
-    """Quote what YAML would not read back as this string."""
-    is_plain = re.fullmatch(r"[A-Za-z][\w./-]{5,}", text)  # longer than `false` and `null`
-    return text if is_plain else json.dumps(text, ensure_ascii=False)

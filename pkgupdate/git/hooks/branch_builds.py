@@ -11,9 +11,11 @@ from collections.abc import Sequence
 from pathlib import Path
 from typing import Final
 
+from pkgupdate.builds.held_images.check import once_per_remedy
 from pkgupdate.errors import UsageError
 from pkgupdate.git.hooks.checks import config_after_merge
 from pkgupdate.git.hooks.findings import Code, PackageProblem
+from pkgupdate.git.hooks.held_images import held_by_merge
 from pkgupdate.git.hooks.merge_builds import check_merged_builds
 from pkgupdate.git.repository.merge_commits import MergeCommits, Operation
 from pkgupdate.git.repository.merge_state import MergeState
@@ -61,7 +63,9 @@ def broken_builds(roots: Sequence[Path], start: Path) -> tuple[list[PackageProbl
             if warning.check == Code.BUILD:
                 file = Path(os.path.relpath(package_path(root, warning.file), start)).as_posix()
                 problems.append(PackageProblem(Code.BUILD, file, 0, warning.message, _HINT))
-        notes += (printable(f"needs a review: {reason.text}") for reason in report.review_reasons)
+        held = once_per_remedy(held_by_merge(state, package, (), config.policy(), report))
+        reasons = (*report.review_reasons, *held)
+        notes += (printable(f"needs a review: {reason.text}") for reason in reasons)
         notes += _masked([str(note) for note in report.notes if note.name in _SHOWN_NOTES], root)
         unchecked = (build for build in report.builds if build.status in ("skipped", "broken"))
         notes += (printable(f"build {build.report_line}") for build in unchecked)

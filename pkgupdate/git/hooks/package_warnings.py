@@ -7,6 +7,7 @@ from contextlib import suppress
 from dataclasses import replace
 from pathlib import Path
 
+from pkgupdate.builds.held_images.check import once_per_remedy
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.git.hooks.checks import (
     config_after_merge,
@@ -14,6 +15,7 @@ from pkgupdate.git.hooks.checks import (
     merge_warnings,
 )
 from pkgupdate.git.hooks.filtered_merges import unread_file_warnings
+from pkgupdate.git.hooks.held_images import held_by_merge
 from pkgupdate.git.hooks.merge_builds import check_merged_builds, has_changed_overlay
 from pkgupdate.git.hooks.update_warnings import warnings_as_of_update
 from pkgupdate.git.repository.merge_state import MergeState
@@ -61,18 +63,19 @@ def warnings_of_package(
             unread = apply_warning_rules(unread_file_warnings(own, merged), policy)
             warnings += (warning._replace(is_fatal=False) for warning in unread)  # no edit ends it
             notes.extend(package_warning(package, t) for t in unknown_tags_of_branches(own, merged))
-        if not (built := check_merged_builds(root, merge, package, config, warnings)):
-            return warnings
-        if has_real_sides and is_new:
+        built = check_merged_builds(root, merge, package, config, warnings)
+        held = held_by_merge(merge, package, inner, policy, built)
+        if built and has_real_sides and is_new:
             notes.extend(built.notes)
         # A merge has no verdict. As in an update, `failOnWarning` does not apply to these.
-        reasons = built.review_reasons
-        if reasons and has_real_sides:
-            reported = _review_reasons_of_their_branch(root, state, package, config)
-            if reported:
-                # An old pin in one overlay must not hide a new one in the next.
-                reasons = [r for r in dict.fromkeys(built.all_review_reasons) if r not in reported]
-        return built.warnings + reasons
+        reasons = built.review_reasons if built else []
+        if (reasons or held) and has_real_sides:
+            reported = _review_reasons_of_their_branch(root, state, package, inner, config)
+            if reported and built:
+                # An old finding in one overlay must not hide a new one in the next.
+                reasons = _without(dict.fromkeys(built.all_review_reasons), reported)
+            held = _without(held, reported)
+        return [*(built.warnings if built else warnings), *reasons, *once_per_remedy(held)]
 
     warnings = warnings_as_of_update(root, state, package, inner, check)
     shown = (warning for warning in warnings if is_new or warning.is_fatal)
@@ -124,12 +127,19 @@ def staged_pipeline_warnings(git: Git, root: Path) -> list[MergeWarning]:
 
 
 def _review_reasons_of_their_branch(
-    root: Path, state: MergeState, package: str, config: Config
+    root: Path, state: MergeState, package: str, inner: Set[str], config: Config
 ) -> Sequence[MergeWarning]:
     """Return what their update reported already, such as an image that an old pin holds back."""
     without_ours = replace(state, ours=state.base, index=state.theirs[0])
     built = check_merged_builds(root, without_ours, package, config, [])
-    return built.all_review_reasons if built else ()
+    held = held_by_merge(without_ours, package, inner, config.policy(), built)
+    return [*(built.all_review_reasons if built else ()), *held]
+
+
+def _without(reasons: Iterable[MergeWarning], known: Iterable[MergeWarning]) -> list[MergeWarning]:
+    """A hint may name further resources, and so differ for the same finding."""
+    bare = {reason._replace(hint="") for reason in known}
+    return [reason for reason in reasons if reason._replace(hint="") not in bare]
 
 
 def _pipeline_warnings(

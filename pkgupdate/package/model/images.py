@@ -6,6 +6,7 @@ from collections.abc import Iterator, Sequence
 from typing import Any
 
 from pkgupdate.package.model.file_types import is_kustomization
+from pkgupdate.package.model.kustomization import Kustomization
 from pkgupdate.references.fields import field_values, nested_values, value_at_path
 from pkgupdate.references.image_fields import parsed_tagged_images, split_images
 from pkgupdate.references.image_ref import ImageRef, base_name, parse_image
@@ -19,6 +20,25 @@ def image_overrides(kustomization: Manifest) -> Iterator[ImageRef]:
         name, tag, digest = (value_at_path(entry, key) for key in ("name", "newTag", "digest"))
         if name:
             yield ImageRef(str(name), f":{tag}" if tag else "", f"@{digest}" if digest else "")
+
+
+def overridden_image(image: ImageRef, kustomization: Kustomization) -> ImageRef:
+    """Apply the entries of `images` in order. Source: kustomize's `imageTagUpdater`."""
+    for entry in field_values(kustomization.data, "images.*"):
+        name, new_name, tag, suffix, digest = (
+            value_at_path(entry, key)
+            for key in ("name", "newName", "newTag", "tagSuffix", "digest")
+        )
+        if name not in (image.name, image.name + image.tag):
+            continue
+        image = image._replace(name=str(new_name or image.name))
+        if tag or digest:
+            image = image._replace(
+                tag=f":{tag}" if tag else "", digest=f"@{digest}" if digest else ""
+            )
+        elif suffix:
+            image = image._replace(tag=f"{image.tag or ':'}{suffix}", digest="")
+    return image
 
 
 def images_with_tag(manifest: Manifest) -> list[ImageRef]:

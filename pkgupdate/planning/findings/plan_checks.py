@@ -9,6 +9,7 @@ The merge's own checks see one package. These see the whole update, and the repo
     changes a field that is not routine              a reason for a review
     renames a resource that an overlay patches       the warning `build-failed`
     removes a folder that a values file names        the warning `dangling-reference`
+    raises an image that the team's copy keeps       the reason `held-image`
 """
 
 from __future__ import annotations
@@ -74,7 +75,7 @@ def check_users(
     sides: Mapping[str, Sides[Tree]],
     check_builds: CheckBuilds,
     progress: Callable[[str], None],
-) -> None:
+) -> BuildReport | None:
     """Add the findings of the builds that use the package, earlier stages, and pins beside it."""
     builds = None
     if plan.changes_content:
@@ -90,6 +91,39 @@ def check_users(
         from pkgupdate.planning.findings.stage_comparison import compare_with_earlier_stages
 
         compare_with_earlier_stages(plan, tree, package, builds)
+    return builds
+
+
+def check_held_images(
+    plan: Plan,
+    workspace: Workspace,
+    log: MergeLog,
+    settings: PackageSettings,
+    builds: BuildReport | None,
+    check_builds: CheckBuilds | None,
+) -> None:
+    """Add a reason for each container that keeps a version which upstream has left."""
+    from pkgupdate.builds.held_images.check import ImageUpdate, held_image_reasons, once_per_remedy
+    from pkgupdate.builds.held_images.package import MergedPackage, Neighbours
+
+    before = workspace.on_disk
+
+    def build() -> BuildReport | None:
+        """If only the lock changes, nothing was built, but an overlay may have the new version."""
+        if check_builds is None or plan.changes_content:
+            return None
+        from pkgupdate.planning.findings.deployment import PlannedFiles
+
+        return check_builds(PlannedFiles(before, plan.changes, log.sides, []))
+
+    packages = [
+        MergedPackage(directory, sides, log.neighbours.get(directory, Neighbours()))
+        for directory, sides in log.narrowed.items()
+    ]
+    policy, after = settings.policy, workspace.tree("")
+    update = ImageUpdate(packages, before, after, policy, lambda: plan.decisions, builds, build)
+    if reasons := once_per_remedy(held_image_reasons(update)):
+        plan.found = replace(plan.found, review_reasons=(*plan.review_reasons, *reasons))
 
 
 def lfs_notes(changes: list[FileChange]) -> Iterator[NamedNote]:

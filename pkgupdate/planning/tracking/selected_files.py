@@ -72,11 +72,16 @@ def upstream_paths(kptfile: Kptfile) -> tuple[str, ...]:
     return (normalize_directory(kptfile.require_upstream().directory),)
 
 
-def tracked_upstream_files(upstream: Upstream, kptfile: Kptfile) -> list[SelectedFile]:
-    """List the upstream files of a package with one of the `GIT_TYPES`."""
+def tracked_upstream_files(
+    upstream: Upstream, kptfile: Kptfile, lock: LockSection | None = None
+) -> list[SelectedFile]:
+    """List the upstream files of a package with one of the `GIT_TYPES`, by default at its lock."""
     if kptfile.source_type == GIT_FILES:
-        return selected_files(kptfile.tracking)
-    lock = kptfile.require_lock()
+        files = selected_files(kptfile.tracking)
+        if lock and lock.commit != kptfile.tracking.get("commit"):
+            return follow_files_to_commit(upstream, files, lock.commit)
+        return files
+    lock = lock or kptfile.require_lock()
     paths = [path := normalize_directory(lock.directory)]
     if kptfile.source_type == GIT_JOINED:
         upstream.cache_commits([lock.commit], path)
@@ -129,10 +134,7 @@ def locked_tree(upstream: Upstream, lock: LockSection, kptfile: Kptfile) -> Tree
     """Return the upstream files of the package's lock, or of an earlier or explicit one."""
     if kptfile.source_type != GIT_FILES:
         return CommitTree(upstream, lock.commit, normalize_directory(lock.directory))
-    files = selected_files(kptfile.tracking)
-    if lock.commit != kptfile.tracking.get("commit"):
-        files = follow_files_to_commit(upstream, files, lock.commit)
-    return selected_tree(upstream, files)
+    return selected_tree(upstream, tracked_upstream_files(upstream, kptfile, lock))
 
 
 def follow_files_to_commit(

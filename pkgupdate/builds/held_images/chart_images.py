@@ -1,0 +1,74 @@
+"""Read the images that a chart's values choose, by the conventions of `helm create`.
+
+values                                   with the appVersion 2.0
+image: {repository: web, tag: "1.0"}     web:1.0
+image: {repository: web, tag: ""}        web:2.0
+image: web:1.0                           web:1.0
+{image: web, imageTag: "1.0"}            web:1.0
+serverImageTag: "1.0"                    :1.0, since only the template knows its name
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from typing import Any, Final, NamedTuple
+
+from pkgupdate import profiles
+from pkgupdate.merge.versions import is_image_key
+from pkgupdate.references.image_ref import ImageRef, split_image
+
+_TAG: Final = "tag"
+_IMAGE_TAG: Final = "imagetag"
+Keys = tuple[str, ...]
+
+
+class ChartImage(NamedTuple):
+    """version_keys: the value that sets its tag, or would. digest_keys: the same for a digest."""
+
+    image: ImageRef
+    version_keys: Keys
+    digest_keys: Keys = ()
+    is_whole_reference: bool = False
+
+
+def chart_images(values: Any, app_version: str) -> dict[Keys, ChartImage]:
+    """Return the images by the value that sets their tag. A list has no place to compare."""
+    return {image.version_keys: image for image in _images_in(values, (), app_version)}
+
+
+def _images_in(fields: Any, keys: Keys, app_version: str) -> Iterator[ChartImage]:
+    if not isinstance(fields, dict):
+        return
+    tag_keys = [key for key in fields if str(key).lower().endswith(_IMAGE_TAG)]
+    is_split = _is_split_image(fields, keys)
+    if is_split:
+        tag_keys.append(_TAG)
+    for key in tag_keys:
+        yield _split_image(fields, keys, key, app_version)
+    for key, value in fields.items():
+        yield from _images_in(value, (*keys, str(key)), app_version)
+        image = split_image(value) if is_image_key(str(key)) else None
+        # Beside a tag, `image` is only the name.
+        if image and (any(image.version) or not tag_keys):
+            yield ChartImage(image, (*keys, str(key)), is_whole_reference=True)
+
+
+def _is_split_image(fields: dict[Any, Any], keys: Keys) -> bool:
+    """A `tag` may also be that of a log or of a Git repository."""
+    is_below_image = any("image" in key.lower() for key in keys)
+    if _TAG in fields:
+        has_name = any(isinstance(fields.get(key), str) for key in ("repository", "image"))
+        return is_below_image or has_name
+    return bool(keys) and is_image_key(keys[-1]) and "repository" in fields
+
+
+def _split_image(fields: dict[Any, Any], keys: Keys, tag_key: str, app_version: str) -> ChartImage:
+    name_keys = profiles.names("images", "values_name") if tag_key == _TAG else ["image"]
+    named = next(filter(None, (split_image(fields.get(key)) for key in name_keys)), None)
+    tag, at, digest = str(fields.get(tag_key) or app_version).partition("@")
+    image = ImageRef(named.name if named else "", f":{tag}" if tag else "", at + digest)
+    for key in profiles.names("images", "digest"):
+        if isinstance(fields.get(key), str) and fields[key]:
+            image = image._replace(digest=f"@{fields[key]}")
+            return ChartImage(image, (*keys, tag_key), (*keys, key))
+    return ChartImage(image, (*keys, tag_key))

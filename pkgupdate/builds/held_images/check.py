@@ -1,0 +1,145 @@
+"""Give the reason `held-image` if a container keeps a version that upstream has left.
+
+An update, the Git hook and the function all ask here. The rule is in `rule.py`; this module
+chooses what it reads:
+
+    the package                               upstream's releases              the team's side
+    is built with an upstream kustomization   the outermost such               the build's output
+    is built without one                      each file and the one beside it  the build's output
+    is not built                              the same                         the same
+    is a chart                                its values and `appVersion`      see `charts.py`
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from typing import TYPE_CHECKING, NamedTuple
+
+from pkgupdate.builds.held_images.package import MergedPackage, PackageFiles, tree_reader
+from pkgupdate.builds.held_images.scan import ImageScan, image_mentions
+from pkgupdate.builds.usage import outermost_charts
+from pkgupdate.document.encoding import file_text
+from pkgupdate.kptfile import KPTFILE
+from pkgupdate.package.model.sources import path_in
+from pkgupdate.verdict.reasons import not_checked
+from pkgupdate.verdict.rules import VerdictRules
+
+if TYPE_CHECKING:
+    from pkgupdate.builds.findings import BuildReport, Comparisons
+    from pkgupdate.builds.held_images.findings import HeldImage
+    from pkgupdate.merge.decisions import Decision
+    from pkgupdate.merge.policy import Policy
+    from pkgupdate.merge.warnings import MergeWarning
+    from pkgupdate.package.tree import Tree
+
+
+class ImageUpdate(NamedTuple):
+    """An update of a root package and its subpackages.
+
+    before, after: the root package. decisions: those of the merges, with paths from that.
+    builds: None if nothing was built. build: runs the builds, if the update needed none so far.
+    """
+
+    packages: Sequence[MergedPackage]
+    before: Tree
+    after: Tree
+    policy: Policy
+    decisions: Callable[[], Iterable[Decision]]
+    builds: BuildReport | None = None
+    build: Callable[[], BuildReport | None] = lambda: None
+
+
+def held_image_reasons(update: ImageUpdate) -> list[MergeWarning]:
+    """Return the reasons that the policy does not waive, for each build that has them."""
+    held = _held_images(update)
+    reasons = list(_unread_neighbours(update.packages))
+    if held:
+        from pkgupdate.builds.held_images.findings import as_reasons, is_deliberate
+
+        decisions, policy = list(update.decisions()), update.policy
+        unintended = [image for image in held if not is_deliberate(image, decisions, policy)]
+        reasons += as_reasons(unintended, VerdictRules(waivers=policy.warning_rules))
+    return reasons
+
+
+def once_per_remedy(reasons: Iterable[MergeWarning]) -> list[MergeWarning]:
+    """Drop the findings of further builds that the same edit would fix."""
+    first: dict[object, MergeWarning] = {}
+    for reason in reasons:
+        first.setdefault((reason.file, reason.resource, reason.path, reason.hint), reason)
+    return list(first.values())
+
+
+def _unread_neighbours(packages: Iterable[MergedPackage]) -> Iterator[MergeWarning]:
+    for merged in packages:
+        if merged.neighbours.have_changed and merged.neighbours.read() is None:
+            message = "upstream's kustomization may raise an image, but it could not be fetched"
+            yield not_checked(message)._replace(file=path_in(merged.directory, KPTFILE))
+
+
+def _held_images(update: ImageUpdate) -> list[HeldImage]:
+    held: list[HeldImage] = []
+    builds = update.builds
+    bases_change = _bases_change_images(builds.comparisons if builds else None)
+    for merged in update.packages:
+        scan = merged.scan()
+        # A replacement may take a version from any file.
+        scan.is_indirect |= bases_change and not scan.may_raise
+        if scan.may_raise:
+            builds = builds or update.build()
+            held += _held_in_package(update, merged, scan, builds)
+    return held
+
+
+def _held_in_package(
+    update: ImageUpdate, merged: MergedPackage, scan: ImageScan, builds: BuildReport | None
+) -> Iterator[HeldImage]:
+    comparisons = builds.comparisons if builds else None
+    if comparisons:
+        around = comparisons.update
+        package = PackageFiles(merged, around.package, around.before, around.after, update.after)
+    else:
+        readers = tree_reader(update.before), tree_reader(update.after)
+        package = PackageFiles(merged, "", *readers, update.after)
+    if not scan.may_hold(_deployed_texts(package, comparisons)):
+        return
+    if outermost_charts(merged.sides.upstream.entries):
+        from pkgupdate.builds.held_images.charts import held_in_charts
+
+        yield from held_in_charts(package, builds)
+    from pkgupdate.builds.held_images.manifests import Manifests
+
+    manifests, paths = Manifests(package), package.own_files
+    if comparisons:
+        from pkgupdate.builds.held_images.outputs import Outputs
+
+        outputs = Outputs(manifests, comparisons, package.from_top(merged.changed_files()))
+        yield from outputs.findings()
+        paths = paths & outputs.files_without_output()
+    if paths:
+        yield from manifests.findings_in_files(paths)
+
+
+def _deployed_texts(
+    package: PackageFiles, comparisons: Comparisons | None
+) -> Iterator[tuple[str, str]]:
+    """Yield the package's files after the update, and what the builds make of them."""
+    for _, after in comparisons.outputs.values() if comparisons else ():
+        yield from ((m.file, m.text) for m in after.built if package.is_own(m.file))
+    for path in sorted(package.own_files):
+        yield path, file_text(package.after(path))
+
+
+def _bases_change_images(comparisons: Comparisons | None) -> bool:
+    """Return whether an image changes in what any build starts from."""
+    outputs = comparisons.outputs.values() if comparisons else ()
+    for versions in outputs:
+        old, new = ({m.text for m in v.bases.resources_from_nearest_layer} for v in versions)
+        old_images, new_images = (_mentions(texts) for texts in (old - new, new - old))
+        if old_images - new_images:
+            return True
+    return False
+
+
+def _mentions(texts: Iterable[str]) -> set[object]:
+    return {mention for text in texts for mention in image_mentions(text)}

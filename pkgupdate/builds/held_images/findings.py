@@ -1,0 +1,100 @@
+"""Turn held images into reasons for a review, unless the team has decided to keep them."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Iterable, Iterator, Sequence
+from typing import Final, NamedTuple
+
+from pkgupdate.builds.held_images.versions import version_text
+from pkgupdate.document.values import MISSING
+from pkgupdate.field_paths import Path
+from pkgupdate.merge.decisions import Decision, Kind, Rule
+from pkgupdate.merge.policy import Policy, short_name
+from pkgupdate.merge.warnings import MergeWarning
+from pkgupdate.references.image_ref import ImageRef
+from pkgupdate.secrets.printable import printable, redact
+from pkgupdate.verdict.policy_entries import ignoring_entry
+from pkgupdate.verdict.reasons import ReasonName, review_finding
+from pkgupdate.verdict.rules import VerdictRules
+
+_DELIBERATE: Final = (Rule.PROTECTED, Rule.SCOPE, Rule.POLICY_RULE, Rule.CHOICE, Rule.STRATEGY)
+"""The rules by which the team withholds a change. A local setter or deletion does so unasked."""
+
+
+class HeldImage(NamedTuple):
+    """One place that keeps an image. Its files start at the root package.
+
+    subject: what deploys it, such as `the build of prod`.
+    sources: the other files in which upstream raises it, or the team pins it.
+    is_private: its image may come from a file that reports must not quote.
+    """
+
+    subject: str
+    file: str
+    resource: str
+    path: Path
+    image: ImageRef
+    wanted: ImageRef
+    remedy: str
+    sources: tuple[str, ...] = ()
+    is_private: bool = False
+
+
+def is_deliberate(held: HeldImage, decisions: Iterable[Decision], policy: Policy) -> bool:
+    """Return whether a protection or a collision has kept an image. Each has its own report."""
+    if policy.is_protected(held.resource, held.file, held.path):
+        return True
+    places = (place for decision in decisions for place in decision.places)
+    return any(_keeps_local(place) and _is_about(place, held) for place in places)
+
+
+def _keeps_local(decision: Decision) -> bool:
+    is_withheld = decision.kind is Kind.WITHHELD and decision.rule in _DELIBERATE
+    return (is_withheld or decision.kind is Kind.COLLISION) and decision.local is not MISSING
+
+
+def _is_about(decision: Decision, held: HeldImage) -> bool:
+    is_same_resource = bool(held.resource) and short_name(decision.resource) == short_name(
+        held.resource
+    )
+    if decision.is_whole:
+        if decision.result != decision.local:
+            return False
+        is_whole_file = decision.file == held.file and not decision.resource
+        return is_same_resource or is_whole_file or decision.file in held.sources
+    # A version can be anywhere: in a kustomization, a setter or a chart's values.
+    is_other_image = bool(held.resource) and decision.path[-1:] == ("image",)
+    if is_other_image and not is_same_resource and decision.file not in held.sources:
+        return False
+    wanted = version_text(held.wanted)
+    return wanted in str(decision.upstream) and wanted not in str(decision.result)
+
+
+def as_reasons(held_images: Sequence[HeldImage], rules: VerdictRules) -> list[MergeWarning]:
+    """Return the findings that are not waived. Those with one remedy share their hint."""
+    by_remedy = defaultdict(list)
+    for held in dict.fromkeys(held_images):
+        if not rules.waives(ReasonName.HELD_IMAGE, held.resource, held.file):
+            by_remedy[held.remedy].append(held)
+    return [reason for remedy, group in by_remedy.items() for reason in _reasons(remedy, group)]
+
+
+def _reasons(remedy: str, group: Sequence[HeldImage]) -> Iterator[MergeWarning]:
+    places = dict.fromkeys(held.resource or held.file for held in group)
+    entries = ", ".join(f"`{ignoring_entry(ReasonName.HELD_IMAGE, p).item}`" for p in places)
+    hint = printable(
+        redact(f"{remedy} To keep the old version, add {entries} to the policy's `warnings`.")
+    )
+    for held in group:
+        image = "its image" if held.is_private else "".join(held.image)
+        message = (
+            f"{held.subject} keeps {image}, but the new manifests are for {_name(held.wanted)}"
+        )
+        place = held.file, held.resource, held.path
+        yield review_finding(ReasonName.HELD_IMAGE, redact(message), *place)._replace(hint=hint)
+
+
+def _name(image: ImageRef) -> str:
+    """A chart's values may give a version without a name."""
+    return "".join(image).lstrip(":@")

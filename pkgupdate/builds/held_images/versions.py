@@ -1,0 +1,72 @@
+"""Decide whether an image stays behind the version to which upstream has moved."""
+
+from __future__ import annotations
+
+from typing import Final, NamedTuple
+
+from pkgupdate.merge.versions import compare_versions, find_versions
+from pkgupdate.references.image_ref import ImageRef
+
+_TAG: Final = "tag"
+
+
+class Raise(NamedTuple):
+    """The image that upstream's previous release deploys, and that of its new one."""
+
+    old: ImageRef
+    new: ImageRef
+
+
+def tag_of(image: ImageRef) -> str:
+    """Return the tag as a file has it."""
+    return image.tag.removeprefix(":")
+
+
+def version_text(image: ImageRef) -> str:
+    """Return the tag without a `v`, which a rebuilt image may lack, or else the digest."""
+    return tag_of(image).removeprefix("v") or image.digest.removeprefix("@")
+
+
+def keeps_version(before: ImageRef, after: ImageRef) -> bool:
+    """Return whether the same program runs, under any name. A digest decides, if there is one."""
+    if before.digest and after.digest:
+        return before.digest == after.digest
+    return version_text(before) == version_text(after)
+
+
+def has_arrived(running: ImageRef, raised: Raise) -> bool:
+    """Return whether an image is upstream's new version, or was raised ahead of the update.
+
+    Upstream goes from 1.0.0 to 1.1.0:
+
+        1.1.0, v1.1.0, 1.1.0-arm64    True
+        1.2.0                         True, but not if upstream went back
+        1.1.0-rc1                     False
+        2.0.0, 2024.5.1               False: that may be the team's own numbering
+    """
+    if raised.new.digest and running.digest == raised.new.digest:
+        return True
+    version, old, new = map(version_text, (running, *raised))
+    if version == new:
+        return True
+    if version == old:
+        return False
+    if version.startswith(f"{new}-"):
+        return _compare_tags(version, new) >= 0
+    number, old_number, new_number = map(_number, (version, old, new))
+    if not (number and new_number):
+        return False
+    if number == new_number:  # in a different variant, such as `-alpine`
+        return number != old_number and _compare_tags(version, new) >= 0
+    went_down = _compare_tags(new_number, old_number) < 0
+    has_same_major = number.partition(".")[0] == new_number.partition(".")[0]
+    return has_same_major and not went_down and _compare_tags(number, new_number) > 0
+
+
+def _number(version: str) -> str:
+    """Return the first version number in a tag; empty if it has none."""
+    return next((number.removeprefix("v") for number, _ in find_versions(version, _TAG)), "")
+
+
+def _compare_tags(one: str, other: str) -> int:
+    return compare_versions(one, other, (_TAG,))
