@@ -57,13 +57,14 @@ def render_template(
     actions_server: str = "",
     placement: Placement = _NO_PIPELINE,
     helm_version: str | None = None,
+    has_forked_chart: bool = False,
 ) -> str:
     """Return a job's text. A line that ends up empty is dropped."""
     known = dict(PROGRAMS)
     if helm_version:
         known["helm"] = _pinned_helm(helm_version)
     tools = [known[program] for program in programs]
-    builders = [PROGRAMS[program] for program in programs if program == "kustomize"]
+    builders = [known[program] for program in _build_programs(programs, has_forked_chart)]
 
     def steps(needed: Sequence[Program]) -> str:
         return "\n".join(f"      - uses: {actions_server}{tool.action}" for tool in needed)
@@ -87,6 +88,12 @@ def render_template(
     template = (files(__package__) / "templates" / name).read_text(encoding="utf-8")
     lines = ((line, _Template(line).substitute(values)) for line in plain_lines(template))
     return "".join(f"{filled}\n" for line, filled in lines if filled or not line)
+
+
+def _build_programs(programs: Sequence[str], has_forked_chart: bool) -> list[str]:
+    """Return those of the programs that the check needs. It fetches nothing, and only builds."""
+    builders = ("helm", "kustomize") if has_forked_chart else ("kustomize",)
+    return [program for program in programs if program in builders]
 
 
 def _pinned_helm(version: str) -> Program:

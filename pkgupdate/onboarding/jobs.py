@@ -86,6 +86,7 @@ def plan_jobs(
     *,
     default_branch: str = "main",
     helm_version: str | None = None,
+    has_forked_chart: bool = False,
 ) -> JobPlan:
     """Plan the files. Jobs that a person wrote or edited stay as they are."""
     files, plan = CiFiles(top), JobPlan()
@@ -98,6 +99,7 @@ def plan_jobs(
         default_branch=default_branch,
         build_option=option,
         helm_version=helm_version,
+        has_forked_chart=has_forked_chart,
         actions_server=HOSTS[host].ci.actions_server,
     )
     if host == GITLAB.name:

@@ -172,9 +172,14 @@ def set_up(options: SetupOptions) -> SetupResult:
         for folder, change in stages.changes.items():
             writer.apply_with_policy(folder, [change], uncommitted)
         branch = find_default_branch(_TOP)
-        programs, helm = _programs(packages), helm_version_for_jobs(packages)
         jobs = plan_jobs(
-            _TOP, host, requirement, programs, default_branch=branch, helm_version=helm
+            _TOP,
+            host,
+            requirement,
+            _programs(packages),
+            default_branch=branch,
+            helm_version=helm_version_for_jobs(packages),
+            has_forked_chart=any(package.has_chart for package in packages),
         )
         texts = ({} if has_policy else _new_policy(prefix)) | jobs.texts
         _require_committed(texts.keys() & uncommitted)

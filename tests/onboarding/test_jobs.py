@@ -151,3 +151,11 @@ def test_the_job_installs_the_helm_that_rendered_the_charts(tmp_path):
     assert [s["with"] for s in steps if "helm" in s.get("uses", "")] == [{"version": "v3.19.2"}]
     texts = plan_jobs(tmp_path, "gitlab", REQUIREMENT, ["helm"], helm_version="v3.19.2").texts
     assert " kubernetes-helm=3.19\n" in texts[".gitlab-ci.yml"]
+
+
+@pytest.mark.parametrize("has_forked_chart", [False, True])
+def test_the_check_installs_helm_only_to_render_a_forked_chart(tmp_path, has_forked_chart):
+    plan = plan_jobs(tmp_path, "gitlab", REQUIREMENT, ["helm"], has_forked_chart=has_forked_chart)
+    check, _, update = plan.texts[".gitlab-ci.yml"].partition("update-packages:")
+    assert ("kubernetes-helm" in check) == has_forked_chart
+    assert "kubernetes-helm" in update

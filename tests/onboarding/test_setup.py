@@ -272,7 +272,7 @@ def test_only_a_real_run_needs_an_address_to_install_from(cluster):
     assert "install-source" in cluster.run("setup", "--host=github").err
 
 
-def test_a_later_run_adds_helm_to_its_own_job_once_a_package_has_a_chart(cluster):
+def test_a_later_run_adds_helm_to_its_own_jobs_once_a_package_has_a_chart(cluster):
     cluster.ok(*SETUP)
     chart = "apiVersion: v2\nname: web\nversion: 1.0.0\n"
     Path("own").mkdir()
@@ -284,5 +284,5 @@ def test_a_later_run_adds_helm_to_its_own_job_once_a_package_has_a_chart(cluster
     git(cluster.local, "mv", "own", "shop/chart")
     git(cluster.local, "commit", "-qm", "Move it into the package")
     cluster.ok(*SETUP)
-    assert committed(cluster) == [str(UPDATES)]
-    assert "setup-helm" in UPDATES.read_text()
+    assert committed(cluster) == [str(CHECK), str(UPDATES)]
+    assert "setup-helm" in UPDATES.read_text() and "setup-helm" in CHECK.read_text()
