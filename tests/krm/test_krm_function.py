@@ -356,6 +356,14 @@ def test_merge_of_item_sets_needs_no_network(shop: Shop, monkeypatch: pytest.Mon
     assert "gone" not in {name for name, _, _ in places(data)}
 
 
+def test_merge_of_item_sets_reports_a_copy_that_keeps_its_image(shop: Shop) -> None:
+    copy = version(1)["web.yaml"].replace("\n  name: web", "\n  name: web-eu")
+    (shop.root / "eu.yaml").write_text(copy)
+    outcome, _ = call(merge_list(shop))
+    held = [r for r in outcome.results if r.get("tags") == {"check": "held-image"}]
+    assert [result["file"]["path"] for result in held] == ["eu.yaml"]
+
+
 def test_merge_of_item_sets_equals_an_update(shop: Shop) -> None:
     _, merged = call(merge_list(shop))
     _, updated = call(with_config(listed(shop.root), update_config(ref="v2")))
