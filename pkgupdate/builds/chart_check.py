@@ -20,10 +20,12 @@ from pkgupdate.builds.chart_copy import ChartCopy
 from pkgupdate.builds.chart_findings import comparison_of, render_privileges, render_warnings
 from pkgupdate.builds.chart_render import ChartUse, Render, Renderer, RenderFailure, Version
 from pkgupdate.builds.chart_users import ChartUser, ChartUsers, default_user, find_chart_users
+from pkgupdate.builds.comparison import RESOURCE_CHECKS
 from pkgupdate.builds.findings import BuildReport
 from pkgupdate.builds.gitops_argo import NEEDS_HELM
 from pkgupdate.builds.kustomize import SECONDS_IN_TOTAL
 from pkgupdate.builds.outcome import Build
+from pkgupdate.builds.rendered_chart import is_supporting_file
 from pkgupdate.builds.targets import Target
 from pkgupdate.builds.team_files import TeamFiles
 from pkgupdate.builds.usage import FindPrivate, outermost_charts
@@ -65,6 +67,7 @@ class ChartCheck:
         self._warnings: list[MergeWarning] = []
         self._reasons: list[MergeWarning] = []
         self._judged_templates: set[str] = set()
+        self._supporting_files: set[str] = set()
         self._judged_charts: list[str] = []
         # The chart of each Application that needs no other build, by its file and name.
         self._applications: dict[tuple[str, str], set[str]] = defaultdict(set)
@@ -111,6 +114,7 @@ class ChartCheck:
             self._check_release(before, Version(new, group[0].release), group)
         if len(self._renders) > count:
             self._note_what_is_left_out(old, new, users)
+            self._supporting_files.update(_supporting_files(old, new))
         if users.are_complete and len(self._renders) == count + len(groups):
             self._judged_charts.append(folder)
             self._judged_templates.update(_fully_rendered_templates(new))
@@ -148,8 +152,7 @@ class ChartCheck:
             old.release.values or old.release.defaults or _is_edited(old.chart, original)
         )
         base = (renderer.with_defaults(original) if is_customized else None) or before
-        warnings = render_warnings(render, self._policy, base, renderer.of_next_revision)
-        self._warnings += warnings
+        self._warnings += render_warnings(render, self._policy, base, renderer.of_next_revision)
         self._reasons += render_privileges(render)
 
     def _has_private_input(self, chart: ChartCopy, users: Sequence[ChartUser]) -> bool:
@@ -178,7 +181,7 @@ class ChartCheck:
         lacking = [] if complete else list(users[0].unknown or ["your values"])
         lacking += _missing_parts(old, new)
         # `fail` and `required` may depend on the cluster, unlike a mistake in the syntax.
-        is_refusal = "execution error" in str(failure) and new.depends_on_cluster(failure.template)
+        is_refusal = failure.is_refusal and new.depends_on_cluster(failure.template)
         if failure.is_inconclusive or is_refusal:
             lacking.append("your cluster")
         if lacking:
@@ -242,7 +245,13 @@ class ChartCheck:
         """Return the report of the other builds together with the findings of the renders."""
         package = self._update.package
 
+        # A kustomization may well deploy an example.
+        used = {path for target in report.checked for path in target.after.files}
+        undeployed = {relative_path(path, package) for path in self._supporting_files - used}
+
         def is_judged_by_render(warning: MergeWarning) -> bool:
+            if warning.check in RESOURCE_CHECKS and warning.resource and warning.file in undeployed:
+                return True
             path = path_in(package, warning.file)
             return warning.check == TOO_LARGE and any(
                 is_below(path, c) for c in self._judged_charts
@@ -263,6 +272,7 @@ class ChartCheck:
             all_review_reasons=[*report.all_review_reasons, *reasons],
             renders=self._renders,
             chart_uses=self._uses_of,
+            undeployed_files=undeployed,
             rendered_templates={relative_path(path, package) for path in self._judged_templates},
         )
 
@@ -330,6 +340,12 @@ def _missing_parts(old: ChartCopy, new: ChartCopy) -> list[str]:
     reads_any = new.mentions(".Files")
     links = (path for path in new.links if reads_any or not path.endswith((".md", "LICENSE")))
     return parts + [f"the symlink `{path}`" for path in links]
+
+
+def _supporting_files(old: ChartCopy, new: ChartCopy) -> Iterator[str]:
+    for name in old.files.keys() | new.files.keys():
+        if is_supporting_file(name) and {"templates", "crds"}.isdisjoint(name.split("/")):
+            yield path_in(new.folder, name)
 
 
 def _fully_rendered_templates(chart: ChartCopy) -> Iterator[str]:

@@ -36,9 +36,9 @@ _OUTSIDE_REFERENCE: Final = regex(
     r'|"\$schema"\s*:\s*"(?!https?://json-schema\.org/)'
     r"|\\u00[2-7]"  # an escape could spell either key
 )
-_ASKS_CLUSTER: Final = regex(r"\.Capabilities\b|[{(|=-]\s*lookup\s")
+_ASKS_CLUSTER: Final = regex(r'\.Capabilities\b|\blookup\s+["`$.(]')
 _DEFINITION: Final = regex(r'\{\{-?\s*define\s+"([^"]+)"')
-_INCLUSION: Final = regex(r'[{(|=-]\s*(?:include|template)\s+"([^"]+)"')
+_INCLUSION: Final = regex(r'\b(?:include|template)\s+"([^"]+)"')
 
 
 class ChartCopy:

@@ -39,6 +39,7 @@ _ENVIRONMENT: Final = {"HELM_NO_PLUGINS": "1", "HELM_DEBUG": "false", "KUBECONFI
 _MAX_MESSAGE: Final = 400
 _ERROR: Final = regex(r"(?ms)^Error: (.*?)(?:^Use --debug.*)?\Z")
 _TEMPLATE: Final = regex(r"""[\w.-]+?/((?:charts/[\w.-]+/)*templates/[^\s:()"']+)""")
+_EXECUTING: Final = regex(r'executing "[^"]*" ')
 _SOURCE_LINE: Final = regex(r"\A(?:---\n)?\s*(?:# Source: .*\n)*")
 _METADATA: Final = regex(r"(?m)^metadata: *\r?\n(?:[ \t]*(?:#.*)?\r?\n)*(?=( +)[\w\"'])")
 _WORD: Final = regex(r"""[^\s"']{4,}""")
@@ -49,14 +50,23 @@ class RenderFailure(Exception):
     """Helm gave no output. template: the one that its message names first, if any.
 
     is_inconclusive: it may render with a cluster, or with more time.
+    is_refusal: the chart itself called `fail` or `required`.
     """
 
     def __init__(self, message: str, *, is_inconclusive: bool = False) -> None:
-        super().__init__(message)
+        super().__init__(_innermost_cause(message))
         named = _TEMPLATE.search(message)
         self.template = named[1] if named else ""
         self.is_inconclusive = is_inconclusive
+        self.is_refusal = "execution error at" in message
         self.is_earlier_version = False
+
+
+def _innermost_cause(message: str) -> str:
+    """Helm repeats the name of each template and helper on the way to a failure."""
+    cause = _EXECUTING.sub("", message.rpartition("error calling include: ")[2])
+    cause = cause.removeprefix("template: ")
+    return cause if len(cause) <= _MAX_MESSAGE else f"{cause[:150]} … {cause[-240:]}"
 
 
 class Version(NamedTuple):
@@ -220,8 +230,6 @@ def _run_helm(
         except PkgUpdateError as error:
             cause = _ERROR.search(error.why.replace(f"{chart}/", "").replace(str(chart), "."))
             message = " ".join(cause[1].split()) if cause else error.what
-            if len(message) > _MAX_MESSAGE:
-                message = f"{message[:150]} … {message[-240:]}"
             is_inconclusive = not cause or "requires kubeVersion" in message
             raise RenderFailure(message, is_inconclusive=is_inconclusive) from None
 

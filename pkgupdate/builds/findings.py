@@ -79,6 +79,7 @@ class BuildReport:
     users: None if nothing was to be built. checked: the builds that were compared, or now fail.
     renders: each forked chart that renders before and after, once for each set of values.
     rendered_templates: those of which the renders show all that is deployed.
+    undeployed_files: the documentation and tests of those charts, which may look like manifests.
     """
 
     warnings: list[MergeWarning]
@@ -95,6 +96,7 @@ class BuildReport:
     rendered_templates: set[str] = field(default_factory=set)
     comparisons: Comparisons | None = None
     chart_uses: Callable[[str], Sequence[ChartUse]] = lambda folder: ()
+    undeployed_files: set[str] = field(default_factory=set)
 
     def followed_paths(self) -> set[tuple[str, str]]:
         """Return each path that a checked build follows, after the file that has it."""

@@ -18,11 +18,11 @@ _WORDS: Final = {
 
 
 class Build(NamedTuple):
-    """One kustomization.
+    """One kustomization, or the render of a forked chart for one of its users.
 
     path: its folder, from the top of the repository.
     status: `changed`, `unchanged`, `failed`, `broken` (before the update too) or `skipped`.
-    message: the number of changed resources, kustomize's error, or the reason for skipping.
+    message: the number of changed resources, the program's error, or the reason for skipping.
     """
 
     path: str

@@ -3,8 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
+from fnmatch import fnmatchcase
 from itertools import chain
 from typing import NamedTuple
+
+from pkgupdate import profiles
 
 
 class RenderedResource(NamedTuple):
@@ -31,6 +34,16 @@ class RenderedChart(NamedTuple):
     users: tuple[str, ...]
     resources: tuple[RenderedResource, ...]
     switched_off: tuple[str, ...]
+
+
+def is_supporting_file(path: str) -> bool:
+    """Return whether a path from a chart's folder is documentation, a test or a file for CI.
+
+    >>> [is_supporting_file(path) for path in ("README.md", "ci/a-values.yaml", "files/a.json")]
+    [True, True, False]
+    """
+    patterns = profiles.names("reports", "chart_support")
+    return any(fnmatchcase(f"/{path}", pattern) for pattern in patterns)
 
 
 def net_renders(steps: Iterable[Iterable[RenderedChart]]) -> tuple[RenderedChart, ...]:

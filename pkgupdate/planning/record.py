@@ -338,7 +338,7 @@ class UpdateRecord:
     directory: the package's address in its repository. shares_folder: that is a file; see `site`.
     packages: the root first, parents before their subpackages.
     changes: their contents may be secret; only `report/unified.py` shows them, masked.
-    builds: the kustomizations that the update affects.
+    builds: the kustomizations and forked charts that the update affects.
     review_reasons: the findings that only matter to the verdict, such as new privileges.
     subpackage_steps: the subpackages whose lock changes, also if only their parent moves them.
     objects: see `deletions`. The added ones only serve to combine the steps of a walk.

@@ -11,12 +11,10 @@ from __future__ import annotations
 
 import posixpath
 from collections.abc import Iterator, Sequence
-from fnmatch import fnmatchcase
 from functools import lru_cache
 from typing import Final
 
-from pkgupdate import profiles
-from pkgupdate.builds.rendered_chart import RenderedChart
+from pkgupdate.builds.rendered_chart import RenderedChart, is_supporting_file
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.warnings import rules_enabling_only
@@ -94,7 +92,7 @@ class ChartOutput:
         """Add the changed files that have no part in the summary of the output."""
         switched_off, others, supporting = [], [], 0
         for path in self._unexplained_files():
-            if _is_supporting(self._path_in_chart(path) or ""):
+            if is_supporting_file(self._path_in_chart(path) or ""):
                 supporting += 1
             elif self._is_switched_off(path):
                 switched_off.append(Phrase("", notation.code(path)))
@@ -142,11 +140,6 @@ def _as_tree(texts: Sequence[str]) -> MemoryTree:
 def _identity(entry: Entry) -> tuple[object, ...]:
     decision = entry.decision
     return entry.name, decision.path, repr((decision.local, decision.result))
-
-
-def _is_supporting(path: str) -> bool:
-    patterns = profiles.names("reports", "chart_support")
-    return any(fnmatchcase(f"/{path}", pattern) for pattern in patterns)
 
 
 def _with_row(summary: TopicSummary, topic: Topic, phrases: Sequence[Phrase]) -> TopicSummary:

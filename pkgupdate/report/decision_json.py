@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
+from contextlib import suppress
 from typing import Any, Final
 
 from pkgupdate.document.values import MISSING, MaybeValue, Missing, from_plain, to_plain
@@ -96,14 +97,17 @@ def commit_json(origin: Origin) -> dict[str, str] | None:
 
 def _non_json_values(item: Item) -> dict[str, str]:
     """Return as YAML the values that do not survive a JSON round trip, such as 0644."""
+    from pkgupdate.document.geometry import SpliceError
     from pkgupdate.document.write.render import flow_text
 
-    values = ((side, getattr(item.decision, side)) for side in SIDES)
-    return {
-        side: flow_text(value, json_style=False)
-        for side, value in values
-        if not isinstance(value, Missing) and from_plain(to_plain(value, as_written=True)) != value
-    }
+    texts = {}
+    for side in SIDES:
+        value = getattr(item.decision, side)
+        if not isinstance(value, Missing) and from_plain(to_plain(value, as_written=True)) != value:
+            # A template's `{{ x }}` reads as a map whose key is a map. Its JSON has to do.
+            with suppress(SpliceError):
+                texts[side] = flow_text(value, json_style=False)
+    return texts
 
 
 def read_decision(data: Mapping[str, Any]) -> Item:

@@ -167,3 +167,20 @@ kptfile_with_setters() {
   printf 'apiVersion: kpt.dev/v1\nkind: Kptfile\nmetadata:\n  name: web\npipeline:\n  mutators:\n'
   printf '    - image: gcr.io/kpt-fn/apply-setters:v0.2\n      configPath: setters.yaml\n'
 }
+
+# Forked charts
+
+# chart VERSION APP_VERSION: write upstream's Chart.yaml.
+chart() { printf 'apiVersion: v2\nname: notes\nversion: %s\nappVersion: "%s"\n' "$1" "$2" > "$W/app/deploy/Chart.yaml"; }
+# Create the upstream with a chart of one Deployment, whose templates are in $T. The first release is still to make.
+chart_upstream() {
+  upstream; T=$W/app/deploy/templates; mkdir "$T"; chart 1.0.0 2.1.0
+  printf 'replicas: 1\nimage:\n  repository: example.org/notes\n  tag: ""\n' > "$T/../values.yaml"
+  deployment notes '"{{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}"' > "$T/deployment.yaml"
+}
+# helm_release VALUE...: print a HelmRelease of the chart in the folder `app`.
+helm_release() {
+  printf 'apiVersion: helm.toolkit.fluxcd.io/v2\nkind: HelmRelease\nmetadata:\n  name: notes\n  namespace: apps\nspec:\n'
+  printf '  chart:\n    spec:\n      chart: ./app\n      sourceRef: {kind: GitRepository, name: flux-system}\n  values:\n'
+  printf '    %s\n' "$@"
+}

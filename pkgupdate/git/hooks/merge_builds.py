@@ -1,9 +1,10 @@
-"""Build the kustomizations that a Git merge affects, before and after it."""
+"""Build the kustomizations and charts that a Git merge affects, before and after it."""
 
 from __future__ import annotations
 
 from collections.abc import Set
 from functools import cache, partial
+from itertools import chain
 from pathlib import Path
 from typing import TYPE_CHECKING
 
@@ -30,6 +31,7 @@ from pkgupdate.merge.warnings import MergeWarning
 from pkgupdate.package.model.file_types import is_kustomization
 from pkgupdate.package.model.kustomization import kustomization_paths
 from pkgupdate.package.model.ownership import Ownership
+from pkgupdate.package.model.sources import path_in
 from pkgupdate.package.model.subpackages import find_kptfile
 from pkgupdate.package.tree import FileKind, blob_id
 from pkgupdate.references.files import referenced_files
@@ -39,11 +41,15 @@ from pkgupdate.util.package_site import site_among
 
 if TYPE_CHECKING:
     from pkgupdate.builds.check import BuildReport
+    from pkgupdate.builds.targets import RepositoryUpdate
+    from pkgupdate.builds.team_files import TeamFiles
 
 
 def has_changed_overlay(root: Path, state: MergeState, package: str, paths: Set[str]) -> bool:
-    """Return whether one of these files belongs to a kustomization that uses the package."""
-    users, _ = _find_users(root, state, package, may_build=False)
+    """Return whether one of these files belongs to a kustomization or release of the package."""
+    users, owner = _find_users(root, state, package, may_build=False)
+    if not paths.isdisjoint(_values_of_charts(root, state, users, owner)):
+        return True
     inputs: set[str] = set()
     pending = list(users.folders)
     while pending:
@@ -57,6 +63,30 @@ def has_changed_overlay(root: Path, state: MergeState, package: str, paths: Set[
     changed = (users.after(path) for path in paths if path.endswith(YAML_SUFFIXES))
     has_deployer = any(file and may_have_gitops_resources(file.content) for file in changed)
     return not inputs.isdisjoint(paths) or (bool(users.folders) and has_deployer)
+
+
+def _values_of_charts(root: Path, state: MergeState, users: Users, owner: Ownership) -> set[str]:
+    """Return the files that give values to the package's charts."""
+    package = owner.site.folder
+    files = state.index.subtree(package)
+    charts = outermost_charts(path_in(package, name) for name in files.entries)
+    if not charts:
+        return set()
+    from pkgupdate.builds.chart_users import find_chart_users
+    from pkgupdate.builds.targets import RepositoryUpdate
+
+    original = reader_with_tree(users.before, package, state.base.subtree(package))
+    update = RepositoryUpdate(owner, original, users.before, users.after, files, ())
+    team_files = _team_files(root, state, update)
+    releases = (find_chart_users(team_files, chart, may_build=False).known for chart in charts)
+    return {path for user in chain.from_iterable(releases) for path in user.inputs}
+
+
+def _team_files(root: Path, state: MergeState, update: RepositoryUpdate) -> TeamFiles:
+    from pkgupdate.builds.team_files import TeamFiles
+
+    remotes = partial(remote_urls, lambda *arguments: Git(root).run(*arguments).stdout)
+    return TeamFiles(update, [*state.ours.git_entries, *state.index.git_entries], remotes)
 
 
 def _find_users(
@@ -126,10 +156,8 @@ def check_merged_builds(
     charts = None
     if has_charts:
         from pkgupdate.builds.chart_check import ChartCheck
-        from pkgupdate.builds.team_files import TeamFiles
 
-        remotes = partial(remote_urls, lambda *arguments: Git(root).run(*arguments).stdout)
-        team_files = TeamFiles(update, [*state.ours.git_entries, *state.index.git_entries], remotes)
+        team_files = _team_files(root, state, update)
         # The readers give what Git stores, which is no plain text of an encrypted file.
         charts = ChartCheck(
             team_files, no_private_files, config.policy(), is_enabled=config["build"]

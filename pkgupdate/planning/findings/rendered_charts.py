@@ -15,6 +15,7 @@ from pkgupdate.planning.private.masked_plan import hide_in_plan
 from pkgupdate.references.files import join_path, relative_path
 from pkgupdate.secrets.documents import Mask
 from pkgupdate.secrets.masks import Masks, combine_masks
+from pkgupdate.verdict.reasons import ReasonName
 
 if TYPE_CHECKING:
     from pkgupdate.builds.chart_render import Render
@@ -27,14 +28,17 @@ if TYPE_CHECKING:
 def without_rendered_words(
     reasons: Iterable[MergeWarning], report: BuildReport
 ) -> list[MergeWarning]:
-    """Drop the search for words where the output shows all, or shows a privilege anyway."""
+    """Drop the privileges that the text of a chart's files suggests, where the output decides."""
     with_reason = {(reason.check, reason.file) for reason in report.review_reasons}
 
     def is_replaced(reason: MergeWarning) -> bool:
+        if reason.check == ReasonName.NEW_PRIVILEGES and reason.file in report.undeployed_files:
+            return True
         is_shown = (reason.check, reason.file) in with_reason
-        return is_shown or reason.file in report.rendered_templates
+        is_rendered = reason.file in report.rendered_templates
+        return is_word_in_template(reason) and (is_shown or is_rendered)
 
-    return [r for r in reasons if not (is_word_in_template(r) and is_replaced(r))]
+    return [reason for reason in reasons if not is_replaced(reason)]
 
 
 def add_renders(plan: Plan, renders: Sequence[Render]) -> None:
