@@ -17,7 +17,7 @@ from dataclasses import replace
 from typing import Final
 
 from pkgupdate.builds.chart_copy import ChartCopy
-from pkgupdate.builds.chart_findings import comparison_of, render_privileges, render_warnings
+from pkgupdate.builds.chart_findings import comparison_of, render_reasons, render_warnings
 from pkgupdate.builds.chart_render import ChartUse, Render, Renderer, RenderFailure, Version
 from pkgupdate.builds.chart_users import ChartUser, ChartUsers, default_user, find_chart_users
 from pkgupdate.builds.comparison import RESOURCE_CHECKS
@@ -153,7 +153,7 @@ class ChartCheck:
         )
         base = (renderer.with_defaults(original) if is_customized else None) or before
         self._warnings += render_warnings(render, self._policy, base, renderer.of_next_revision)
-        self._reasons += render_privileges(render)
+        self._reasons += render_reasons(render)
 
     def _has_private_input(self, chart: ChartCopy, users: Sequence[ChartUser]) -> bool:
         values = {path for user in users for path in user.inputs}
@@ -223,11 +223,8 @@ class ChartCheck:
         if old.dependencies != new.dependencies and _missing_parts(old, new):
             return
         built = {build.path for build in self._builds}
-        incomplete = {
-            user.file
-            for user in users.known
-            if not user.is_complete or user.build_name not in built
-        }
+        named = _with_distinct_names(users.known)
+        incomplete = {u.file for u in named if not (u.is_complete and u.build_name in built)}
         for user in users.known:
             if user.sync and user.file not in incomplete:
                 self._applications[user.file, user.name].add(new.folder)

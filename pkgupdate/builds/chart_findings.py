@@ -22,8 +22,11 @@ from pkgupdate.package.checks.deployers import ARGO_CD, DeployedBy, Deployers
 from pkgupdate.package.checks.immutable import IMMUTABLE_FIELD
 from pkgupdate.package.checks.privileges import new_privileges
 from pkgupdate.package.checks.refusals import TOO_LARGE
+from pkgupdate.package.model.sources import path_in
 from pkgupdate.references.index import Manifest
 from pkgupdate.sources.helm_hooks import hook_events, is_kept_on_removal
+from pkgupdate.util.file_names import CHART_FILE
+from pkgupdate.verdict.reasons import ReasonName, review_finding
 
 _PRIVATE: Final = "its details are not shown, since an input is private"
 
@@ -72,10 +75,16 @@ def render_warnings(
             yield shown_finding(warning, render)
 
 
-def render_privileges(render: Render) -> list[MergeWarning]:
-    """Return what the output newly allows."""
-    privileges = new_privileges(render.before, render.after, lambda: render.after)
-    return [shown_finding(finding, render) for finding in privileges]
+def render_reasons(render: Render) -> Iterator[MergeWarning]:
+    """Yield what the output newly allows, and report an output that becomes empty."""
+    for finding in new_privileges(render.before, render.after, lambda: render.after):
+        yield shown_finding(finding, render)
+    if render.before and not render.after:
+        message, file = (
+            f"the build of {render.name} is now empty",
+            path_in(render.chart, CHART_FILE),
+        )
+        yield review_finding(ReasonName.UNDEPLOYED, message, file)
 
 
 def shown_finding(finding: MergeWarning, render: Render) -> MergeWarning:

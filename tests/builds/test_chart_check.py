@@ -53,6 +53,11 @@ def test_equal_values_are_rendered_once():
     assert report.rendered_templates == {"templates/a.yaml"}
 
 
+@pytest.mark.usefixtures("helm_on_path")
+def test_a_chart_that_renders_nothing_any_more_needs_a_review():
+    assert [reason.check for reason in report_of(KNOWN, WORKS, "").review_reasons] == ["undeployed"]
+
+
 def test_without_helm_a_note_says_so(monkeypatch):
     monkeypatch.setenv("PATH", "")
     report = report_of(KNOWN, WORKS, FAILS)
@@ -61,6 +66,5 @@ def test_without_helm_a_note_says_so(monkeypatch):
 
 
 def test_a_chart_that_only_comes_with_the_package_is_left_alone():
-    assert report_of({}, WORKS, FAILS, folder="extras/chart/") == BuildReport(
-        [], all_review_reasons=[], renders=[]
-    )
+    report = report_of({}, WORKS, FAILS, folder="extras/chart/")
+    assert (report.warnings, report.builds, report.notes) == ([], [], [])
