@@ -227,7 +227,7 @@ def _plan_with(
     if check_builds:
         show_build = partial(show_step, "building what uses")
         builds = check_users(plan, tree, request.package, log.sides, check_builds, show_build)
-    check_held_images(plan, workspace, log, settings, builds, check_builds)
+    check_held_images(plan, planner, settings, builds, check_builds)
     show_step("preparing the report of", f"{len(plan.changes):,} changed files")
     return plan
 

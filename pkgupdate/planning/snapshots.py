@@ -30,7 +30,7 @@ from pkgupdate.sources.base_file import Base, read_base
 from pkgupdate.sources.masking import Masker, find_placeholders
 from pkgupdate.sources.private_text import PrivateText
 from pkgupdate.sources.snapshot import Snapshot
-from pkgupdate.sources.source import Download, Files, bad_content_error
+from pkgupdate.sources.source import ChartDefaults, Download, Files, bad_content_error
 from pkgupdate.upstream.address import check_ref
 from pkgupdate.upstream.repository import Upstream
 from pkgupdate.upstream.versions import LATEST, higher_version
@@ -116,7 +116,7 @@ def fetch_non_git_versions(
         original = as_exported(original, other_base)
     notes = [*findings.notes, *_version_warnings(old, new, given)] if new != old else []
     notes += _replaced_release_notes(old, new, tracking.get("digest"), download.digest)
-    warnings = findings.warnings
+    warnings, locked_chart = findings.warnings, None
     if kptfile.source_type == "helm":
         from pkgupdate.planning.dropped_options import dropped_option_notes
         from pkgupdate.planning.other_helm import other_helm_notes, recorded_options
@@ -132,6 +132,7 @@ def fetch_non_git_versions(
         warnings += edited_hook_warnings(file_states(local), original)
         if old.files and old.version != version:
             warnings += upgrade_only_warnings(download.upgrade_only, file_states(local))
+            locked_chart = _locked_chart(download, partial(download_version, old.version), notes)
         warnings += _check_unused_helm_values(download, old.version, download_version, notes)
     tracking |= {
         "version": version,
@@ -150,7 +151,28 @@ def fetch_non_git_versions(
         warnings,
         download,
         private,
+        locked_chart,
     )
+
+
+def _locked_chart(
+    download: Download, fetch_locked: Callable[[], Download], notes: list[NamedNote]
+) -> ChartDefaults | None:
+    """Only the previous chart shows whether upstream has raised an image that the team pins."""
+    if not download.values:
+        return None
+    from pkgupdate.builds.held_images.rendered_charts import overrides_images
+
+    if not overrides_images(download):
+        return None
+    try:
+        return fetch_locked().chart
+    except UpstreamError:
+        text = (
+            "your values pin an image; without the previous chart, check whether this one raises it"
+        )
+        notes.append(NamedNote(Note.VALUES_NOT_CHECKED, text))
+        return None
 
 
 def _without_unrelated_files(local: Tree, base: Base, request: UpdateRequest) -> Tree:

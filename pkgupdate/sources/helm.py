@@ -301,6 +301,7 @@ class HelmSource:
             values=tuple((Path(name).name, text) for name, text in self.values.items()),
             from_ciphertext=FromCiphertext(self.values_files, derived) if derived else None,
             trials=stand_in_renders,
+            chart=chart.own_defaults,
         )
 
     def _masks_of_values(self, archive: Path) -> Masks:

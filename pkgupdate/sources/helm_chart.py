@@ -14,6 +14,7 @@ from pkgupdate import profiles
 from pkgupdate.document.encoding import decode, decode_lenient
 from pkgupdate.releases.notes_files import is_notes_name
 from pkgupdate.sources.content import read_archive
+from pkgupdate.sources.source import ChartDefaults
 
 Keys = tuple[str, ...]
 _PATH: Final = r"\$?\.Values((?:\.\w+)+)"
@@ -105,6 +106,12 @@ class Chart:
         return dict(
             leaf for prefix, text in files for leaf in leaf_values(load_values(text), prefix)
         )
+
+    @property
+    def own_defaults(self) -> ChartDefaults:
+        """Its metadata and values, without those of its subcharts."""
+        content = next((content for prefix, content in self._defaults if not prefix), b"")
+        return ChartDefaults(self.metadata, load_values(content))
 
     @property
     def source_texts(self) -> list[str]:

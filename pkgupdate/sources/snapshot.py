@@ -9,7 +9,7 @@ from pkgupdate.merge.warnings import MergeWarning
 from pkgupdate.package.tree import Tree
 from pkgupdate.sources.base_file import Base
 from pkgupdate.sources.private_text import PrivateText
-from pkgupdate.sources.source import Download
+from pkgupdate.sources.source import ChartDefaults, Download
 from pkgupdate.verdict.notes import NamedNote
 
 
@@ -17,6 +17,7 @@ class Snapshot(NamedTuple):
     """The two upstream sides of a merge, and what to record afterwards.
 
     private: the fragments of `upstream` that were generated, or come from private values.
+    locked_chart: the previous chart, if the team's values override the version of an image.
     """
 
     original: Tree
@@ -28,6 +29,7 @@ class Snapshot(NamedTuple):
     warnings: Sequence[MergeWarning] = ()
     download: Download | None = None
     private: Sequence[PrivateText] = ()
+    locked_chart: ChartDefaults | None = None
 
     @property
     def is_generating(self) -> bool:

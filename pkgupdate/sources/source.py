@@ -6,7 +6,7 @@ import hashlib
 import ipaddress
 from collections.abc import Mapping
 from contextlib import suppress
-from typing import TYPE_CHECKING, NamedTuple, Protocol
+from typing import TYPE_CHECKING, Any, NamedTuple, Protocol
 from urllib.parse import urlsplit
 
 from pkgupdate.errors import UpstreamError
@@ -67,6 +67,13 @@ class StandInRenders(NamedTuple):
     chart_texts: tuple[str, ...]
 
 
+class ChartDefaults(NamedTuple):
+    """The data of a chart's `Chart.yaml` and `values.yaml`."""
+
+    metadata: dict[Any, Any]
+    values: dict[Any, Any]
+
+
 class Download(NamedTuple):
     """One version of a source.
 
@@ -98,6 +105,7 @@ class Download(NamedTuple):
     values: tuple[tuple[str, bytes], ...] = ()
     from_ciphertext: FromCiphertext | None = None
     trials: StandInRenders | None = None
+    chart: ChartDefaults | None = None
 
 
 class Source(Protocol):

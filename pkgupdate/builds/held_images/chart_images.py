@@ -14,8 +14,12 @@ from collections.abc import Iterator
 from typing import Any, Final, NamedTuple
 
 from pkgupdate import profiles
+from pkgupdate.builds.held_images.versions import Raise, version_text
+from pkgupdate.builds.value_layers import merged_maps
 from pkgupdate.merge.versions import is_image_key
-from pkgupdate.references.image_ref import ImageRef, split_image
+from pkgupdate.references.fields import field_values
+from pkgupdate.references.image_ref import ImageRef, base_name, split_image
+from pkgupdate.sources.source import ChartDefaults
 
 _TAG: Final = "tag"
 _IMAGE_TAG: Final = "imagetag"
@@ -23,17 +27,62 @@ Keys = tuple[str, ...]
 
 
 class ChartImage(NamedTuple):
-    """version_keys: the value that sets its tag, or would. digest_keys: the same for a digest."""
+    """version_keys: the value that sets its tag, or would. digest_keys: that of its digest."""
 
     image: ImageRef
     version_keys: Keys
     digest_keys: Keys = ()
     is_whole_reference: bool = False
 
+    @property
+    def keys(self) -> Keys:
+        """The value that decides which program runs."""
+        return self.digest_keys or self.version_keys
 
-def chart_images(values: Any, app_version: str) -> dict[Keys, ChartImage]:
-    """Return the images by the value that sets their tag. A list has no place to compare."""
-    return {image.version_keys: image for image in _images_in(values, (), app_version)}
+
+def chart_images(
+    chart: ChartDefaults, given: dict[str, Any] | None = None
+) -> dict[Keys, ChartImage]:
+    """Return the images by the value that sets their tag. given: the values of a user.
+
+    A list is left out, since its items have no place to compare.
+    """
+    values = merged_maps(chart.values, given or {})
+    # A subchart has an `appVersion` of its own.
+    subcharts = field_values(chart.metadata, "dependencies.*.name", "dependencies.*.alias")
+    own = {key: value for key, value in values.items() if key not in subcharts}
+    of_subcharts = {key: value for key, value in values.items() if key in subcharts}
+    images = (*_images_in(own, (), app_version_of(chart)), *_images_in(of_subcharts, (), ""))
+    return {image.version_keys: image for image in images}
+
+
+def app_version_of(chart: ChartDefaults) -> str:
+    """Return the `appVersion`; empty if there is none."""
+    return str(chart.metadata.get("appVersion") or "")
+
+
+def raised_defaults(old: ChartDefaults, new: ChartDefaults) -> dict[Keys, Raise]:
+    """Return the images whose default version changes."""
+    before, raises = chart_images(old), {}
+    for keys, default in chart_images(new).items():
+        if keys in before and before[keys].image.version != default.image.version:
+            raises[keys] = Raise(before[keys].image, default.image)
+    return raises
+
+
+def comes_from(rendered: ImageRef, pinned: ImageRef) -> bool:
+    """Recognize the image of some values. A template may add a registry, a `v` or a variant."""
+    if pinned.digest:
+        return pinned.digest.removeprefix("@") in rendered.digest
+    has_name = base_name(pinned.name) in base_name(rendered.name)
+    return has_name and version_text(pinned) in rendered.tag
+
+
+def has_value(values: Any, keys: Keys) -> bool:
+    """Return whether a value is set, and not empty."""
+    for key in keys:
+        values = values.get(key) if isinstance(values, dict) else None
+    return bool(values)
 
 
 def _images_in(fields: Any, keys: Keys, app_version: str) -> Iterator[ChartImage]:

@@ -13,11 +13,19 @@ from typing import TYPE_CHECKING, Any, Final
 
 from pkgupdate.builds.chart_render import ChartUse, Render
 from pkgupdate.builds.chart_users import Release, default_user
-from pkgupdate.builds.held_images.chart_images import ChartImage, Keys, chart_images
-from pkgupdate.builds.held_images.containers import Container, containers_of, previous_containers
+from pkgupdate.builds.held_images.chart_images import (
+    ChartImage,
+    Keys,
+    app_version_of,
+    chart_images,
+    comes_from,
+    has_value,
+    raised_defaults,
+)
+from pkgupdate.builds.held_images.containers import Container, containers_of, kept_containers
 from pkgupdate.builds.held_images.findings import HeldImage
 from pkgupdate.builds.held_images.package import PackageFiles
-from pkgupdate.builds.held_images.remedies import replace_version
+from pkgupdate.builds.held_images.remedies import replace_value, replace_version
 from pkgupdate.builds.held_images.versions import (
     Raise,
     has_arrived,
@@ -25,14 +33,13 @@ from pkgupdate.builds.held_images.versions import (
     version_text,
 )
 from pkgupdate.builds.usage import Reader
-from pkgupdate.builds.value_layers import merged_maps
 from pkgupdate.document.encoding import file_text
 from pkgupdate.document.values import to_plain
-from pkgupdate.field_paths import format_path
 from pkgupdate.package.model.manifests import split_manifests
 from pkgupdate.package.model.sources import is_below, path_in
 from pkgupdate.references.files import relative_path
 from pkgupdate.references.image_ref import ImageRef, base_name
+from pkgupdate.sources.source import ChartDefaults
 from pkgupdate.util.file_names import CHART_FILE, VALUES_FILE
 
 if TYPE_CHECKING:
@@ -55,42 +62,24 @@ def held_in_charts(package: PackageFiles, builds: BuildReport | None) -> Iterato
                 yield from chart.held_images(use)
 
 
-class _ChartVersion:
-    """The version fields of a chart, as one reader has them."""
-
-    def __init__(self, read: Reader, folder: str) -> None:
-        self.values = _read_map(read, path_in(folder, VALUES_FILE))
-        self.app_version = str(_read_map(read, path_in(folder, CHART_FILE)).get("appVersion") or "")
-
-    def default_images(self) -> dict[Keys, ChartImage]:
-        return chart_images(self.values, self.app_version)
-
-    def images_of(self, release: Release) -> dict[Keys, ChartImage]:
-        defaults = self.values if release.defaults is None else release.defaults
-        return chart_images(merged_maps(defaults, release.values), self.app_version)
-
-
 class _Chart:
     def __init__(self, package: PackageFiles, folder: str) -> None:
         self._package, self._folder = package, folder
-        self._original = _ChartVersion(package.original, folder)
-        self._upstream = _ChartVersion(package.upstream, folder)
-        old, self._defaults = (v.default_images() for v in (self._original, self._upstream))
-        self._raises: dict[Keys, Raise] = {}
-        for keys, new in self._defaults.items():
-            if keys in old and old[keys].image.version != new.image.version:
-                self._raises[keys] = Raise(old[keys].image, new.image)
+        self._original = _read_chart(package.original, folder)
+        self._upstream = _read_chart(package.upstream, folder)
+        self._raises = raised_defaults(self._original, self._upstream)
 
     @cached_property
-    def _local(self) -> list[_ChartVersion]:
+    def _local(self) -> list[ChartDefaults]:
+        """The fork before and after the update."""
         readers = self._package.before, self._package.after
-        return [_ChartVersion(read, self._folder) for read in readers]
+        return [_read_chart(read, self._folder) for read in readers]
 
     def held_images(self, use: ChartUse) -> Iterator[HeldImage]:
         kept = _kept_containers(use.render) if use.render else None
         explained: set[Container] = set()
         for pin, raised in self._pins(use):
-            running = [c for c in kept or () if _comes_from(c.image, pin.image)]
+            running = [c for c in kept or () if comes_from(c.image, pin.image)]
             explained.update(running)
             if kept is None or running:
                 image = running[0].image if running else pin.image
@@ -102,7 +91,7 @@ class _Chart:
     def _pins(self, use: ChartUse) -> Iterator[tuple[ChartImage, Raise]]:
         if not self._raises:
             return
-        before, after = (version.images_of(use.user.release) for version in self._local)
+        before, after = (_images_of(use.user.release, chart) for chart in self._local)
         for keys, raised in self._raises.items():
             if keys in before and keys in after:
                 is_kept = keeps_version(before[keys].image, after[keys].image)
@@ -113,11 +102,9 @@ class _Chart:
         """Recognize upstream's old version in the output, wherever it comes from."""
         version, name = version_text(container.image), base_name(container.image.name)
         raises = list(self._raises.values())
-        if not raises:  # only the templates know the image
-            old, new = (
-                ImageRef("", f":{v.app_version}", "") for v in (self._original, self._upstream)
-            )
-            raises = [Raise(old, new)] if self._upstream.app_version else []
+        old, new = map(app_version_of, (self._original, self._upstream))
+        if new and not raises:  # only the templates know the image
+            raises = [Raise(ImageRef("", f":{old}", ""), ImageRef("", f":{new}", ""))]
         for raised in raises:
             is_left = version == version_text(raised.old) != version_text(raised.new)
             if is_left and base_name(raised.old.name) in (name, "") and version:
@@ -125,9 +112,8 @@ class _Chart:
         return None
 
     def _is_kept_upstream(self, container: Container) -> bool:
-        if any(
-            keeps_version(default.image, container.image) for default in self._defaults.values()
-        ):
+        defaults = chart_images(self._upstream).values()
+        if any(keeps_version(default.image, container.image) for default in defaults):
             return True
         version, package = version_text(container.image), self._package
         templates = path_in(self._folder, "templates"), path_in(self._folder, "charts")
@@ -139,21 +125,17 @@ class _Chart:
         self, use: ChartUse, pin: ChartImage, image: ImageRef, raised: Raise
     ) -> HeldImage:
         """Its place is the same with and without Helm, so that one waiver serves both."""
-        keys, release = pin.digest_keys or pin.version_keys, use.user.release
-        field = f"`{format_path(pin.version_keys)}`"
-        if pin.is_whole_reference:
-            field = f"the tag in {field}"
-        if _has_value(release.values, keys) or _has_value(release.defaults, keys):
-            file = use.user.file
-            where = f"the values of {use.user.title} (`{file}`)"
+        user, release = use.user, use.user.release
+        if has_value(release.values, pin.keys) or has_value(release.defaults, pin.keys):
+            file = user.file
+            remedy = replace_value(f"the values of {user.title} (`{file}`)", pin, raised.new)
+        elif has_value(self._local[1].values, pin.keys):
+            file = path_in(self._folder, VALUES_FILE)
+            remedy = replace_value(f"`{file}`", pin, raised.new)
         else:
-            name = VALUES_FILE
-            if not _has_value(self._local[1].values, keys):
-                name, field = CHART_FILE, "`appVersion`"
-            file = path_in(self._folder, name)
-            where = f"`{file}`"
-        remedy = replace_version(where, pin.image, raised.new, field)
-        return self._finding(use, file, image, raised, remedy)._replace(path=keys)
+            file = path_in(self._folder, CHART_FILE)
+            remedy = replace_version(f"`{file}`", pin.image, raised.new, "`appVersion`")
+        return self._finding(use, file, image, raised, remedy)._replace(path=pin.keys)
 
     def _pinned_template(self, use: ChartUse, container: Container, raised: Raise) -> HeldImage:
         where = f"`{container.file}`, or in the values that it reads"
@@ -182,22 +164,18 @@ class _Chart:
 def _kept_containers(render: Render) -> list[Container]:
     old = [container for resource in render.before for container in containers_of(resource)]
     new = [container for resource in render.after for container in containers_of(resource)]
-    previous = previous_containers(old, new)
-    return [c for c in new if keeps_version(previous.get(c, c).image, c.image)]
+    return kept_containers(old, new)
 
 
-def _comes_from(rendered: ImageRef, pinned: ImageRef) -> bool:
-    """A template may add a registry, a `v`, a variant or `sha256:`."""
-    if pinned.digest:
-        return pinned.digest.removeprefix("@") in rendered.digest
-    has_name = base_name(pinned.name) in base_name(rendered.name)
-    return has_name and version_text(pinned) in rendered.tag
+def _images_of(release: Release, chart: ChartDefaults) -> dict[Keys, ChartImage]:
+    if release.defaults is not None:
+        chart = chart._replace(values=release.defaults)
+    return chart_images(chart, release.values)
 
 
-def _has_value(values: Any, keys: Keys) -> bool:
-    for key in keys:
-        values = values.get(key) if isinstance(values, dict) else None
-    return bool(values)
+def _read_chart(read: Reader, folder: str) -> ChartDefaults:
+    metadata, values = (_read_map(read, path_in(folder, name)) for name in _VERSION_FILES)
+    return ChartDefaults(metadata, values)
 
 
 def _read_map(read: Reader, path: str) -> dict[str, Any]:

@@ -7,7 +7,8 @@ chooses what it reads:
     is built with an upstream kustomization   the outermost such               the build's output
     is built without one                      each file and the one beside it  the build's output
     is not built                              the same                         the same
-    is a chart                                its values and `appVersion`      see `charts.py`
+    is a forked chart                         its values and `appVersion`      `charts.py`
+    is rendered from a chart                  the same                         `rendered_charts.py`
 """
 
 from __future__ import annotations
@@ -31,6 +32,7 @@ if TYPE_CHECKING:
     from pkgupdate.merge.policy import Policy
     from pkgupdate.merge.warnings import MergeWarning
     from pkgupdate.package.tree import Tree
+    from pkgupdate.sources.snapshot import Snapshot
 
 
 class ImageUpdate(NamedTuple):
@@ -38,6 +40,7 @@ class ImageUpdate(NamedTuple):
 
     before, after: the root package. decisions: those of the merges, with paths from that.
     builds: None if nothing was built. build: runs the builds, if the update needed none so far.
+    snapshot: what the root package was merged with, if its source is not Git.
     """
 
     packages: Sequence[MergedPackage]
@@ -47,11 +50,12 @@ class ImageUpdate(NamedTuple):
     decisions: Callable[[], Iterable[Decision]]
     builds: BuildReport | None = None
     build: Callable[[], BuildReport | None] = lambda: None
+    snapshot: Snapshot | None = None
 
 
 def held_image_reasons(update: ImageUpdate) -> list[MergeWarning]:
     """Return the reasons that the policy does not waive, for each build that has them."""
-    held = _held_images(update)
+    held = [*_held_images(update), *_held_in_rendered_chart(update)]
     reasons = list(_unread_neighbours(update.packages))
     if held:
         from pkgupdate.builds.held_images.findings import as_reasons, is_deliberate
@@ -99,8 +103,7 @@ def _held_in_package(
         around = comparisons.update
         package = PackageFiles(merged, around.package, around.before, around.after, update.after)
     else:
-        readers = tree_reader(update.before), tree_reader(update.after)
-        package = PackageFiles(merged, "", *readers, update.after)
+        package = _without_repository(update, merged)
     if not scan.may_hold(_deployed_texts(package, comparisons)):
         return
     if outermost_charts(merged.sides.upstream.entries):
@@ -118,6 +121,20 @@ def _held_in_package(
         paths = paths & outputs.files_without_output()
     if paths:
         yield from manifests.findings_in_files(paths)
+
+
+def _held_in_rendered_chart(update: ImageUpdate) -> Iterator[HeldImage]:
+    snapshot = update.snapshot
+    if snapshot and snapshot.locked_chart and snapshot.download and update.packages:
+        from pkgupdate.builds.held_images.rendered_charts import held_by_values
+
+        package = _without_repository(update, update.packages[0])
+        yield from held_by_values(package, snapshot.locked_chart, snapshot.download)
+
+
+def _without_repository(update: ImageUpdate, merged: MergedPackage) -> PackageFiles:
+    before, after = tree_reader(update.before), tree_reader(update.after)
+    return PackageFiles(merged, "", before, after, update.after)
 
 
 def _deployed_texts(

@@ -6,6 +6,7 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 from typing import Final, NamedTuple
 
 from pkgupdate import profiles
+from pkgupdate.builds.held_images.versions import keeps_version
 from pkgupdate.field_paths import Keyed, Path, format_path
 from pkgupdate.matching.engine import Key, Matcher, Pairs, Pass
 from pkgupdate.package.model.images import overridden_image
@@ -109,3 +110,9 @@ def previous_containers(
     """Map containers to their earlier versions."""
     matcher = Matcher(dict.fromkeys(before), dict.fromkeys(after)).run_passes(_PASSES)
     return {new: old for old, new in matcher.pairs.items()}
+
+
+def kept_containers(before: Sequence[Container], after: Sequence[Container]) -> list[Container]:
+    """Return the containers whose version does not change, and the new ones."""
+    previous = previous_containers(before, after)
+    return [c for c in after if keeps_version(previous.get(c, c).image, c.image)]

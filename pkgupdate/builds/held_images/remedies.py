@@ -3,12 +3,17 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
+from typing import TYPE_CHECKING
 
 from pkgupdate.builds.held_images.rule import Held
 from pkgupdate.builds.held_images.versions import tag_of, version_text
 from pkgupdate.builds.usage import RepositoryFile
 from pkgupdate.document.encoding import file_text
+from pkgupdate.field_paths import format_path
 from pkgupdate.references.image_ref import ImageRef, base_name
+
+if TYPE_CHECKING:
+    from pkgupdate.builds.held_images.chart_images import ChartImage
 
 
 def remedy_for(held: Held, overrides: Mapping[str, RepositoryFile]) -> tuple[str, str]:
@@ -33,6 +38,14 @@ def remedy_for(held: Held, overrides: Mapping[str, RepositoryFile]) -> tuple[str
         name = wanted.name
     image = "".join(wanted._replace(name=name))
     return container.file, f"In `{container.file}`, set the image to `{image}`."
+
+
+def replace_value(where: str, pin: ChartImage, wanted: ImageRef) -> str:
+    """Like `replace_version`, in a chart's values."""
+    field = f"`{format_path(pin.version_keys)}`"
+    return replace_version(
+        where, pin.image, wanted, f"the tag in {field}" if pin.is_whole_reference else field
+    )
 
 
 def replace_version(where: str, pinned: ImageRef, wanted: ImageRef, field: str = "the tag") -> str:

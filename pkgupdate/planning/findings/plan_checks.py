@@ -43,6 +43,7 @@ if TYPE_CHECKING:
     from pkgupdate.merge.sides import Sides
     from pkgupdate.package.changes import FileChange
     from pkgupdate.package.tree import Tree
+    from pkgupdate.planning.fetch_and_merge import Planner
     from pkgupdate.planning.findings.deployment import CheckBuilds
     from pkgupdate.planning.merging import MergeLog
     from pkgupdate.planning.plan import Plan
@@ -96,8 +97,7 @@ def check_users(
 
 def check_held_images(
     plan: Plan,
-    workspace: Workspace,
-    log: MergeLog,
+    planner: Planner,
     settings: PackageSettings,
     builds: BuildReport | None,
     check_builds: CheckBuilds | None,
@@ -106,7 +106,7 @@ def check_held_images(
     from pkgupdate.builds.held_images.check import ImageUpdate, held_image_reasons, once_per_remedy
     from pkgupdate.builds.held_images.package import MergedPackage, Neighbours
 
-    before = workspace.on_disk
+    log, before, after = planner.merger.log, planner.workspace.on_disk, planner.workspace.tree("")
 
     def build() -> BuildReport | None:
         """If only the lock changes, nothing was built, but an overlay may have the new version."""
@@ -120,8 +120,8 @@ def check_held_images(
         MergedPackage(directory, sides, log.neighbours.get(directory, Neighbours()))
         for directory, sides in log.narrowed.items()
     ]
-    policy, after = settings.policy, workspace.tree("")
-    update = ImageUpdate(packages, before, after, policy, lambda: plan.decisions, builds, build)
+    update = ImageUpdate(packages, before, after, settings.policy, lambda: plan.decisions)
+    update = update._replace(builds=builds, build=build, snapshot=planner.snapshot)
     if reasons := once_per_remedy(held_image_reasons(update)):
         plan.found = replace(plan.found, review_reasons=(*plan.review_reasons, *reasons))
 

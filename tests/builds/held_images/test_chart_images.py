@@ -2,6 +2,7 @@ import pytest
 import yaml
 
 from pkgupdate.builds.held_images.chart_images import chart_images
+from pkgupdate.sources.source import ChartDefaults
 
 
 @pytest.mark.parametrize(
@@ -19,9 +20,11 @@ from pkgupdate.builds.held_images.chart_images import chart_images
         ("initImage: busybox:1", {"initImage": "busybox:1"}),
         ("{image: web, imageTag: '1.0'}", {"imageTag": "web:1.0"}),
         ("serverImageTag: '1.0'", {"serverImageTag": ":1.0"}),
+        ("db: {image: {repository: db}}", {"db.image.tag": "db"}),
         ("input: {tag: kube}", {}),
     ],
 )
 def test_images_are_read_by_the_usual_keys(values, expected):
-    images = chart_images(yaml.safe_load(values), "2.0")
+    metadata = {"appVersion": "2.0", "dependencies": [{"name": "db"}]}
+    images = chart_images(ChartDefaults(metadata, yaml.safe_load(values)))
     assert {".".join(keys): "".join(found.image) for keys, found in images.items()} == expected

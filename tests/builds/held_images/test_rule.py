@@ -10,7 +10,8 @@ def read(*pods):
     containers = []
     for file, name, *images in map(str.split, pods):
         items = ", ".join("{{name: {}, image: '{}'}}".format(*i.split("=")) for i in images)
-        text = f"apiVersion: v1\nkind: Pod\nmetadata: {{name: {name}}}\nspec: {{containers: [{items}]}}"
+        head = f"apiVersion: v1\nkind: Pod\nmetadata: {{name: {name}}}\n"
+        text = f"{head}spec: {{containers: [{items}]}}"
         containers += containers_of(split_manifests(file, text)[0])
     return containers
 
