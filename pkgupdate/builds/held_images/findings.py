@@ -87,7 +87,7 @@ def _reasons(remedy: str, group: Sequence[HeldImage]) -> Iterator[MergeWarning]:
         redact(f"{remedy} To keep the old version, add {entries} to the policy's `warnings`.")
     )
     for held in group:
-        image = "its image" if held.is_private else "".join(held.image)
+        image = "its image" if held.is_private else _name(held.image)
         message = (
             f"{held.subject} keeps {image}, but the new manifests are for {_name(held.wanted)}"
         )
@@ -97,4 +97,4 @@ def _reasons(remedy: str, group: Sequence[HeldImage]) -> Iterator[MergeWarning]:
 
 def _name(image: ImageRef) -> str:
     """A chart's values may give a version without a name."""
-    return "".join(image).lstrip(":@")
+    return "".join(image).lstrip(":@") if any(image.version) else f"{image.name} without a tag"
