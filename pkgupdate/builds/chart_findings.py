@@ -26,8 +26,14 @@ from pkgupdate.package.model.sources import path_in
 from pkgupdate.references.index import Manifest
 from pkgupdate.sources.helm_hooks import hook_events, is_kept_on_removal
 from pkgupdate.util.file_names import CHART_FILE
+from pkgupdate.util.regex import regex
 from pkgupdate.verdict.reasons import ReasonName, review_finding
 
+_HINTS: Final = {
+    "unmirrored-image": "Set your mirror in the chart's values, or in its template.",
+    "stale-namespace": "Set your namespace in the chart's values, or in its template.",
+}
+_OR_PROTECT: Final = regex(r", or protect [^.]*")
 _PRIVATE: Final = "its details are not shown, since an input is private"
 
 
@@ -72,7 +78,12 @@ def render_warnings(
     crds, comparison = ChangedCrds([], []), comparison_of(render)
     for warning in comparison.resource_warnings(base, crds, policy, lambda _: deployers):
         if applies(warning):
-            yield shown_finding(warning, render)
+            yield shown_finding(warning._replace(hint=_hint(warning)), render)
+
+
+def _hint(warning: MergeWarning) -> str:
+    """Neither a `customize` rule nor a protection acts on what a template renders."""
+    return _HINTS.get(warning.check) or _OR_PROTECT.sub("", warning.hint)
 
 
 def render_reasons(render: Render) -> Iterator[MergeWarning]:

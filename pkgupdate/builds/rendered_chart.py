@@ -58,8 +58,10 @@ def net_renders(steps: Iterable[Iterable[RenderedChart]]) -> tuple[RenderedChart
 def _followed_by(earlier: RenderedChart, later: RenderedChart) -> RenderedChart:
     resources = {resource.id: resource for resource in earlier.resources}
     for resource in later.resources:
-        first = resources.get(resource.id, resource)
-        resources[resource.id] = resource._replace(before=first.before)
-    changed = tuple(r for r in resources.values() if r.before != r.after)
-    switched_off = {*earlier.switched_off, *later.switched_off} - {r.template for r in changed}
+        first = resources.pop(resource.id, resource)
+        is_reverted = resource.after == first.before and resource.before != first.before
+        if not is_reverted:
+            resources[resource.id] = resource._replace(before=first.before)
+    changed = tuple(resources.values())
+    switched_off = {*earlier.switched_off, *later.switched_off}
     return later._replace(resources=changed, switched_off=tuple(sorted(switched_off)))

@@ -21,11 +21,13 @@ from pkgupdate.merge.warnings import rules_enabling_only
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.model.sources import is_below, path_in
 from pkgupdate.package.package_merge import merge_trees
-from pkgupdate.package.tree import MemoryTree
+from pkgupdate.package.tree import FileState, MemoryTree
+from pkgupdate.references.image_fields import tagged_images
+from pkgupdate.references.image_ref import ImageRef
 from pkgupdate.report.display import count
 from pkgupdate.report.effects import classify_changes
 from pkgupdate.report.entries import Entry, Topic
-from pkgupdate.report.image_inventory import compare_images
+from pkgupdate.report.image_inventory import manifests_of
 from pkgupdate.report.image_steps import image_step, short_image_name
 from pkgupdate.report.notation import Notation
 from pkgupdate.report.phrases import Phrase
@@ -82,9 +84,12 @@ class ChartOutput:
         """Add the images that come with a new workload or container."""
         steps = filter(None, (image_step(entry.decision) for entry in self.entries))
         stepped = {name for _, name in steps}
+        old = {image for c in self.changes for image in _images(c.before)}
+        new = dict.fromkeys(image for c in self.changes for image in _images(c.after))
         phrases = []
-        for image in compare_images(self.changes).added:
-            if (name := short_image_name(image.name)) not in stepped:
+        for image in new:
+            name = short_image_name(image.name)
+            if image not in old and name not in stepped:
                 phrases.append(Phrase("+ ", notation.code(name + image.tag)))
         return _with_row(summary, Topic.VERSIONS, phrases)
 
@@ -135,6 +140,11 @@ def _report_of_output(render: RenderedChart) -> Report:
 def _as_tree(texts: Sequence[str]) -> MemoryTree:
     joined = "---\n".join([_ANCHOR, *filter(None, texts)])
     return MemoryTree({_OUTPUT: joined.encode(errors="replace")})
+
+
+def _images(output: FileState | None) -> Iterator[ImageRef]:
+    for resource in manifests_of(_OUTPUT, output):
+        yield from tagged_images(resource.text)
 
 
 def _identity(entry: Entry) -> tuple[object, ...]:

@@ -36,6 +36,11 @@ def test_the_deployer_decides_about_a_warning(old, new, sync, checks):
     assert [warning.check for warning in warnings_of(old, new, sync)] == checks
 
 
+def test_a_hint_advises_no_protection():
+    [warning] = warnings_of(CLAIM % "", "")
+    assert warning.hint == "Back up or migrate the data before pruning."
+
+
 def test_a_private_render_names_only_the_template_and_the_kind():
     [warning] = warnings_of(CLAIM.replace("name: data", "name: harbour") % "", "", is_private=True)
     assert (warning.file, "harbour" in repr(warning)) == ("web/templates/a.yaml", False)

@@ -10,5 +10,5 @@ def step(switched_off, **versions):
 
 def test_a_resource_goes_from_its_first_version_to_its_last():
     first = step(("c.yaml", "d.yaml"), a=("1", "2"), b=("", "1"))
-    second = step((), a=("2", "3"), b=("1", ""), c=("", "1"))
-    assert list(net_renders([first, second])) == step(("d.yaml",), a=("1", "3"), c=("", "1"))
+    second = step((), a=("2", "3"), b=("1", ""))
+    assert list(net_renders([first, second])) == step(("c.yaml", "d.yaml"), a=("1", "3"))
