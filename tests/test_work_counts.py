@@ -41,10 +41,10 @@ BLUEPRINT = Work(git_processes=7, renders=3, merges=1, parsed_documents=132)
 ENCRYPTED = Work(git_processes=65, renders=5, merges=13, parsed_documents=371)
 """The plan is not repeated only to mask the report."""
 DRIVER = Work(git_processes=2, renders=0, merges=1, parsed_documents=7)
-CHART_ADDITION = Work(git_processes=14, merges=2, parsed_documents=24, input_searches=2)
-"""The same as without the searches for a removed path or value."""
+CHART_ADDITION = Work(git_processes=17, merges=3, parsed_documents=63, input_searches=2)
+"""This includes the render, and is the same without the searches for a removed path or value."""
 CHART_REMOVAL = Work(
-    git_processes=15, merges=3, parsed_documents=64, kustomize_processes=1, input_searches=4
+    git_processes=18, merges=4, parsed_documents=75, kustomize_processes=1, input_searches=4
 )
 FLUX = Work(
     git_processes=11, merges=2, parsed_documents=103, kustomize_processes=4, input_searches=10
@@ -181,7 +181,8 @@ def test_the_teams_files_are_searched_only_if_an_update_removes_something(
     )
     additions = {"values.yaml": CHART["values.yaml"] + "size: 1\n"} | resources(1)
     fork.release(DROPS_BACKUP | MOVES_PROD if removes else additions, "v1.0.1")
-    monkeypatch.setenv("PATH", str(Path(program("kustomize")).parent), prepend=os.pathsep)
+    for name in ("kustomize", "helm"):
+        monkeypatch.setenv("PATH", str(Path(program(name)).parent), prepend=os.pathsep)
     assert work_of("update", "p@v1.0.1", "--build") == (
         CHART_REMOVAL if removes else CHART_ADDITION
     )
