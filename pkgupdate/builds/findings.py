@@ -154,7 +154,7 @@ class Findings:
         self._notes: list[NamedNote] = []
         self._review_reasons: list[MergeWarning] = []
         self._all_review_reasons: list[MergeWarning] = []
-        self._in_builds: set[_Subject] = set()
+        self._in_builds: dict[_Subject, set[Target]] = defaultdict(set)
         self._compared: dict[str, Target] = {}
         # The builds that have each finding. The list is empty for a finding about the files.
         self._builds_by_subject: dict[_Subject, list[Target]] = {_subject(w): [] for w in known}
@@ -171,7 +171,8 @@ class Findings:
         placed = self._placed(warnings, target.after.kustomization)
         hidden = [warning for warning in placed if warning.check == HIDDEN_CHANGE]
         placed = [warning for warning in placed if warning.check != HIDDEN_CHANGE]
-        self._in_builds.update(map(_subject, placed))
+        for warning in placed:
+            self._in_builds[_subject(warning)].add(target)
         new = self._new_warnings(placed)
         self._warnings += new
         for subject in set(map(_subject, placed)):
@@ -260,8 +261,10 @@ class Findings:
         file = join_path(self._package, warning.file)
         readers = [target for target in self._compared.values() if file in target.after.files]
         bases = {base for target in readers for base in target.after.folders - {target.folder}}
-        outermost = [target.after for target in readers if target.folder not in bases]
-        return bool(outermost) and all(_overrides_namespace(inputs, file) for inputs in outermost)
+        outermost = [target for target in readers if target.folder not in bases]
+        if not outermost or not self._in_builds.get(_subject(warning), set()).isdisjoint(outermost):
+            return False
+        return all(_overrides_namespace(target.after, file) for target in outermost)
 
     def _is_replaced_job(self, warning: MergeWarning) -> bool:
         """An overlay may add the annotation that makes a deployer replace the Job."""

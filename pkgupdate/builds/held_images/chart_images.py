@@ -52,11 +52,11 @@ def chart_images(
     subcharts = field_values(chart.metadata, "dependencies.*.name", "dependencies.*.alias")
     own = {key: value for key, value in values.items() if key not in subcharts}
     of_subcharts = {key: value for key, value in values.items() if key in subcharts}
-    images = (*_images_in(own, (), app_version_of(chart)), *_images_in(of_subcharts, (), ""))
+    images = (*_images_in(own, (), _app_version(chart)), *_images_in(of_subcharts, (), ""))
     return {image.version_keys: image for image in images}
 
 
-def app_version_of(chart: ChartDefaults) -> str:
+def _app_version(chart: ChartDefaults) -> str:
     """Return the `appVersion`; empty if there is none."""
     return str(chart.metadata.get("appVersion") or "")
 

@@ -1,7 +1,7 @@
 """Find the images that a forked chart keeps, although upstream raises its tag or `appVersion`.
 
-The values say what upstream raised, and where the team pinned it. A render, if there is one,
-decides whether that image runs: its component may be switched off, or a template may pin it.
+The values say what upstream raised, and where the team pinned it. If the chart is rendered,
+`chart_renders.py` decides whether that image runs, and finds the pins that values do not show.
 """
 
 from __future__ import annotations
@@ -11,18 +11,18 @@ from collections.abc import Iterator
 from functools import cached_property
 from typing import TYPE_CHECKING, Any, Final
 
-from pkgupdate.builds.chart_render import ChartUse, Render
+from pkgupdate.builds.chart_render import ChartUse
 from pkgupdate.builds.chart_users import Release, default_user
 from pkgupdate.builds.held_images.chart_images import (
     ChartImage,
     Keys,
-    app_version_of,
     chart_images,
     comes_from,
     has_value,
     raised_defaults,
 )
-from pkgupdate.builds.held_images.containers import Container, containers_of, kept_containers
+from pkgupdate.builds.held_images.chart_renders import RenderedImages
+from pkgupdate.builds.held_images.containers import Container
 from pkgupdate.builds.held_images.findings import HeldImage
 from pkgupdate.builds.held_images.package import PackageFiles
 from pkgupdate.builds.held_images.remedies import replace_value, replace_version
@@ -30,15 +30,14 @@ from pkgupdate.builds.held_images.versions import (
     Raise,
     has_arrived,
     keeps_version,
-    version_text,
 )
 from pkgupdate.builds.usage import Reader
 from pkgupdate.document.encoding import file_text
 from pkgupdate.document.values import to_plain
 from pkgupdate.package.model.manifests import split_manifests
-from pkgupdate.package.model.sources import is_below, path_in
+from pkgupdate.package.model.sources import path_in
 from pkgupdate.references.files import relative_path
-from pkgupdate.references.image_ref import ImageRef, base_name
+from pkgupdate.references.image_ref import ImageRef
 from pkgupdate.sources.source import ChartDefaults
 from pkgupdate.util.file_names import CHART_FILE, VALUES_FILE
 
@@ -65,9 +64,11 @@ def held_in_charts(package: PackageFiles, builds: BuildReport | None) -> Iterato
 class _Chart:
     def __init__(self, package: PackageFiles, folder: str) -> None:
         self._package, self._folder = package, folder
-        self._original = _read_chart(package.original, folder)
-        self._upstream = _read_chart(package.upstream, folder)
-        self._raises = raised_defaults(self._original, self._upstream)
+        original, upstream = (
+            _read_chart(package.original, folder),
+            _read_chart(package.upstream, folder),
+        )
+        self._raises = raised_defaults(original, upstream)
 
     @cached_property
     def _local(self) -> list[ChartDefaults]:
@@ -76,17 +77,20 @@ class _Chart:
         return [_read_chart(read, self._folder) for read in readers]
 
     def held_images(self, use: ChartUse) -> Iterator[HeldImage]:
-        kept = _kept_containers(use.render) if use.render else None
+        if use.render is None:
+            for pin, raised in self._pins(use):
+                yield self._pinned_value(use, pin, pin.image, raised)
+            return
+        rendered = RenderedImages(self._package, use.render)
         explained: set[Container] = set()
         for pin, raised in self._pins(use):
-            running = [c for c in kept or () if comes_from(c.image, pin.image)]
+            running = [c for c in rendered.kept if comes_from(c.image, pin.image)]
             explained.update(running)
-            if kept is None or running:
-                image = running[0].image if running else pin.image
-                yield self._pinned_value(use, pin, image, raised)
-        for container in kept or ():
-            if container not in explained and (missed := self._raise_missed_by(container)):
-                yield self._pinned_template(use, container, missed)
+            if held := next(filter(rendered.may_be_held, running), None):
+                yield self._pinned_value(use, pin, held.image, raised)
+        for container, found in rendered.held.items():
+            if container not in explained:
+                yield self._pinned_template(use, container, found.missed.images)
 
     def _pins(self, use: ChartUse) -> Iterator[tuple[ChartImage, Raise]]:
         if not self._raises:
@@ -98,48 +102,25 @@ class _Chart:
                 if is_kept and not has_arrived(before[keys].image, raised):
                     yield after[keys], raised
 
-    def _raise_missed_by(self, container: Container) -> Raise | None:
-        """Recognize upstream's old version in the output, wherever it comes from."""
-        version, name = version_text(container.image), base_name(container.image.name)
-        raises = list(self._raises.values())
-        old, new = map(app_version_of, (self._original, self._upstream))
-        if new and not raises:  # only the templates know the image
-            raises = [Raise(ImageRef("", f":{old}", ""), ImageRef("", f":{new}", ""))]
-        for raised in raises:
-            is_left = version == version_text(raised.old) != version_text(raised.new)
-            if is_left and base_name(raised.old.name) in (name, "") and version:
-                return None if self._is_kept_upstream(container) else raised
-        return None
-
-    def _is_kept_upstream(self, container: Container) -> bool:
-        defaults = chart_images(self._upstream).values()
-        if any(keeps_version(default.image, container.image) for default in defaults):
-            return True
-        version, package = version_text(container.image), self._package
-        templates = path_in(self._folder, "templates"), path_in(self._folder, "charts")
-        paths = package.from_top(package.merged.sides.upstream.entries)
-        used = (path for path in paths if any(is_below(path, folder) for folder in templates))
-        return any(version in file_text(package.upstream(path)) for path in used)
-
     def _pinned_value(
         self, use: ChartUse, pin: ChartImage, image: ImageRef, raised: Raise
     ) -> HeldImage:
         """Its place is the same with and without Helm, so that one waiver serves both."""
-        user, release = use.user, use.user.release
+        user, release, keys = use.user, use.user.release, pin.keys
         if has_value(release.values, pin.keys) or has_value(release.defaults, pin.keys):
             file = user.file
-            remedy = replace_value(f"the values of {user.title} (`{file}`)", pin, raised.new)
+            remedy = replace_value(f"the values of {user.title} (`{file}`)", pin, raised)
         elif has_value(self._local[1].values, pin.keys):
             file = path_in(self._folder, VALUES_FILE)
-            remedy = replace_value(f"`{file}`", pin, raised.new)
+            remedy = replace_value(f"`{file}`", pin, raised)
         else:
-            file = path_in(self._folder, CHART_FILE)
-            remedy = replace_version(f"`{file}`", pin.image, raised.new, "`appVersion`")
-        return self._finding(use, file, image, raised, remedy)._replace(path=pin.keys)
+            file, keys = path_in(self._folder, CHART_FILE), ("appVersion",)
+            remedy = replace_version(f"`{file}`", pin.image, raised, "`appVersion`")
+        return self._finding(use, file, image, raised, remedy)._replace(path=keys)
 
     def _pinned_template(self, use: ChartUse, container: Container, raised: Raise) -> HeldImage:
         where = f"`{container.file}`, or in the values that it reads"
-        remedy = replace_version(where, container.image, raised.new)
+        remedy = replace_version(where, container.image, raised)
         return self._finding(use, container.file, container.image, raised, remedy)
 
     def _finding(
@@ -147,7 +128,6 @@ class _Chart:
     ) -> HeldImage:
         root, reference = self._package.root, "".join(image)
         has_secret = use.render is not None and use.render.masks.hide(reference) != reference
-        version_files = (path_in(self._folder, name) for name in _VERSION_FILES)
         return HeldImage(
             subject=use.user.title if use.user.kind else "the chart",
             file=relative_path(file, root),
@@ -156,15 +136,8 @@ class _Chart:
             image=image,
             wanted=raised.new,
             remedy=remedy,
-            sources=tuple(relative_path(path, root) for path in version_files),
             is_private=use.is_private or has_secret,
         )
-
-
-def _kept_containers(render: Render) -> list[Container]:
-    old = [container for resource in render.before for container in containers_of(resource)]
-    new = [container for resource in render.after for container in containers_of(resource)]
-    return kept_containers(old, new)
 
 
 def _images_of(release: Release, chart: ChartDefaults) -> dict[Keys, ChartImage]:

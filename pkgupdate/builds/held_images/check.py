@@ -38,7 +38,8 @@ if TYPE_CHECKING:
 class ImageUpdate(NamedTuple):
     """An update of a root package and its subpackages.
 
-    before, after: the root package. decisions: those of the merges, with paths from that.
+    before, after: the root package. folder: where it is in its repository, for the hints.
+    decisions: those of the merges, with paths from that.
     builds: None if nothing was built. build: runs the builds, if the update needed none so far.
     snapshot: what the root package was merged with, if its source is not Git.
     """
@@ -48,6 +49,7 @@ class ImageUpdate(NamedTuple):
     after: Tree
     policy: Policy
     decisions: Callable[[], Iterable[Decision]]
+    folder: str = ""
     builds: BuildReport | None = None
     build: Callable[[], BuildReport | None] = lambda: None
     snapshot: Snapshot | None = None
@@ -133,8 +135,8 @@ def _held_in_rendered_chart(update: ImageUpdate) -> Iterator[HeldImage]:
 
 
 def _without_repository(update: ImageUpdate, merged: MergedPackage) -> PackageFiles:
-    before, after = tree_reader(update.before), tree_reader(update.after)
-    return PackageFiles(merged, "", before, after, update.after)
+    before, after = (tree_reader(tree, update.folder) for tree in (update.before, update.after))
+    return PackageFiles(merged, update.folder, before, after, update.after)
 
 
 def _deployed_texts(

@@ -41,6 +41,11 @@ class Container(NamedTuple):
         return owner.pairs[0][1] if isinstance(owner, Keyed) else format_path(self.path)
 
     @property
+    def place(self) -> tuple[str, str, Path]:
+        """The field in its source file."""
+        return self.file, self.resource, self.path
+
+    @property
     def image_name(self) -> str:
         """The final path component of the image in the file, which outlives a mirror."""
         return base_name(self.written.name)
@@ -91,7 +96,7 @@ def _same(key: Key[Container]) -> Callable[[Matcher[Container]], Pairs[Container
 
 
 _PASSES: Final[Sequence[Pass[Matcher[Container], Container]]] = (
-    Pass("identity", "exact", _same(lambda c: (c.file, c.resource, c.path))),
+    Pass("identity", "exact", _same(lambda c: c.place)),
     Pass("other-file", "exact", _same(lambda c: (c.resource, c.path))),
     Pass("other-namespace", "heuristic", _same(lambda c: (c.file, c.kind_and_name, c.name))),
     Pass("name", "heuristic", _same(lambda c: (c.kind_and_name, c.name))),

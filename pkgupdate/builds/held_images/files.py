@@ -3,24 +3,26 @@
 from __future__ import annotations
 
 import posixpath
-from collections.abc import Callable, Iterable, Mapping, Sequence, Set
+from collections.abc import Iterable, Mapping, Sequence, Set
 from functools import cache
 
 from pkgupdate.builds.held_images.containers import Container, containers_of, with_overrides
+from pkgupdate.builds.usage import Reader
+from pkgupdate.document.encoding import file_text
 from pkgupdate.package.model.kustomization import Kustomization, kustomization_paths
 from pkgupdate.package.model.manifests import split_manifests
 from pkgupdate.package.model.resource_changes import is_deployed
 
 
 class DeployedFiles:
-    """read: returns the text of a path from the package, which is empty if there is no such file.
+    """The files that a reader has.
 
     untracked: for a file, upstream's kustomizations that list it, but are not in the package.
     """
 
     def __init__(
         self,
-        read: Callable[[str], str],
+        read: Reader,
         untracked: Mapping[str, Sequence[Kustomization]] | None = None,
     ) -> None:
         self._read, self._untracked = read, untracked or {}
@@ -66,14 +68,14 @@ class DeployedFiles:
         return with_overrides(containers, kustomization)
 
     def outermost(self, folders: Set[str]) -> list[str]:
-        """Return those of some kustomizations that no other one includes, with components last."""
+        """Return those of some kustomizations that no other one includes."""
         included: set[str] = set()
         pending = list(folders)
         while pending:
             new = self._listed(pending.pop()) - included
             included |= new
             pending += new
-        return sorted(sorted(folders - included), key=self.is_component)
+        return sorted(folders - included)
 
     def is_component(self, folder: str) -> bool:
         """Return whether a path is the folder of a component."""
@@ -86,12 +88,12 @@ class DeployedFiles:
 
     def _read_kustomization(self, folder: str) -> Kustomization | None:
         for path in kustomization_paths(folder):
-            if kustomization := parse_kustomization(path, self._read(path)):
+            if kustomization := parse_kustomization(path, file_text(self._read(path))):
                 return kustomization
         return None
 
     def _read_containers(self, path: str) -> list[Container]:
-        text = self._read(path)
+        text = file_text(self._read(path))
         if "image" not in text:
             return []
         resources = filter(is_deployed, split_manifests(path, text))

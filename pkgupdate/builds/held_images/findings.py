@@ -8,7 +8,7 @@ from typing import Final, NamedTuple
 
 from pkgupdate.builds.held_images.versions import version_text
 from pkgupdate.document.values import MISSING
-from pkgupdate.field_paths import Path
+from pkgupdate.field_paths import Path, format_path
 from pkgupdate.merge.decisions import Decision, Kind, Rule
 from pkgupdate.merge.policy import Policy, short_name
 from pkgupdate.merge.warnings import MergeWarning
@@ -55,20 +55,26 @@ def _keeps_local(decision: Decision) -> bool:
 
 
 def _is_about(decision: Decision, held: HeldImage) -> bool:
-    is_same_resource = bool(held.resource) and short_name(decision.resource) == short_name(
-        held.resource
-    )
+    """A version label has the same values as the image, so the field must show it too."""
+    if held.resource:
+        is_same_document = short_name(decision.resource) == short_name(held.resource)
+    else:
+        is_same_document = decision.file == held.file
     if decision.is_whole:
-        if decision.result != decision.local:
-            return False
         is_whole_file = decision.file == held.file and not decision.resource
-        return is_same_resource or is_whole_file or decision.file in held.sources
-    # A version can be anywhere: in a kustomization, a setter or a chart's values.
-    is_other_image = bool(held.resource) and decision.path[-1:] == ("image",)
-    if is_other_image and not is_same_resource and decision.file not in held.sources:
+        is_covered = is_same_document or is_whole_file or decision.file in held.sources
+        return is_covered and decision.result == decision.local
+    wanted, offered = version_text(held.wanted), str(decision.upstream)
+    if wanted not in offered or wanted in str(decision.result):
         return False
-    wanted = version_text(held.wanted)
-    return wanted in str(decision.upstream) and wanted not in str(decision.result)
+    names_image = "image" in format_path(decision.path).lower() or "image" in offered
+    if is_same_document:
+        is_above = decision.path == held.path[: len(decision.path)]
+        return is_above or (bool(held.resource) and names_image)
+    if decision.file in held.sources:
+        return names_image or "".join(held.wanted) in offered
+    is_setter = decision.path[:1] in (("data",), ("pipeline",))
+    return is_setter and not held.sources
 
 
 def as_reasons(held_images: Sequence[HeldImage], rules: VerdictRules) -> list[MergeWarning]:

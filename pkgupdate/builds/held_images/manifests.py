@@ -14,7 +14,6 @@ from pkgupdate.builds.held_images.package import Neighbour, PackageFiles
 from pkgupdate.builds.held_images.remedies import remedy_for
 from pkgupdate.builds.held_images.rule import Held, Releases
 from pkgupdate.builds.usage import Reader, RepositoryFile
-from pkgupdate.document.encoding import file_text
 from pkgupdate.package.model.kustomization import Kustomization
 from pkgupdate.package.model.sources import path_in
 from pkgupdate.references.files import relative_path
@@ -74,7 +73,7 @@ class Manifests:
         return self._deployed_files(read, ()).with_neighbours(self.package.own_files)
 
     def _deployed_files(self, read: Reader, neighbours: Iterable[Neighbour]) -> DeployedFiles:
-        return DeployedFiles(lambda path: file_text(read(path)), self._by_file(neighbours))
+        return DeployedFiles(read, self._by_file(neighbours))
 
     def _by_file(self, neighbours: Iterable[Neighbour]) -> Mapping[str, Sequence[Kustomization]]:
         by_file = defaultdict(list)

@@ -136,9 +136,9 @@ def may_have_images(path: str) -> bool:
     return path.endswith(MANIFEST_SUFFIXES) or is_kustomization(path)
 
 
-def tree_reader(tree: Tree) -> Reader:
-    """Read a tree by its own paths."""
-    read = reader_with_tree(lambda path: None, "", tree)
+def tree_reader(tree: Tree, folder: str = "") -> Reader:
+    """Read a repository that has only this tree, in a folder."""
+    read = reader_with_tree(lambda path: None, folder, tree)
     return cache(lambda path: _readable(read, path))
 
 

@@ -15,15 +15,13 @@ from pkgupdate.builds.held_images.chart_images import (
     has_value,
     raised_defaults,
 )
-from pkgupdate.builds.held_images.containers import Container, kept_containers
+from pkgupdate.builds.held_images.containers import kept_containers
 from pkgupdate.builds.held_images.files import DeployedFiles
 from pkgupdate.builds.held_images.findings import HeldImage
 from pkgupdate.builds.held_images.package import PackageFiles
 from pkgupdate.builds.held_images.remedies import replace_value
 from pkgupdate.builds.held_images.versions import has_arrived
-from pkgupdate.builds.usage import Reader
 from pkgupdate.builds.value_layers import merged_maps
-from pkgupdate.document.encoding import file_text
 from pkgupdate.sources.helm_chart import load_values
 from pkgupdate.sources.source import ChartDefaults, Download
 
@@ -42,7 +40,10 @@ def held_by_values(package: PackageFiles, old: ChartDefaults, new: Download) -> 
     """Yield each value that keeps a container of the package at its version."""
     assert new.chart
     images = chart_images(new.chart, _values(new))
-    before, after = (_containers(package, read) for read in (package.before, package.after))
+    before, after = (
+        DeployedFiles(read).with_neighbours(package.own_files)
+        for read in (package.before, package.after)
+    )
     kept = kept_containers(before, after)
     for keys, raised in raised_defaults(old, new.chart).items():
         pin = images.get(keys)
@@ -52,13 +53,9 @@ def held_by_values(package: PackageFiles, old: ChartDefaults, new: Download) -> 
         files = [name for name, text in new.values if has_value(load_values(text), pin.keys)]
         if running and files:
             file, image = files[-1], running[0].image
-            remedy = replace_value(f"`{file}`", pin, raised.new)
+            remedy = replace_value(f"`{file}`", pin, raised)
             yield HeldImage("the chart", file, "", pin.keys, image, raised.new, remedy)
 
 
 def _values(download: Download) -> dict[str, Any]:
     return reduce(merged_maps, (load_values(text) for _, text in download.values), {})
-
-
-def _containers(package: PackageFiles, read: Reader) -> list[Container]:
-    return DeployedFiles(lambda path: file_text(read(path))).with_neighbours(package.own_files)

@@ -57,6 +57,21 @@ class Releases:
             else:
                 self._others[new.kind_and_name].append(new)
 
+    def has(self, container: Container) -> bool:
+        """Return whether the new release has a container of that name in that resource."""
+        return bool(self._namesakes(container))
+
+    def overrides_with(self, container: Container, image: ImageRef) -> bool:
+        """Return whether a kustomization of the new release gives a container that version."""
+        overridden = (c for c in self._namesakes(container) if c.image.version != c.written.version)
+        return any(keeps_version(other.image, image) for other in overridden)
+
+    def _namesakes(self, container: Container) -> list[Container]:
+        changed = (change.new for change in self.changes)
+        return [
+            c for c in (*changed, *self._others[container.kind_and_name]) if _is_same(c, container)
+        ]
+
     def held_containers(
         self, before: Sequence[Container], after: Sequence[Container], is_own: Callable[[str], bool]
     ) -> Iterator[Held]:

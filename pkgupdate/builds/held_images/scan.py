@@ -15,11 +15,14 @@ from pkgupdate.references.image_ref import base_name, image_name
 from pkgupdate.util.file_names import CHART_FILE, VALUES_FILE
 from pkgupdate.util.regex import regex
 
-_VALUE: Final = r"""(?:\s|#.*|[>|][-+]?(?=\s)|[&!]\S*)*+["']?([^\s"',}]*)"""
+_QUOTE: Final = r"""\\*["']?"""
+"""A patch inside a string has its quotes and line breaks escaped."""
+_VALUE: Final = rf"""(?:\s|\\n|#.*|[>|][-+]?(?=\s)|[&!]\S*)*+{_QUOTE}([^\s"',}}\\]*)"""
 """A scalar after its key, with any comment, anchor, tag or block indicator between them."""
-_IMAGE: Final = regex(rf"""image["']?(?::|,?\s+["']?value["']?:){_VALUE}""")
+_IMAGE: Final = regex(rf"image{_QUOTE}(?::|,?(?:\s|\\n)*+{_QUOTE}value{_QUOTE}:){_VALUE}")
 """A field, or the operation of a JSON patch."""
 _VERSION_FIELD: Final = regex(rf"""(?i)(image|tag|tagSuffix|digest|sha|appVersion)["']?:{_VALUE}""")
+_VERSION_VALUE: Final = regex(rf"""([vV]ersion)["']?:{_VALUE}""")
 _ALIAS: Final = "*"
 
 
@@ -61,7 +64,7 @@ class ImageScan:
     def add_change(self, path: str, old_text: str, new_text: str) -> None:
         """Compare the two versions of a file."""
         if sets_versions(path):
-            old_fields, new_fields = map(_VERSION_FIELD.findall, (old_text, new_text))
+            old_fields, new_fields = (_version_fields(path, t) for t in (old_text, new_text))
             has_alias = any(value.startswith(_ALIAS) for _, value in new_fields)
             self.is_indirect |= old_fields != new_fields or has_alias
             return
@@ -90,6 +93,13 @@ class ImageScan:
             if mentions & self.left or mentions - self.offered:
                 return True
         return False
+
+
+def _version_fields(path: str, text: str) -> list[tuple[str, str]]:
+    fields = [*_VERSION_FIELD.findall(text), *image_mentions(text)]
+    if posixpath.basename(path) == VALUES_FILE:
+        fields += _VERSION_VALUE.findall(text)
+    return fields
 
 
 def _by_name(mentions: Iterable[Mention]) -> dict[str, list[Mention]]:

@@ -44,28 +44,39 @@ def has_arrived(running: ImageRef, raised: Raise) -> bool:
         1.1.0-rc1                     False
         2.0.0, 2024.5.1               False: that may be the team's own numbering
     """
-    if raised.new.digest and running.digest == raised.new.digest:
-        return True
+    if (
+        running.digest
+        and raised.new.digest
+        and running.digest in (raised.old.digest, raised.new.digest)
+    ):
+        return running.digest == raised.new.digest
     version, old, new = map(version_text, (running, *raised))
-    if version == new:
-        return True
-    if version == old:
-        return False
+    if version in (new, old):
+        return version == new
     if version.startswith(f"{new}-"):
-        return _compare_tags(version, new) >= 0
-    number, old_number, new_number = map(_number, (version, old, new))
+        first_word = version.removeprefix(f"{new}-").partition("-")[0]
+        return _compare_tags(f"{new}-{first_word}", new) >= 0  # unless it is a prerelease
+    number, old_number, new_number = map(version_number, (version, old, new))
     if not (number and new_number):
         return False
-    if number == new_number:  # in a different variant, such as `-alpine`
-        return number != old_number and _compare_tags(version, new) >= 0
-    went_down = _compare_tags(new_number, old_number) < 0
     has_same_major = number.partition(".")[0] == new_number.partition(".")[0]
-    return has_same_major and not went_down and _compare_tags(number, new_number) > 0
+    went_down = _compare_tags(new_number, old_number) < 0
+    if number != new_number and not number.startswith(f"{new_number}."):
+        return has_same_major and not went_down and _compare_tags(number, new_number) > 0
+    if order := _compare_tags(version, new):  # of prereleases
+        return order > 0
+    # In the same variant, as in `-debian-12-r5`, the rest of the tag is a version too.
+    is_other_build = number == new_number and _variant(version) == _variant(new)
+    return old_number != new_number and not is_other_build
 
 
-def _number(version: str) -> str:
+def version_number(version: str) -> str:
     """Return the first version number in a tag; empty if it has none."""
     return next((number.removeprefix("v") for number, _ in find_versions(version, _TAG)), "")
+
+
+def _variant(version: str) -> str:
+    return "".join(filter(str.isalpha, version))
 
 
 def _compare_tags(one: str, other: str) -> int:

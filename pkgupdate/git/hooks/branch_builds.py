@@ -65,7 +65,10 @@ def broken_builds(roots: Sequence[Path], start: Path) -> tuple[list[PackageProbl
                 problems.append(PackageProblem(Code.BUILD, file, 0, warning.message, _HINT))
         held = once_per_remedy(held_by_merge(state, package, (), config.policy(), report))
         reasons = (*report.review_reasons, *held)
-        notes += (printable(f"needs a review: {reason.text}") for reason in reasons)
+        for reason in reasons:
+            notes.append(
+                printable(". ".join(filter(None, (f"needs a review: {reason.text}", reason.hint))))
+            )
         notes += _masked([str(note) for note in report.notes if note.name in _SHOWN_NOTES], root)
         unchecked = (build for build in report.builds if build.status in ("skipped", "broken"))
         notes += (printable(f"build {build.report_line}") for build in unchecked)

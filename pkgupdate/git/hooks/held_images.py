@@ -10,6 +10,7 @@ from pkgupdate.builds.held_images.check import ImageUpdate, held_image_reasons
 from pkgupdate.builds.held_images.package import MergedPackage
 from pkgupdate.merge.policy import OnConflict, Policy
 from pkgupdate.merge.sides import Sides
+from pkgupdate.util.package_site import site_among
 
 if TYPE_CHECKING:
     from pkgupdate.builds.findings import BuildReport
@@ -40,5 +41,6 @@ def held_by_merge(
         yield from merge_trees(sides, policy=keeps_ours, writes=False).decisions
 
     before, after = (tree.own_files(package, ()) for tree in (state.ours, state.index))
-    packages = [MergedPackage("", sides)]
-    return held_image_reasons(ImageUpdate(packages, before, after, policy, decisions, builds))
+    folder = site_among(package, state.index.entries).folder
+    update = ImageUpdate([MergedPackage("", sides)], before, after, policy, decisions)
+    return held_image_reasons(update._replace(folder=folder, builds=builds))

@@ -121,7 +121,8 @@ def check_held_images(
         for directory, sides in log.narrowed.items()
     ]
     update = ImageUpdate(packages, before, after, settings.policy, lambda: plan.decisions)
-    update = update._replace(builds=builds, build=build, snapshot=planner.snapshot)
+    folder = planner.package("").site.folder
+    update = update._replace(folder=folder, builds=builds, build=build, snapshot=planner.snapshot)
     if reasons := once_per_remedy(held_image_reasons(update)):
         plan.found = replace(plan.found, review_reasons=(*plan.review_reasons, *reasons))
 

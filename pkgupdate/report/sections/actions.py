@@ -84,7 +84,9 @@ def report_actions(report: Report, spare_words: int = 0, *, has_mentions: bool =
     # Structural changes are the last reasons: they only point at what the next section describes.
     structural = [r for r in verdict.reasons if r.name == ReasonName.STRUCTURAL_CHANGE]
     first = [r for name in _FIRST for r in verdict.reasons if r.name == name]
-    reasons = reason_actions(r for r in verdict.reasons if r.name not in _PLACED_APART)
+    reasons = reason_actions(
+        (r for r in verdict.reasons if r.name not in _PLACED_APART), report.review_reasons
+    )
     checks = reason_actions(_without_listed_resources(structural, report), report.review_reasons)
     if not (findings or checks) and len(structural) == len(verdict.reasons):
         # Nothing else would say why it asks.

@@ -14,5 +14,5 @@ publish v1.4.0; publish v1.4.1
 team; mkdir app; { map settings 'size: small'; deployment web example.org/web:v1.4.0; } > app/all.yaml; save copy
 must adopt app "$U/app.git/deploy" --original v1.4.0; save track
 must update app@v1.4.1; needs_review held-image
-trigger && says 'In `all.yaml`, set the image to `example.org/web:v1.4.1`'
+trigger && says 'In `app/all.yaml`, set the image to `example.org/web:v1.4.1`'
 trigger || has app/all.yaml web:v1.4.1

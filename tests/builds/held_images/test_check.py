@@ -90,6 +90,67 @@ def test_only_a_collision_that_keeps_the_image_exempts_it(site, winner, expected
     assert [file for file, _ in held(site, f"--on-conflict={winner}")] == expected
 
 
+def protecting(resource, path):
+    entry = json.dumps({"resource": resource, "path": path})
+    return {"pkgupdate.policy": f"{POLICY}protect: [{entry}]\n"}
+
+
+def test_a_protected_version_label_excuses_no_pin(site):
+    def labelled(tag):
+        text = WEB.replace("spec:", f"  labels: {{version: '{tag}'}}\nspec:", 1)
+        return {"web.yaml": text.replace("web:1", f"web:{tag}")}
+
+    local = overlay("../base", tag="1") | protecting("Deployment/web", "metadata.labels")
+    site.prepare(BASE | labelled(1), labelled(2), local)
+    assert held(site) == [("web.yaml", "apps/Deployment/web")]
+
+
+def test_a_protected_images_entry_is_deliberate(site):
+    old, new = (overlay("web.yaml", tag=tag, folder="") for tag in "12")
+    site.prepare(old | {"web.yaml": UNTAGGED}, new, protecting("kustomization.yaml", "images"))
+    assert held(site) == []
+
+
+@pytest.mark.parametrize("is_patch", [False, True])
+def test_a_version_that_upstreams_component_sets_is_held(site, is_patch):
+    def component(tag):
+        patches = [{"patch": WEB.replace("web:1", f"web:{tag}")}] if is_patch else []
+        images = [] if is_patch else [{"name": IMAGE, "newTag": tag}]
+        return kustomization("part", kind="Component", patches=patches, images=images)
+
+    pin = [{"name": IMAGE, "newTag": "1"}]
+    local = kustomization("", resources=["base/web.yaml"], components=["base/part"], images=pin)
+    site.prepare({"web.yaml": UNTAGGED} | component("1"), component("2"), local)
+    assert held(site) == [("web.yaml", "apps/Deployment/web")]
+
+
+def test_a_raise_is_followed_into_a_renamed_resource_and_container(site):
+    old, new = (overlay("web.yaml", tag=tag, folder="") for tag in "12")
+    renamed = {"base/web.yaml": UNTAGGED.replace("name: web", "name: shop")}
+    site.prepare(old | {"web.yaml": UNTAGGED}, new, renamed | overlay("../base", tag="1"))
+    assert held(site) == [("web.yaml", "apps/Deployment/shop")]
+
+
+def test_the_hint_names_the_patch_with_the_pin_in_every_report(site):
+    labels = [{"pairs": {"app": "web", "version": "1-arm64"}}]
+    local = kustomization(
+        "prod", resources=["../base"], labels=labels, patches=[{"path": "p.yaml"}]
+    )
+    site.prepare(BASE, NEW_TAG, local | {"prod/p.yaml": WEB.replace("web:1", "web:1-arm64")})
+    for form in ("text", "markdown"):
+        text = " ".join(site.run("update", "base@v2", "--dry-run", "-o", form).out.split())
+        assert "In `prod/p.yaml`, set the tag to `2-arm64`." in text
+
+
+def test_an_image_from_an_ignored_patch_is_not_quoted(site):
+    local = kustomization("prod", resources=["../base"], patches=[{"path": "p.yaml"}])
+    patch = {"prod/p.yaml": WEB.replace("web:1", "web:0.9-hush"), ".gitignore": "p.yaml\n"}
+    site.prepare(BASE, NEW_TAG, local | patch)
+    verdict = json.dumps(site.report()["verdict"])
+    assert "held-image" in verdict
+    assert "hush" not in verdict
+
+
 def test_an_independent_subpackage_is_checked_against_its_own_upstream(site, tmp_path):
     inner = Repo(tmp_path / "inner")
     inner.commit({"web.yaml": WEB})
@@ -126,7 +187,7 @@ class TestSingleFile:
     def test_following_the_hint_ends_the_review(self, site):
         self.prepare(site, {"base/web.yaml": WEB})
         text = " ".join(site.run("update", "base@v2", "--dry-run").out.split())
-        assert f"In `web.yaml`, set the image to `{IMAGE}:2`." in text
+        assert f"In `base/web.yaml`, set the image to `{IMAGE}:2`." in text
         site.use.commit({"base/web.yaml": NEW_TAG["web.yaml"]})
         assert held(site) == []
 

@@ -5,12 +5,19 @@ import pytest
 import yaml
 
 from pkgupdate.builds.held_images.files import DeployedFiles
+from pkgupdate.builds.usage import RepositoryFile
 from tests.support.conda_programs import program
 from tests.support.deployers import WEB
 from tests.support.upstream_repo import write_files
 
 IMAGE = "example.com/web"
 DIGEST = f"sha256:{'a' * 64}"
+
+
+def deployed(files):
+    return DeployedFiles(
+        lambda path: RepositoryFile(files[path].encode()) if path in files else None
+    )
 
 
 @pytest.mark.parametrize(
@@ -34,17 +41,17 @@ def test_images_entries_apply_as_in_kustomize(entries, tmp_path, processes):
     write_files(tmp_path, files)
     command = [program("kustomize"), "build", tmp_path / "prod"]
     built = yaml.safe_load(subprocess.run(command, capture_output=True, check=True).stdout)
-    (container,) = DeployedFiles(lambda path: files.get(path, "")).of_kustomization("prod")
+    (container,) = deployed(files).of_kustomization("prod")
     assert "".join(container.image) == built["spec"]["template"]["spec"]["containers"][0]["image"]
 
 
 def test_only_a_kustomization_that_lists_a_file_is_its_neighbour():
     listing = {"resources": ["a.yaml"], "images": [{"name": IMAGE, "newTag": "2"}]}
     files = {"a.yaml": WEB, "b.yaml": WEB, "kustomization.yaml": json.dumps(listing)}
-    containers = DeployedFiles(lambda path: files.get(path, "")).with_neighbours(files)
+    containers = deployed(files).with_neighbours(files)
     assert [(c.file, c.image.tag) for c in containers] == [("a.yaml", ":2"), ("b.yaml", ":1")]
 
 
 def test_kustomizations_that_include_each_other_end():
     files = {"a/kustomization.yaml": "resources: [../b]", "b/kustomization.yaml": "bases: [../a]"}
-    assert DeployedFiles(lambda path: files.get(path, "")).of_kustomization("a") == []
+    assert deployed(files).of_kustomization("a") == []

@@ -20,6 +20,8 @@ def scan_of(path, old, new):
         "image: >-\n  web:V\n",
         "image: &server !!str web:V\n",
         "x: &server web:V\nimage: *server\n",
+        r'patch: "image: \"web:V\"\n"',
+        '[{"op":"replace","path":"/spec/image","value":"web:V"}]',
         "- op: replace\n  path: /spec/containers/0/image\n  value: web:V\n",
     ],
 )
@@ -37,6 +39,8 @@ def test_a_raise_is_noticed_in_any_style(template):
         ("web.yaml", "image: web:1\nimage: web:2", "image: web:2\nimage: web:1", True),
         ("kustomization.yaml", "newTag: 1", "newTag: 2", True),
         ("kustomization.yaml", "resources: [a]", "resources: [a, b]", False),
+        ("kustomization.yaml", "path: /image\nvalue: web:1", "path: /image\nvalue: web:2", True),
+        ("values.yaml", "version: 1", "version: 2", True),
         ("Chart.yaml", "appVersion: 1", "appVersion: 2", True),
         ("Chart.yaml", "version: 1", "version: 2", False),
     ],

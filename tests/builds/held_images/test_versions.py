@@ -25,6 +25,11 @@ A, B = (f"@sha256:{letter * 64}" for letter in "ab")
         (":1.1.0-r1", ":1.1.0-r2", ":1.1.0-r0", False),
         (f":1.0.0{A}", f":1.1.0{B}", f":1.0.0{B}", True),
         (A, B, A, False),
+        (f":stable{A}", f":stable{B}", f":stable{A}", False),
+        (":7.0-alpine", ":7.2-alpine", ":7.2.4-alpine", True),
+        (":1.1.0-rc.1", ":1.1.0-rc.2", ":1.1.0", True),
+        (":1.0.0-rc1", ":1.0.0", ":1.0.0-rc1-arm64", False),
+        (":1.0.0-debian-12-r0", ":1.1.0-debian-12-r5", ":1.1.0-debian-12-r0", False),
     ],
 )
 def test_only_the_new_version_or_a_later_one_has_arrived(old, new, running, expected):
