@@ -143,8 +143,9 @@ def _deployed_texts(
     package: PackageFiles, comparisons: Comparisons | None
 ) -> Iterator[tuple[str, str]]:
     """Yield the package's files after the update, and what the builds make of them."""
-    for _, after in comparisons.outputs.values() if comparisons else ():
-        yield from ((m.file, m.text) for m in after.built if package.is_own(m.file))
+    if comparisons:
+        for _, after in comparisons.outputs.values():
+            yield from ((m.file, m.text) for m in after.built if package.is_own(m.file))
     for path in sorted(package.own_files):
         yield path, file_text(package.after(path))
 

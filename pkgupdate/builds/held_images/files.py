@@ -35,7 +35,9 @@ class DeployedFiles:
         containers = []
         for path in sorted(paths):
             in_file = self._written(path)
-            for kustomization in self._neighbours(path) if in_file else ():
+            if not in_file:
+                continue
+            for kustomization in self._neighbours(path):
                 in_file = with_overrides(in_file, kustomization, is_presumed=True)
             containers += in_file
         return containers

@@ -1,10 +1,9 @@
 #!/bin/bash
 # A user expects: a pin of a raised image needs a review, also if upstream forgot to raise an example.
 . "$(dirname "$0")/../prelude.sh" || exit 2
+. "$CHECKOUT/testdata/cases/held-images/helpers.bash" || exit 2
 need kustomize
-publish() { deployment web example.org/web:$1 | sed "s/^  name: web/&\n  namespace: store/" > app/deploy/web.yaml; }
-pin() { mkdir live; printf "resources: [../app]\nimages: [{name: example.org/web, %s}]\n" "$1" > live/kustomization.yaml; save pin; }
-upstream; echo "resources: [web.yaml]" > app/deploy/kustomization.yaml
+upstream
 mkdir app/deploy/examples; deployment demo example.org/web:1.0.0 > app/deploy/examples/demo.yaml
 echo 'resources: [demo.yaml]' > app/deploy/examples/kustomization.yaml
 publish 1.0.0; release v1.0.0; publish 1.1.0; release v1.1.0

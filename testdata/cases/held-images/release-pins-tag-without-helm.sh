@@ -1,12 +1,8 @@
 #!/bin/bash
 # A user expects: a review if a HelmRelease pins the tag of a forked chart, also if nothing is rendered.
 . "$(dirname "$0")/../prelude.sh" || exit 2
-upstream; mkdir app/deploy/templates
-chart() { printf 'apiVersion: v2\nname: notes\nversion: %s\nappVersion: %s\n' "$@" > app/deploy/Chart.yaml; }
-printf 'image:\n  repository: example.org/notes\n  tag: ""\n' > app/deploy/values.yaml
-deployment notes '"{{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}"' > app/deploy/templates/notes.yaml
-chart 1.0.0 2.1.0; release v1.0.0; chart 1.0.1 2.1.4; release v1.0.1
-get v1.0.0
+. "$CHECKOUT/testdata/cases/held-images/helpers.bash" || exit 2
+fork_chart
 printf 'apiVersion: helm.toolkit.fluxcd.io/v2\nkind: HelmRelease\nmetadata:\n  name: notes\nspec:\n' > release.yaml
 echo '  chart: {spec: {chart: ./app, sourceRef: {kind: GitRepository, name: flux-system}}}' >> release.yaml
 trigger && echo '  values: {image: {tag: 2.1.0}}' >> release.yaml

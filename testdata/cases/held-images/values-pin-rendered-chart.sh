@@ -1,14 +1,9 @@
 #!/bin/bash
 # A user expects: a review if their values pin the tag of a rendered chart, and upstream raises appVersion.
 . "$(dirname "$0")/../prelude.sh" || exit 2
+. "$CHECKOUT/testdata/cases/held-images/helpers.bash" || exit 2
 need helm
-mkdir -p notes/templates repo
-printf 'image:\n  repository: example.org/notes\n  tag: ""\n' > notes/values.yaml
-deployment notes '"{{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}"' > notes/templates/notes.yaml
-publish() {
-  printf 'apiVersion: v2\nname: notes\nversion: %s\nappVersion: %s\n' "$@" > notes/Chart.yaml
-  helm package notes -d repo > /dev/null || die package
-}
+publish() { chart notes "$@"; helm package notes -d repo > /dev/null || die package; }
 publish 1.0.0 2.1.0; publish 1.0.1 2.1.0; publish 1.0.2 2.1.4; serve_charts
 team; printf 'image:\n  tag: 2.0.9\n' > values.yaml
 must get --chart "$REPO/notes@1.0.0" app --values values.yaml; save get
