@@ -5,8 +5,11 @@ A password is secret even if Git has it, because a report has more readers than 
     the values or a Secret have    a template writes            a report hides
     password: Blue-Kettle-47       LOGIN=app/Blue-Kettle-47     Blue-Kettle-47
     password: Blue-Kettle-47       the base64 of that line      that base64
+    password: Blue-Kettle-47       LOGIN=BLUE-KETTLE-47         BLUE-KETTLE-47
+    password: 83749261             PIN=8.3749261e+07            8.3749261e+07
     password: hunter2              LOGIN=hunter2                hunter2
     password: postgres             image: postgres:17           nothing: it is an ordinary word
+    password: password             `password:` in config text   nothing: it is a key
     host: db (in a Secret)         HOST=db                      nothing: it is too common
 """
 
@@ -15,6 +18,7 @@ from __future__ import annotations
 from base64 import b64encode
 from collections.abc import Iterable, Iterator, Mapping, Set
 from contextlib import suppress
+from decimal import Decimal
 from typing import Final
 from urllib.parse import quote_plus
 
@@ -31,8 +35,13 @@ from pkgupdate.sources.helm_chart import leaf_values, load_values
 from pkgupdate.sources.known_text import BASE64, KnownText
 from pkgupdate.sources.scalars import decode_base64_text, split_into_documents, walk_scalars
 from pkgupdate.sources.secret_copies import plain_and_base64_forms
+from pkgupdate.util.regex import regex
 
 _NAMING_FIELDS: Final = ("apiVersion", "kind", "name", "namespace", "image")
+_CONFIG_KEY: Final = regex(r"""(?m)^[ \t-]*["']?([A-Z]?[a-z]+|[A-Z]+)["']?[ \t]*(?::(?!\S)|=)""")
+"""Only a plain word counts, since config text may also have tokens as its keys."""
+_WORD_START: Final = regex(r"\b[a-z]")
+_LARGE_NUMBER: Final = regex(r"[1-9][0-9]{6,99}")
 
 
 def masks_of_render(
@@ -80,8 +89,9 @@ def _secrets_in_fragment(fragment: Fragment) -> set[str]:
 
 def _visible_copies(secrets: Set[str], documents: Iterable[Part]) -> set[str]:
     """Return the forms of the secrets that are left after a report has redacted the documents."""
-    forms = {form for secret in secrets for form in _forms_of(secret)}
-    matcher = ListedTexts(secrets)
+    spellings = {spelling for secret in secrets for spelling in _spellings_of(secret)}
+    forms = {form for spelling in spellings for form in _forms_of(spelling)}
+    matcher = ListedTexts(spellings)
     copies = set[str]()
     for text in {document.text for document in documents}:
         if not (texts_in(text, forms) or _encodings_in(text, matcher)):
@@ -89,6 +99,25 @@ def _visible_copies(secrets: Set[str], documents: Iterable[Part]) -> set[str]:
         shown = Mask().mask_text(text)
         copies.update(texts_in(shown, forms), _encodings_in(shown, matcher))
     return copies
+
+
+def _spellings_of(secret: str) -> set[str]:
+    """Return a value as Helm prints it, also after `upper`, `lower` or `title`."""
+    if _LARGE_NUMBER.fullmatch(secret):
+        return {secret, _as_go_float(secret)}
+    title = _WORD_START.sub(lambda letter: letter[0].upper(), secret)
+    return {secret, secret.upper(), secret.lower(), title}
+
+
+def _as_go_float(digits: str) -> str:
+    """Helm reads each number of a values file as a float.
+
+    >>> _as_go_float("83749261"), _as_go_float("1000000")
+    ('8.3749261e+07', '1e+06')
+    """
+    shortest = Decimal(repr(float(digits))).normalize()
+    mantissa, _, exponent = f"{shortest:e}".partition("e")
+    return f"{mantissa}e{int(exponent):+03}"
 
 
 def _forms_of(secret: str) -> set[str]:
@@ -121,3 +150,5 @@ def _names_in(document: Part) -> Iterator[str]:
             yield from steps
             if steps and steps[-1] in _NAMING_FIELDS:
                 yield scalar.text
+            elif "\n" in scalar.text:
+                yield from _CONFIG_KEY.findall(scalar.text)

@@ -41,6 +41,10 @@ def masked_texts(values, *documents):
         pytest.param('Blue"Kettle', '"Blue\\"Kettle"', 'Blue"Kettle', id="escaped"),
         pytest.param("hunter2", "hunter2", "hunter2", id="short"),
         pytest.param("20481234", '"20481234"', "20481234", id="a number"),
+        pytest.param("83749261", *["8.3749261e+07"] * 2, id="a number as a float"),
+        pytest.param(PASSWORD, *[PASSWORD.upper()] * 2, id="upper"),
+        pytest.param(PASSWORD, *[encoded(PASSWORD.lower())] * 2, id="lower and base64"),
+        pytest.param("blue-kettle", *["Blue-Kettle"] * 2, id="title"),
     ],
 )
 def test_a_copy_of_a_password_in_the_values_is_hidden(password, written, hidden):
@@ -67,6 +71,12 @@ def test_a_password_needs_no_mask_where_reports_hide_it_anyway():
 
 def test_a_password_that_is_also_the_name_of_an_image_stays_visible():
     assert masked_texts("password: postgres", pod("postgres", image="postgres:17")) == set()
+
+
+@pytest.mark.parametrize(("key", "hidden"), [("password", set()), (PASSWORD, {PASSWORD})])
+def test_a_key_of_config_text_stays_visible_if_it_is_a_plain_word(key, hidden):
+    config = f"kind: ConfigMap\ndata:\n  a.yml: |\n    redis:\n      {key}: ''\n"
+    assert masked_texts(f"password: {key}", config) == hidden
 
 
 def test_a_common_value_of_a_secret_stays_visible():
