@@ -77,7 +77,7 @@ class ChartOutput:
             )
             return self._path_in_chart(file) is not None and not is_unrendered
 
-        others = (entry for entry in of_files if not is_replaced(entry))
+        others = (_with_own_topic(entry) for entry in of_files if not is_replaced(entry))
         return sorted([*self.entries, *others], key=lambda entry: entry.name.text)
 
     def with_new_images(self, summary: TopicSummary, notation: Notation) -> TopicSummary:
@@ -126,6 +126,13 @@ class ChartOutput:
             if is_below(path, render.chart):
                 return path.removeprefix(path_in(render.chart, ""))
         return None
+
+
+def _with_own_topic(entry: Entry) -> Entry:
+    """The version of a chart's dependency is no image."""
+    file, path = entry.decision.file, entry.decision.path
+    is_dependency = posixpath.basename(file) == CHART_FILE and path[:1] == ("dependencies",)
+    return entry._replace(topic=Topic.DEPENDENCIES) if is_dependency else entry
 
 
 @lru_cache(maxsize=8)  # a pull request shows it in two sections

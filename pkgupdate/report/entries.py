@@ -37,6 +37,7 @@ class Topic(StrEnum):
     ADDED = "Added"
     CONTAINERS = "Containers"
     VERSIONS = "Images and versions"
+    DEPENDENCIES = "Dependencies"
     SETTINGS = "Arguments and settings"
     PERMISSIONS = "Permissions"
     EXPOSURE = "Exposure"

@@ -122,7 +122,7 @@ def _render_changes(report: Report, page: Page, elsewhere: str) -> Iterator[Text
     if not entries:
         return
     if report.renders:
-        yield from _render_chart_output(report, entries, page)
+        yield from render_chart_output(report, entries, page)
         return
     title = Text(_changes_title(report), "bold")
     if listing := _short_listing(entries, page):
@@ -146,7 +146,8 @@ def _short_listing(entries: list[Entry], page: Page) -> list[Text]:
     return lines if len(lines) <= _WHOLE_LINES else []
 
 
-def _render_chart_output(report: Report, of_files: list[Entry], page: Page) -> Iterator[Text]:
+def render_chart_output(report: Report, of_files: list[Entry], page: Page) -> Iterator[Text]:
+    """Summarize what a forked chart renders differently. of_files: the changes to its files."""
     from pkgupdate.report.chart_output import ChartOutput
     from pkgupdate.report.notation import PLAIN
     from pkgupdate.report.topic_lines import render_topics

@@ -30,6 +30,7 @@ _LESSER_ASPECTS: Final = {
 }
 _MAX_NAMED: Final = 2
 _MAX_CATEGORIES: Final = 4
+_LEADING_WORKLOADS: Final = 3
 
 
 class TopicRow(NamedTuple):
@@ -73,7 +74,13 @@ def _rows(
     """Return the phrases by the resources that they apply to. Equal changes appear once."""
     if topic in (Topic.REMOVED, Topic.ADDED):
         ordered = sorted(entries, key=lambda e: not is_workload(_name(e).kind))
-        return [TopicRow("", list(dict.fromkeys(_name_phrase(e, notation) for e in ordered)))]
+        phrases = list(dict.fromkeys(_name_phrase(entry, notation) for entry in ordered))
+        if topic is Topic.ADDED:
+            # A summary shows gains first, so bindings would otherwise crowd out a new DaemonSet.
+            workloads = {_name(entry) for entry in entries if is_workload(_name(entry).kind)}
+            for position in range(min(len(workloads), _LEADING_WORKLOADS)):
+                phrases[position] = phrases[position]._replace(is_gain=True)
+        return [TopicRow("", phrases)]
     if topic is Topic.RULES:
         return [TopicRow("", rule_phrases(entries, notation))]
     rows = []

@@ -97,6 +97,15 @@ def summary_blocks(report: Report) -> dict[str, list[StyledLine]]:
     return {name: lines for name, lines in blocks.items() if lines}
 
 
+def _chart_output_lines(report: Report) -> list[StyledLine]:
+    from pkgupdate.report.effects import classify_changes
+    from pkgupdate.report.fitting import Page
+    from pkgupdate.report.short_text import render_chart_output
+
+    lines = render_chart_output(report, classify_changes(report), Page(sys.maxsize, color=True))
+    return list(map(_styled_pieces, lines))
+
+
 def _styled_pieces(line: Text) -> StyledLine:
     cuts = {0, len(line.plain), *(edge for span in line.spans for edge in span[:2])}
     pieces = []
@@ -129,6 +138,8 @@ def report_page(package: PackageReport) -> PackagePage:
     overview = summary_blocks(report)
     for name in ("collisions", "warnings"):  # the file has them in full, with the documents
         overview.pop(name, None)
+    if report.renders:  # the documents are only the chart's files
+        overview["rendered"] = _chart_output_lines(report)
     return PackagePage(
         folder,
         package_lines(report)[0] if report.packages else "Merge",

@@ -3,13 +3,22 @@
 from dataclasses import replace
 
 from pkgupdate.builds.rendered_chart import RenderedChart, RenderedResource
+from pkgupdate.merge.policy import Policy
+from pkgupdate.merge.sides import Sides
 from pkgupdate.package.changes import FileChange
+from pkgupdate.package.package_merge import merge_trees
 from pkgupdate.package.tree import FileKind, FileState
 from pkgupdate.report.chart_output import ChartOutput
+from pkgupdate.report.effects import classify_changes
 from pkgupdate.report.entries import Topic
+from pkgupdate.report.fitting import Page
 from pkgupdate.report.notation import PLAIN
-from pkgupdate.report.report import make_report
+from pkgupdate.report.report import PackageReport, make_report
+from pkgupdate.report.topic_lines import render_topics
 from pkgupdate.report.topics import summarize_by_topic
+from pkgupdate.review.page import report_page
+from tests.support.reports import PACKAGE
+from tests.support.team_files import tree
 
 POD = "apiVersion: v1\nkind: Pod\nmetadata: {name: %s}\nspec: {containers: [{image: '%s'}]}\n"
 WEB = RenderedResource(
@@ -46,3 +55,33 @@ def test_the_renders_of_two_clusters_share_one_summary():
         Topic.CHART_FILES: ["values.yaml"],
     }
     assert routine.rest == "documentation and tests in 1 file"
+
+
+def report_with(*resources):
+    """The update also takes a dependency from version 1.0.0 to 2.0.0."""
+    chart = "apiVersion: v2\nname: web\ndependencies:\n- {name: db, version: %s}\n"
+    old, new = (tree({"Chart.yaml": chart % version}) for version in ("1.0.0", "2.0.0"))
+    merge = merge_trees(Sides(old, new, old), policy=Policy())
+    report = make_report("update", merge.decisions, merge.changes)
+    renders = (RenderedChart("", (), resources, ()),)
+    return replace(report, renders=renders, packages=(PACKAGE,))
+
+
+def test_a_dependency_is_not_listed_among_the_images():
+    report = report_with()
+    entries = ChartOutput(report).instead_of_files(classify_changes(report))
+    assert list(summarize_by_topic(entries, PLAIN, "").rows) == [Topic.DEPENDENCIES]
+
+
+def test_a_new_workload_is_named_before_new_bindings():
+    head = "apiVersion: rbac.authorization.k8s.io/v1\nkind: RoleBinding\n"
+    bindings = [RenderedResource("b", n, "", f"{head}metadata: {{name: {n}}}\n") for n in "abc"]
+    agent = "apiVersion: apps/v1\nkind: DaemonSet\nmetadata: {name: agent}\n"
+    output = ChartOutput(report_with(*bindings, RenderedResource("a", "agent", "", agent)))
+    lines = render_topics(summarize_by_topic(output.entries, PLAIN, ""), Page(72), 1)
+    assert next(lines).plain.split()[:2] == ["Added", "DaemonSet"]
+
+
+def test_the_html_report_has_the_summary():
+    page = report_page(PackageReport("", report_with(AGENT), None))
+    assert "Pod agent" in "".join(text for line in page.overview["rendered"] for text, _ in line)

@@ -113,7 +113,7 @@ def _without_steps(
         return f"yours stay as they are, while upstream has {lost[0]}{more}"
     has_images = any(package.has_images for package in report.packages)
     # A chart's `tag` or a resource's `version` changes an image without naming it.
-    has_new_version = any(entry.topic is Topic.VERSIONS for entry in entries)
+    has_new_version = any(entry.topic in (Topic.VERSIONS, Topic.DEPENDENCIES) for entry in entries)
     # A report without files, such as a stored one, cannot know.
     is_known = bool(report.changes) and not has_new_version
     if not (has_images and is_known and is_unchanged):
