@@ -115,7 +115,7 @@ class ArgoValues:
         is_open = has_open_parameter(name) or "$" in SOURCE_REFERENCE.sub("", name, 1)
         is_missing = not paths and not value_at_path(helm, "ignoreMissingValueFiles")
         unknown = f"`{name}`" if is_open or is_missing or "**" in name else ""
-        yield from (Layer(Form.PATH, path, unknown=unknown) for path in paths)
+        yield from (Layer(Form.PATH, path, unknown=unknown, is_literal=True) for path in paths)
         if unknown and not paths:
             yield unknown_layer(unknown)
 

@@ -26,6 +26,7 @@ from pkgupdate.builds.gitops_reading import DeployerReader
 from pkgupdate.builds.gitops_search import may_have_gitops_resources
 from pkgupdate.builds.kustomize import Builder
 from pkgupdate.builds.team_files import TeamFiles
+from pkgupdate.builds.unread_chart_users import files_of_unread_users
 from pkgupdate.builds.value_layers import Form, Layer, MergedValues, unknown_layer
 from pkgupdate.document.kubernetes_values import kubernetes_data
 from pkgupdate.package.checks.deployers import SyncPolicy
@@ -101,7 +102,7 @@ class ChartUser(NamedTuple):
 
 
 class ChartUsers(NamedTuple):
-    """known: those whose values were read. others: the users of other kinds, in words."""
+    """known: those whose values were read. others: all other users, in words."""
 
     known: Sequence[ChartUser]
     others: Sequence[str]
@@ -126,7 +127,9 @@ def find_chart_users(files: TeamFiles, chart: str, *, may_build: bool) -> ChartU
     """
     reader = _UserReader(files, chart, may_build=may_build)
     known = [*reader.helm_releases(), *reader.applications()]
-    return ChartUsers(known, list(ChartValues(files).indirect_users(chart)))
+    others = list(ChartValues(files).indirect_users(chart))
+    others += (f"`{file}`" for file in files_of_unread_users(files, chart))
+    return ChartUsers(known, others)
 
 
 class _UserReader:

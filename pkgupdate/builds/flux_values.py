@@ -80,9 +80,10 @@ class FluxValues:
             (r for r in self._releases if (r.file, r.name) == (written.file, written.name)),
             _Release(written.file, data, written.name),
         )
+        namespace = value_at_path(data, "metadata.namespace")
         maps, single_values = [], []
         for reference in field_values(data, "spec.valuesFrom.*"):
-            layer = self._deployed_reference(release, reference, cluster, built)
+            layer = self._deployed_reference(release, namespace, reference, cluster, built)
             if not (target := value_at_path(reference, "targetPath")):
                 maps.append(layer)
                 continue
@@ -101,10 +102,15 @@ class FluxValues:
         for name in field_values(spec, "valuesFile", "valuesFiles.*"):
             path = folder_in_repository(name) or ""
             if self._files.followed(path) or not value_at_path(spec, "ignoreMissingValuesFiles"):
-                yield Layer(Form.PATH, path, is_default=True)
+                yield Layer(Form.PATH, path, is_default=True, is_literal=True)
 
     def _deployed_reference(
-        self, release: _Release, reference: Any, cluster: str, built: Sequence[Manifest]
+        self,
+        release: _Release,
+        namespace: Any,
+        reference: Any,
+        cluster: str,
+        built: Sequence[Manifest],
     ) -> Layer:
         kind, name, key = _reference_parts(reference)
         unknown = unknown_layer(f"{kind} `{name}`")
@@ -112,10 +118,11 @@ class FluxValues:
             return unknown
         layers: list[Layer] = []
         for resource in built:
-            if (resource.kind, resource.name) == (kind, name):
+            is_named = (resource.kind, resource.name) == (kind, name)
+            if is_named and _may_be_same(namespace, resource.namespace):
                 layers += _written_values(resource.file, resource.data, key)
         if not layers:
-            written = self._referenced(release, reference)
+            written = self._referenced(release, reference, namespace)
             layers = nearest_to(cluster, written, lambda layer: layer.file)
         return layers[0] if len(layers) == 1 else unknown
 
@@ -156,20 +163,27 @@ class FluxValues:
             if not patch.has_chart and _belongs_to(release, complete, patch.file, patch.namespace):
                 yield patch
 
-    def _referenced(self, release: _Release, reference: Any) -> Iterator[Layer]:
-        """Yield what the files have for an entry of `valuesFrom`."""
+    def _referenced(
+        self, release: _Release, reference: Any, namespace: Any = None
+    ) -> Iterator[Layer]:
+        """Yield what the files have for an entry of `valuesFrom`.
+
+        namespace: leave out the objects that name a different one.
+        """
         kind, name, key = _reference_parts(reference)
         users = [
             r for r in self._releases if name in field_values(r.data, "spec.valuesFrom.*.name")
         ]
         for file, data in self._files.documents_with(name):
-            if not _belongs_to(release, users, file, value_at_path(data, "metadata.namespace")):
+            its_namespace = value_at_path(data, "metadata.namespace")
+            if not _belongs_to(release, users, file, its_namespace):
                 continue
-            if _is(data, kind, name):
+            if _is(data, kind, name) and _may_be_same(namespace, its_namespace):
                 yield from _written_values(file, data, key)
             elif kind in _GENERATORS:
                 for generator in field_values(data, f"{_GENERATORS[kind]}.*"):
-                    if value_at_path(generator, "name") == name:
+                    target = data.get("namespace") or value_at_path(generator, "namespace")
+                    if value_at_path(generator, "name") == name and _may_be_same(namespace, target):
                         yield from _generated_values(file, generator, key)
 
 
@@ -188,6 +202,11 @@ def _generated_values(kustomization: str, generator: Any, key: str) -> Iterator[
 
 def _is(data: Any, kind: str, name: str) -> bool:
     return (value_at_path(data, "kind"), value_at_path(data, "metadata.name")) == (kind, name)
+
+
+def _may_be_same(namespace: Any, other: Any) -> bool:
+    """Flux looks only in the release's namespace. An overlay may set one that is missing."""
+    return not namespace or not other or namespace == other
 
 
 def _belongs_to(release: _Release, rivals: Sequence[_Release], file: str, namespace: Any) -> bool:

@@ -19,17 +19,20 @@ from __future__ import annotations
 import posixpath
 from collections import defaultdict
 from collections.abc import Iterator, Mapping, Set
-from typing import Any, Final, NamedTuple
+from typing import Final, NamedTuple
 
 from pkgupdate import profiles
 from pkgupdate.builds.gitops_deployer import (
-    SOURCE_REFERENCE,
     Repository,
-    folder_in_repository,
-    values_file_pattern,
 )
 from pkgupdate.builds.gitops_search import may_have_gitops_resources
-from pkgupdate.builds.located_data import Located, embedded_documents
+from pkgupdate.builds.named_paths import (
+    StringValue,
+    may_be_in_repository,
+    path_among,
+    source_of,
+    string_values,
+)
 from pkgupdate.builds.team_files import TeamFiles
 from pkgupdate.builds.usage import Reader
 from pkgupdate.document.encoding import file_text
@@ -37,12 +40,9 @@ from pkgupdate.merge.warnings import MergeWarning
 from pkgupdate.package.model.file_types import KUSTOMIZATIONS, is_kustomization
 from pkgupdate.package.model.manifests import split_manifests
 from pkgupdate.package.model.sources import ancestors, is_below, path_in
-from pkgupdate.references.fields import field_values, value_at_path
-from pkgupdate.references.files import join_path
+from pkgupdate.references.fields import value_at_path
 from pkgupdate.util.file_names import CHART_FILE, MANIFEST_SUFFIXES
-from pkgupdate.util.regex import regex
 
-_PREFIX: Final = regex(r"(?:file://)?(?:\$[\w-]+/|\$\{[^{}]*\}/|\{\{[^{}]*\}\}/)*")
 _ENTRY_FILES: Final = (*KUSTOMIZATIONS, CHART_FILE)
 """A folder with one of these is deployed as that file says, wherever its manifests are."""
 _HINT: Final = "Change the path, or remove the reference."
@@ -53,22 +53,6 @@ class _Removal(NamedTuple):
 
     problem: str
     is_nested: bool = False
-
-
-class _Value(NamedTuple):
-    """A string, with the keys that lead to it and the map that has each key."""
-
-    text: Located
-    keys: tuple[str, ...]
-    maps: tuple[Any, ...]
-
-    @property
-    def key(self) -> str:
-        return self.keys[-1] if self.keys else ""
-
-    def map_above(self, *keys: str) -> Any:
-        """Return the map from which these keys lead to the string, if they do."""
-        return self.maps[-len(keys)] if self.keys[-len(keys) :] == keys else None
 
 
 def removed_path_warnings(
@@ -84,7 +68,7 @@ def removed_path_warnings(
         return
     for file in _files_to_search(files, removals):
         original = file_text(update.original(file)) if files.is_from_upstream(file) else ""
-        for value in _values(files.documents(file), set()):
+        for value in string_values(files.documents(file), set()):
             path = _resolve(value, removals, after)
             if path is None or (file, path) in followed or value.text in original:
                 continue
@@ -114,47 +98,13 @@ def _files_to_search(files: TeamFiles, removals: Mapping[str, _Removal]) -> Iter
             yield path
 
 
-def _values(
-    data: Any, seen: set[int], keys: tuple[str, ...] = (), maps: tuple[Any, ...] = ()
-) -> Iterator[_Value]:
-    """Also yield those of embedded YAML. seen: the collections that an alias may repeat."""
-    if isinstance(data, Located) and (data.is_block or "\n" in data.strip()):
-        yield from _values(embedded_documents(data), set(), keys, maps)
-    elif isinstance(data, Located):
-        yield _Value(data, keys, maps)
-    elif data and id(data) not in seen:
-        seen.add(id(data))
-        if isinstance(data, dict):
-            for name, child in data.items():
-                yield from _values(child, seen, (*keys, name), (*maps, data))
-        else:
-            for item in data:
-                yield from _values(item, seen, keys, maps)
-
-
-def _resolve(value: _Value, removals: Mapping[str, _Removal], after: Repository) -> str | None:
+def _resolve(value: StringValue, removals: Mapping[str, _Removal], after: Repository) -> str | None:
     """Return the removed path that a value means, if there is one."""
     text = value.text.strip()
     is_one_word = "/" not in text and "." not in text
     if not text.strip("./") or (is_one_word and not _is_path_key(value.key)):
         return None
-    if (values_file := _values_file(value)) in removals:
-        return values_file
-    if value.key in profiles.names("file_references", "keyed_field"):
-        text = text.rpartition("=")[2]
-    name = _PREFIX.sub("", text, count=1)
-    nearby, from_root = join_path(posixpath.dirname(value.text.file), name), join_path("", name)
-    if nearby in removals:
-        return nearby
-    exists_nearby = after.read(nearby) or after.has_folder(nearby)
-    return from_root if from_root in removals and not exists_nearby else None
-
-
-def _values_file(value: _Value) -> str | None:
-    """Argo CD looks for `valueFiles` in the source's folder, or at the root after a slash."""
-    folder = value_at_path(value.map_above("helm", "valueFiles"), "path")
-    chart = folder_in_repository(folder) if folder else None
-    return None if chart is None else values_file_pattern(value.text, chart)
+    return path_among(removals, value, after)
 
 
 def _is_path_key(key: str) -> bool:
@@ -162,40 +112,14 @@ def _is_path_key(key: str) -> bool:
     return key in profiles.names("file_references", "field") or key.lower().endswith(endings)
 
 
-def _is_affected(value: _Value, removal: _Removal, files: TeamFiles) -> bool:
+def _is_affected(value: StringValue, removal: _Removal, files: TeamFiles) -> bool:
     """The fields around a path may show that it is in a different repository, or is recursive."""
-    source = _source_of(value)
-    flux_source = value_at_path(source, "sourceRef")
-    if flux_source and not _may_be_own_source(value.text.file, flux_source, files):
-        return False
-    is_recursive = bool(flux_source) or value_at_path(source, "directory.recurse") == "true"
+    source = source_of(value)
+    is_flux = bool(value_at_path(source, "sourceRef"))
+    is_recursive = is_flux or value_at_path(source, "directory.recurse") == "true"
     if removal.is_nested and is_recursive:
         return False
-    return files.is_own_url(value_at_path(source, "repoURL"))
-
-
-def _source_of(value: _Value) -> Any:
-    """Return the map that says which repository a path is in."""
-    if reference := SOURCE_REFERENCE.match(value.text):
-        sources = field_values(value.map_above("sources", "helm", "valueFiles"), "sources.*")
-        return next((s for s in sources if value_at_path(s, "ref") == reference[1]), None)
-    if _values_file(value):
-        return value.map_above("helm", "valueFiles")
-    return (
-        value.map_above("directories", "path")  # an ApplicationSet's Git generator
-        or value.map_above("files", "path")
-        or value.map_above("path")
-        or value.map_above("chart")
-        or value.map_above("valuesFiles")
-    )
-
-
-def _may_be_own_source(file: str, reference: Any, files: TeamFiles) -> bool:
-    """A patch or a chart's values may leave out the kind, and a template may fill it in."""
-    kind = value_at_path(reference, "kind")
-    if kind == "GitRepository":
-        return files.is_own_flux_source(file, reference)
-    return kind not in ("OCIRepository", "HelmRepository", "Bucket")
+    return may_be_in_repository(value, files)
 
 
 class _Removals:

@@ -49,6 +49,7 @@ class Layer(NamedTuple):
     key: for a single value, its name as `--set` takes it. file: where the content is written.
     unknown: names the layer if a render must leave it out, as in "Secret `db`".
     is_default: it takes the place of the chart's `values.yaml`.
+    is_literal: the tool reads it straight from Git, so nothing substitutes variables in it.
     """
 
     form: Form
@@ -57,6 +58,7 @@ class Layer(NamedTuple):
     file: str = ""
     unknown: str = ""
     is_default: bool = False
+    is_literal: bool = False
 
 
 def unknown_layer(what: str) -> Layer:
@@ -110,10 +112,10 @@ class MergedValues:
             self._set(layer)
             return
         for values in self._maps(layer):
-            if layer.is_default:  # Flux substitutes nothing in these files
+            if layer.is_default:
                 self.defaults = merged_maps(self.defaults or {}, values)
             else:
-                self.values = merged_maps(self.values, self._known_part(values))
+                self.values = merged_maps(self.values, self._known_part(values, layer))
 
     def _maps(self, layer: Layer) -> list[dict[str, Any]]:
         if layer.form is Form.MAP:
@@ -121,9 +123,12 @@ class MergedValues:
         name, text = "values that are not valid YAML", str(layer.content or "")
         if layer.form is Form.PATH:
             path = self._files.followed(layer.content)
-            self.paths.update(filter(None, (layer.content, path)))
             name, text = f"`{layer.content}`", self._files.text(path) if path else ""
-            if not path or is_encrypted(text):
+            is_left_out = not path or is_encrypted(text)
+            # The output has nothing of such a file, so a private one is no reason to hide it.
+            if not (is_left_out and self._stays_the_same(layer.content)):
+                self.paths.update(filter(None, (layer.content, path)))
+            if is_left_out:
                 self.unknown.append(name)
                 return []
         documents = [m for m in split_manifests("", text) if not m.part.is_empty]
@@ -133,31 +138,39 @@ class MergedValues:
         self.unknown.append(name)
         return []
 
+    def _stays_the_same(self, path: str) -> bool:
+        file = self._files.update.after(path)
+        return file is not None and file == self._files.update.before(path)
+
     def _set(self, layer: Layer) -> None:
         key, text = str(layer.key), str(layer.content)
         steps = [int(index) if index else _unescaped(name) for name, index in _STEP.findall(key)]
         if not (steps and isinstance(steps[0], str)):
             self.unknown.append("a parameter without a name")
-        elif self._is_known(key) and self._is_known(text):
+        elif self._is_known(key, layer, key) and self._is_known(text, layer, key):
             value = text if layer.form is Form.SET_STRING else _parsed_setting(text)
             self.values = _with_value(self.values, steps, value)
 
-    def _known_part(self, values: dict[str, Any]) -> dict[str, Any]:
+    def _known_part(self, values: dict[str, Any], layer: Layer, above: str = "") -> dict[str, Any]:
         """Helm replaces a list as a whole, so one unknown item makes all of it unknown."""
         known = {}
         for key, value in values.items():
-            if isinstance(value, dict) and self._is_known(key):
-                known[key] = self._known_part(value)
-            elif self._is_known(key) and self._is_known(str(value)):
+            name = f"{above}{key}"
+            if not self._is_known(key, layer, name):
+                continue
+            if isinstance(value, dict):
+                known[key] = self._known_part(value, layer, f"{name}.")
+            elif self._is_known(str(value), layer, name):
                 known[key] = value
         return known
 
-    def _is_known(self, text: str) -> bool:
+    def _is_known(self, text: str, layer: Layer, key: str) -> bool:
         if mentions_ciphertext(text):
             self.unknown.append("encrypted values")
             return False
-        if self._is_variable(text):
-            self.unknown.append("variables")
+        if not layer.is_literal and self._is_variable(text):
+            place = layer.content if layer.form is Form.PATH else key
+            self.unknown.append(f"the variables in `{place}`")
             return False
         return True
 

@@ -3,6 +3,7 @@
 import pytest
 
 from pkgupdate.builds.chart_users import find_chart_users
+from pkgupdate.builds.team_files import TeamFiles
 from tests.support.deployers import resource
 from tests.support.team_files import PACKAGE, helm_application, helm_release, team_files
 
@@ -57,7 +58,24 @@ CASES = {
         {},
         ("Secret `given`",),
     ),
-    "a variable": (release("values: {a: {b: '${B}', c: 1}}"), {"a": {"c": 1}}, ("variables",)),
+    "a variable": (
+        release("values: {a: {b: '${B}', c: 1}}"),
+        {"a": {"c": 1}},
+        ("the variables in `a.b`",),
+    ),
+    "a ConfigMap of a different namespace": (
+        {
+            "r.yaml": helm_release(FROM_MAP).replace("{name: web}", "{name: web, namespace: a}"),
+            "m.yaml": MAP.replace("given", "given, namespace: b") % "values.yaml: 'a: 1'",
+        },
+        {},
+        ("ConfigMap `given`",),
+    ),
+    "nothing substitutes in Argo CD's files": (
+        application("{valueFiles: [/v.yaml]}", v="a: ${HOME} $ARGOCD_APP_NAME"),
+        {"a": "${HOME} $ARGOCD_APP_NAME"},
+        (),
+    ),
     "postRenderers": (release("postRenderers: [{kustomize: {}}]"), {}, ("`postRenderers`",)),
     "Argo CD's order": (
         application(
@@ -88,7 +106,7 @@ CASES = {
     "a set's open parameter": (
         application_set({"valuesObject": {"a": "{{name}}", "b": 1}}),
         {"b": 1},
-        ("variables",),
+        ("the variables in `a`",),
     ),
     "a set's open file": (
         application_set({"valueFiles": ["/x/{{name}}.yaml"]}) | {"x/prod.yaml": "a: 1"},
@@ -110,6 +128,15 @@ def test_values_files_of_flux_replace_the_defaults():
     [user] = users(local).known
     assert (user.release.defaults, user.values) == ({"a": 1}, {})
     assert user.inputs == {"r.yaml", "v.yaml"}
+
+
+def test_an_untracked_file_that_is_left_out_is_no_input():
+    generator = "configMapGenerator: [{name: given, files: [values.yaml=v.yaml]}]\n"
+    files = team_files(release(FROM_MAP, kustomization=generator, v="a: 1"))
+    tracked = TeamFiles(files.update, set(files.paths) - {"v.yaml"}, list)
+    [user] = find_chart_users(tracked, PACKAGE, may_build=False).known
+    assert user.unknown == ("`v.yaml`",)
+    assert "v.yaml" not in user.inputs
 
 
 def test_a_release_is_named_as_flux_names_it():
