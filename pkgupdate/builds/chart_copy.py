@@ -3,12 +3,14 @@
 the chart has                                      its copy
 a symlink, which may lead out of the repository    lacks it
 a dependency that is not in `charts/`              does not list it
-a values schema that refers to an address          is rendered without checking any schema
+a values schema that may refer to an address       is rendered without checking any schema
 """
 
 from __future__ import annotations
 
+import json
 import posixpath
+import re
 from collections.abc import Iterable, Iterator, Mapping
 from contextlib import suppress
 from functools import cached_property
@@ -16,6 +18,7 @@ from typing import Any, Final
 
 import yaml
 
+from pkgupdate.builds.chart_paths import is_template, is_template_or_crd
 from pkgupdate.builds.usage import Reader
 from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.errors import PkgUpdateError
@@ -31,12 +34,11 @@ from pkgupdate.util.regex import regex
 _SCHEMA: Final = "values.schema.json"
 _ARCHIVE: Final = ".tgz"
 _ARCHIVE_VERSION: Final = regex(r"-v?\d+\.\d.*\.tgz\Z")
-_OUTSIDE_REFERENCE: Final = regex(
-    r'"\$(?:ref|dynamicRef|recursiveRef)"\s*:\s*"(?!#)'
-    r'|"\$schema"\s*:\s*"(?!https?://json-schema\.org/)'
-    r"|\\u00[2-7]"  # an escape could spell either key
+_REFERENCE_KEYS: Final = ("$ref", "$dynamicRef", "$recursiveRef")
+_BUILT_IN_DRAFT: Final = regex(
+    r"https?://json-schema\.org/(?:draft-0[467]/|draft/(?:2019-09|2020-12)/)?schema#?"
 )
-_ASKS_CLUSTER: Final = regex(r'\.Capabilities\b|\blookup\s+["`$.(]')
+ASKS_CLUSTER: Final = regex(r'\.Capabilities\b|\blookup\s+["`$.(]')
 _DEFINITION: Final = regex(r'\{\{-?\s*define\s+"([^"]+)"')
 _INCLUSION: Final = regex(r'\b(?:include|template)\s+"([^"]+)"')
 
@@ -105,7 +107,7 @@ class ChartCopy:
     def templates(self) -> dict[str, str]:
         """The text of each template and helper, also of those in an archive."""
         files = self._unpacked.items()
-        return {path: decode_lenient(text) for path, text in files if "templates/" in path}
+        return {path: decode_lenient(text) for path, text in files if is_template(path)}
 
     @cached_property
     def default_values(self) -> list[bytes]:
@@ -113,11 +115,14 @@ class ChartCopy:
         files = self._unpacked.items()
         return [content for path, content in files if posixpath.basename(path) == VALUES_FILE]
 
-    @property
-    def has_outside_schema(self) -> bool:
-        """Whether Helm would open an address or a local file to check the values."""
-        schemas = (text for path, text in self._unpacked.items() if path.endswith(_SCHEMA))
-        return any(_OUTSIDE_REFERENCE.search(decode_lenient(schema)) for schema in schemas)
+    @cached_property
+    def schema_obstacles(self) -> list[str]:
+        """Why Helm might open an address or a local file to check the values."""
+        obstacles = []
+        for path, content in self._unpacked.items():
+            if posixpath.basename(path) == _SCHEMA and (obstacle := _schema_obstacle(content)):
+                obstacles.append(f"`{path}` {obstacle}")
+        return obstacles
 
     def mentions(self, *words: str) -> bool:
         """Return whether a template has one of the words."""
@@ -132,8 +137,8 @@ class ChartCopy:
         reads_any = self.mentions(".Files")
         paths = []
         for name in self.files:
-            *folders, last = name.split("/")
-            is_read = last in (VALUES_FILE, *DEPENDENCY_FILES) or {"templates", "crds"} & {*folders}
+            last = posixpath.basename(name)
+            is_read = last in (VALUES_FILE, *DEPENDENCY_FILES) or is_template_or_crd(name)
             is_download = last.endswith((_ARCHIVE, ".lock"))
             if is_read or (reads_any and not is_download and not last.startswith(".")):
                 paths.append(path_in(self.folder, name))
@@ -141,11 +146,15 @@ class ChartCopy:
 
     def depends_on_cluster(self, template: str) -> bool:
         """Return whether a template, or a helper that it calls, may ask about the cluster."""
+        return self.may_execute(template, ASKS_CLUSTER)
+
+    def may_execute(self, template: str, code: re.Pattern[str]) -> bool:
+        """Return whether a template or its helpers have the code. An absent helper may."""
         pending, seen = [self.templates.get(template, "")], set[str]()
         while pending:
             text = pending.pop()
             names = set(_INCLUSION.findall(text)) - seen
-            if _ASKS_CLUSTER.search(text) or not names <= self._helpers.keys():
+            if code.search(text) or not names <= self._helpers.keys():
                 return True
             seen |= names
             pending += (self._helpers[name] for name in names)
@@ -160,6 +169,26 @@ class ChartCopy:
             for name, body in zip(parts[::2], parts[1::2], strict=True):
                 helpers[name] = helpers.get(name, "") + body
         return helpers
+
+
+def _schema_obstacle(schema: bytes) -> str:
+    fields: list[tuple[str, object]] = []
+    try:
+        # The hook gets the fields of every object, also those whose key is repeated.
+        json.loads(decode_lenient(schema), object_pairs_hook=fields.extend)
+    except (ValueError, RecursionError):  # Helm's parser may accept more
+        return "is not valid JSON"
+    if any(_is_outside_reference(key, value) for key, value in fields):
+        return "refers to another file or an address"
+    return ""
+
+
+def _is_outside_reference(key: str, value: object) -> bool:
+    if not isinstance(value, str):
+        return False
+    if key == "$schema":
+        return not _BUILT_IN_DRAFT.fullmatch(value)
+    return key in _REFERENCE_KEYS and not value.startswith("#")
 
 
 def _is_chart_folder(folder: str) -> bool:

@@ -1,7 +1,7 @@
 """Judge what a chart renders with the checks of a build, as far as they hold under Helm.
 
 the render                                              gives no warning, because
-changes a hook, or a Job that is named by the revision  each upgrade creates a new one
+changes a hook, or a Job whose name never stays         each upgrade creates a new one
 loses an object that Helm keeps, such as one of crds/   it stays in the cluster
 has a very large object, and Argo CD does not apply it  Helm records nothing in an annotation
 """
@@ -61,8 +61,7 @@ def render_warnings(
     def is_recreated(resource: Manifest) -> bool:
         if hook_events(resource.text):
             return True
-        # Under Argo CD, the revision is always 1.
-        renamed = later() if resource.kind == "Job" and not argo else None
+        renamed = later() if resource.kind == "Job" else None
         return renamed is not None and resource.id not in {other.id for other in renamed}
 
     def applies(warning: MergeWarning) -> bool:

@@ -12,12 +12,14 @@ from pathlib import Path
 from typing import Final, NamedTuple
 
 from pkgupdate.builds.chart_copy import ChartCopy
+from pkgupdate.builds.chart_random import TwoRenders, without_random_changes
 from pkgupdate.builds.chart_users import ChartUser, Release
 from pkgupdate.builds.kustomize import SECONDS_PER_BUILD, WITHOUT_HTTP
 from pkgupdate.builds.resources import deployable_resources
+from pkgupdate.document import nodes
 from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.document.stream import Part
-from pkgupdate.errors import PkgUpdateError
+from pkgupdate.errors import DocumentError, PkgUpdateError
 from pkgupdate.merge.resource_id import CRD_KIND
 from pkgupdate.package.model.identity import document_identity
 from pkgupdate.package.model.sources import path_in
@@ -26,7 +28,6 @@ from pkgupdate.secrets.masks import Masks, combine_masks
 from pkgupdate.sources.helm import split_render
 from pkgupdate.sources.helm_chart import builtin_api_versions, calls_now
 from pkgupdate.sources.programs import run_program
-from pkgupdate.sources.random_values import keep_generated_values
 from pkgupdate.sources.render_masks import masks_of_render
 from pkgupdate.sources.source import Files
 from pkgupdate.util.file_names import VALUES_FILE
@@ -41,8 +42,7 @@ _ERROR: Final = regex(r"(?ms)^Error: (.*?)(?:^Use --debug.*)?\Z")
 _TEMPLATE: Final = regex(r"""[\w.-]+?/((?:charts/[\w.-]+/)*templates/[^\s:()"']+)""")
 _EXECUTING: Final = regex(r'executing "[^"]*" ')
 _SOURCE_LINE: Final = regex(r"\A(?:---\n)?\s*(?:# Source: .*\n)*")
-_METADATA: Final = regex(r"(?m)^metadata: *\r?\n(?:[ \t]*(?:#.*)?\r?\n)*(?=( +)[\w\"'])")
-_WORD: Final = regex(r"""[^\s"']{4,}""")
+ASKS_FOR_UPGRADE: Final = regex(r"\bIs(?:Upgrade|Install)\b")
 _REVISION: Final = regex(r"(?:\$\w*)?(?:\.\w+)*\.Release\.Revision\b")
 
 
@@ -111,12 +111,14 @@ class ChartUse(NamedTuple):
 
 
 class Renderer:
-    """Renders the two versions of one release with the same flags."""
+    """Renders the two versions of one release with the same flags.
+
+    lacks_upgrade: the release is upgraded, but `compare` had to render an install.
+    """
 
     def __init__(self, old: Version, new: Version) -> None:
         self._old, self._new = old, new
-        self._is_upgrade = True
-        self._checks_schema = not (old.chart.has_outside_schema or new.chart.has_outside_schema)
+        self.lacks_upgrade = False
 
     def compare(self) -> tuple[list[Manifest], list[Manifest], Masks]:
         """Return the resources before and after, and their masks. Raises RenderFailure."""
@@ -124,15 +126,15 @@ class Renderer:
             old, new = self._both_versions()
         except RenderFailure as failure:
             # A chart that looks up its passwords refuses an upgrade without a cluster.
-            may_look_up = failure.is_earlier_version or self._new.chart.mentions("lookup ")
-            if not (may_look_up and self._distinguishes_upgrades):
+            # If only the new version refuses, it may well do so in the cluster too.
+            if not (failure.is_earlier_version and self._may_refuse_only_upgrades):
                 raise
-            self._is_upgrade = False
+            self.lacks_upgrade = True
             old, new = self._both_versions()
         random_words: set[str] = set()
         if new != old:
             new, random_words = self._without_random_changes(old, new)
-        values = [text for side in (self._old, self._new) for text in _values_files(side)]
+        values = [text for side in (self._old, self._new) for text in values_files(side)]
         masks = combine_masks([masks_of_render(values, [old, new]), Masks(frozenset(random_words))])
         return _resources(old, self._old), _resources(new, self._new), masks
 
@@ -140,23 +142,24 @@ class Renderer:
         """Return what upstream's own chart renders under the same name; None if it does not."""
         version = Version(original, self._old.release._replace(values={}, defaults=None))
         with suppress(RenderFailure):
-            if not original.has_outside_schema or not self._checks_schema:
-                return _resources(self._render(version), version)
+            return _resources(self._render(version), version)
         return None
 
     def of_next_revision(self) -> list[Manifest] | None:
-        """Return the new resources as a later upgrade names them. `helm template` has no flag."""
+        """Return the new resources as a later deployment names them, with other random values."""
         edited = {}
+        # `helm template` has no flag for the revision. Under Argo CD, it is always 1.
         for path, content in self._new.chart.files_for_helm.items():
-            if b".Release.Revision" in content:
+            if self._new.release.is_upgrade and b".Release.Revision" in content:
                 edited[path] = _REVISION.sub("2", decode_lenient(content)).encode(errors="replace")
         with suppress(RenderFailure):
-            return _resources(self._render(self._new, edited), self._new) if edited else None
+            return _resources(self._render(self._new, edited, attempt=2), self._new)
         return None
 
     @property
-    def _distinguishes_upgrades(self) -> bool:
-        return any(side.chart.mentions("IsUpgrade", "IsInstall") for side in (self._old, self._new))
+    def _may_refuse_only_upgrades(self) -> bool:
+        templates = self._old.chart.templates.values()
+        return self._old.release.is_upgrade and any(map(ASKS_FOR_UPGRADE.search, templates))
 
     def _both_versions(self) -> tuple[Files, Files]:
         try:
@@ -168,18 +171,15 @@ class Renderer:
 
     def _without_random_changes(self, old: Files, new: Files) -> tuple[Files, set[str]]:
         """Give generated values their earlier content, and also return those that have none."""
-        values = map(decode_lenient, _values_files(self._new))
+        values = map(decode_lenient, values_files(self._new))
         if any(map(calls_now, (*self._new.chart.templates.values(), *values))):
             # A timestamp is recognised as generated only if the two renders differ in it.
             time.sleep(1 - time.time() % 1)
         second = self._render(self._new, attempt=2)
         if second == new:
             return new, set()
-        stable = keep_generated_values(new, second, old, old)
-        if not stable.new:
-            return stable.files, set()
-        other = keep_generated_values(second, new, old, old).files
-        return stable.files, _words(stable.files) - _words(other)
+        earlier = TwoRenders(old, self._render(self._old, attempt=2))
+        return without_random_changes(earlier, TwoRenders(new, second))
 
     def _render(
         self, version: Version, edited: Mapping[str, bytes] | None = None, attempt: int = 1
@@ -197,9 +197,9 @@ class Renderer:
         ]
         if release.has_crds:
             flags.append("--include-crds")
-        if self._is_upgrade:
+        if release.is_upgrade and not self.lacks_upgrade:
             flags.append("--is-upgrade")
-        if not (release.checks_schema and self._checks_schema):
+        if version.chart.schema_obstacles or not release.checks_schema:
             flags.append("--skip-schema-validation")
         words, values = (*flags, "--", release.name), _as_json(release.values)
         return _run_helm(words, tuple(files.items()), values, attempt)
@@ -239,13 +239,10 @@ def _as_json(values: object) -> bytes:
     return json.dumps(values, default=str, ensure_ascii=False, indent=1).encode(errors="replace")
 
 
-def _values_files(version: Version) -> list[bytes]:
+def values_files(version: Version) -> list[bytes]:
+    """Return all values that Helm reads for a release."""
     given = filter(None, (version.release.values, version.release.defaults))
     return [*version.chart.default_values, *map(_as_json, given)]
-
-
-def _words(files: Files) -> set[str]:
-    return {word for file in files.values() for word in _WORD.findall(decode_lenient(file.content))}
 
 
 def _resources(files: Files, version: Version) -> list[Manifest]:
@@ -262,9 +259,23 @@ def _as_installed(resource: Manifest, namespace: str) -> Manifest:
     """Add the release's namespace, so that a template which starts to write it moves nothing."""
     text = _SOURCE_LINE.sub("", resource.text).rstrip("\n") + "\n"
     if not (resource.namespace or resource.is_cluster_scoped or resource.kind == CRD_KIND):
-        metadata = _METADATA.search(text)
-        if metadata and "namespace" not in (resource.data or {}).get("metadata", ()):
-            line = f"{metadata[1]}namespace: {json.dumps(namespace)}\n"
-            text = text[: metadata.end()] + line + text[metadata.end() :]
+        with suppress(DocumentError):
+            text = _with_namespace(Part(text, resource.file, 1), namespace)
     part = Part(text, resource.file, 1)
     return Manifest(part, document_identity(part) or resource.key)
+
+
+def _with_namespace(part: Part, namespace: str) -> str:
+    text, root = part.document.text, part.document.root
+    metadata = root.get("metadata") if isinstance(root, nodes.Mapping) else None
+    if not (isinstance(metadata, nodes.Mapping) and metadata.entries):
+        return text
+    field = f"namespace: {json.dumps(namespace)}"
+    is_empty = metadata.get("namespace") is not None
+    entry = metadata.entries[metadata.index("namespace") if is_empty else 0]
+    start = (entry.key or entry.value).start
+    if is_empty:
+        return text[:start] + field + text[entry.value.end :]
+    indent = text[text.rfind("\n", 0, start) + 1 : start]
+    separator = ", " if metadata.flow else f"\n{indent}"
+    return text[:start] + field + separator + text[start:]

@@ -58,6 +58,7 @@ class Release(NamedTuple):
     checks_schema: bool = True
     kube_version: str = ""
     api_versions: tuple[str, ...] = ()
+    is_upgrade: bool = True  # Argo CD runs a plain `helm template`, which is an install
 
 
 class ChartUser(NamedTuple):
@@ -224,6 +225,7 @@ class _UserReader:
             checks_schema=not value_at_path(helm, "skipSchemaValidation"),
             kube_version=str(value_at_path(helm, "kubeVersion") or ""),
             api_versions=tuple(map(str, field_values(helm, "apiVersions.*"))),
+            is_upgrade=False,
         )
         user = _user(APPLICATION, str(name), written, release, merged)
         return user._replace(sync=sync_policy_of(used.application))

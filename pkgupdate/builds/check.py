@@ -99,7 +99,7 @@ def check_builds(
     findings.note_shared_base(affected)
     if charts:
         charts.run(progress)
-        affected = [target for target in affected if not charts.replaces(target)]
+        affected = [target for target in affected if not charts.results.replaces(target)]
     builder = check.builder if is_enabled and check.builder.command else None
     comparisons = Comparisons(update, targets.all, deployed, check.compared, builder)
     if affected and not builder:
@@ -112,6 +112,8 @@ def check_builds(
     if any(is_below(f"{path}/", address) for address in pending for path in inputs):
         raise OnlyInParent
     builds = check.build_and_compare(affected, progress)
+    if charts:
+        builds = list(map(charts.results.with_true_cause, builds))
     if is_enabled:
         findings.note_unused(list(filter(check.is_affected, unused)))
     if is_enabled and notes_all_rejections:

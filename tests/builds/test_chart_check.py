@@ -7,7 +7,7 @@ from pkgupdate.builds.findings import BuildReport
 from pkgupdate.builds.usage import no_private_files
 from pkgupdate.merge.policy import Policy
 from tests.support.chart_renders import MAP, METADATA, helm_on_path  # noqa: F401
-from tests.support.team_files import helm_release, team_files
+from tests.support.team_files import helm_application, helm_release, team_files
 
 KNOWN = {"r.yaml": helm_release("values: {a: 1}")}
 PARTLY_KNOWN = {"r.yaml": helm_release("valuesFrom: [{kind: Secret, name: s}]")}
@@ -56,6 +56,39 @@ def test_equal_values_are_rendered_once():
 @pytest.mark.usefixtures("helm_on_path")
 def test_a_chart_that_renders_nothing_any_more_needs_a_review():
     assert [reason.check for reason in report_of(KNOWN, WORKS, "").review_reasons] == ["undeployed"]
+
+
+@pytest.mark.usefixtures("helm_on_path")
+def test_a_refusal_that_only_the_cluster_may_explain_is_not_checked():
+    assert [build.status for build in report_of(KNOWN, WORKS, NEEDS_API).builds] == ["skipped"]
+
+
+@pytest.mark.usefixtures("helm_on_path")
+def test_an_application_is_rendered_as_an_install():
+    users = KNOWN | {"a.yaml": helm_application("{valuesObject: {a: 1}}")}
+    report = report_of(users, WORKS, MAP % "a: is-{{ .Release.IsInstall }}")
+    values = {render.user.kind: render.after[0].data["data"]["a"] for render in report.renders}
+    assert values == {"HelmRelease": "is-false", "Application": "is-true"}
+
+
+@pytest.mark.usefixtures("helm_on_path")
+def test_an_install_in_place_of_an_upgrade_is_noted_and_keeps_the_search_for_words():
+    refusal = '{{ if .Release.IsUpgrade }}{{ fail "no" }}{{ end }}\n'
+    report = report_of(KNOWN, refusal + WORKS, refusal + MAP % "a: z")
+    assert [note.name.label for note in report.notes] == ["chart-rendered-for-install"]
+    assert report.rendered_templates == set()
+
+
+@pytest.mark.usefixtures("helm_on_path")
+@pytest.mark.parametrize(
+    ("name", "checks"), [("{{ randAlpha 9 | lower }}", []), ("fixed", ["immutable-field"])]
+)
+def test_a_job_with_a_random_name_is_created_again(name, checks):
+    job = (
+        f"apiVersion: batch/v1\nkind: Job\nmetadata:\n  name: migrate-{name}\n"
+        "spec: {template: {spec: {containers: [{name: m, image: 'm:%d'}]}}}\n"
+    )
+    assert [warning.check for warning in report_of(KNOWN, job % 1, job % 2).warnings] == checks
 
 
 def test_without_helm_a_note_says_so(monkeypatch):

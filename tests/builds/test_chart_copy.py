@@ -39,12 +39,16 @@ def test_only_absent_dependencies_leave_the_list():
         ('{"$ref": "https://schemas.example.org/a.json"}', True),
         ('{"$ref" : "other.json"}', True),
         ('{"$schema": "https://schemas.example.org/meta"}', True),
+        (r'{"description": "a \u0026 b", "properties": {"$ref": {"type": "string"}}}', False),
+        (r'{"items": [{"\u0024ref": "other.json"}]}', True),
+        ('{"$ref": "other.json", "$ref": "#"}', True),
+        ('{"$ref": "#"} {', True),
     ],
 )
 def test_a_schema_that_refers_elsewhere_is_found_in_an_archive_too(schema, is_outside):
     packed = {"charts/db-1.0.0.tgz": archive({"db/values.schema.json": schema})}
     for files in ({"values.schema.json": schema}, packed):
-        assert chart_copy(files).has_outside_schema == is_outside
+        assert bool(chart_copy(files).schema_obstacles) == is_outside
 
 
 @pytest.mark.parametrize(

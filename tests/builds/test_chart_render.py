@@ -30,20 +30,33 @@ def test_a_new_random_value_is_masked():
     assert masks.texts == {new.data["data"]["a"]}
 
 
-def test_a_resource_has_its_template_and_the_namespace_of_the_release():
+@pytest.mark.parametrize(
+    "metadata",
+    [
+        "metadata:\n  name: web",
+        "metadata: # kpt-merge: /web\n  # why\n  name: web",
+        "metadata: {name: web}",
+        "metadata:\n  namespace:\n  name: web",
+        "metadata: {name: web, namespace: ''}",
+    ],
+)
+def test_a_resource_has_its_template_and_the_namespace_of_the_release(metadata):
+    implicit = MAP.replace("metadata:\n  name: web", metadata)
     explicit = MAP.replace("  name:", "  namespace: {{ .Release.Namespace }}\n  name:")
-    [old], [new], _ = compare(MAP % "a: x", explicit % "a: x")
+    [old], [new], _ = compare(implicit % "a: x", explicit % "a: x")
     assert (old.file, old.id, old.data) == ("web/templates/a.yaml", "ConfigMap/shop/web", new.data)
 
 
-def test_an_upgrade_is_rendered_unless_it_needs_the_cluster():
+def test_an_upgrade_is_rendered_unless_the_earlier_version_refuses_it():
     plain = MAP % "upgrade: is-{{ .Release.IsUpgrade }}"
-    refusal = (
+    refusing = (
         '{{ if and .Release.IsUpgrade (not (lookup "v1" "Secret" "a" "b")) }}'
-        '{{ fail "x" }}{{ end }}\n'
-    )
+        '{{ fail "refused" }}{{ end }}\n'
+    ) + plain
     assert compare(plain, plain)[1][0].data["data"] == {"upgrade": "is-true"}
-    assert compare(plain, refusal + plain)[1][0].data["data"] == {"upgrade": "is-false"}
+    assert compare(refusing, refusing)[1][0].data["data"] == {"upgrade": "is-false"}
+    with pytest.raises(RenderFailure, match="refused"):
+        compare(plain, refusing)
 
 
 def test_defaults_of_the_release_replace_those_of_the_chart():

@@ -6,6 +6,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
+from pkgupdate.builds.chart_paths import is_resource_template
 from pkgupdate.builds.rendered_chart import RenderedChart, RenderedResource
 from pkgupdate.merge.resource_id import CRD_KIND
 from pkgupdate.package.checks.privileges.comparison import is_word_in_template
@@ -55,20 +56,14 @@ def _recorded(render: Render, changed: Sequence[str], masks: Masks) -> RenderedC
     package = render.package
     chart = join_path("", relative_path(render.chart, package))
     with_output = {relative_path(m.file, package) for m in (*render.before, *render.after)}
-    switched_off = (p for p in changed if _is_template(p, chart) and p not in with_output)
+    in_chart = (path for path in changed if is_below(path, chart))
+    templates = {p for p in in_chart if is_resource_template(p.removeprefix(path_in(chart, "")))}
     return RenderedChart(
         chart,
         tuple(user.title for user in render.users if user.kind),
         tuple(_changed_resources(render, package, masks)),
-        tuple(sorted(switched_off)),
+        tuple(sorted(templates - with_output)),
     )
-
-
-def _is_template(path: str, chart: str) -> bool:
-    """Helpers, the notes and tests never give a resource."""
-    *folders, name = path.removeprefix(path_in(chart, "")).split("/")
-    is_support = name.startswith("_") or name == "NOTES.txt" or "tests" in folders
-    return is_below(path, chart) and "templates" in folders and not is_support
 
 
 def _changed_resources(render: Render, package: str, masks: Masks) -> Iterator[RenderedResource]:

@@ -1,0 +1,57 @@
+"""What a render cannot show."""
+
+import pytest
+
+from pkgupdate.builds.chart_gaps import fully_rendered_templates, missing_parts, skipped_checks
+from pkgupdate.builds.chart_render import Version
+from pkgupdate.builds.chart_users import Release
+from tests.support.chart_renders import chart_copy
+
+LISTING = "dependencies: [{name: db, condition: 'db.enabled,global.db'}]"
+ASKS = "{{ .Capabilities.KubeVersion }}"
+DEPENDENCIES = {
+    "off by default": ("db: {enabled: false}", {"db": {"size": 1}}, False),
+    "switched off": ("db: {enabled: true}", {"db": {"enabled": False}}, False),
+    "switched on": ("db: {enabled: false}", {"db": {"enabled": True}}, True),
+    "the default is removed": ("db: {enabled: false}", {"db": None}, True),
+    "its own values may decide": ("global: {db: false}", {}, True),
+}
+TEMPLATES = {
+    "another template asks": ({"templates/b.yaml": ASKS}, True),
+    "it stores the answer": ({"templates/b.yaml": '{{ set .Values "a" .Capabilities }}'}, False),
+    "a value asks, but stays text": ({"values.yaml": f"a: '{ASKS}'"}, True),
+    "a value asks through tpl": (
+        {"values.yaml": f"a: '{ASKS}'", "templates/a.yaml": "{{ tpl .Values.a . }}"},
+        False,
+    ),
+}
+
+
+def version(files, values=None, links=(), **options):
+    return Version(chart_copy(files, links), Release("web", "shop", values or {}, **options))
+
+
+@pytest.mark.parametrize(
+    ("defaults", "given", "is_missing"), DEPENDENCIES.values(), ids=DEPENDENCIES
+)
+def test_an_absent_dependency_is_missing_unless_it_is_switched_off(defaults, given, is_missing):
+    parts = missing_parts(version({"Chart.yaml": LISTING, "values.yaml": defaults}, given))
+    assert parts == (["the dependency `db`"] if is_missing else [])
+
+
+def test_a_symlink_is_missing_unless_it_is_documentation():
+    links = {"values.yaml": "../values.yaml", "README.md": "../README.md"}
+    assert missing_parts(version(links, links=links)) == ["the symlink `values.yaml`"]
+
+
+def test_a_skipped_schema_matters_only_if_the_deployer_checks_it():
+    files = {"values.schema.json": '{"$ref": "other.json"}'}
+    [check] = skipped_checks(version(files))
+    assert "`values.schema.json` refers to another file" in check
+    assert skipped_checks(version(files, checks_schema=False)) == []
+
+
+@pytest.mark.parametrize(("files", "is_seen"), TEMPLATES.values(), ids=TEMPLATES)
+def test_a_template_may_ask_the_cluster_indirectly(files, is_seen):
+    chart = version({"templates/a.yaml": "{{ .Values.a }}"} | files)
+    assert ("templates/a.yaml" in fully_rendered_templates(chart, lacks_upgrade=False)) == is_seen
