@@ -15,6 +15,7 @@ from pkgupdate.builds.targets import RepositoryUpdate, Target
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.resource_id import parse_resource_id
 from pkgupdate.merge.warnings import MergeWarning, apply_warning_rules
+from pkgupdate.package.checks.immutable import IMMUTABLE_FIELD
 from pkgupdate.package.checks.refusals import TOO_LARGE
 from pkgupdate.package.model.sources import is_below, path_in
 from pkgupdate.references.files import relative_path
@@ -72,6 +73,11 @@ class ChartResults:
             if warning.check in RESOURCE_CHECKS and warning.resource and warning.file in undeployed:
                 return True
             path = path_in(package, warning.file)
+            if (
+                warning.check == IMMUTABLE_FIELD
+                and parse_resource_id(warning.resource).kind == "Job"
+            ):
+                return self._is_job_replaced(path)
             return warning.check == TOO_LARGE and any(is_below(path, c) for c in self.judged_charts)
 
         kept = [warning for warning in report.warnings if not is_judged_by_render(warning)]
@@ -91,6 +97,11 @@ class ChartResults:
             undeployed_files=undeployed,
             rendered_templates={relative_path(path, package) for path in self.judged_templates},
         )
+
+    def _is_job_replaced(self, template: str) -> bool:
+        """A name with tags looks the same in both files, but may give a new Job each time."""
+        refused = {warning.file for warning in self.warnings if warning.check == IMMUTABLE_FIELD}
+        return template in self.judged_templates and template not in refused
 
     def _placed(self, findings: Iterable[MergeWarning]) -> list[MergeWarning]:
         package = self._update.package
