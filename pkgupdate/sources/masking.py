@@ -324,6 +324,12 @@ def private_placeholder(text: str, salt: str) -> str:
     return PRIVATE_PLACEHOLDER_START + _hash_secret(f"\0{text}", salt)
 
 
+def has_digest(text: str, salt: str, placeholders: Set[str]) -> bool:
+    """Return whether one of some placeholders stands for a secret, as raw text or as a scalar."""
+    digests = (_hash_secret(value, salt) for value in (f"\0{text}", text))
+    return any(_PLACEHOLDER_START + digest in placeholders for digest in digests)
+
+
 def _former_secret_pattern() -> re.Pattern[str]:
     return re.compile(rf"(?i)(?:\A|{password_name_pattern()}['\"]?\s*[=:]\s*['\"]?){BOOLEAN}")
 

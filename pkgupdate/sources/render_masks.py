@@ -10,13 +10,14 @@ A password is secret even if Git has it, because a report has more readers than 
     password: hunter2              LOGIN=hunter2                hunter2
     password: postgres             image: postgres:17           nothing: it is an ordinary word
     password: password             `password:` in config text   nothing: it is a key
+    password: mysql                mysql -pBlue-Kettle-47       only the other password
     host: db (in a Secret)         HOST=db                      nothing: it is too common
 """
 
 from __future__ import annotations
 
 from base64 import b64encode
-from collections.abc import Iterable, Iterator, Mapping, Set
+from collections.abc import Iterable, Iterator, Mapping, Sequence, Set
 from contextlib import suppress
 from decimal import Decimal
 from typing import Final
@@ -26,7 +27,7 @@ from pkgupdate.document.stream import Part
 from pkgupdate.errors import DocumentError
 from pkgupdate.package.tree import FileState
 from pkgupdate.secrets.credentials import is_credential
-from pkgupdate.secrets.documents import Mask
+from pkgupdate.secrets.documents import HIDDEN, Mask, secret_spans
 from pkgupdate.secrets.listed_texts import MIN_LENGTH, ListedTexts, texts_in
 from pkgupdate.secrets.masks import Masks
 from pkgupdate.sources.fragments import Fragment, find_credential_fragments
@@ -40,6 +41,9 @@ from pkgupdate.util.regex import regex
 _NAMING_FIELDS: Final = ("apiVersion", "kind", "name", "namespace", "image")
 _CONFIG_KEY: Final = regex(r"""(?m)^[ \t-]*["']?([A-Z]?[a-z]+|[A-Z]+)["']?[ \t]*(?::(?!\S)|=)""")
 """Only a plain word counts, since config text may also have tokens as its keys."""
+_HEADING: Final = regex(r"[\w.-]+:|\[[\w.-]+\]")
+"""A line of config text without a value: the key of a map, or the name of a section."""
+_KEYWORD: Final = regex(r"[A-Za-z_-]+")
 _WORD_START: Final = regex(r"\b[a-z]")
 _LARGE_NUMBER: Final = regex(r"[1-9][0-9]{6,99}")
 
@@ -64,7 +68,7 @@ def masks_of_render(
         return Masks()
     documents = [part for _, state in files for part in split_into_documents(state)]
     copies = _visible_copies(secrets, documents)
-    if ordinary := _used_as_names(copies, documents):
+    if ordinary := _used_as_names(copies, documents) | _keywords_among(copies, documents):
         copies = _visible_copies(secrets - ordinary, documents) - ordinary
     return Masks(frozenset(copies), secrets=frozenset(copies))
 
@@ -78,9 +82,15 @@ def _secrets_in_fragment(fragment: Fragment) -> set[str]:
     """A Secret also holds hosts and user names, so only a password may be short or a word."""
     is_config_text = "\n" in fragment.value.strip()
     value = fragment.text if is_config_text else fragment.value.strip()
-    secrets = plain_and_base64_forms(value)
+    if is_config_text and _HEADING.fullmatch(value):
+        return set()
     names = [step for step in fragment.steps if step != "value"]
-    if names and not is_config_text and is_credential(names[-1], value):
+    is_password = bool(names) and not is_config_text and is_credential(names[-1], value)
+    # Reports also hide the unknown fields of a Secret, but only its maps have data.
+    if len(fragment.steps) == 1 and not is_password and not is_config_text:
+        return set()
+    secrets = plain_and_base64_forms(value)
+    if is_password:
         is_encoded = fragment.steps[0] == "data"
         decoded = decode_base64_text(value).strip() if is_encoded else ""
         secrets.add(decoded or value)
@@ -142,6 +152,26 @@ def _used_as_names(texts: Set[str], documents: Iterable[Part]) -> set[str]:
             names.update(_names_in(document))
     all_names = "\n".join(names)
     return {text for text in texts if ListedTexts([text]).are_in(all_names)}
+
+
+def _keywords_among(texts: Set[str], documents: Sequence[Part]) -> set[str]:
+    """Return the words by which a report recognizes other secrets. Hiding one would show those."""
+    keywords = set()
+    for word in filter(_KEYWORD.fullmatch, texts):
+        if any(_reveals_others(word, d.text) for d in documents if word in d.text):
+            keywords.add(word)
+    return keywords
+
+
+def _reveals_others(word: str, text: str) -> bool:
+    matcher = ListedTexts([word])
+    without_word = matcher.hide_in_lines(text, lambda _: HIDDEN)
+    remaining = secret_spans(without_word)
+    if remaining is None:  # all of it is still hidden
+        return False
+    parts = {text[start:end] for start, end in secret_spans(text) or ()}
+    uncovered = parts - {without_word[start:end] for start, end in remaining}
+    return any(word not in part and part not in word for part in uncovered)
 
 
 def _names_in(document: Part) -> Iterator[str]:

@@ -88,3 +88,18 @@ def test_a_default_password_is_hidden_beside_the_one_that_overrides_it():
     states = (FileState.whole(FileKind.FILE, pod(v).encode()) for v in ("Red-Teapot-12", PASSWORD))
     masks = masks_of_render(values, [{"pod.yaml": state} for state in states])
     assert masks.texts == {"Red-Teapot-12", PASSWORD}
+
+
+@pytest.mark.parametrize(
+    ("word", "arguments"),
+    [("password", f"[--password, {PASSWORD}]"), ("mysql", f"[mysql, -p{PASSWORD}]")],
+)
+def test_a_word_that_reveals_another_secret_stays_visible(word, arguments):
+    assert masked_texts(f"password: {word}\n", f"{pod('1')}    command: {arguments}\n") == set()
+
+
+@pytest.mark.parametrize("line", ["connection:", "[connection]"])
+def test_a_heading_in_a_secrets_config_text_is_no_secret(line):
+    config = f"|\n    {line}\n    retries: 3\n"
+    public = f"kind: ConfigMap\nmetadata: {{name: a}}\ndata:\n  config: {config}"
+    assert masked_texts("", secret("stringData", "config", config), public) == set()

@@ -11,7 +11,12 @@ from pkgupdate.package.tree import Tree, read_file_state
 from pkgupdate.planning.snapshots import file_states
 from pkgupdate.secrets.masks import Masks
 from pkgupdate.sources.base_file import Base
-from pkgupdate.sources.masking import PLACEHOLDER, PRIVATE_PLACEHOLDER_START
+from pkgupdate.sources.masking import (
+    PLACEHOLDER,
+    PRIVATE_PLACEHOLDER_START,
+    find_placeholders,
+    has_digest,
+)
 from pkgupdate.sources.render_masks import masks_of_render
 from pkgupdate.sources.secret_copies import candidates_for_masked_gaps
 from pkgupdate.sources.snapshot import Snapshot
@@ -20,8 +25,15 @@ from pkgupdate.sources.snapshot import Snapshot
 def masks_of_snapshot(snapshot: Snapshot, root: Path | None) -> Masks:
     """Return the masks for both versions. root: the package, if it is on disk."""
     renders = file_states(snapshot.original), file_states(snapshot.upstream)
-    earlier = _secrets_behind_digests(snapshot.old, snapshot.original)
-    return masks_of_render(_values_files(snapshot, root), renders, earlier)
+    values, base = list(_values_files(snapshot, root)), snapshot.old
+    guesses = set(_words_in_masked_gaps(base, snapshot.original))
+    masks = masks_of_render(values, renders, guesses)
+    # A digest is slow, so only the guesses that would be hidden are checked.
+    placeholders = find_placeholders(base.files) if guesses else set()
+    wrong = {
+        word for word in guesses & masks.texts if not has_digest(word, base.salt, placeholders)
+    }
+    return masks_of_render(values, renders, guesses - wrong) if wrong else masks
 
 
 def _values_files(snapshot: Snapshot, root: Path | None) -> Iterator[bytes]:
@@ -34,7 +46,7 @@ def _values_files(snapshot: Snapshot, root: Path | None) -> Iterator[bytes]:
                     yield (root / name).read_bytes()
 
 
-def _secrets_behind_digests(base: Base, restored: Tree) -> Iterator[str]:
+def _words_in_masked_gaps(base: Base, restored: Tree) -> Iterator[str]:
     """The values files no longer have a password that was changed since the last update."""
     for path, state in base.files.items():
         masked_lines = set(file_text(state).split("\n"))

@@ -24,3 +24,12 @@ def test_without_a_download_the_values_files_are_read_from_the_disk(tmp_path):
     assert not masks_of_snapshot(snapshot, tmp_path)
     (tmp_path / "values.yaml").write_text("password: hunter2\n")
     assert masks_of_snapshot(snapshot, tmp_path).secrets == {"hunter2"}
+
+
+def test_a_word_that_only_fits_the_gap_of_a_digest_is_no_secret():
+    snapshot = stored_snapshot("Red-Teapot-12", secrets=["Red-Teapot-12"])
+    text = snapshot.original.read("config.yaml") + b"---\ndata:\n  login: app/Guest-Account-3\n"
+    restored = MemoryTree({"config.yaml": text})
+    assert masks_of_snapshot(snapshot._replace(original=restored), None).secrets == {
+        "Red-Teapot-12"
+    }
