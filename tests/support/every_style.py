@@ -87,17 +87,18 @@ def repeating_merge(run_stages):
 
 
 def repeating_privileges(compare):
-    def run(before, after, all_resources):
-        findings = list(compare(before, after, all_resources))
+    def run(before, after, all_resources, moves):
+        findings = list(compare(before, after, all_resources, moves))
         with mock.patch.object(comparison, "compare_privileges", compare):
             with mock.patch.object(rows, "_may_apply", lambda row, text: True):
-                unfiltered = new_privileges(before, after, all_resources)
+                unfiltered = new_privileges(before, after, all_resources, moves)
             assert subjects(unfiltered) == subjects(findings), "without preconditions"
             for style in WRITERS:
                 old, new, whole = (
                     restyled_documents(side, style) for side in (before, after, all_resources())
                 )
-                assert subjects(new_privileges(old, new, whole.copy)) == subjects(findings), style
+                again = new_privileges(old, new, whole.copy, moves)
+                assert subjects(again) == subjects(findings), style
         return findings
 
     return run
