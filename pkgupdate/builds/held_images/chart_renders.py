@@ -21,6 +21,7 @@ from pkgupdate.document.encoding import file_text
 from pkgupdate.package.model.sources import is_below
 from pkgupdate.references.files import relative_path
 from pkgupdate.references.index import Manifest
+from pkgupdate.util.lines import plain_lines
 
 
 class RenderedImages:
@@ -70,8 +71,8 @@ class RenderedImages:
         lines = [str(release.values), str(release.defaults)]
         for path in package.from_top(package.merged.sides.local.entries):
             if is_below(path, self._render.chart) and package.after(path) != package.upstream(path):
-                released = set(file_text(package.upstream(path)).splitlines())
-                lines += set(file_text(package.after(path)).splitlines()) - released
+                released = set(plain_lines(file_text(package.upstream(path))))
+                lines += set(plain_lines(file_text(package.after(path)))) - released
         return "\n".join(lines)
 
 
