@@ -192,7 +192,7 @@ class ChartCheck:
         # `fail` and `required` may depend on the cluster, unlike a mistake in the syntax.
         is_refusal = failure.is_refusal and chart.depends_on_cluster(failure.template)
         if failure.is_inconclusive or is_refusal:
-            if not lacking:  # nothing else excuses the failure, so it is too likely to be clean
+            if not lacking:  # all values and parts are known, so the update must not be clean
                 results.builds += (
                     Build(user.build_name, "skipped", _NO_LONGER_RENDERS) for user in complete
                 )

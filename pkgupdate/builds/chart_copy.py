@@ -27,7 +27,7 @@ from pkgupdate.package.model.sources import path_in
 from pkgupdate.references.fields import field_values, value_at_path
 from pkgupdate.sources.content import read_archive
 from pkgupdate.sources.helm_chart import load_values
-from pkgupdate.util.file_names import VALUES_FILE
+from pkgupdate.util.file_names import CHART_FILE, VALUES_FILE
 from pkgupdate.util.package_site import split_own_file
 from pkgupdate.util.regex import regex
 
@@ -86,7 +86,7 @@ class ChartCopy:
             parent, name = posixpath.split(path)
             if parent == path_in(folder, "charts") and name.endswith(_ARCHIVE):
                 names.add(_ARCHIVE_VERSION.sub("", name).removesuffix(_ARCHIVE))
-            elif posixpath.dirname(parent) == path_in(folder, "charts") and name == "Chart.yaml":
+            elif posixpath.dirname(parent) == path_in(folder, "charts") and name == CHART_FILE:
                 names.add(str(value_at_path(load_values(content), "name")))
         return names
 
@@ -216,7 +216,9 @@ def _without_dependencies(listing: bytes, names: set[str]) -> bytes:
 
     roots = list(yaml.compose_all(listing, yaml.SafeLoader))
     for root in roots:
-        for key, value in root.value if isinstance(root, yaml.MappingNode) else ():
+        if not isinstance(root, yaml.MappingNode):
+            continue
+        for key, value in root.value:
             if key.value == "dependencies" and isinstance(value, yaml.SequenceNode):
                 value.value = list(filter(is_wanted, value.value))
     return str(yaml.serialize_all(roots)).encode()

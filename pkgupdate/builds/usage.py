@@ -93,6 +93,11 @@ def disk_reader(top: Path) -> Reader:
     return read_from_disk
 
 
+def reader_of_tree(tree: Tree, folder: str = "") -> Reader:
+    """Read a repository that has only this tree, in a folder."""
+    return reader_with_tree(lambda path: None, folder, tree)
+
+
 def reader_with_tree(outer: Reader, directory: str, tree: Tree) -> Reader:
     """Replace a directory of a repository with a tree."""
 

@@ -19,7 +19,7 @@ from pkgupdate.advice import PKG, command
 from pkgupdate.builds.inputs import BuildInputs
 from pkgupdate.builds.local_patches import local_patch_targets, selects
 from pkgupdate.builds.targets import RepositoryUpdate, Target, Targets
-from pkgupdate.builds.usage import Reader, reader_with_tree
+from pkgupdate.builds.usage import reader_of_tree, reader_with_tree
 from pkgupdate.document.encoding import decode_lenient, file_text
 from pkgupdate.git.driver.line_merge import has_same_documents
 from pkgupdate.krm.item_trees import can_be_items
@@ -87,10 +87,10 @@ class _UnbuiltUpdate:
         self._hidden = _hidden_kustomizations(items, originals)
         before = Overlay(items, self._hidden)
         self._result = changed_tree(before, changes)
-        original = _reader(EMPTY_TREE)
+        original = reader_of_tree(EMPTY_TREE)
         for directory, tree in originals.items():
             original = reader_with_tree(original, directory, tree)
-        readers = original, _reader(before), _reader(self._result)
+        readers = original, reader_of_tree(before), reader_of_tree(self._result)
         self._update = RepositoryUpdate(Ownership.of(None), *readers, before, [*self._changes])
         folders = map(posixpath.dirname, filter(is_kustomization, self._result.entries))
         self._targets = Targets(self._update, sorted(set(folders)))
@@ -194,7 +194,3 @@ def _selected(patch_target: object, resources: Sequence[Manifest]) -> set[object
 
 def _images(content: bytes) -> set[object]:
     return set(tagged_images(decode_lenient(content)))
-
-
-def _reader(package: Tree) -> Reader:
-    return reader_with_tree(lambda path: None, "", package)

@@ -49,11 +49,7 @@ from pkgupdate.planning.repositories import Repositories, public_repo
 from pkgupdate.planning.root_version import choose_for_root, examined_root, relies_on_lock
 from pkgupdate.planning.strategies import DEFAULT_STRATEGY, RESETTING, find_strategy
 from pkgupdate.planning.tracking.package import LocalPackage, Package
-from pkgupdate.planning.tracking.selected_files import (
-    has_per_file_merge_bases,
-    locked_tree,
-    tracked_upstream_files,
-)
+from pkgupdate.planning.tracking.selected_files import has_per_file_merge_bases, locked_tree
 from pkgupdate.planning.trees import CommitTree, Workspace, changed_paths, prefetch_changed_files
 from pkgupdate.planning.update_options import PackageSettings, UpdateRequest
 from pkgupdate.planning.upstream_directory import (
@@ -236,18 +232,11 @@ class Planner:
         self._write_lock(directory, self.kptfile(directory), following, resolved)
         has_single_files = kptfile.source_type in GIT_TYPES and bool(sides.original.entries)
         if lock and has_single_files and same_repo(lock.repo, upstream.repo):
-            self._find_untracked_kustomizations(directory, kptfile, upstream, lock)
+            from pkgupdate.planning.tracking.untracked_kustomizations import find_neighbours
+
+            after = self.kptfile(directory)
+            self.merger.log.neighbours[directory] = find_neighbours(upstream, kptfile, lock, after)
         return plan
-
-    def _find_untracked_kustomizations(
-        self, directory: str, before: Kptfile, upstream: Upstream, lock: LockSection
-    ) -> None:
-        """A package of single files lacks the kustomization that may set their tags."""
-        from pkgupdate.planning.tracking.untracked_kustomizations import untracked_kustomizations
-
-        old = tracked_upstream_files(upstream, before, lock)
-        new = tracked_upstream_files(upstream, self.kptfile(directory))
-        self.merger.log.neighbours[directory] = untracked_kustomizations(upstream, old, new)
 
     def _start_plan(
         self, directory: str, kptfile: Kptfile, target: _Target, strategy: str | None

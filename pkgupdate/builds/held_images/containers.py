@@ -9,6 +9,7 @@ from pkgupdate import profiles
 from pkgupdate.builds.held_images.versions import keeps_version
 from pkgupdate.field_paths import Keyed, Path, format_path
 from pkgupdate.matching.engine import Key, Matcher, Pairs, Pass
+from pkgupdate.merge.resource_id import CRD_KIND
 from pkgupdate.package.model.images import overridden_image
 from pkgupdate.package.model.kustomization import Kustomization
 from pkgupdate.references.fields import find_fields
@@ -55,7 +56,7 @@ def containers_of(resource: Manifest) -> Iterator[Container]:
     """Yield the containers of a resource as it is written."""
     if "image" not in resource.text or resource.holds_arbitrary_data:
         return
-    if resource.kind == "CustomResourceDefinition":  # its schema is large, and runs nothing
+    if resource.kind == CRD_KIND:  # its schema is large, and runs nothing
         return
     for path, value in find_fields(resource.data, "**.image"):
         if image := split_image(value):

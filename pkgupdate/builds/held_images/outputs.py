@@ -52,10 +52,13 @@ class Outputs:
         for target in self._outputs:
             inputs = target.after
             overrides = {p: file for p, file in inputs.files.items() if p not in inputs.resources}
-            for held in self._held_in(target):
-                if self._is_deployed(held.container, target):
-                    found = self._manifests.finding(f"the build of {target.name}", held, overrides)
-                    yield found._replace(is_private=self._has_private_images(target))
+            deployed = [h for h in self._held_in(target) if self._is_deployed(h.container, target)]
+            if not deployed:
+                continue
+            is_private = self._has_private_images(target)  # runs Git, so once for each build
+            for held in deployed:
+                found = self._manifests.finding(f"the build of {target.name}", held, overrides)
+                yield found._replace(is_private=is_private)
 
     def _held_in(self, target: Target) -> list[Held]:
         releases, output = self._releases_for(target), self._outputs[target]

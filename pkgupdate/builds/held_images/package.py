@@ -9,7 +9,7 @@ from posixpath import basename
 from typing import Final, NamedTuple
 
 from pkgupdate.builds.held_images.scan import ImageScan, sets_versions
-from pkgupdate.builds.usage import Reader, RepositoryFile, reader_with_tree
+from pkgupdate.builds.usage import Reader, RepositoryFile, reader_of_tree, reader_with_tree
 from pkgupdate.document.encoding import file_text
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.kptfile import KPTFILE
@@ -137,8 +137,8 @@ def may_have_images(path: str) -> bool:
 
 
 def tree_reader(tree: Tree, folder: str = "") -> Reader:
-    """Read a repository that has only this tree, in a folder."""
-    read = reader_with_tree(lambda path: None, folder, tree)
+    """Read each file of a tree only once. One that is too large counts as absent."""
+    read = reader_of_tree(tree, folder)
     return cache(lambda path: _readable(read, path))
 
 

@@ -12,7 +12,7 @@ from typing import Any, Final
 from pkgupdate.builds.inputs import BuildInputs, find_build_inputs
 from pkgupdate.builds.kustomize import Builder, BuildOutput, BuildSkipped
 from pkgupdate.builds.resources import built_resources, match_previous_resources
-from pkgupdate.builds.usage import reader_with_tree
+from pkgupdate.builds.usage import reader_of_tree
 from pkgupdate.customize.trees import customized_tree
 from pkgupdate.merge.warnings import MergeWarning
 from pkgupdate.package.model.file_types import is_kustomization
@@ -55,7 +55,7 @@ def rule_warnings(
 
 
 def _inputs(folder: str, tree: Tree) -> BuildInputs:
-    return find_build_inputs(folder, reader_with_tree(lambda _: None, _FOLDER, tree))
+    return find_build_inputs(folder, reader_of_tree(tree, _FOLDER))
 
 
 def _outermost_kustomizations(tree: Tree) -> list[BuildInputs]:

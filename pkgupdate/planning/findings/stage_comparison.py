@@ -43,7 +43,7 @@ from pkgupdate.builds.deployed import Deployed, Deployment, ResourceChange, Use,
 from pkgupdate.builds.findings import BuildReport
 from pkgupdate.builds.gitops_search import Users
 from pkgupdate.builds.kustomize import Builder
-from pkgupdate.builds.usage import reader_with_tree
+from pkgupdate.builds.usage import reader_of_tree
 from pkgupdate.document.values import MISSING, MaybeValue, Missing
 from pkgupdate.package.checks.routine.differences import Action
 from pkgupdate.package.checks.routine.wording import describe_difference
@@ -88,7 +88,7 @@ def compare_with_earlier_stages(
     stored = [translated_tree(version, root.site) for version in (tree, planned)]
     paths = {path_in(folder, name) for version in stored for name in version.entries}
     # Without a build report, nothing outside the package is known to use it.
-    read_old, read_new = (reader_with_tree(lambda _: None, folder, version) for version in stored)
+    read_old, read_new = (reader_of_tree(version, folder) for version in stored)
     users = (builds and builds.users) or Users([], read_old, read_new)
     for package in plan.packages:
         promotion = package.promotion

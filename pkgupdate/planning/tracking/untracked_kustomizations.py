@@ -14,21 +14,27 @@ from typing import TYPE_CHECKING
 from pkgupdate.builds.held_images.package import Neighbour, Neighbours
 from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.errors import UpstreamError
-from pkgupdate.planning.tracking.selected_files import SelectedFile, selected_tree
+from pkgupdate.planning.tracking.selected_files import (
+    SelectedFile,
+    selected_tree,
+    tracked_upstream_files,
+)
 from pkgupdate.util.file_names import KUSTOMIZATIONS
 
 if TYPE_CHECKING:
+    from pkgupdate.kptfile.kptfile import Kptfile, LockSection
     from pkgupdate.upstream.repository import Upstream
 
 _Beside = dict[SelectedFile, list[SelectedFile]]
 """The tracked files beside each kustomization."""
 
 
-def untracked_kustomizations(
-    upstream: Upstream, old: Sequence[SelectedFile], new: Sequence[SelectedFile]
+def find_neighbours(
+    upstream: Upstream, old: Kptfile, lock: LockSection, new: Kptfile
 ) -> Neighbours:
-    """old, new: the tracked files of two cached releases. Nothing is fetched unless it is read."""
-    before, after = _find(upstream, old), _find(upstream, new)
+    """old, new: the Kptfile before and after an update. Nothing is fetched unless it is read."""
+    before = _find(upstream, tracked_upstream_files(upstream, old, lock))
+    after = _find(upstream, tracked_upstream_files(upstream, new))
     old_ids, new_ids = (
         {upstream.content_id(k.commit, k.path) for k in found} for found in (before, after)
     )
