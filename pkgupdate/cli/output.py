@@ -19,7 +19,8 @@ from pkgupdate.planning.record import PackageRecord
 from pkgupdate.planning.repositories import Repositories
 from pkgupdate.planning.update_options import RunOptions
 from pkgupdate.report.report import Changelog, PackageReport, Report, package_lines
-from pkgupdate.report.verdict import summary_line
+from pkgupdate.report.verdict import shown_verdict, summary_line
+from pkgupdate.report.verdict_color import painted_summary
 from pkgupdate.secrets.printable import printable
 from pkgupdate.util.listing import abbreviate_names
 
@@ -63,7 +64,7 @@ def format_report(report: Report, form: Format, policy: Policy | None = None, **
 
         shown = masked_report(report, only_secrets=True)
         return render_mutations(shown, policy or Policy(), style=console.style)
-    end = f"{console.style(summary_line(report), 'title')}\n"
+    end = painted_summary(summary_line(report), shown_verdict(report), console.style) + "\n"
     if console.is_quiet():
         return end
     if not (report.items or report.warnings or report.changes or report.notes or report.next_steps):
@@ -199,7 +200,8 @@ def print_reports(
             if p.report
         )
     elif console.is_quiet():
-        text = f"{console.style(several.summary_line(done), 'title')}\n"
+        verdict = several.shown_verdict_of_run(done)
+        text = painted_summary(several.summary_line(done), verdict, console.style) + "\n"
     else:
         steps = [*next_steps, *(step for p in done if p.report for step in p.report.next_steps)]
         text = several.render_text(

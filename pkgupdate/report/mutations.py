@@ -11,7 +11,8 @@ from pkgupdate.merge.policy import Policy
 from pkgupdate.report.display import Style, unstyled
 from pkgupdate.report.message import change_text, format_location, source_text
 from pkgupdate.report.report import Item, Report, package_lines
-from pkgupdate.report.verdict import summary_line
+from pkgupdate.report.verdict import shown_verdict, summary_line
+from pkgupdate.report.verdict_color import painted_summary
 from pkgupdate.secrets.printable import printable
 
 _HEAD = ("OWNER", "POLICY", "OUTCOME", "RULE", "LOCAL SINCE", "PATH")
@@ -35,7 +36,7 @@ def render_mutations(report: Report, policy: Policy, *, style: Style = unstyled)
     for item, row in zip(items, rows, strict=True):
         lines += [style(_pad_columns(row, widths), item.decision.kind), *_change_lines(item)]
     blocks.append(lines if rows else [])
-    blocks.append([style(summary_line(report), "title")])
+    blocks.append([painted_summary(summary_line(report), shown_verdict(report), style)])
     return "\n\n".join("\n".join(block) for block in blocks if block) + "\n"
 
 

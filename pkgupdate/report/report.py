@@ -147,6 +147,7 @@ class Report(UpdateRecord):
     steps: the steps of a walk, oldest first.
     versions: upstream's trees for the HTML format, and the local tree if it is not on disk.
     totals: replaces `items` in a report that is made only for its counts.
+    newer_versions: with `totals`, the collisions that `preferNewer` decided, for the verdict.
     stored_verdict: that of a saved plan, which was decided by the rules of its time.
     subject_prefix: the start of its commit's subject and of its pull request's title.
     address: what the commands in its notes and hints call the package; see `readdressed`.
@@ -169,6 +170,7 @@ class Report(UpdateRecord):
     subject_prefix: str = ""
     address: Path | str = PKG
     shows_secrets: bool = False
+    newer_versions: tuple[Item, ...] = ()
 
     @property
     def counts(self) -> Counter[Kind]:
@@ -600,7 +602,8 @@ def _with_decisions(report: Report, decisions: Sequence[Decision], *, only_count
         places = [place for decision in decisions for place in decision.places]
         merged = sum(_is_merged_edit(place, place.local != place.original) for place in places)
         merged += sum(map(_has_edit_without_part, decisions))
-        return replace(report, totals=_count_kinds(places) + Counter({Kind.KEPT: merged}))
+        totals = _count_kinds(places) + Counter({Kind.KEPT: merged})
+        return replace(report, totals=totals, newer_versions=_newer_versions(decisions, report))
     if report.masks.texts:  # the fields of a replaced resource were not seen before
         decisions = [secret_if_private(decision, report.masks) for decision in decisions]
     items = tuple(report_items(decisions))
@@ -613,6 +616,16 @@ def _with_decisions(report: Report, decisions: Sequence[Decision], *, only_count
     if grants or summaries:
         items = tuple(map(with_facts, items))
     return replace(report, items=items)
+
+
+def _newer_versions(decisions: Iterable[Decision], report: Report) -> tuple[Item, ...]:
+    """Return the collisions that `preferNewer` decided, as the items of a full report have them."""
+    collisions: list[Item] = []
+    for decision in decisions:
+        if any(place.rule is Rule.NEWER_VERSION for place in decision.places):
+            items = report_items([secret_if_private(decision, report.masks)])
+            collisions += (item for item in items if item.decision.kind is Kind.COLLISION)
+    return tuple(collisions)
 
 
 def _redacted(report: Report) -> Report:

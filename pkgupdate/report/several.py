@@ -45,8 +45,10 @@ from pkgupdate.report.verdict import (
     review_lines,
     shows_verdict,
     unexplained_reason_lines,
+    verdict_of_outcome,
     verdict_of_run,
 )
+from pkgupdate.report.verdict_color import VERDICT_STYLES, styled_summary
 from pkgupdate.secrets.printable import printable, sanitize_lines
 from pkgupdate.verdict.decide import UpdateVerdict
 
@@ -57,6 +59,7 @@ DecisionPlace: TypeAlias = tuple[str, str, Path]
 """File, resource and path."""
 _COUNTED: Final = (Kind.APPLIED, Kind.COLLISION, Kind.WITHHELD)
 _HEAD: Final = ("PACKAGE", "FROM", "TO", "FILES", *(NAMES[k].upper() for k in _COUNTED), "RESULT")
+_VERDICT: Final = "VERDICT"
 
 
 def render_text(
@@ -69,11 +72,13 @@ def render_text(
     table_width: int | None = None,
     elsewhere: str = BY_VERBOSE,
     is_short: bool = False,
+    has_verdicts: bool = True,
 ) -> str:
     """Render the text report, with the table last so that it stays on screen.
 
     table_width: see `fit_table`. elsewhere: see `body`.
     is_short: summarize each update as `short_text.py` does.
+    has_verdicts: the table of an update gives the verdict of each package.
     """
     page = Page(width, color)
     rendered: dict[tuple[str, bool], list[str]] = {}
@@ -92,8 +97,10 @@ def render_text(
         title = packages_heading(folders, is_rest=is_rest)
         head = "\n".join(line.plain for line in page.wrap(Text(title), 4))
         blocks += [page.title(head), text]
-    cells = [_table_row(package, explains_error=False) for package in packages]
-    head, rows = fit_table(table_width, _HEAD, cells)
+    table = _table(packages, explains_error=False, has_verdicts=has_verdicts)
+    head, rows = fit_table(table_width, table.head, table.rows)
+    if color and _VERDICT in table.head:
+        rows = [_colored_row(row, p, page) for row, p in zip(rows, packages, strict=True)]
     builds = [build for package in packages if package.report for build in package.report.builds]
     each_build = (f"build {build.report_line}" for build in builds)
     blocks += [
@@ -104,7 +111,7 @@ def render_text(
             line for p in packages if p.report for line in release_notes_lines(p.report, p.folder)
         ),
         "\n".join(_reason_lines(packages)),
-        page.title(summary_line(packages)),
+        page.render_line(styled_summary(summary_line(packages), shown_verdict_of_run(packages))),
         "\n".join(f"next: {step}" for step in next_steps),
     ]
     return "\n\n".join(filter(None, blocks)) + "\n"
@@ -227,13 +234,14 @@ def render_markdown(packages: Sequence[PackageReport]) -> str:
     """Render a pull request body: the table first, and packages with collisions expanded."""
     packages = [p._replace(report=p.report and p.report.for_pull_request()) for p in packages]
     packages = [p._replace(report=p.report and masked_report(p.report)) for p in packages]
-    rows = [[inline_code(row[0]), *map(escape, row[1:])] for row in map(_table_row, packages)]
-    verdict = _shown_verdict(packages)
+    table = _table(packages)
+    rows = [[inline_code(row[0]), *map(escape, row[1:])] for row in table.rows]
+    verdict = shown_verdict_of_run(packages)
     findings = (f for package in packages if package.report for f in package.report.review_reasons)
     blocks = [
         render_verdict(verdict) if verdict else "",
         f"**{escape(counts_line(packages))}**",
-        "\n".join(table_lines([cell.lower() for cell in _HEAD], rows)),
+        "\n".join(table_lines([cell.lower() for cell in table.head], rows)),
         render_actions(reason_actions(verdict.reasons, findings)) if verdict else "",
         "\n".join(f"> **Note:** {escape_prose(note)}" for note in _package_notes(packages)),
         revise_collisions_hint(package.report for package in packages if package.report),
@@ -286,14 +294,15 @@ def report_list_json(
 
 def summary_line(packages: Sequence[PackageReport]) -> str:
     """Summarize in one line, which ends with the verdict of the updates."""
-    verdict = _shown_verdict(packages)
+    verdict = shown_verdict_of_run(packages)
     if verdict is None:
         return counts_line(packages)
     reports = (package.report for package in packages if package.report)
     return f"{counts_line(packages)} {closing_words(reports, verdict)}"
 
 
-def _shown_verdict(packages: Sequence[PackageReport]) -> UpdateVerdict | None:
+def shown_verdict_of_run(packages: Sequence[PackageReport]) -> UpdateVerdict | None:
+    """Return the verdict that `summary_line` ends with, if any."""
     has_updates = any(shows_verdict(package.report) for package in packages if package.report)
     return verdict_of_run(packages) if has_updates else None
 
@@ -329,7 +338,42 @@ def _package_state(package: PackageReport) -> str:
     return "to update" if report.dry_run else "updated"
 
 
-def _table_row(package: PackageReport, *, explains_error: bool = True) -> tuple[str, ...]:
+class _Table(NamedTuple):
+    head: tuple[str, ...]
+    rows: list[tuple[str, ...]]
+
+
+def _table(
+    packages: Sequence[PackageReport], *, explains_error: bool = True, has_verdicts: bool = True
+) -> _Table:
+    """Return a row for each package. Only a run that updates something has verdicts."""
+    rows = [_table_row(package, explains_error=explains_error) for package in packages]
+    if not (has_verdicts and shown_verdict_of_run(packages)):
+        return _Table(_HEAD, rows)
+    for number, package in enumerate(packages):
+        verdict = _verdict_of_package(package)
+        rows[number] += (verdict.text if verdict else _NONE,)
+    return _Table((*_HEAD, _VERDICT), rows)
+
+
+def _verdict_of_package(package: PackageReport) -> UpdateVerdict | None:
+    """Return the package's part of the run's verdict; None if it adds nothing and is unchanged."""
+    verdict = verdict_of_outcome(package.report, package.error)
+    has_update = package.report is not None and shows_verdict(package.report)
+    return verdict if has_update or verdict.reasons else None
+
+
+def _colored_row(row: str, package: PackageReport, page: Page) -> str:
+    """Colour the verdict, which is the end of the row, also if the row has several lines."""
+    verdict = _verdict_of_package(package)
+    if verdict is None:
+        return row
+    text = Text(row)
+    text.stylize(VERDICT_STYLES[verdict.status], row.rfind(verdict.status), len(row))
+    return page.render_line(text)
+
+
+def _table_row(package: PackageReport, *, explains_error: bool) -> tuple[str, ...]:
     folder, report, error, _ = package
     result = f"error[{error.code}]" if error else ""
     if error and explains_error:

@@ -111,7 +111,7 @@ def _render_edits(report: Report, page: Page) -> Iterator[Text]:
     column = min(max(map(cell_len, edits)), page.width * 2 // 5)
     for name, its_edits in edits.items():
         padding = " " * (max(column - cell_len(name), 0) + 2)
-        row = Text.assemble("  ", (name, "bold"), padding, ("; ".join(its_edits), "blue"))
+        row = Text.assemble("  ", (name, "bold"), padding, ("; ".join(its_edits), text.KEPT_STYLE))
         yield from page.wrap(row, column + 6)
     if counted:
         yield from page.wrap(Text(f"  and {', '.join(counted)}", "dim"), 4)
@@ -171,7 +171,7 @@ def _changes_title(report: Report) -> str:
 
 
 def _render_verdict(report: Report, page: Page) -> Iterator[Text]:
-    yield from text.wrap_lines(text.summary_lines(report, page), "bold", page)
+    yield from text.render_summary(report, page)
     builds = (f"not checked: {line}" for line in build_lines(unchecked_builds(report)))
     for line in (*review_lines(report), *unexplained_reason_lines(report), *builds):
         yield from page.wrap(Text(f"  {line}", "yellow"), 4, COPIED)

@@ -73,14 +73,18 @@ from pkgupdate.report.verdict import (
     closing_words,
     decide_verdict,
     review_lines,
+    shown_verdict,
     shows_verdict,
     summary_line,
     unexplained_reason_lines,
 )
+from pkgupdate.report.verdict_color import styled_summary
 from pkgupdate.report.warnings import files_by_text, group_warnings
 from pkgupdate.secrets.printable import printable
 from pkgupdate.util.lines import plain_lines
 
+KEPT_STYLE: Final = "cyan"
+"""The standard blue of many terminals is illegible on black."""
 _STYLES: Final = {
     ADDED: "green",
     DELETED: "red",
@@ -88,7 +92,7 @@ _STYLES: Final = {
     "D": "red",
     "M": "yellow",
     Kind.APPLIED: "green",
-    Kind.KEPT: "blue",
+    Kind.KEPT: KEPT_STYLE,
     Kind.COLLISION: "bold yellow",
     Kind.WITHHELD: "magenta",
 }
@@ -126,7 +130,7 @@ def render_text(
         render_steps(report, page),
         *render_text_details(report, page, verbose=verbose, elsewhere=elsewhere),
         *_closing_sections(report, page, verbose=verbose).values(),
-        wrap_lines(summary_lines(report, page), "bold", page),
+        render_summary(report, page),
         [Text(f"next: {step}") for step in report.next_steps],
     ]
     return page.render(blocks)
@@ -275,7 +279,14 @@ def warning_lines(warnings: Sequence[MergeWarning], page: Page) -> Iterator[Text
         yield from page.wrap(Text(f"    hint: {printable(hint)}", "dim"), 6, COPIED)
 
 
-def summary_lines(report: Report, page: Page) -> list[str]:
+def render_summary(report: Report, page: Page) -> Iterator[Text]:
+    """Render the counts and the verdict."""
+    verdict = shown_verdict(report)
+    for line in _summary_lines(report, page):
+        yield from page.wrap(styled_summary(line, verdict), 2, COPIED)
+
+
+def _summary_lines(report: Report, page: Page) -> list[str]:
     """Return the summary. Wrapping must not split the verdict, which scripts search for."""
     summary = summary_line(report)
     if len(summary) <= page.width or not shows_verdict(report):

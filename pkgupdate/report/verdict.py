@@ -50,8 +50,10 @@ def decide_verdict(report: Report) -> UpdateVerdict:
         return report.stored_verdict
     collided = (item.decision for item in report.items_of_kind(Kind.COLLISION))
     collisions = Counter(each.file for each in collided if not is_settled(each))
-    if report.totals and report.totals[Kind.COLLISION]:  # such a report has no items
-        collisions[""] = report.totals[Kind.COLLISION]
+    if report.totals:  # such a report has no items
+        settled = sum(is_settled(item.decision) for item in report.newer_versions)
+        if unsettled := report.totals[Kind.COLLISION] - settled:
+            collisions[""] = unsettled
     return decide(report, collisions, report.verdict_rules)
 
 
@@ -119,6 +121,11 @@ def closing_words(reports: Iterable[Report], verdict: UpdateVerdict) -> str:
 def shows_verdict(report: Report) -> bool:
     """Return whether the report is about an update that had something to do."""
     return has_verdict(report) and not has_nothing_to_do(report)
+
+
+def shown_verdict(report: Report) -> UpdateVerdict | None:
+    """Return the verdict that `summary_line` ends with, if any."""
+    return decide_verdict(report) if shows_verdict(report) else None
 
 
 def needs_action(note: NamedNote) -> bool:

@@ -248,6 +248,8 @@ def test_prefer_newer_needs_a_review_only_if_it_undoes_a_step_back(fork, local, 
     prepare(fork, old, new, edits)
     assert "collision" in names(fork)
     assert names(fork, "--prefer-newer") == expected
+    quiet = fork.ok("update", "p@latest", "--prefer-newer", "--allow-dirty", "--dry-run", "--quiet")
+    assert quiet.endswith("Verdict: review (collision).\n" if expected else "Verdict: clean.\n")
     fork.ok("update", "p@latest", "--prefer-newer", "--allow-dirty")
     assert f"redis:{result}" in Path("p/a.yaml").read_text()
 

@@ -401,7 +401,7 @@ def _report_blocks(reports: Sequence[Report]) -> Iterator[str]:
     reports = [masked_report(report) for report in reports]
     if len(reports) > 1:
         places = [PackageReport(report.directory or ".", report) for report in reports]
-        rendered = several.render_text(places, width=_WIDTH, elsewhere=_DIFF)
+        rendered = several.render_text(places, width=_WIDTH, elsewhere=_DIFF, has_verdicts=False)
         text = rendered.removesuffix("\n").rpartition("\n")[0]
         end = several.counts_line(places)
     else:
