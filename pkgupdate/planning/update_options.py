@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 from pkgupdate.errors import UsageError
 from pkgupdate.merge.policy import Policy
 from pkgupdate.settings.config import Config, MergeOptions, VersionSettings, load_config
+from pkgupdate.settings.customization import Customization, inherited_rules
 from pkgupdate.verdict.rules import VerdictRules
 
 if TYPE_CHECKING:
@@ -20,7 +21,6 @@ if TYPE_CHECKING:
     from pkgupdate.planning.tracking.package import Package
     from pkgupdate.planning.versions.answers import Arrival, VersionChoice
     from pkgupdate.schema.entries import SchemaEntry
-    from pkgupdate.settings.customization import Customization
     from pkgupdate.settings.policy_file import SettingsFile
     from pkgupdate.sources.snapshot import Snapshot
     from pkgupdate.sources.source import Download
@@ -135,6 +135,13 @@ class PackageSettings(NamedTuple):
     def verdict_rules(self) -> VerdictRules:
         """What the team has asked of the verdict."""
         return VerdictRules(self.is_strict, self.policy.warning_rules)
+
+    def rules_for(self, directory: str) -> Customization | None:
+        """Return `customize`, or the part of it that the subpackage in a directory inherits."""
+        is_all_inherited = all(file.is_customize_inherited for file in self.policy_files)
+        if not directory or is_all_inherited or self.customize is None:
+            return self.customize
+        return inherited_rules(file.inherited_customize for file in self.policy_files)
 
     @classmethod
     def from_config(

@@ -109,7 +109,9 @@ def read_customization(reader: FieldReader, node: nodes.Node) -> Customization:
     if reader.plain_value(node) is None:
         return NO_CUSTOMIZATION
     sections: dict[str, dict[str, str]] = {}
-    for name, section in reader.field_nodes(node, _SECTIONS).items():
+    for name, section in reader.field_nodes(node, (*_SECTIONS, "inherit")).items():
+        if name == "inherit":  # it is no rule, and `SettingsFile` has it
+            continue
         rules = reader.plain_value(section)
         path = f"customize.{name}"
         if rules is None:

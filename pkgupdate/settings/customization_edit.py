@@ -17,15 +17,26 @@ from pkgupdate.settings.field_reader import settings_text
 from pkgupdate.settings.policy_file import NEW_POLICY
 
 
-def with_rules(content: bytes, name: str, rules: Customization) -> bytes:
-    """Return a policy file with rules added. Without content, a new policy is created."""
+def with_rules(
+    content: bytes, name: str, rules: Customization, *, is_shared: bool = False
+) -> bytes:
+    """Return a policy file with rules added. Without content, a new policy is created.
+
+    is_shared: other packages inherit the file, and must not get a new section. One that exists
+        keeps its reach, since the team may have written it for all of them.
+    """
     text = settings_text(content, name)
     if Document(text, name=name).data == NULL:
         is_unterminated = text and not text.endswith("\n")
         text += f"\n{NEW_POLICY}" if is_unterminated else NEW_POLICY
     document = Document(text, name=name)
     assert isinstance(document.root, Mapping)
-    edits = _addition_edits(document.root, from_plain({"customize": rules.sections}))
+    section: dict[str, Any] = dict(rules.sections)
+    present = document.root.get("customize")
+    has_section = isinstance(present, Mapping) and bool(present.entries)
+    if is_shared and not has_section:
+        section = {"inherit": False, **section}
+    edits = _addition_edits(document.root, from_plain({"customize": section}))
     return encode(apply_edits(document, edits), detect_encoding(content))
 
 

@@ -80,6 +80,7 @@ class SettingsFile(NamedTuple):
     branches: globs of the branches into which a merge updates the package.
     rules: conditions, each with an action for the matching values.
     not_inherited: the protections with `inherit: false`. follows: None if it is not set.
+    is_customize_inherited: false if that section has `inherit: false`.
     """
 
     path: Path
@@ -94,6 +95,12 @@ class SettingsFile(NamedTuple):
     customize: Customization = NO_CUSTOMIZATION
     not_inherited: frozenset[Target] = frozenset()
     follows: tuple[FollowedPath, ...] | None = None
+    is_customize_inherited: bool = True
+
+    @property
+    def inherited_customize(self) -> Customization:
+        """The `customize` rules that also apply to the other packages below the folder."""
+        return self.customize if self.is_customize_inherited else NO_CUSTOMIZATION
 
     @property
     def inherited_protections(self) -> tuple[Target, ...]:
@@ -107,6 +114,7 @@ class SettingsFile(NamedTuple):
         """
         file = self._replace(
             protected=self.inherited_protections,
+            customize=self.inherited_customize,
             warning_rules=tuple(rule for rule in self.warning_rules if rule.is_inherited),
         )
         if below:
@@ -408,6 +416,8 @@ class _PolicyReader(FieldReader):
                 continue
             if key == "customize" and self.where == "policy":
                 file = file._replace(customize=read_customization(self, entry.value))
+                if self.plain_value(entry.value) is not None:
+                    file = file._replace(is_customize_inherited=self.is_inherited(entry.value))
                 continue
             if key == "follows" and self.where == "policy":
                 file = file._replace(follows=tuple(self._read_follows(entry.value)))

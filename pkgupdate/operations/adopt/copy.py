@@ -245,7 +245,7 @@ class LocalCopy:
         if stores_rules:
             notes += (note.message for note in declare_if_needed(self.workspace, "", self.root))
             record_rules(self.workspace, "", applied_rules(kptfile).overridden_by(rules))
-            store_rules(self.workspace, "", rules)
+            store_rules(self.workspace, "", rules, site_on_disk(self.root))
         root = self._final_root(files)
         package = root if self.shares_folder else self.path
         if not (kptfile.source_type or self.shares_folder):  # kpt finds the upstream

@@ -1,9 +1,10 @@
 """Ask about rules that a package inherits from a policy that was written for a different one.
 
-    infra/disks.yaml, Kptfile, pkgupdate.policy     `--remember` stored `kube-system: storage`
+    infra/disks.yaml, Kptfile, pkgupdate.policy     has the rule `kube-system: storage`
     infra/dns/                                      inherits that, and would move to `storage`
 
-A team may also have put its mirror into that file on purpose, so the rules do apply.
+A team may also have put its mirror into that file on purpose, so the rules do apply, unless
+the section has `inherit: false`.
 """
 
 from __future__ import annotations
@@ -35,7 +36,7 @@ def borrowed_rule_notes(root: Path, kptfile: FileChange) -> Iterator[NamedNote]:
     for folder, below in folder_and_parents(root):
         if not (policy := read_policy_file(folder)):
             continue
-        remaining = unexplained.without(policy.customize)
+        remaining = unexplained.without(policy.inherited_customize if below else policy.customize)
         rules, unexplained = unexplained.without(remaining), remaining
         if rules and below and is_package(folder):
             owner = ownership_on_disk(folder)

@@ -7,6 +7,7 @@ be an exception as well as one that is older than the rule.
 from __future__ import annotations
 
 from collections.abc import Callable
+from pathlib import Path
 from typing import NamedTuple
 
 from pkgupdate import profiles
@@ -23,7 +24,7 @@ from pkgupdate.settings.customization import (
     inherited_rules,
     parse_record,
 )
-from pkgupdate.settings.policy_file import POLICY_FILES, parse_policy
+from pkgupdate.settings.policy_file import POLICY_FILES, SettingsFile, parse_policy
 
 
 class PackageRules(NamedTuple):
@@ -57,12 +58,14 @@ def package_rules(
 ) -> PackageRules:
     """Return the rules of the package in a directory. Raises PolicyError and PackageError.
 
-    inherited: `PackageSettings.customize`. recorded: see `UpdateRequest`.
+    inherited: see `PackageSettings.rules_for`. recorded: see `UpdateRequest`.
     """
     applied = applied_rules(kptfile)
     # Policy files are read as they were before the update, so that upstream cannot add rules.
-    folders = dict.fromkeys((directory, *ancestors(directory), ""))
-    own = [_rules_in_folder(workspace.read_from_disk, folder) for folder in folders]
+    _, *parents = dict.fromkeys((directory, *ancestors(directory), ""))
+    own = [own_rules(workspace, directory)]
+    for parent in parents:
+        own.append(_policy_in_folder(workspace.read_from_disk, parent).inherited_customize)
     if recorded and path_in(directory, KPTFILE) in recorded.entries:
         return _rules_of_finished_update(recorded, directory, applied, own[0])
     if inherited is None:
@@ -73,7 +76,7 @@ def package_rules(
 
 def own_rules(workspace: Workspace, directory: str) -> Customization:
     """Return the rules in a package's own policy file. A parent's may be for other packages."""
-    return _rules_in_folder(workspace.read_from_disk, directory)
+    return _policy_in_folder(workspace.read_from_disk, directory).customize
 
 
 def _rules_of_finished_update(
@@ -82,18 +85,19 @@ def _rules_of_finished_update(
     """Return the rules with which an update ran, whatever the policy says now."""
     path = path_in(directory, KPTFILE)
     wanted = applied_rules(read_kptfile(after.read(path), path))
-    own_after = _rules_in_folder(lambda p: after.read(p) if p in after.entries else None, directory)
-    added = own_after.without(own_before)
+    policy = _policy_in_folder(lambda p: after.read(p) if p in after.entries else None, directory)
+    added = policy.customize.without(own_before)
     added_later = added.without(wanted)
     return PackageRules(applied, wanted).remembering(added.without(added_later))
 
 
-def _rules_in_folder(read: Callable[[str], bytes | None], folder: str) -> Customization:
+def _policy_in_folder(read: Callable[[str], bytes | None], folder: str) -> SettingsFile:
+    """Return a folder's policy; an empty one unless it has `customize` rules."""
     for name in POLICY_FILES:
         content = read(path_in(folder, name))
         if content and b"customize" in content.replace(b"\0", b""):  # also in UTF-16
-            return parse_policy(content, path_in(folder, name)).customize
-    return NO_CUSTOMIZATION
+            return parse_policy(content, path_in(folder, name))
+    return SettingsFile(Path(folder))
 
 
 def has_rule_steps(package: Tree) -> bool:

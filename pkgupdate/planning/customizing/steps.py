@@ -39,9 +39,8 @@ class CustomizingSteps:
         self._notes = notes
 
     def _package_rules(self, directory: str, kptfile: Kptfile) -> PackageRules:
-        return package_rules(
-            kptfile, directory, self._workspace, self._settings.customize, self._request.recorded
-        )
+        inherited = self._settings.rules_for(directory)
+        return package_rules(kptfile, directory, self._workspace, inherited, self._request.recorded)
 
     def has_rules_to_settle(self, directory: str, kptfile: Kptfile) -> bool:
         """Return whether `customize` rules may change the package although upstream did not."""

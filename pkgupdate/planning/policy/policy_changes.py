@@ -99,7 +99,7 @@ def _store_remembered_rules(plan: Plan, local: Tree, root: Package) -> None:
             if root.top:
                 folder = root.top / root.site.address / package.directory
                 plan.notes += declare_if_needed(workspace, package.directory, folder)
-            plan.notes += store_rules(workspace, package.directory, package.remembered)
+            plan.notes += store_rules(workspace, package.directory, package.remembered, root.site)
     plan.changes = workspace.changes()
 
 
