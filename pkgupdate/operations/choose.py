@@ -11,18 +11,21 @@ from typing import Any
 from pkgupdate.advice import PKG, command, git_prefix_and_paths, shell_line
 from pkgupdate.field_paths import format_path
 from pkgupdate.functions.requirements import requirements_sentence
-from pkgupdate.journal.journal import apply_changes
+from pkgupdate.journal.journal import apply_changes, was_changed_by_last_run
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.merge.decisions import Choice, Choices, DecisionKey
 from pkgupdate.merge.policy import OnConflict, Policy, Target
 from pkgupdate.merge.protection_targets import protection_target
 from pkgupdate.merge.warnings import MergeWarning
 from pkgupdate.operations.add_commands import add_commands
+from pkgupdate.operations.package_hints import require_package
 from pkgupdate.package.changes import FileChange
+from pkgupdate.package.tree import DiskTree
 from pkgupdate.planning.checkout import Checkout
 from pkgupdate.planning.last_update import LastUpdate
 from pkgupdate.planning.plan import Plan
 from pkgupdate.planning.policy.policies import add_protection_changes
+from pkgupdate.planning.previous_files import find_last_update
 from pkgupdate.planning.undecrypted_files import locked_collisions
 from pkgupdate.planning.write_file import store_schema
 from pkgupdate.planning.written import Written
@@ -30,6 +33,19 @@ from pkgupdate.report.display import count
 from pkgupdate.report.report import Report, make_report
 from pkgupdate.secrets.printable import printable
 from pkgupdate.util.listing import abbreviate_names
+
+
+def require_updated_package(folder: Path, flags: Mapping[str, Any]) -> None:
+    """Outside a package, advise `choose` with these flags for the packages of the last run."""
+    words = list(_flag_words(flags))
+    require_package(folder, "choose", words, _was_just_updated, "the last run updated no package")
+
+
+def _was_just_updated(package: Path) -> bool:
+    if not was_changed_by_last_run(package):
+        return False
+    find_last_update(package, DiskTree(package))  # raises if that run was no update
+    return True
 
 
 def amend_last_update(

@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Callable, Iterator
 from contextlib import suppress
+from functools import partial
 from pathlib import Path
 
 from pkgupdate.advice import command, git_prefix_and_paths, shell_line
@@ -15,10 +16,10 @@ from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.kptfile import read_kptfile
 from pkgupdate.merge.policy import Target
 from pkgupdate.operations.named_places import NamedPlaces
+from pkgupdate.operations.package_hints import name_the_package, require_package
 from pkgupdate.package.policy_declaration import with_policy_declared
 from pkgupdate.package.tree import FileKind, FileState
 from pkgupdate.planning.checkout import IGNORED, Checkout
-from pkgupdate.planning.packages import find_updatable_packages
 from pkgupdate.planning.policy.policies import add_protection_changes, policy_file_warning
 from pkgupdate.planning.refusals import check_package
 from pkgupdate.planning.write_file import store_schema, write_file
@@ -46,7 +47,7 @@ def list_protections(package: Path) -> list[str]:
     """List the package's own protections, then the inherited ones."""
     policy = read_policy_file(package)
     if policy is None:
-        _require_package(package, "protect", "--list")
+        require_package(package, "protect", ["--list"], _has_protections, "nothing is protected")
     own = [str(target) for target in policy.protected] if policy else []
     return own + [f"{target} (in {file})" for target, file in _inherited_protections(package)]
 
@@ -60,7 +61,11 @@ def add_protection(
     """
     policy = read_policy_file(package)
     protected = policy.protected if policy else ()
-    _require_package(package, "protect", *words)
+    flags = ["--anyway"] if anyway else []
+    if undeployed:
+        flags.append("--undeployed")
+    matches = partial(_matching_words, words=words)
+    _require_package(package, "protect", words, flags, matches, "no package has that")
     places = NamedPlaces(package)
     try:
         target, is_wider = places.resolve_target(words, protected, anyway=anyway)
@@ -102,7 +107,9 @@ def add_protection(
 
 def move_policy_out_of_manifests(package: Path, note: Note) -> None:
     """Declare `pkgupdate.policy` in the Kptfile, and move an existing policy file there."""
-    _require_package(package, "protect", "--undeployed")
+    require_package(
+        package, "protect", ["--undeployed"], _has_policy, "no package has a policy file"
+    )
     old, path = policy_path(package), package_path(package, KPTFILE)
     new = package_path(package, UNDEPLOYED_POLICY)
     text = _read_policy_text(package) if read_policy_file(package) else ""
@@ -121,7 +128,8 @@ def remove_protection(package: Path, words: list[str], note: Note) -> None:
     """Remove the protection that `words` name."""
     policy = read_policy_file(package)
     if policy is None:
-        _require_package(package, "unprotect", *words)
+        protects = partial(_protects, words=words)
+        _require_package(package, "unprotect", words, [], protects, "no package protects that")
     around = dict(_inherited_protections(package))
     protected = policy.protected if policy else ()
     listing = command("protect", package, "--list")
@@ -193,19 +201,59 @@ def _inherited_protections(package: Path) -> Iterator[tuple[Target, Path]]:
             yield from ((target, policy.path) for target in policy.protected)
 
 
-def _require_package(package: Path, *words: str) -> None:
-    """Require a package; otherwise suggest the same command for a nearby one."""
+def _require_package(
+    folder: Path,
+    name: str,
+    words: list[str],
+    flags: list[str],
+    suits: Callable[[Path], int],
+    none_suits: str,
+) -> None:
+    """Like `require_package`. Other commands take the package first, so the words may too."""
+    first, *rest = words
+    if not is_package(folder / first):
+        require_package(folder, name, [*flags, *words], suits, none_suits)
+        return
     try:
-        check_package(package)
+        check_package(folder)
     except PackageError as error:
-        if error.code == "kptfile-missing" and (near := find_updatable_packages(package)):
-            name, first, *rest = words
-            if is_package(package / first):
-                near, rest = [package / first], rest or ["PLACE"]
-            else:
-                rest = [first, *rest]
-            error.hint = f"name the package: {command(name, near[0], *filter(None, rest))}"
+        if error.code == "kptfile-missing":
+            error.hint = name_the_package(name, [folder / first], [*flags, *(rest or ["PLACE"])])
         raise
+
+
+def _has_protections(package: Path) -> bool:
+    return bool(list_protections(package))
+
+
+def _has_policy(package: Path) -> bool:
+    return read_policy_file(package) is not None
+
+
+def _matching_words(package: Path, words: list[str]) -> int:
+    """Count the leading words that name a place in the package.
+
+    With a mistyped or future field, the package that has the resource still gets the most.
+    """
+    places = NamedPlaces(package)
+    if len(words) == 1 and ":" in words[0]:
+        beginnings = [[words[0].rpartition(":")[0]], words]
+    else:
+        beginnings = [words[:number] for number in range(1, len(words) + 1)]
+    for number, beginning in reversed(list(enumerate(beginnings, 1))):
+        with suppress(UsageError):
+            places.resolve_target(beginning)
+            return number
+    return 0
+
+
+def _protects(package: Path, words: list[str]) -> bool:
+    policy = read_policy_file(package)
+    if policy is None:
+        return False
+    places = NamedPlaces(package)
+    target, _ = places.resolve_target(words, policy.protected)
+    return any(t in policy.protected for t in (target, places.replace_indexes_with_keys(target)))
 
 
 def _remove_schema(package: Path) -> None:

@@ -30,6 +30,7 @@ from pkgupdate.operations.choose import (
     amend_last_update,
     answers_from_options,
     list_collisions,
+    require_updated_package,
     suggest_commit_commands,
     unknown_options_warning,
 )
@@ -74,6 +75,7 @@ def choose(
     root = enclosing_package(package)
     protected: dict[DecisionKey, Target] = {}
     flags = given_flags(context)
+    require_updated_package(root, flags)
     handling = collision_handling(flags.get("on_conflict", "rules"), can_prompt=False)
     is_asked = handling.refuses or flags.keys() <= _RENDER_FLAGS
     with lock_and_recover(root):
