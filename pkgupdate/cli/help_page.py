@@ -27,7 +27,7 @@ EXAMPLES: Final[dict[str, tuple[tuple[str, str], ...]]] = {
     ),
     "update": (
         ("update shop@v2 --dry-run", "preview the changes and collisions"),
-        ("update --all --commit", "update all packages, with one commit each"),
+        ("update --all @latest --commit", "take each newest release, with one commit each"),
     ),
     "plan": (
         ("plan shop@v2 --output shop.json", "store the update for `apply`"),

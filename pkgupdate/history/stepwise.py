@@ -152,6 +152,7 @@ class Walk:
             skipped = self.skips and not number
             base = step.commit.commit if skipped else step.base or self.state.base
             request = self.route.step_request(step, self.request, base)
+            request = request._replace(walk_start=self.state.since or self.route.start)
             if made:  # the first commit has the rules that the copy follows
                 request = request._replace(remember=False)
             self._replay = prepare_replay(
@@ -247,7 +248,8 @@ class Walk:
         write_update(result, is_step=True)
         trailers = self._replay.trailers(path_in_repository(self.root))
         report = report_plan("update", plan)
-        message = stepwise_commit_message(report, step.commit, step.ref) + trailers
+        message = stepwise_commit_message(report, step.commit, step.ref, release=step.release)
+        message += trailers
         commit = commit_updates([Written.by(plan)], message, date=step.commit.date)
         self._record_step(step, outcome, plan, commit, report.items)
         self.state = self.state._replace(base="", head=commit, made=(*self.state.made, commit))
@@ -274,11 +276,11 @@ class Walk:
         replay = ReplayLine(
             self._replay.outcome.value, self._replay.reason, self._replay.is_recorded
         )
-        self.steps.append(line._replace(replay=replay))
+        self.steps.append(line._replace(replay=replay, release=step.release))
 
     def _save_state(self, *, left: int, at: UpstreamStep) -> None:
-        commit = at.commit
-        self.state = self.state._replace(left=left, at=commit.commit, subject=commit.subject)
+        subject = at.release or at.commit.subject
+        self.state = self.state._replace(left=left, at=at.commit.commit, subject=subject)
         if not self.dry_run:
             save_walk_progress(self.root, self.state)
 

@@ -46,6 +46,7 @@ class UpstreamStep(NamedTuple):
     is_branch: `ref` is a branch that once pointed to this commit.
     base: the merge base, if it is not the previous step.
     replay_obstacle: why the functions that the step records must not be replayed.
+    release: in a walk by tags, the tag that names the step and its commit.
     """
 
     commit: Commit
@@ -53,6 +54,7 @@ class UpstreamStep(NamedTuple):
     is_branch: bool = False
     base: str = ""
     replay_obstacle: str = ""
+    release: str = ""
 
 
 class UpstreamRoute(NamedTuple):
@@ -145,6 +147,10 @@ def find_upstream_steps(
         for commit in commits
     ]
     steps[-1] = UpstreamStep(steps[-1].commit, resolved.ref, is_branch)
+    if pace is Pace.TAGS:
+        if resolved.kind == "tag":
+            names[steps[-1].commit.commit] = resolved.ref
+        steps = [step._replace(release=names.get(step.commit.commit, "")) for step in steps]
     ids = [step.commit.commit for step in steps]
     if pace is Pace.ALL and fork:
         parents = upstream.parents(ids)

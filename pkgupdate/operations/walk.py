@@ -228,7 +228,7 @@ def _choose_target(
     package = examined_root(package, copy, settings, request, opened)
     if mismatch := describe_copy(package.copy, kptfile.require_lock(), root):
         # Each of the commits up to the release that runs would be a step back.
-        remedy = mismatch.command if mismatch.is_moved else f"{mismatch.command} --no-walk"
+        remedy = mismatch.command if mismatch.is_moved else f"{mismatch.command} --squash"
         raise mismatch._replace(command=remedy).as_error()
     return choose_for_root(upstream, package, VersionRequest(request.ref), settings, request)
 
@@ -258,23 +258,23 @@ def _walk_stopped_error(root: Path, walk: Walk) -> PkgUpdateError:
     again = command("update", root)
     other_ways = f"skip this step: {again} --skip\nrevert the walk's commits: {again} --abort"
     if (error := walk.refusal) and error.code == "needs-review":
-        error.what = f"the walk stopped before {step.commit[:7]}, which needs a review"
+        error.what = f"the walk stopped before {step.name}, which needs a review"
         error.hint = f"accept it: {again} --continue --no-fail-on-review\n{other_ways}"
         return error
     if walk.refusal and walk.refusal.code == "walk-stopped":
         return PkgUpdateError(
             "walk-stopped",
-            f"the walk stopped before {step.commit[:7]}, which would commit a private value",
+            f"the walk stopped before {step.name}, which would commit a private value",
             hint=f"answer again: {again} --continue\n{other_ways}",
         )
     if error := fatal_warning_error(report.warnings):
-        error.what = f"a warning stopped the walk before {step.commit[:7]}"
+        error.what = f"a warning stopped the walk before {step.name}"
         error.hint = f"accept it: {again} --continue --no-fail-on-warning\n{other_ways}"
         return error
+    described = f"{step.name} {printable(step.description)}".rstrip()
     return PkgUpdateError(
         "walk-stopped",
-        f"the walk stopped before {step.commit[:7]} {printable(step.subject)}: "
-        f"{count(len(found), 'collision')}",
+        f"the walk stopped before {described}: {count(len(found), 'collision')}",
         why=f"in {', '.join(dict.fromkeys(printable(item.decision.file) for item in found))}",
         hint=f"decide each: {again} --continue --on-conflict ask\n"
         f"keep your values: {again} --continue --on-conflict local\n"

@@ -78,14 +78,13 @@ from pkgupdate.planning.versions.locks import (
     moved_tag_commit,
     moved_tag_note,
     newer_ref,
-    version_of_locked_commit,
-    version_of_target_commit,
 )
 from pkgupdate.planning.versions.next_version import (
     NextVersion,
     follows_path_of_other_release,
     next_version,
 )
+from pkgupdate.planning.versions.untagged import with_releases
 from pkgupdate.planning.versions.version_range import skipped_minor_notes
 from pkgupdate.references.image_fields import container_images
 from pkgupdate.releases.finder import notes_finder, places_of_notes
@@ -217,8 +216,8 @@ class Planner:
                 return plan
 
         if lock:
-            plan.from_version = version_of_locked_commit(upstream, lock, resolved)
-            plan.to_version = version_of_target_commit(upstream, lock, resolved)
+            start = self._request.walk_start
+            plan.record = with_releases(plan.record, upstream, lock, resolved, start)
         sides, version = self._fetch_upstream_versions(directory, target)
         has_same_content = sides.original.entries == sides.upstream.entries
         self._note_moved_tag(plan, kptfile, target, has_same_content=has_same_content)
@@ -374,7 +373,7 @@ class Planner:
             return
         finder, old_tag = None, ""
         if lock and same_repo(lock.repo, upstream.repo):
-            finder = notes_finder(upstream, lock, resolved, path)
+            finder = notes_finder(upstream, lock, resolved, path, plan.record.earlier_release)
             old_tag = lock.ref if version_of(lock.ref) and lock.ref != resolved.ref else ""
         notes = self._update_notes()
         notes.add_git_step(ProjectStep(plan.repo, old_tag, resolved.ref), upstream, finder)

@@ -190,7 +190,9 @@ def _plan_with(
     collect_after(sum(len(change.after.content) for change in plan.changes if change.after))
 
     # Guard the policy after rendering, because a function could weaken it as a merge could.
-    settle_policy_files(plan, tree, planner.package(""), has_policy=bool(settings.policy_files))
+    root_package = planner.package("")
+    settle_policy_files(plan, tree, root_package, has_policy=bool(settings.policy_files))
+    plan.found = replace(plan.found, adopted_file=root_package.file_among_others)
 
     # The merge substitutes setters too, so this is needed even without a render.
     _refuse_copied_ciphertext(plan.changes, workspace, request)

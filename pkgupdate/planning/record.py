@@ -88,6 +88,8 @@ class PackageRecord(NamedTuple):
     is_only_recorded: the files were upgraded by hand, and the update changes only the lock.
     steps, newest: it is the first of that many pull requests to that version.
     missing_notes: for each project whose notes were searched for, the releases that have none.
+    earlier_release: the one that the old commit descends from, if the new release contains that
+        commit. Only examined if the old commit may be no release.
     has_images: an updated file has a container image. Only examined for a step to a release.
     """
 
@@ -116,6 +118,7 @@ class PackageRecord(NamedTuple):
     newest: Annotated[str, Fact(first)] = ""
     missing_notes: Annotated[tuple[MissingNotes, ...], Fact(union)] = ()
     is_newer_unknown: Annotated[bool, Fact(last)] = False
+    earlier_release: Annotated[str, Fact(last)] = ""
 
     @property
     def release_url(self) -> str:
@@ -143,7 +146,8 @@ class PackageRecord(NamedTuple):
         is_same_commit = self.to_commit.startswith(self.from_commit) and not is_renumbered
         if not self.from_commit or is_same_chart or is_same_commit:
             return None
-        return VersionStep(self.directory, old, self.to_version or self.to_ref)
+        earlier = "" if version_of(old) else self.earlier_release
+        return VersionStep(self.directory, old, self.to_version or self.to_ref, earlier)
 
 
 def _each_package(steps: Sequence[Step[Sequence[PackageRecord]]]) -> tuple[PackageRecord, ...]:
@@ -351,6 +355,7 @@ class UpdateRecord:
     edited_neighbours: the local edits that have no decision, because upstream changed only other
         resources of their file.
     renders: how the output of each forked chart changes, once for each set of values.
+    adopted_file: the only file of a package whose folder also has unrelated manifests.
     """
 
     directory: Annotated[str, Fact(first, is_stored=False)] = ""
@@ -371,6 +376,7 @@ class UpdateRecord:
     masks: Annotated[Masks, Fact(_all_masks, is_stored=False)] = NO_MASKS
     edited_neighbours: Annotated[tuple[EditedResource, ...], Fact(union)] = ()
     renders: Annotated[tuple[RenderedChart, ...], Fact(_net_renders)] = ()
+    adopted_file: Annotated[str, Fact(first)] = ""
 
     @property
     def site(self) -> PackageSite:

@@ -211,6 +211,7 @@ class UpdateRequest(NamedTuple):
     snapshot: replaces the download and the stored base, to repeat an update without its secrets.
     is_intermediate: the caller merges the result further, and refuses unusable values only then.
     looks_for_newer: an up-to-date package's report names upstream's later versions.
+    walk_start: in a step of a walk, the upstream commit at which the walk began.
     """
 
     ref: str | None = None
@@ -237,6 +238,7 @@ class UpdateRequest(NamedTuple):
     snapshot: Snapshot | None = None
     is_intermediate: bool = False
     looks_for_newer: bool = True
+    walk_start: str = ""
 
 
 def _render_settings(config: Config) -> RenderSettings | None:

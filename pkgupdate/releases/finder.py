@@ -158,10 +158,20 @@ def _shared_finder(
 
 
 def notes_finder(
-    upstream: Upstream, lock: LockSection, target: ResolvedRef, directory: str
+    upstream: Upstream,
+    lock: LockSection,
+    target: ResolvedRef,
+    directory: str,
+    earlier_release: str = "",
 ) -> NotesFinder | None:
-    """Return the finder for an update from Git; None unless it leads up to a tagged version."""
-    step = notes_step(lock.ref, target.ref) if target.kind == "tag" else None
+    """Return the finder for an update from Git; None unless it leads up to a tagged version.
+
+    earlier_release: the notes after this one are news, if the lock names no version.
+    """
+    old = lock.ref
+    if earlier_release and not parse_version(old):
+        old = earlier_release
+    step = notes_step(old, target.ref) if target.kind == "tag" else None
     if step is None:
         return None
     scope = NotesScope(directory, name_words(_family(target.ref)))

@@ -70,7 +70,7 @@ class StepLine(NamedTuple):
     """One step of a walk through upstream's history.
 
     outcome: the step's result. commit, subject, author, date: upstream's, not escaped. ref: what
-    names that commit. made: the local commit; empty if there is none.
+    names that commit. made: the local commit; empty if there is none. release: see `UpstreamStep`.
     """
 
     outcome: str
@@ -83,6 +83,17 @@ class StepLine(NamedTuple):
     files: int
     counts: Counter[Kind]
     replay: ReplayLine | None = None
+    release: str = ""
+
+    @property
+    def name(self) -> str:
+        """What a reader calls the step: its tag, or else upstream's commit."""
+        return printable(self.release) or self.commit[:_COMMIT]
+
+    @property
+    def description(self) -> str:
+        """The commit's subject. That of a tagged commit does not describe the release."""
+        return "" if self.release else self.subject
 
 
 class EditedLines(NamedTuple):
@@ -358,10 +369,10 @@ def counts_line(report: Report) -> str:
 def step_text(step: StepLine) -> str:
     """Return a step's commit subject and counts: ``Add a service: 1 applied``."""
     parts = [f"{step.counts[kind]} {name}" for kind, name in NAMES.items() if step.counts[kind]]
-    text = step.subject + (f": {', '.join(parts)}" if parts else "")
+    text = ": ".join(filter(None, (step.description, ", ".join(parts))))
     if step.replay and step.replay.is_recorded:
         text += f" ({step.replay.outcome}: {step.replay.reason})"
-    return printable(text)
+    return printable(text.lstrip())
 
 
 def format_counts(
@@ -646,17 +657,18 @@ def with_reason(report: Report, name: ReasonName, message: str) -> Report:
 def _describe_up_to_date(plan: Plan) -> tuple[str, str]:
     """Describe an up-to-date package, with the command to reach a newer version if any."""
     package = plan.packages[0]
+    ref = short_ref(package.to_ref)
     if any(note.name is Note.VERSION_WAITS for note in plan.notes):
-        return f"the package stays at {package.to_ref} for now.", ""
+        return f"the package stays at {ref} for now.", ""
     if any(note.name is Note.TAG_FAMILY_ABANDONED for note in plan.notes) and not package.newer:
-        return f"the package is at {package.to_ref}, the last tag of its form.", ""
+        return f"the package is at {ref}, the last tag of its form.", ""
     if package.record.is_newer_unknown:
-        return f"the package is at {package.to_ref}; its newer versions could not be listed.", ""
+        return f"the package is at {ref}; its newer versions could not be listed.", ""
     if package.newer is None:
-        return f"the package is at {package.to_ref}; {FORM_UNKNOWN}", ""
+        return f"the package is at {ref}; {FORM_UNKNOWN}", ""
     if package.newer:
         way_on = command("update", PKG, ref="latest")
-        return f"up to date with {package.to_ref}; {package.newer} is out", way_on
+        return f"up to date with {ref}; {package.newer} is out", way_on
     return UP_TO_DATE, ""
 
 

@@ -31,6 +31,7 @@ from pkgupdate.report.report import (
     Report,
     format_counts,
     release_notes_lines,
+    short_ref,
 )
 from pkgupdate.report.sections.actions import reason_actions, render_actions
 from pkgupdate.report.sections.choices import render_choices
@@ -397,7 +398,7 @@ def _old_and_new_refs(package: PackageRecord) -> tuple[str, str]:
     folder, slash, version = package.from_ref.rpartition("/")
     if version and package.to_ref.startswith(f"{folder}{slash}"):  # as in shop/v1, shop/v2
         return version, package.to_ref.removeprefix(f"{folder}{slash}")
-    return package.from_ref or _NONE, package.to_ref
+    return short_ref(package.from_ref) or _NONE, short_ref(package.to_ref)
 
 
 def _package_notes(packages: Sequence[PackageReport]) -> Iterator[str]:

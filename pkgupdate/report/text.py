@@ -305,7 +305,7 @@ def render_steps(report: Report, page: Page) -> Iterator[Text]:
     if not report.steps:
         return
     yield Text(f"Steps ({len(report.steps)})", "bold")
-    rows = [(step.outcome, step.commit[:_COMMIT], step_text(step)) for step in report.steps]
+    rows = [(step.outcome, step.name, step_text(step)) for step in report.steps]
     for line in align_columns(rows):
         yield from page.wrap(Text(f"  {line}"), 4)
 

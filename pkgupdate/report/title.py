@@ -3,17 +3,19 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from posixpath import join
 from typing import Final
 
 from pkgupdate.planning.record import PackageRecord
 from pkgupdate.report.report import Report
 from pkgupdate.secrets.printable import printable
 from pkgupdate.util.regex import regex
+from pkgupdate.verdict.notes import Note
 
 _HASH: Final = regex(r"\b([0-9a-f]{7})[0-9a-f]{33,}\b")
 """A commit id or a digest."""
 RELEASE_TITLE: Final = regex(r" to (?P<version>\S+)(?: in .+)? \(\d+ (?:copies|packages)\)$")
-_STAGE: Final = regex(r"(.* to \S+(?: at [0-9a-f]{7})?) in .+")
+_STAGE: Final = regex(r"(.* to \S+(?: at [0-9a-f]{7})?|.* \(\S+ at [0-9a-f]{7}\)) in .+")
 
 
 def update_title(reports: Sequence[Report]) -> str:
@@ -22,13 +24,57 @@ def update_title(reports: Sequence[Report]) -> str:
     The path distinguishes the copies of one package in several clusters.
     """
     if len(reports) > 1:
-        refs = {report.packages[0].to_ref for report in reports}
-        end = f" to {printable(refs.pop())}" if len(refs) == 1 else ""
-        return abbreviate_hashes(f"Update {len(reports)} packages{end}")
+        return abbreviate_hashes(f"Update {len(reports)} packages{_common_end(reports)}")
     report = reports[0]
-    if report.directory in ("", "."):
-        return abbreviate_hashes(title_by_name(report))
-    return abbreviate_hashes(_title(report.directory, report.packages[0]))
+    name, package = _name(report), report.packages[0]
+    if inputs := _applied_inputs(report):
+        # The hash distinguishes one edit of the values from the next.
+        version = f"{package.to_ref} at {package.to_commit[:7]}"
+        return abbreviate_hashes(printable(f"Update {name} with {inputs} ({version})"))
+    return abbreviate_hashes(_title(name, package))
+
+
+def step_title(report: Report, release: str) -> str:
+    """``Update gateway to v1.15.0``, for a step of a walk by tags."""
+    return printable(f"Update {_name(report)} to {release}")
+
+
+def _common_end(reports: Sequence[Report]) -> str:
+    inputs = {_applied_inputs(report) for report in reports}
+    if "" not in inputs:
+        return f" with {inputs.pop()}" if len(inputs) == 1 else ""
+    refs = {report.packages[0].to_ref for report in reports}
+    return f" to {printable(refs.pop())}" if len(refs) == 1 else ""
+
+
+def _applied_inputs(report: Report) -> str:
+    """Say what an update applies if its version stays; empty if that moves, or if it is unknown."""
+    package = report.packages[0]
+    if package.from_ref != package.to_ref or report.subpackage_steps:
+        return ""
+    has_new_rules = any(note.name is Note.RULES_CHANGED for note in report.notes)
+    if package.from_commit == package.to_commit:
+        return "edited rules" if has_new_rules else ""
+    if package.has_new_values:
+        return "edited values and rules" if has_new_rules else "edited values"
+    # Another Helm may be all that changed the output. For Git, the ref has a new commit.
+    return "a new render" if package.repo.startswith("helm::") else ""
+
+
+def _name(report: Report) -> str:
+    if report.adopted_file:
+        return join(report.directory, report.adopted_file).removeprefix("./")
+    return _path_or_name(report)
+
+
+def _path_or_name(report: Report) -> str:
+    is_root = report.directory in ("", ".")
+    return _kptfile_name(report) if is_root else report.directory
+
+
+def _kptfile_name(report: Report) -> str:
+    package = report.packages[0]
+    return package.name or package.directory or "package"
 
 
 def release_title(reports: Sequence[Report], addon: str, stage: str) -> str:
@@ -53,10 +99,11 @@ def without_stage(title: str) -> str:
     return staged[1] if staged else title
 
 
-def title_by_name(report: Report) -> str:
-    """Return the title that releases up to 0.5 gave, whose pull requests must still be read."""
+def earlier_titles(report: Report) -> tuple[str, str]:
+    """Return the titles of releases up to 0.15 and 0.5, whose pull requests must still be read."""
     package = report.packages[0]
-    return _title(package.name or package.directory or "package", package)
+    by_path = abbreviate_hashes(_title(_path_or_name(report), package))
+    return by_path, _title(_kptfile_name(report), package)
 
 
 def abbreviate_hashes(text: str) -> str:

@@ -28,11 +28,13 @@ class VersionStep(NamedTuple):
     """A package that moves to other content.
 
     old, new: tags, versions, branches or commits. `old` is what the locked commit really is.
+    earlier_release: the one that an untagged `old` descends from, if `new` contains `old`.
     """
 
     package: str
     old: str
     new: str
+    earlier_release: str = ""
 
 
 def version_of(ref: str) -> Version | None:
@@ -64,7 +66,12 @@ def describe_major_step(step: VersionStep) -> str:
     if new is None:
         return ""
     if old is None:
+        earlier = version_of(step.earlier_release)
+        if earlier and earlier.numbers[0] == new.numbers[0]:
+            return ""
         place = "a commit" if is_object_id(step.old) else step.old
+        if earlier:
+            place += f" after {step.earlier_release}"
         message = (
             f"{step.new} may be a major version, since the package was at {place}; "
             "compare the old and the new image tags, and read the release notes between them"

@@ -37,6 +37,7 @@ def test_a_rule_is_proposed_once_after_a_decline(runner, host, declined, mode, b
     pushed = runner.pushed(branch)
     proposed = git(runner.local, "show", f"{pushed}:p/a.yaml")
     assert "team: blue" in proposed and "v1.0.0" in proposed
+    assert open_titles(host)[branch].startswith("Update p with edited rules (v1.0.0 at ")
     runner.job(words)
     assert (len(host.requests), runner.pushed(branch)) == (2, pushed)
     merge(runner, host, 1)
@@ -111,6 +112,7 @@ def test_values_are_rendered_with_the_locked_chart(runner, host, tmp_path, monke
         host.change(0, state="closed")
         runner.push({"../values.yaml": "size: large\n"})
         runner.job("web")
+        assert host.requests[1].title.startswith("Update web with edited values (1.0.0 at ")
         host.change(1, state="closed")
         assert "1 separate input update: 1 declined" in runner.job("web")
 

@@ -142,7 +142,15 @@ def test_walk_by_tags_makes_one_step_per_release(yours: Path, run: Run) -> None:
     assert done.code == 0, done.err
     steps = json.loads(done.out)["steps"]
     assert [step["upstream"]["ref"] for step in steps] == ["v1.1", "v2", "v3"]
-    assert len(git(yours, "log", "--format=%h").splitlines()) == 4
+    *subjects, _ = git(yours, "log", "--format=%s").splitlines()
+    assert subjects == [f"Update shop to {tag}" for tag in ("v3", "v2", "v1.1")]
+
+
+def test_walk_by_tags_names_its_steps_by_their_tags(yours: Path, run: Run) -> None:
+    walk = ("update", "shop@v3", "--walk=tags")
+    steps = run(*walk, "--dry-run").out.partition("Steps (3)\n")[2].splitlines()[:3]
+    assert [line.split()[1] for line in steps] == ["v1.1", "v2", "v3"]
+    assert "- merged: `v3` " in run(*walk, "--dry-run", "--format=markdown").out
 
 
 @pytest.mark.slow

@@ -31,7 +31,7 @@ from pkgupdate.report.report import (
     counts_line,
     package_line,
 )
-from pkgupdate.report.title import title_by_name, update_title
+from pkgupdate.report.title import earlier_titles, step_title, update_title
 from pkgupdate.secrets.printable import escape_ci_commands, printable
 from pkgupdate.util.lines import to_lf
 from pkgupdate.util.package_site import package_folder, package_path, site_on_disk
@@ -366,8 +366,11 @@ def is_stepwise_commit_message(message: str, commit: str) -> bool:
     return f"\n{_STEP}: {commit}\n" in f"{message}\n"
 
 
-def stepwise_commit_message(report: Report, commit: Commit, ref: str) -> str:
-    """Build the message for a walk step that applied one upstream commit, named by `ref`."""
+def stepwise_commit_message(report: Report, commit: Commit, ref: str, *, release: str = "") -> str:
+    """Build the message for a walk step that applied one upstream commit, named by `ref`.
+
+    release: the step is that whole release, of which its last commit's subject says little.
+    """
     trailers = {
         _STEP: commit.commit,
         "Upstream-Ref": ref,
@@ -378,7 +381,9 @@ def stepwise_commit_message(report: Report, commit: Commit, ref: str) -> str:
         for name, value in trailers.items()
         if printable(value) == value and not acts_on_host(value)  # exact, or omitted
     )
-    if own := printable(commit.subject).strip():
+    if release:
+        subject = neutralize_prose(with_prefix(report.subject_prefix, step_title(report, release)))
+    elif own := printable(commit.subject).strip():
         subject = neutralize_subject(with_prefix(report.subject_prefix, own))
     else:
         subject = commit_title([report])
@@ -454,9 +459,9 @@ def commit_title(reports: Sequence[Report]) -> str:
     return neutralize_prose(with_prefix(reports[0].subject_prefix, update_title(reports)))
 
 
-def known_titles(report: Report) -> tuple[str, str]:
-    """Return the title of an update without a prefix, and the one that earlier releases gave it."""
-    return neutralize_prose(update_title([report])), neutralize_prose(title_by_name(report))
+def known_titles(report: Report) -> tuple[str, ...]:
+    """Return the title of an update without a prefix, and those that earlier releases gave it."""
+    return tuple(map(neutralize_prose, (update_title([report]), *earlier_titles(report))))
 
 
 def _package_section(package: PackageRecord, commits: Sequence[Commit]) -> Iterator[str]:

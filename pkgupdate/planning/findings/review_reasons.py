@@ -92,7 +92,11 @@ def subpackage_steps(
             version = (plan.from_version or plan.from_ref) if plan and is_planned else ""
             if not same_repo(old.repo, new.repo):
                 version = "a different repository"  # whose versions say nothing about these
-            yield VersionStep(directory, version or old.ref, new.ref)
+            step = VersionStep(directory, version or old.ref, new.ref)
+            planned_step = plan.record.version_step if plan and is_planned else None
+            if planned_step and (planned_step.old, planned_step.new) == (step.old, step.new):
+                step = planned_step  # which may know an earlier release
+            yield step
 
 
 def _new_exec_functions(changes: Sequence[FileChange]) -> Iterator[MergeWarning]:

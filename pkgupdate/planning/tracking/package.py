@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, Final
 
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.kptfile import Kptfile, LockSection, read_kptfile, read_package_kptfile
+from pkgupdate.package.model.file_types import is_kustomization
 from pkgupdate.package.model.ownership import Ownership
 from pkgupdate.package.model.sources import is_below, path_in
 from pkgupdate.package.tree import Tree
@@ -70,6 +71,18 @@ class Package:
     def ownership(self) -> Ownership:
         """Which files of the folder are the package's."""
         return Ownership.of(self.kptfile, self.site, self.folder)
+
+    @property
+    def file_among_others(self) -> str:
+        """Its only file, if the folder that is its address has other manifests too; else empty."""
+        owner = self.ownership
+        if not owner.shares_policy_file or len(owner.listed) > 1:
+            return ""
+        for name in self.folder.entries:
+            is_manifest = name.endswith(YAML_SUFFIXES) and not is_kustomization(name)
+            if is_manifest and not owner.owns(name):
+                return min(owner.listed)
+        return ""
 
     @property
     def repository(self) -> TeamRepository | None:

@@ -31,6 +31,7 @@ from pkgupdate.planning.versions.signs import (
     scan_copy,
     scan_numbers,
 )
+from pkgupdate.planning.versions.untagged import highest_release_in
 from pkgupdate.upstream.address import normalize_directory
 from pkgupdate.upstream.refs import ResolvedRef, is_commit_id, is_object_id, package_versions
 from pkgupdate.upstream.remote import same_repo
@@ -117,12 +118,7 @@ def nearest_release(upstream: Upstream, lock: LockSection) -> str:
     """Return the highest release at or before a locked commit; empty if none is known."""
     with suppress(UpstreamError):
         if releases := _releases(upstream, lock):
-            commit, tags = upstream.locked_commit(lock.commit), upstream.refs().tags
-            if tagged := [release.tag for release in releases if tags[release.tag] == commit]:
-                return tagged[-1]
-            upstream.cache_history([commit])
-            ancestors = set(upstream.run_query("rev-list", commit).split())
-            return next((r.tag for r in reversed(releases) if tags[r.tag] in ancestors), "")
+            return highest_release_in(upstream, upstream.locked_commit(lock.commit), releases)
     return ""
 
 

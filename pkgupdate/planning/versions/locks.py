@@ -185,11 +185,11 @@ def newer_ref(
 ) -> str | None:
     """Return a later version to suggest, if any; None if the tags cannot be ordered.
 
-    Raises UpstreamError if the versions cannot be listed.
+    `status` and `log` ask `newest_ref` too. Raises UpstreamError if the versions cannot be listed.
     """
-    if resolved.kind != "tag" or resolved.passed_over:
+    if resolved.kind == "branch" or resolved.passed_over:
         return ""
-    if is_unversioned_tag(resolved.ref):
+    if resolved.kind == "tag" and is_unversioned_tag(resolved.ref):
         return None
     newest = upstream.newest_ref(wanted, directory, fetched=lock, prereleases=prereleases)
     return newest.ref if newest.commit != resolved.commit else ""

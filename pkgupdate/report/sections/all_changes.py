@@ -92,7 +92,7 @@ def _render_steps(report: Report) -> Iterator[str]:
         yield f"### {count(len(report.steps), 'step')}"
         yield ""
     for step in report.steps:
-        yield f"- {step.outcome}: {inline_code(step.commit[:7])} {escape(step_text(step))}"
+        yield f"- {step.outcome}: {inline_code(step.name)} {escape(step_text(step))}".rstrip()
 
 
 def _render_applied(title: str, entries: Sequence[Entry], room: int) -> str:
