@@ -41,11 +41,9 @@ def require_package(
 def name_the_package(name: str, packages: Sequence[Path], words: Sequence[str]) -> str:
     """Return a hint with the command for each of these packages."""
     commands = [command(name, package, *words) for package in packages[:MAX_LISTED]]
-    if len(packages) == 1:
-        return f"name the package: {commands[0]}"
     if len(packages) > MAX_LISTED:
-        commands.append(f"or one of {len(packages) - MAX_LISTED} more")
-    return "\n".join(["name one of these packages:", *commands])
+        commands.append(f"one of {len(packages) - MAX_LISTED} more")
+    return "name the package: " + "\nor: ".join(commands)
 
 
 def _best_suited(packages: Sequence[Path], suits: Callable[[Path], int]) -> list[Path]:

@@ -47,7 +47,7 @@ def list_protections(package: Path) -> list[str]:
     """List the package's own protections, then the inherited ones."""
     policy = read_policy_file(package)
     if policy is None:
-        require_package(package, "protect", ["--list"], _has_protections, "nothing is protected")
+        require_package(package, "protect", ["--list"], _rank_for_listing, "no package can be read")
     own = [str(target) for target in policy.protected] if policy else []
     return own + [f"{target} (in {file})" for target, file in _inherited_protections(package)]
 
@@ -222,8 +222,9 @@ def _require_package(
         raise
 
 
-def _has_protections(package: Path) -> bool:
-    return bool(list_protections(package))
+def _rank_for_listing(package: Path) -> int:
+    """`--list` works for any package, but one with protections is the better advice."""
+    return 2 if list_protections(package) else 1
 
 
 def _has_policy(package: Path) -> bool:

@@ -47,7 +47,8 @@ def test_many_packages_give_one_report_and_one_table(fork: Path, run: Run) -> No
     assert outcome.out.count("+ readinessProbe") == 1
     rest = outcome.out.index("==> apps/two, in addition <==\n\nCollisions (1)")
     assert rest < outcome.out.index("PACKAGE  ")
-    assert "apps/two    v1    v2  8      12       1         -         updated\n" in outcome.out
+    row = "apps/two    v1    v2  8      12       1         -         updated  review (collision, "
+    assert row in outcome.out
     assert "\n3 packages: 3 updated; 24 files changed: " in outcome.out
     assert outcome.out.count("next: pkgupdate choose ") == 1
     assert "next: pkgupdate choose apps/two   #" in outcome.out
@@ -89,7 +90,7 @@ def test_failing_package_does_not_stop_the_others(fork: Path, run: Run) -> None:
     (fork / "apps" / "one" / "note").write_text("mine\n")
     outcome = run("update", "--all", "@v2", "--exit-code")
     assert outcome.code == 3
-    assert "apps/one    -     -   -      -        -         -         error[package-dirty]\n" in (
+    assert "apps/one    -     -   -      -        -         -         error[package-dirty]  " in (
         outcome.out
     )
     assert "3 packages: 1 failed, 2 updated; " in outcome.out
@@ -283,7 +284,7 @@ def test_protect_suggests_the_nearest_package(fork: Path, run: Run) -> None:
     for command in (["protect", "Deployment/web", "spec.replicas"], ["protect", "--list"]):
         typed = " ".join(["pkgupdate protect --package apps/one", *command[1:]])
         assert f"hint: name the package: {typed}\n" in run(*command).err
-    assert "pkgupdate unprotect --package apps/one web" in run("unprotect", "web").err
+    assert "no package protects that" in run("unprotect", "web").err
     named = run("protect", "apps/two", "Deployment", "web").err
     assert "hint: name the package: pkgupdate protect --package apps/two Deployment web\n" in named
 

@@ -28,7 +28,7 @@ from tests.support.forks import POLICY, config_map
 
 PRESENTATION = {
     *("command", "next_steps", "dry_run", "changelog", "standing", "steps", "versions"),
-    *("way_on", "subject_prefix", "address", "shows_secrets"),
+    *("way_on", "subject_prefix", "address", "shows_secrets", "newer_versions"),
     *("items", "totals"),  # compared as decisions
     *("verdict_rules", "stored_verdict"),  # compared as the verdict
 }
@@ -228,4 +228,7 @@ def test_the_steps_of_a_subpackage_join_unless_it_changes_its_repository():
     spans = [("v1", "v2"), ("v2", "v3"), ("a different repository", "v4")]
     steps = [Step(UpdateRecord(subpackage_steps=(VersionStep("lib", *s),)), True) for s in spans]
     joined = combine_steps(UpdateRecord, steps).subpackage_steps
-    assert [step[1:] for step in joined] == [("v1", "v3"), ("a different repository", "v4")]
+    assert [(step.old, step.new) for step in joined] == [
+        ("v1", "v3"),
+        ("a different repository", "v4"),
+    ]
