@@ -95,6 +95,8 @@ class Rule(StrEnum):
     """Mutually exclusive fields were decided together."""
     ITEM_RENAMED = "item-renamed"
     """One side renamed a list item; the other side's edits follow it."""
+    RESPELLED = "respelled"
+    """One side moved a kustomization's entries to a list of the same meaning."""
     ORDER = "order"
     COMMENT = "comment"
     COMMENT_LINES = "comment-lines"

@@ -128,6 +128,7 @@ class DocumentMerge:
     lacks_nulls: a null dropped locally is not an edit.
     ignoring: see `Record`.
     may_be_patch: returns whether the document may be a patch, in which null deletes a field.
+    is_kustomization: kustomize reads the document, so `rules.kustomization_lists` apply.
     """
 
     def __init__(
@@ -145,6 +146,7 @@ class DocumentMerge:
         lacks_nulls: bool = False,
         ignoring: EditFilter = lambda _, local: local,
         may_be_patch: Callable[[], bool] = lambda: True,
+        is_kustomization: bool = False,
     ) -> None:
         self.policy = policy
         self._refinements = policy.refinements
@@ -155,7 +157,14 @@ class DocumentMerge:
         custom = self._list_merges.keys()
         merge_data = partial(_merge_embedded, self._schemas, policy.keep_secrets)
         self._options = Options(
-            setters, custom, emptied, as_fetched, lacks_nulls, merge_data, may_be_patch
+            setters,
+            custom,
+            emptied,
+            as_fetched,
+            lacks_nulls,
+            merge_data,
+            may_be_patch,
+            is_kustomization and policy.refinements.frees_keys,
         )
         self._prepare_merge(documents, place)
 

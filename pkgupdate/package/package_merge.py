@@ -118,11 +118,12 @@ def check_result(
 
 def _run_stages(trees: Sides[Tree], policy: Policy, options: MergeOptions) -> PackageMerge:
     """Run the stages. An unparsable file or a file/directory clash restarts at matching."""
-    loaded = align_directories(load_package(trees, policy, options))
+    pairings = align_directories(load_package(trees, policy, options))
+    loaded = pairings.loaded
     clashes: list[Decision] = []
     while True:
         try:
-            matched = match_files_and_resources(loaded)
+            matched = match_files_and_resources(pairings)
             combined = merge_files_and_resources(loaded, matched)
             require_whole_templates(loaded, matched)
             written = result = assemble_package(loaded, matched, combined)

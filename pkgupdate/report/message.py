@@ -147,6 +147,7 @@ _REASONS: Final = {
     Rule.YAML: "; merged by its fields",
     Rule.COMMENT_LINES: "; merged by lines",
     Rule.ITEM_RENAMED: "; it is the same item under a new name",
+    Rule.RESPELLED: "; the same entries under a new key",
     Rule.FREE_KEYS: "; entries merged separately",
     Rule.ORDER: "; only one side changed the order",
     Rule.RENDERED: " by the pipeline",

@@ -132,7 +132,7 @@ class WholeMerge:
         branches = Readings(theirs, self._sides.local)
         wanted = self._changed_paths if self._needs_all_files else self._paths_in_doubt(broken)
         paths = self._with_linked_files(wanted) - self._with_linked_files(resolved)
-        if paths & self._paths_of_moved_resources:
+        if self._paths_of_moved_resources:  # Git may have merged the file, but not its entry
             paths |= set(filter(is_kustomization, self._changed_paths)) - resolved
         readings = self._merge_files(self._bases, branches, paths, self._current)
         if self._former_folder:  # Git leaves a file there if it does not recognize its move

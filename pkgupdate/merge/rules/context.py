@@ -35,6 +35,7 @@ class Options(NamedTuple):
     lacks_nulls: bool
     merge_data: MergeData
     may_be_patch: Callable[[], bool]
+    is_kustomization: bool
 
 
 class Context(NamedTuple):

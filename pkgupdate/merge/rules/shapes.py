@@ -10,7 +10,7 @@ from pkgupdate.merge.judge import Allowed
 from pkgupdate.merge.match.maps import has_duplicate_key, repeated_key_error
 from pkgupdate.merge.match.rows import ListMatching, list_items
 from pkgupdate.merge.policy import OnConflict
-from pkgupdate.merge.rules import maps
+from pkgupdate.merge.rules import kustomization_lists, maps
 from pkgupdate.merge.rules.additions import both_added_atomic_list
 from pkgupdate.merge.rules.context import Node
 from pkgupdate.merge.rules.secrets import is_resealed, is_sealed_for_other_target
@@ -51,6 +51,27 @@ def _merge_resealed_atomically(node: Node) -> Shape | None:
 
 def _merge_selector_atomically(node: Node) -> Shape | None:
     return _ATOMIC if maps.is_unsafe_selector_merge(node.sides, node.path) else None
+
+
+def _merge_kustomization_list(node: Node) -> Shape | None:
+    """Merge a kustomization's list by entry, also if a side has none."""
+    if not kustomization_lists.is_kustomization_list(node):
+        return None
+    _, upstream, local = node.sides
+    both_have_list = is_list(upstream) and is_list(local)
+    if not both_have_list:
+        is_contested = kustomization_lists.is_changed_on_both_sides(node)
+        if not is_contested or kustomization_lists.only_lost_entries(node):
+            return _ATOMIC
+    matching = kustomization_lists.match_entries(node)
+    if matching is None or is_setter_list(node.sides, node.setters):
+        return _ATOMIC
+    if matching.is_replaced:
+        return Shape("atomic", collision=Rule.LIST_REPLACED)
+    if is_list(local):
+        return Shape("items", matching, is_open=not both_have_list)
+    is_allowed = node.record.restriction_at(node.path, is_leaf=False).allowed is Allowed.ALL
+    return Shape("restore", matching) if is_allowed else _ATOMIC
 
 
 def _choose_merge_by_field(node: Node) -> Shape | None:
@@ -127,6 +148,7 @@ def _removals_empty_access_list(node: Node, matching: ListMatching) -> bool:
 SHAPE_RULES: Final[tuple[tuple[Callable[[Node], Shape | None], str | None], ...]] = (
     (_skip_alias_on_all_sides, None),
     (_merge_resealed_atomically, None),
+    (_merge_kustomization_list, None),
     (_merge_selector_atomically, "frees_keys"),
     (_choose_merge_by_field, None),
     (_choose_merge_by_item, None),

@@ -26,6 +26,7 @@ from pkgupdate.merge.judge import PROTECTED, Restriction, Verdict
 from pkgupdate.merge.rules import expressions, scalars
 from pkgupdate.merge.rules.context import Node, Proposal
 from pkgupdate.merge.rules.in_use import why_port_needed, why_volume_needed
+from pkgupdate.merge.rules.kustomization_lists import compare_as_lists
 from pkgupdate.merge.rules.maps import is_deleted_and_lost_entries
 from pkgupdate.merge.rules.null_fields import keep_filled_field
 from pkgupdate.merge.rules.secrets import is_sealed_for_other_target
@@ -177,6 +178,7 @@ def _collide_if_setter_overwrites(node: Node, proposal: Proposal) -> Proposal | 
 
 
 VALUE_RULES: Final[tuple[tuple[Callable[[Node, Proposal], Proposal | None], str | None], ...]] = (
+    (compare_as_lists, None),
     (_treat_emptied_as_deleted, None),
     (keep_filled_field, "frees_keys"),
     (_report_renamed_item, None),

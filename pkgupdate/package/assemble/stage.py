@@ -42,7 +42,7 @@ def assemble_package(loaded: Loaded, matched: Matched, draft: Draft) -> Draft:
     if draft.resources:
         _lay_out_resources(loaded, matched, draft)
     if policy.refinements.follows_files:
-        _follow_directory_renames(loaded, draft)
+        _follow_directory_renames(loaded, matched, draft)
         if writes:
             _update_file_references(loaded, matched, draft)
     for path, model in loaded.new_lists.items():
@@ -160,10 +160,10 @@ def _json_error(content: bytes) -> str:
     return ""
 
 
-def _follow_directory_renames(loaded: Loaded, draft: Draft) -> None:
+def _follow_directory_renames(loaded: Loaded, matched: Matched, draft: Draft) -> None:
     """Move locally added files along with a directory that upstream renamed."""
     local, files = loaded.sources.local, draft.files
-    for move in find_additions_to_move(loaded):
+    for move in find_additions_to_move(matched.pairings):
         old, new = move.paths.local, move.path
         state = files.get(old, local.file_state(old))
         if state is None or files.get(new) or new in local.paths or new in loaded.blocked:

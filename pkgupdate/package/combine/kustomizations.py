@@ -1,7 +1,8 @@
 """Translate the paths in upstream's kustomizations to the paths that files have after the merge.
 
 Otherwise upstream's entry for a locally renamed file would dangle, or duplicate the local entry. A
-file that upstream deleted and the merge keeps counts as local, and so does its entry.
+file that upstream deleted and the merge keeps counts as local, and so does its entry. An entry that
+local removed stays removed if upstream renames its file.
 """
 
 from __future__ import annotations
@@ -12,19 +13,22 @@ from collections.abc import Callable, Iterable, Mapping, Sequence, Set
 from typing import NamedTuple, TypeAlias
 
 from pkgupdate.document import nodes
-from pkgupdate.document.stream import Part
+from pkgupdate.document.document import Document
 from pkgupdate.document.write.apply import apply_edits
 from pkgupdate.document.write.edits import DeleteEntry, Edit, FromData, SetValue
 from pkgupdate.errors import DocumentError
 from pkgupdate.field_paths import Path
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.load.resource import Resource
+from pkgupdate.package.load.resource_index import file_documents
+from pkgupdate.package.load.stage import Loaded
 from pkgupdate.package.match.directories import Successors
 from pkgupdate.package.match.resources import Unit
 from pkgupdate.package.match.stage import Matched
 from pkgupdate.package.model.file_types import is_kustomization
-from pkgupdate.package.model.sources import new_path, old_path
-from pkgupdate.references.files import find_file_references, relative_path
+from pkgupdate.package.model.identity import Identity
+from pkgupdate.package.model.sources import PackageVersion, new_path, old_path
+from pkgupdate.references.files import NamedFile, find_file_references, relative_path
 
 _Entry: TypeAlias = tuple[Path, str]
 """A field and the path that it references."""
@@ -51,10 +55,10 @@ class _FinalPaths(NamedTuple):
 
 
 def rewrite_kustomization_paths(
+    loaded: Loaded,
     matched: Matched,
     place: Callable[[Unit], str | None],
     kept: Iterable[str],
-    folders: Mapping[str, str],
     renamed: RenamedEntries,
 ) -> list[Unit]:
     """Return the units with the original and upstream kustomizations translated.
@@ -64,8 +68,8 @@ def rewrite_kustomization_paths(
 
     place: returns the final path of a unit's resource; None if it is deleted.
     kept: files that upstream deleted and the merge keeps.
-    folders: locally renamed directories, already applied to the units.
     """
+    folders = loaded.options.folders  # locally renamed, and already applied to the units
     files = [_FilePaths(*paths, end) for paths, end, _ in matched.moves]
     files += (_FilePaths(path, None, path, path) for path in kept)
     before: dict[str, set[str | None]] = defaultdict(set)
@@ -85,10 +89,55 @@ def rewrite_kustomization_paths(
         is_own = is_apart and file.end == file.local and file.local != file.upstream
         before[file.original].add(None if is_own else file.local)
     names = [_FinalPaths(folders, _final_paths(side), matched.in_local) for side in (before, later)]
+    upstream_paths = _UpstreamPaths(loaded, matched)
     return [
-        _rewrite_kustomization(unit, names, place, matched.in_upstream, renamed)
+        _rewrite_kustomization(unit, names, place, upstream_paths, renamed)
         for unit in matched.units
     ]
+
+
+class _UpstreamPaths:
+    """Finds the entries of the original in upstream's kustomizations."""
+
+    def __init__(self, loaded: Loaded, matched: Matched) -> None:
+        self._loaded = loaded
+        self._units = matched.units
+        self._successors = matched.in_upstream
+
+    def rename(
+        self, kept: Mapping[_Entry, str], removed: Mapping[_Entry, str]
+    ) -> dict[_Entry, str]:
+        """Key the entries that local kept and removed by the path that upstream has for them."""
+        entries = {}
+        for (field, path), text in removed.items():
+            new = self._successors.current_path(path)
+            if new != path and self._stays_unlisted(path, new):
+                entries[field, new] = text
+        for (field, path), text in kept.items():
+            entries[field, self._successors.current_path(path)] = text
+        return entries
+
+    def _stays_unlisted(self, old: str, new: str) -> bool:
+        """Return whether the local removal of an entry also holds for its renamed file."""
+        original, upstream, local = self._loaded.sources
+        if old not in original.paths or self._loaded.is_plain_file(old):
+            return True
+        if old not in local.paths:
+            # The file stays deleted, unless it also has documents that the old one lacked.
+            origins = {u.original and u.original.path for u in self._units if _is_in(u, new)}
+            return origins <= {old}
+        # What upstream has moved here from other files must still be deployed.
+        arrived = _named_resources(upstream, new) - _named_resources(original, old)
+        others = (path for path in self._loaded.changed if not self._loaded.is_plain_file(path))
+        return not arrived or all(arrived.isdisjoint(_named_resources(original, p)) for p in others)
+
+
+def _is_in(unit: Unit, upstream_path: str) -> bool:
+    return unit.upstream is not None and unit.upstream.path == upstream_path
+
+
+def _named_resources(version: PackageVersion, path: str) -> set[Identity | None]:
+    return {resource.identity for resource in file_documents(version, path) if resource.is_named}
 
 
 class _FilePaths(NamedTuple):
@@ -111,31 +160,30 @@ def _final_paths(places: Mapping[str, Set[str | None]]) -> Mapping[str, str | No
     return final
 
 
-def _unchanged_entries(unit: Unit, names: _FinalPaths) -> Mapping[_Entry, str]:
-    """Return the locally unchanged entries of a kustomization that both sides edited."""
+def _original_entries(
+    unit: Unit, names: _FinalPaths
+) -> tuple[Mapping[_Entry, str], Mapping[_Entry, str]]:
+    """Return the entries that local kept and removed, if both sides edited the kustomization."""
     original, upstream, local = unit
-    if (
-        not original
-        or not upstream
-        or not local
-        or original.bare_text in (upstream.bare_text, local.bare_text)
-    ):
-        return {}
+    if not original or not upstream or not local:
+        return {}, {}
+    if original.bare_text in (upstream.bare_text, local.bare_text):
+        return {}, {}
     path = old_path(original.path, names.folders)
     if local.path != path:  # the same text would reference a different file
-        return {}
-    in_local = {
-        (e.path_without_indexes, e.text) for e in find_file_references(local.part.document.root)
-    }
-    return {
-        (
-            entry.path_without_indexes,
-            new_path(entry.package_relative_path(path), names.folders),
-        ): entry.text
-        for entry in find_file_references(original.part.document.root)
-        if (entry.path_without_indexes, entry.text) in in_local
-        and names.final_path(entry.package_relative_path(path)) is not None
-    }
+        return {}, {}
+    local_entries = [*find_file_references(local.part.document.root)]
+    local_texts = {(entry.path_without_indexes, entry.text) for entry in local_entries}
+    local_targets = {entry.package_relative_path(path) for entry in local_entries}
+    kept, removed = {}, {}
+    for entry in find_file_references(original.part.document.root):
+        field, target = entry.path_without_indexes, entry.package_relative_path(path)
+        final = names.final_path(target)
+        if final is not None and (field, entry.text) in local_texts:
+            kept[field, new_path(target, names.folders)] = entry.text
+        elif final == target and target not in local_targets:
+            removed[field, target] = entry.text
+    return kept, removed
 
 
 def _locally_added_entries(original: Resource | None, local: Resource) -> Mapping[_Entry, str]:
@@ -180,7 +228,7 @@ def _rewrite_kustomization(
     unit: Unit,
     names: Sequence[_FinalPaths],
     place: Callable[[Unit], str | None],
-    in_upstream: Successors,
+    upstream_paths: _UpstreamPaths,
     renamed: RenamedEntries,
 ) -> Unit:
     original, upstream, local = unit
@@ -189,13 +237,11 @@ def _rewrite_kustomization(
     try:
         root = local.part.document.root
         known = {str(node.data) for node in nodes.walk_nodes(root)} if root else set()
-        untouched = _unchanged_entries(unit, names[0])
+        kept, removed = _original_entries(unit, names[0])
         end = place(unit) or local.path
         if original:
-            original = _rewrite_entry_paths(original, names[0], known, local.path, untouched, {})
-        untouched = {
-            (home, in_upstream.current_path(path)): text for (home, path), text in untouched.items()
-        }
+            original = _rewrite_entry_paths(original, names[0], known, local.path, kept, {})
+        untouched = upstream_paths.rename(kept, removed)
         added = _locally_added_entries(original, local)
         upstream = _rewrite_entry_paths(
             upstream, names[1], known, end, {**untouched, **added}, renamed
@@ -237,16 +283,21 @@ def _rewrite_entry_paths(
             text = fetched
         place = id(entry.collection), text and entry._replace(text=text).normalized_text
         if text is None or (place in listed and isinstance(entry.collection, nodes.Sequence)):
-            edits.append(DeleteEntry(entry.collection, entry.position))
+            edits.append(_deletion(entry, document))
         elif text != entry.text:
             edits.append(SetValue(entry.collection, entry.position, FromData(text)))
         listed.add(place)
     return _edited(resource, edits)
 
 
+def _deletion(entry: NamedFile, document: Document) -> DeleteEntry:
+    """Delete an entry. Nothing remains of a list item without its `path`, not even a `target`."""
+    if entry.field == "path" and id(entry.collection) in document.collection_parents:
+        parent, position = document.collection_parents[id(entry.collection)]
+        if isinstance(parent, nodes.Sequence):
+            return DeleteEntry(parent, position)
+    return DeleteEntry(entry.collection, entry.position)
+
+
 def _edited(resource: Resource, edits: Sequence[Edit]) -> Resource:
-    if not edits:
-        return resource
-    text = apply_edits(resource.part.document, edits)
-    part = Part(text, resource.part.name, resource.part.first_line)
-    return Resource(resource.path, resource.index, part)
+    return resource.with_text(apply_edits(resource.part.document, edits)) if edits else resource

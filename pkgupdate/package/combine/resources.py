@@ -17,17 +17,16 @@ A resource that only one side changed is taken as text, without parsing.
 from __future__ import annotations
 
 from collections import Counter, defaultdict
-from collections.abc import Hashable, Mapping, Sequence, Set
+from collections.abc import Hashable, Mapping, Sequence
 from contextlib import suppress
 from copy import copy
 from dataclasses import dataclass, field, replace
 from functools import cached_property, partial
 
-from pkgupdate.document.document import BOM, Document
+from pkgupdate.document.document import Document
 from pkgupdate.document.merge_comment import add_merge_comment, read_merge_comment
-from pkgupdate.document.stream import Part, strip_start_marker
+from pkgupdate.document.stream import Part
 from pkgupdate.document.values import MISSING, NULL, MaybeValue, Value
-from pkgupdate.document.write.render import reads_as_json
 from pkgupdate.errors import DocumentError
 from pkgupdate.matching.scores import similarity
 from pkgupdate.matching.thresholds import SIMILAR_CONTENT
@@ -46,27 +45,25 @@ from pkgupdate.merge.judge import (
     Allowed,
     Verdict,
     can_replace_whole,
-    note_decision,
     pick_winner,
     restriction_at,
 )
 from pkgupdate.merge.match.guesses import attach_match, note_refused_match
-from pkgupdate.merge.match.rows import LOCAL, UPSTREAM
 from pkgupdate.merge.policy import OnConflict, Policy
 from pkgupdate.merge.rules.images import image_moved_elsewhere, revert_registry_changes
 from pkgupdate.merge.rules.setters import SUBSTITUTED, upstream_setters
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.text.diff3 import merge_lines
-from pkgupdate.merge.three_way import Outcome, decide_three_way, forced_collision
+from pkgupdate.merge.three_way import Outcome, forced_collision
 from pkgupdate.merge.walk import DocumentMerge
 from pkgupdate.package.combine.descriptions import (
     descriptive_fields,
     settle_descriptive_fields,
 )
+from pkgupdate.package.combine.placement import Placement, is_moved_to_json
 from pkgupdate.package.combine.resource_changes import (
     extend_targets,
     is_renamed_file,
-    move_rule,
     resource_case,
     resource_location,
     resource_name,
@@ -78,7 +75,6 @@ from pkgupdate.package.load.document_text import (
     split_after_metadata,
     without_disabled_documents,
 )
-from pkgupdate.package.load.headers import local_header_comments
 from pkgupdate.package.load.list_targets import names_with_items
 from pkgupdate.package.load.normalize import (
     find_fetch_metadata,
@@ -92,19 +88,15 @@ from pkgupdate.package.load.normalize import (
     without_fetch_metadata,
 )
 from pkgupdate.package.load.resource import Resource
-from pkgupdate.package.load.resource_index import file_documents
 from pkgupdate.package.load.setters import policy_for_setters
 from pkgupdate.package.load.stage import Loaded
-from pkgupdate.package.match.file_successors import FileSuccessors, Successor
-from pkgupdate.package.match.files import unfollowed_move_note
+from pkgupdate.package.match.file_successors import FileSuccessors
 from pkgupdate.package.match.resources import Unit
 from pkgupdate.package.match.surroundings import group_resources
 from pkgupdate.package.model.file_types import (
     NotMergeable,
     Reason,
-    Route,
     duplicates_are_unchanged,
-    file_type,
 )
 from pkgupdate.package.model.identity import Identity
 from pkgupdate.package.tree import fingerprint
@@ -142,8 +134,7 @@ class UnitMerger:
 
     def __init__(self, loaded: Loaded, units: Sequence[Unit], files: FileSuccessors) -> None:
         self._loaded = loaded
-        self._files = files
-        self._stays: dict[str, bool] = {}
+        self._placement = Placement(loaded, units, files)
         self._policy = loaded.policy
         self._setters = loaded.setters.setters_by_file(units)
         self._siblings = units
@@ -213,9 +204,9 @@ class UnitMerger:
         _, upstream, local = unit
         if local is None:
             assert upstream
-            return self._destination(upstream).path
+            return self._placement.destination(upstream).path
         if upstream:
-            return self._resolve_final_path(unit, upstream, local)[0]
+            return self._placement.decide_path(unit, self._policy)[0]
         return None if self._decide_upstream_deletion(unit, local).text is None else local.path
 
     def needs_parsing(self, unit: Unit) -> bool:
@@ -260,7 +251,7 @@ class UnitMerger:
     def _judge_arrival(self, unit: Unit, upstream: Resource) -> Verdict:
         """Protections and answers name the file that would get the resource."""
         case = resource_case(unit, self._policy)
-        place = case.place._replace(file=self._destination(upstream).path)
+        place = case.place._replace(file=self._placement.destination(upstream).path)
         return pick_winner(resource_outcome(unit), self._policy, case._replace(place=place))
 
     def _twin_in_kept_file(self, new: Resource) -> str:
@@ -268,41 +259,15 @@ class UnitMerger:
 
         Upstreams ship single manifests and an all-in-one file, of which owners delete one.
         """
-        if not new.is_named or not self._is_deleted_locally(new.path):
+        if not new.is_named or not self._placement.is_deleted_locally(new.path):
             return ""
         for other in self._upstream_by_identity[new.identity]:
             # A patch has the same identity, but little of the content.
             is_similar = similarity(new.features, other.features) >= SIMILAR_CONTENT
             is_copy = is_similar or new.bare_text == other.bare_text
-            if is_copy and not self._is_deleted_locally(other.path):
+            if is_copy and not self._placement.is_deleted_locally(other.path):
                 return other.path
         return ""
-
-    def _is_deleted_locally(self, path: str) -> bool:
-        original, _, local = self._loaded.sources
-        is_missing = path in original.paths and path not in local.paths
-        return is_missing and not self._files.local_file(path)
-
-    def _destination(self, upstream: Resource) -> Successor:
-        """Return the file for a resource that arrives: upstream's, under its local name."""
-        own = self._files.local_file(upstream.path)
-        if own and upstream.path not in self._stays:
-            is_open = self._can_take_documents(own.path)
-            self._stays[upstream.path] = is_open and self._keeps_local_name(upstream.path, own.path)
-        return own if own and self._stays[upstream.path] else Successor(upstream.path)
-
-    def _can_take_documents(self, path: str) -> bool:
-        is_yaml = self._loaded.file_type(path) is Route.RESOURCES
-        return is_yaml and not is_encrypted(self._loaded.sources.local.text(path) or "")
-
-    def _keeps_local_name(self, upstream_path: str, local_path: str) -> bool:
-        """If both sides renamed a file, additions go wherever its resources do."""
-        original_path = self._files.original_path(UPSTREAM, upstream_path)
-        if original_path == upstream_path:
-            return True
-        paths = (original_path, upstream_path, local_path)
-        shared = (u for u in self._siblings if tuple(r and r.path for r in u) == paths)
-        return any(self.final_path(unit) == local_path for unit in shared)
 
     @cached_property
     def _upstream_by_identity(self) -> Mapping[Hashable, list[Resource]]:
@@ -318,7 +283,7 @@ class UnitMerger:
             note = SUBSTITUTED
             is_applied = verdict.kind is Kind.APPLIED
             verdict = verdict._replace(rule=Rule.DERIVED) if is_applied else verdict
-        path, guess = self._destination(upstream)
+        path, guess = self._placement.destination(upstream)
         decisions = [verdict.decision(note=note)]
         decisions = attach_match(decisions, guess) if guess else decisions
         return Merged(unit, self._text_of_added_resource(upstream), path, decisions)
@@ -431,7 +396,7 @@ class UnitMerger:
     def _merge_shared_resource(self, unit: Unit, upstream: Resource, local: Resource) -> Merged:
         """Merge a resource that both sides have, with or without an original."""
         original = unit.original
-        path, moves = self._resolve_final_path(unit, upstream, local)
+        path, moves = self._placement.decide_path(unit, self._policy)
         is_unchanged = original is not None and original.bare_text == upstream.bare_text
         if is_unchanged and (upstream.bare_text == local.bare_text or not self._policy.takes_back):
             is_upstreams = path != local.path and original and original.part.text == local.part.text
@@ -478,7 +443,7 @@ class UnitMerger:
             return False
         if upstream.with_setters_substituted(self._setters.get(local.path, ())) is not upstream:
             return False
-        if self._why_cannot_move_to_json(original, upstream, local):
+        if self._placement.why_cannot_move_to_json(original, upstream, local):
             return False
         policy = replace(self._policy, in_detail=False) if self._policy.in_detail else self._policy
         return can_replace_whole(policy, Place(local.path, resource_name(local)))
@@ -492,7 +457,7 @@ class UnitMerger:
             return local.part.text, [verdict.decision()]
         assert unit.original
         text = upstream.part.text
-        if not _is_moved_to_json(upstream, local):
+        if not is_moved_to_json(upstream, local):
             text = apply_local_margins(text, unit.original.part.text, local.part.text)
         comment = read_merge_comment(local.part.text)
         before = read_merge_comment(unit.original.part.text)
@@ -518,87 +483,6 @@ class UnitMerger:
         if rest and not text.endswith("\n"):  # the file ended inside its metadata
             return self._merge_as_data(unit, local)
         return text + rest, [verdict.decision()]
-
-    def _resolve_final_path(
-        self, unit: Unit, upstream: Resource, local: Resource
-    ) -> tuple[str, list[Decision]]:
-        """Return the resource's final path, and the decision if upstream moved it."""
-        original = unit.original
-        if original is None or upstream.path in (original.path, local.path, *self._loaded.blocked):
-            return local.path, []
-        paths = self._paths_to_decide(original, upstream, local)
-        if paths.upstream in (paths.original, paths.local):
-            return local.path, []
-        outcome = decide_three_way(*paths)
-        assert outcome is not None
-        if outcome.kind is Kind.COLLISION:
-            outcome = outcome._replace(winner="local")
-        case = resource_case(unit, self._policy)._replace(values=Sides(*paths))
-        verdict = pick_winner(outcome._replace(rule=move_rule(unit)), self._policy, case)
-        note = self._why_cannot_move_to_json(original, upstream, local)
-        note = note or self._why_encrypted_file_stays(upstream, local)
-        note = note or self._why_file_is_closed(paths.upstream)
-        if verdict.winner == "upstream" and note:
-            return local.path, [
-                note_decision(resource_case(unit, self._policy), move_rule(unit), note)
-            ]
-        if verdict.winner == "upstream":
-            return paths.upstream, [verdict.decision(new_path=paths.upstream)]
-        return local.path, [verdict.decision(note=unfollowed_move_note(upstream.path))]
-
-    def _paths_to_decide(
-        self, original: Resource, upstream: Resource, local: Resource
-    ) -> Sides[str]:
-        """Return a resource's paths. Renaming its file does not oppose moving it out of there."""
-        has_left_upstream = self._files.has_left_its_file(UPSTREAM, original, upstream)
-        has_left_locally = self._files.has_left_its_file(LOCAL, original, local)
-        is_same_file = self._files.original_path(UPSTREAM, upstream.path) == original.path
-        target = upstream.path if is_same_file else self._destination(upstream).path
-        if has_left_upstream == has_left_locally:
-            return Sides(original.path, target, local.path)
-        return Sides(local.path if has_left_upstream else target, target, local.path)
-
-    def _why_file_is_closed(self, path: str) -> str:
-        """A protected file is restored after the merge, which would drop what moved into it."""
-        if path in self._loaded.sources.local.paths and self._policy.is_protected("", path, ()):
-            return f"upstream has it in {path} now, which is protected"
-        return ""
-
-    def _why_encrypted_file_stays(self, upstream: Resource, local: Resource) -> str:
-        """Explain why a resource that was encrypted locally cannot join other documents."""
-        if not is_encrypted(local.part.text) or is_encrypted(upstream.part.text):
-            return ""
-        neighbours = file_documents(self._loaded.sources.upstream, upstream.path)
-        is_alone = sum(not resource.part.is_empty for resource in neighbours) == 1
-        if is_alone and upstream.path not in self._files_with_local_documents:
-            return ""
-        return f"upstream has it in {upstream.path} now; it is encrypted, so it keeps its own file"
-
-    def _why_cannot_move_to_json(
-        self, original: Resource, upstream: Resource, local: Resource
-    ) -> str:
-        """Explain why a resource cannot move into a JSON file (one document, no comments)."""
-        if not _is_moved_to_json(upstream, local):
-            return ""
-        if upstream.path in self._files_with_local_documents:
-            return f"upstream has it in {upstream.path} now, where local has a different document"
-        text = strip_start_marker(local.part.text.removeprefix(BOM))
-        is_edited = original.bare_text != local.bare_text and not reads_as_json(text)
-        if not is_edited and not local_header_comments(
-            self._loaded.sources, original.path, local.path
-        ):
-            return ""
-        moved = f"upstream has it as JSON in {upstream.path} now"
-        return f"{moved}; it was changed locally and stays YAML"
-
-    @cached_property
-    def _files_with_local_documents(self) -> Set[str]:
-        """The local files that keep a document which upstream does not have."""
-        return {
-            local.path
-            for original, upstream, local in self._siblings
-            if local and not upstream and (not original or original.bare_text != local.bare_text)
-        }
 
     def _merge_as_lines(
         self, unit: Unit, upstream: Resource, local: Resource
@@ -671,6 +555,7 @@ class UnitMerger:
             lacks_nulls=marks.lacks_nulls,
             ignoring=partial(self._without_pipeline_edits, local.path, documents),
             may_be_patch=partial(self._loaded.may_be_patch, local),
+            is_kustomization=local.is_kustomization,
         )
         try:
             found = walk.merge_document_tree(schemas.for_resource(api_version, kind))
@@ -705,9 +590,7 @@ def differs_only_in_fetch_metadata(original: Resource, local: Resource) -> bool:
 
 def _up_to_metadata_end(resource: Resource) -> Resource:
     """Return the resource up to the end of its metadata."""
-    part = resource.part
-    head = Part(split_after_metadata(part.text)[0], part.name, part.first_line)
-    return Resource(resource.path, resource.index, head)
+    return resource.with_text(split_after_metadata(resource.part.text)[0])
 
 
 def _parse_versions(unit: Unit, policy: Policy) -> Sides[Document | None]:
@@ -748,11 +631,6 @@ def _api_version_and_kind(data: MaybeValue) -> tuple[str, str]:
     return (
         (api_version, kind) if isinstance(api_version, str) and isinstance(kind, str) else ("", "")
     )
-
-
-def _is_moved_to_json(upstream: Resource, local: Resource) -> bool:
-    """Return whether upstream has the resource in a different, JSON file."""
-    return upstream.path != local.path and file_type(upstream.path) is Route.JSON
 
 
 def _is_renamed_copy(resource: Resource) -> bool:

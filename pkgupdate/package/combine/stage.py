@@ -18,7 +18,7 @@ from pkgupdate.package.tree import FileState
 
 if TYPE_CHECKING:
     from pkgupdate.package.combine.kustomizations import RenamedEntries
-    from pkgupdate.package.combine.resources import Merged
+    from pkgupdate.package.combine.resources import Merged, UnitMerger
 
 
 class Draft(NamedTuple):
@@ -55,26 +55,48 @@ def _merge_resources(loaded: Loaded, matched: Matched, draft: Draft) -> list[Mer
     from pkgupdate.package.combine.parallel import merge_all_resources
     from pkgupdate.package.combine.resources import UnitMerger
 
-    units = matched.units
     assert matched.successors
-    merger = UnitMerger(loaded, units, matched.successors)
-    has_kustomization = any(unit.local and is_kustomization(unit.local.path) for unit in units)
+    merger = UnitMerger(loaded, matched.units, matched.successors)
+    has_kustomization = any(
+        unit.local and is_kustomization(unit.local.path) for unit in matched.units
+    )
     if has_kustomization and loaded.policy.refinements.follows_files:
-        from pkgupdate.package.combine.kustomizations import rewrite_kustomization_paths
-
-        removed = loaded.sources.original.paths - loaded.sources.upstream.paths
-        kept = {path for path in removed if draft.files.get(path)}
-        folders = loaded.options.folders
-        units = rewrite_kustomization_paths(
-            matched, merger.final_path, kept, folders, draft.renamed_entries
-        )
-    results = merge_all_resources(units, merger, loaded.schemas)
+        results = _merge_with_kustomizations(loaded, matched, draft, merger)
+    else:
+        results = merge_all_resources(matched.units, merger, loaded.schemas)
     for i, match in matched.unit_guesses.items():
         if loaded.policy.guesses:
             followed = merger.record_followed_match(results[i], match)
             results[i] = replace(followed, decisions=attach_match(followed.decisions, match))
         else:
             results[i] = merger.collide_whole_resource(results[i], match)
+    return results
+
+
+def _merge_with_kustomizations(
+    loaded: Loaded, matched: Matched, draft: Draft, merger: UnitMerger
+) -> list[Merged]:
+    """Give each entry of a kustomization one list and one path in all versions, and then merge."""
+    from pkgupdate.package.combine.kustomizations import rewrite_kustomization_paths
+    from pkgupdate.package.combine.parallel import merge_all_resources
+    from pkgupdate.package.combine.respelling import follow_respellings
+
+    units = list(matched.units)
+    respellings = {}
+    for index, unit in enumerate(matched.units):
+        if respelled := follow_respellings(unit, loaded.policy):
+            units[index], respellings[index] = respelled
+    removed = loaded.sources.original.paths - loaded.sources.upstream.paths
+    kept = {path for path in removed if draft.files.get(path)}
+    units = rewrite_kustomization_paths(
+        loaded, matched._replace(units=units), merger.final_path, kept, draft.renamed_entries
+    )
+    results = merge_all_resources(units, merger, loaded.schemas)
+    for index, decisions in respellings.items():
+        merged = results[index]
+        # The later stages compare the result with the document on disk.
+        on_disk = merged.unit._replace(local=matched.units[index].local)
+        results[index] = replace(merged, unit=on_disk, decisions=[*decisions, *merged.decisions])
     return results
 
 

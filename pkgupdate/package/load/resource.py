@@ -14,6 +14,7 @@ from pkgupdate.merge.rules.setter_patterns import MARK, setter_pattern_at_path
 from pkgupdate.merge.rules.setters import Setters, substitute_into_upstream
 from pkgupdate.package.load.document_text import normalize_document_text
 from pkgupdate.package.load.normalize import without_fetch_metadata
+from pkgupdate.package.model.file_types import KUSTOMIZE_GROUP, is_kustomization
 from pkgupdate.package.model.identity import Identity, document_identity, identity_when_fetched
 from pkgupdate.package.similarity import (
     FILE,
@@ -156,6 +157,17 @@ class Resource:
         except DocumentError:
             return ""
         return str(data.get("roleRef", "")) if isinstance(data, dict) else ""
+
+    @property
+    def is_kustomization(self) -> bool:
+        """Whether kustomize reads it. Flux's Kustomization may have such a file name too."""
+        if not is_kustomization(self.path) or self.part.is_empty:
+            return False
+        return self.identity is None or self.identity.group in ("", KUSTOMIZE_GROUP)
+
+    def with_text(self, text: str) -> Resource:
+        """Return an edited version, at the same place."""
+        return Resource(self.path, self.index, Part(text, self.part.name, self.part.first_line))
 
     @property
     def directory(self) -> str:

@@ -13,6 +13,7 @@ from pkgupdate.kptfile import KPTFILE
 from pkgupdate.matching.engine import Matcher, Pairs, Pass
 from pkgupdate.matching.thresholds import MAJORITY
 from pkgupdate.merge.decisions import MatchedBy
+from pkgupdate.merge.match.rows import LOCAL, UPSTREAM
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.load.resource_index import file_documents, unnamed_kinds
 from pkgupdate.package.load.stage import Loaded
@@ -38,11 +39,31 @@ from pkgupdate.util.regex import regex
 _WORD: Final = regex(r"[\w./-]+")
 
 
-def find_additions_to_move(loaded: Loaded) -> list[Move]:
+class Pairings:
+    """The one pairing of the original's files with each side's, which all stages share."""
+
+    def __init__(self, loaded: Loaded) -> None:
+        self.loaded = loaded
+        self._successors: dict[tuple[int, bool], Successors] = {}
+        self._text_files = set(loaded.as_text)
+
+    def of_side(self, side: int, *, guesses: bool = True) -> Successors:
+        """Return where the original's files are upstream or locally."""
+        if self._text_files != self.loaded.as_text.keys():  # these now pair by their lines
+            self._text_files = set(self.loaded.as_text)
+            self._successors.clear()
+        if (side, guesses) not in self._successors:
+            version = self.loaded.sources[side]
+            self._successors[side, guesses] = Successors(self.loaded, version, guesses=guesses)
+        return self._successors[side, guesses]
+
+
+def find_additions_to_move(pairings: Pairings) -> list[Move]:
     """Move local additions along with upstream's renames."""
+    loaded = pairings.loaded
     original, upstream, local = loaded.sources
     added = sorted(local.paths - original.paths - upstream.paths)
-    side = Successors(loaded, upstream)
+    side = pairings.of_side(UPSTREAM)
     renamed = side.renamed_ancestors(added) if added else {}
     if "" in renamed:
         following = _paths_following_root(loaded, renamed)
@@ -93,16 +114,16 @@ class LocalRenames(NamedTuple):
     certain_files: frozenset[str] = frozenset()
 
 
-def find_local_renames(loaded: Loaded) -> LocalRenames:
+def find_local_renames(pairings: Pairings) -> LocalRenames:
     """Find the local renames of directories that upstream changed."""
-    original, upstream, local = loaded.sources
+    original, upstream, local = pairings.loaded.sources
     changed = [p for p in upstream.paths - local.paths if upstream.entry(p) != original.entry(p)]
-    side = Successors(loaded, local)
+    side = pairings.of_side(LOCAL)
     renamed = side.renamed_ancestors(changed) if changed else {}
     for paths in (original.paths, upstream.paths):
         if len({new_path(path, renamed) for path in paths}) < len(paths):
             return LocalRenames({}, {})  # two files would get the same path
-    return LocalRenames(renamed, side.guesses, frozenset(side.certain_files))
+    return LocalRenames(renamed, dict(side.guesses), frozenset(side.certain_files))
 
 
 class Successors:

@@ -24,6 +24,7 @@ from pkgupdate.package.load.resource import Resource
 from pkgupdate.package.match import paths
 from pkgupdate.package.match.files import NO_RENAMES, RenamedFiles
 from pkgupdate.package.match.namesakes import NameEvidence, Namesakes
+from pkgupdate.package.match.namespace_setters import NamespaceSetters
 from pkgupdate.package.match.rename_evidence import confirms_rename, metadata_name
 from pkgupdate.package.match.surroundings import (
     Finder,
@@ -136,6 +137,11 @@ class ResourceMatcher(Matcher[Resource]):
     def _merge_comment_counts(self) -> list[Counter[Identity | None]]:
         return [Counter(r.fetched_identity for r in side) for side in (self.old, self.new)]
 
+    @cached_property
+    def namespace_setters(self) -> NamespaceSetters:
+        """The kustomizations that set the namespace of a file's resources."""
+        return NamespaceSetters(*self.sources)
+
     def duplicate_counts(self, resource: Resource) -> set[int]:
         """Count the documents with this identity in its file, in each version."""
         return {side[self.file_of(resource), resource.identity] for side in self._copies}
@@ -228,6 +234,23 @@ def _match_by_identity(identity: Key[Resource], m: ResourceMatcher) -> Pairs[Res
             m.repeated.append((olds[0], len(olds) == len(news)))
         if len(olds) == len(news):
             yield from zip(olds, news, strict=True)
+
+
+def _match_kustomization_by_path(m: ResourceMatcher) -> Pairs[Resource]:
+    """A folder has one kustomization, and its `apiVersion` and `kind` are optional."""
+    return m.propose_pairs_by_key(lambda r: m.file_of(r) if r.is_kustomization else None)
+
+
+def _match_in_set_namespace(m: ResourceMatcher) -> Pairs[Resource]:
+    """Match by kind and name below a kustomization that overwrites the namespace."""
+    if not m.sources:
+        return
+    for olds, news in m.group_unmatched_items(
+        lambda r: _identity_without_namespace(r) if r.is_named else None
+    ):
+        for old, new in product(olds, news):
+            if old.identity != new.identity and m.namespace_setters.are_shared(old.path, new.path):
+                yield old, new
 
 
 def _match_by_name_pattern(m: ResourceMatcher) -> Pairs[Resource]:
@@ -581,6 +604,7 @@ ResourcePass: TypeAlias = Pass[ResourceMatcher, Resource]
 _EQUAL: Final[tuple[ResourcePass, ...]] = (
     Pass("resource-text", "exact", _match_by_same_text),
     Pass("resource-identity", "exact", partial(_match_by_identity, _identity)),
+    Pass("resource-identity", "exact", _match_kustomization_by_path),
     Pass("resource-merge-comment", "declared", partial(_match_by_identity, _fetched)),
     Pass("resource-encrypted-file", "declared", _match_encrypted_by_file),
 )
@@ -612,6 +636,7 @@ MOVE_PASSES: Final[tuple[ResourcePass, ...]] = (
     Pass("resource-path-words", "heuristic", _match_by_path_words),
     Pass("resource-path-words", "heuristic", _match_by_file_name_words),
     Pass("resource-identity", "exact", partial(_match_by_identity_across_files, _identity)),
+    Pass("resource-identity", "exact", _match_in_set_namespace),
     Pass("resource-namespace", "heuristic", _match_in_renamed_namespace),
     Pass("resource-retired-group", "declared", _match_retired_api_group),
     Pass("resource-group", "heuristic", partial(_match_across_api_groups, _file)),

@@ -6,13 +6,14 @@ from collections.abc import Mapping
 from typing import TYPE_CHECKING, NamedTuple
 
 from pkgupdate.merge.decisions import Decision, Kind, MatchedBy, Subject
+from pkgupdate.merge.match.rows import LOCAL, UPSTREAM
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.load.resource import Resource
 from pkgupdate.package.load.resource_index import file_documents, unnamed_kinds
 from pkgupdate.package.load.stage import Loaded, load_package
 from pkgupdate.package.load.templates import templates_replacing_yaml
-from pkgupdate.package.match.directories import Successors, find_local_renames
+from pkgupdate.package.match.directories import Pairings, Successors, find_local_renames
 from pkgupdate.package.match.files import (
     NO_RENAMES,
     Move,
@@ -42,6 +43,7 @@ class Matched(NamedTuple):
     units: the matched resources of all other changed files.
     notes: decisions about ambiguous matches.
     in_upstream, in_local: where each side has the original's files.
+    pairings: has the same with guesses, which exact matching reports instead of following them.
     unit_guesses, file_guesses: the heuristic matches that carry changes, by index and by path.
     successors: which files of the two sides belong together; None if there are no units.
     """
@@ -52,21 +54,22 @@ class Matched(NamedTuple):
     notes: list[Decision]
     in_upstream: Successors
     in_local: Successors
+    pairings: Pairings
     unit_guesses: dict[int, MatchedBy]
     file_guesses: dict[str, MatchedBy]
     successors: FileSuccessors | None = None
 
 
-def match_files_and_resources(loaded: Loaded) -> Matched:
+def match_files_and_resources(pairings: Pairings) -> Matched:
     """Match moved files, then the resources of files that cannot simply be replaced."""
+    loaded = pairings.loaded
     follows = loaded.policy.refinements.follows_files
     loaded.finder.exclude_files(set())
     moves, notes, file_guesses = _moved_files(loaded) if follows else ([], [], {})
     files, pool = _partition_changed_paths(loaded, {path for move in moves for path in move.paths})
-    in_upstream, in_local = (
-        Successors(loaded, side, guesses=loaded.policy.guesses) for side in loaded.sources[1:]
-    )
-    matched = Matched(files, moves, [], notes, in_upstream, in_local, {}, file_guesses)
+    in_upstream = pairings.of_side(UPSTREAM, guesses=loaded.policy.guesses)
+    in_local = pairings.of_side(LOCAL, guesses=loaded.policy.guesses)
+    matched = Matched(files, moves, [], notes, in_upstream, in_local, pairings, {}, file_guesses)
     return _with_matched_resources(loaded, matched, pool) if pool else matched
 
 
@@ -232,20 +235,21 @@ def align_subpackages(
     return trees, renamed, guesses, decisions
 
 
-def align_directories(loaded: Loaded) -> Loaded:
+def align_directories(loaded: Loaded) -> Pairings:
     """Reload original and upstream under the local names of renamed directories and templates."""
     trees, policy = loaded.trees, loaded.policy
+    pairings = Pairings(loaded)
     if not policy.refinements.follows_files:
-        return loaded
-    folders, guesses, certain_files = find_local_renames(loaded)
+        return pairings
+    folders, guesses, certain_files = find_local_renames(pairings)
     if guesses and not policy.guesses:
         loaded.decisions += (
             d for path, guess in guesses.items() for d in refused_rename_collision(path, guess)
         )
-        return loaded
+        return pairings
     folders = {**folders, **templates_replacing_yaml(loaded.sources, folders)}
     if not folders:
-        return loaded
+        return pairings
     original, upstream = (RenamedTree(tree, folders) for tree in trees[:2])
     policy = extend_policy_to_new_paths(
         policy, {*trees.original.entries, *trees.upstream.entries}, folders
@@ -253,4 +257,4 @@ def align_directories(loaded: Loaded) -> Loaded:
     options = loaded.options._replace(
         folders=folders, guesses={**loaded.options.guesses, **guesses}, certain_files=certain_files
     )
-    return load_package(Sides(original, upstream, trees.local), policy, options)
+    return Pairings(load_package(Sides(original, upstream, trees.local), policy, options))

@@ -17,6 +17,7 @@ from pkgupdate.util.file_names import INSTALL_SUFFIX, YAML_SUFFIXES
 from pkgupdate.util.file_names import KUSTOMIZATIONS as KUSTOMIZATIONS
 from pkgupdate.util.regex import regex
 
+KUSTOMIZE_GROUP = "kustomize.config.k8s.io"
 _LFS_HEADER = b"version https://git-lfs.github.com/spec/"
 _LFS_MAX_SIZE = 1024
 _STATEMENT = regex(r"\n[ \t]*+\{[{%]")

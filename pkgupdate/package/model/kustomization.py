@@ -17,6 +17,7 @@ from pkgupdate.package.model.sources import ancestors, path_in
 from pkgupdate.references.fields import field_values, value_at_path
 from pkgupdate.references.files import join_path
 from pkgupdate.references.index import Manifest, ReferenceIndex, labels_at_path
+from pkgupdate.references.patch_entries import PATCH_LISTS, patch_source
 from pkgupdate.util.regex import regex
 
 _REMOTE: Final = regex(r"(?i)\s*(?:[a-z][\w+.-]*:(?://|:)|[\w.-]+@[\w.-]+[:/]|github\.com[:/])")
@@ -101,16 +102,20 @@ class Kustomization(NamedTuple):
 
     def patches(self) -> Iterator[PatchEntry]:
         """Yield its strategic merge and JSON patches."""
-        fields = ("patches.*", "patchesStrategicMerge.*", "patchesJson6902.*")
-        for entry in field_values(self.data, *fields):
+        for entry in field_values(self.data, *(f"{field}.*" for field in PATCH_LISTS)):
+            source = patch_source(entry)
+            if source is None:
+                continue
             target = value_at_path(entry, "target")
-            inline = value_at_path(entry, "patch")
-            # An entry of `patchesStrategicMerge` is a bare string: a path, or the patch itself.
-            text = str(inline or value_at_path(entry, "path") or entry)
-            if inline or "\n" in text:
-                yield PatchEntry(text, "", target)
+            if source.is_inline:
+                yield PatchEntry(source.text, "", target)
             else:
-                yield PatchEntry("", join_path(self.folder, text), target)
+                yield PatchEntry("", join_path(self.folder, source.text), target)
+
+    @property
+    def renames_resources(self) -> bool:
+        """Whether it gives all resources a prefix or suffix."""
+        return any(value_at_path(self.data, field) for field in ("namePrefix", "nameSuffix"))
 
 
 def path_references(data: Any, keys: tuple[str, ...] = ()) -> Iterator[PathReference]:

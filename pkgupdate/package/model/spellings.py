@@ -1,0 +1,219 @@
+"""Move entries between the lists of a kustomization that have the same meaning.
+
+>>> strategic = next(r for r in respellings() if r.source == "patchesStrategicMerge")
+>>> document = Document("patchesStrategicMerge:\\n- size.yaml # ours\\n")
+>>> print(move_entries(document, strategic, {entry_key("size.yaml")}).text, end="")
+patches:
+- path: size.yaml # ours
+"""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Hashable, Iterable, Sequence, Set
+from functools import cache
+from typing import Final, NamedTuple, TypeAlias
+
+from pkgupdate import profiles
+from pkgupdate.document import nodes
+from pkgupdate.document.document import Document
+from pkgupdate.document.values import Value
+from pkgupdate.document.write.apply import apply_edits
+from pkgupdate.document.write.edits import (
+    DeleteEntry,
+    Edit,
+    FromData,
+    FromEntry,
+    InsertEntry,
+    SetComment,
+    SetKey,
+    SetValue,
+)
+from pkgupdate.errors import DocumentError
+from pkgupdate.references.patch_entries import patch_source
+
+EntryKey: TypeAlias = Hashable
+_PLACEHOLDER: Final = "placeholder"
+
+
+class Respelling(NamedTuple):
+    """A move of entries from one list to another. The profile describes the fields."""
+
+    source: str
+    target: str
+    is_forward: bool
+    goes_first: bool
+    keeps_meaning: bool
+    wraps_strings: bool
+
+    @property
+    def deprecated(self) -> str:
+        """The older of the two lists."""
+        return self.source if self.is_forward else self.target
+
+    @property
+    def reversed(self) -> Respelling:
+        """The move that takes this one back."""
+        return self._replace(
+            source=self.target,
+            target=self.source,
+            is_forward=not self.is_forward,
+            goes_first=not self.goes_first,
+        )
+
+    def respell(self, entry: Value) -> Value:
+        """Return an entry as the target list writes it. A bare string cannot have a `target`."""
+        source = patch_source(entry)
+        if not self.wraps_strings or source is None:
+            return entry
+        if not self.is_forward:
+            return source.text
+        return {source.field: source.text} if isinstance(entry, str) else entry
+
+    def can_move(self, documents: Iterable[Document], key: EntryKey) -> bool:
+        """Return whether no version of an entry loses a field in the target list."""
+        for document in documents:
+            for entry in list_entries(document, self.source):
+                if entry_key(entry) == key and isinstance(entry, dict) and len(entry) > 1:
+                    return False
+        return True
+
+
+@cache
+def respellings() -> Sequence[Respelling]:
+    """Return the moves to the newer lists, and then the moves back."""
+    forward = [
+        Respelling(
+            source=row["old"],
+            target=row["new"],
+            is_forward=True,
+            goes_first=row["position"] == "first",
+            keeps_meaning=row["keeps_meaning"],
+            wraps_strings=row["wraps_strings"],
+        )
+        for row in profiles.rows("file_references", "spelling")
+    ]
+    return [*forward, *(respelling.reversed for respelling in forward)]
+
+
+def list_entries(document: Document, field: str) -> list[Value]:
+    """Return the entries of a list at the top of a kustomization; none if it is missing."""
+    entries = document.data.get(field) if isinstance(document.data, dict) else None
+    return entries if isinstance(entries, list) else []
+
+
+def entry_key(entry: Value) -> EntryKey:
+    """Identify an entry in any spelling: by its path, or else by its inline patch."""
+    source = patch_source(entry)
+    return source.normalized if source else repr(entry)
+
+
+def move_entries(document: Document, respelling: Respelling, keys: Set[EntryKey]) -> Document:
+    """Move some entries with their comments. Raises DocumentError if that cannot be written."""
+    entries = list_entries(document, respelling.source)
+    chosen = [index for index, entry in enumerate(entries) if entry_key(entry) in keys]
+    if not chosen:
+        return document
+    respelled = _with_respelled_entries(document, respelling, chosen)
+    if len(chosen) == len(entries) and not list_entries(document, respelling.target):
+        moved = _with_renamed_list(respelled, respelling)
+    else:
+        moved = _with_transplanted_entries(respelled, respelling, chosen)
+    return _with_lost_comments(moved, document, respelling.target, keys)
+
+
+def _with_respelled_entries(
+    document: Document, respelling: Respelling, chosen: Sequence[int]
+) -> Document:
+    source = _list_node(document, respelling.source)
+    edits: list[Edit] = []
+    for index in chosen:
+        entry = source.entries[index].value.data
+        if (respelled := respelling.respell(entry)) != entry:
+            edits.append(SetValue(source, index, FromData(respelled)))
+    return _edited(document, edits)
+
+
+def _with_renamed_list(document: Document, respelling: Respelling) -> Document:
+    """Rename the key, so that the list keeps its place and layout."""
+    document = _without_field(document, respelling.target)
+    position = _position(document, respelling.source)
+    assert position is not None
+    return _edited(document, [SetKey(_root(document), position, respelling.target)])
+
+
+def _with_transplanted_entries(
+    document: Document, respelling: Respelling, chosen: Sequence[int]
+) -> Document:
+    # Only a list with an entry takes others with their comments.
+    needs_placeholder = not list_entries(document, respelling.target)
+    if needs_placeholder:
+        document = _without_field(document, respelling.target)
+        after = _position(document, respelling.source)
+        assert after is not None
+        new_list = InsertEntry(_root(document), after, respelling.target, FromData([_PLACEHOLDER]))
+        document = _edited(document, [new_list])
+    source = _list_node(document, respelling.source)
+    target = _list_node(document, respelling.target)
+    after = -1 if respelling.goes_first else len(target.entries) - 1
+    edits: list[Edit] = [
+        InsertEntry(target, after, None, FromEntry(document, source, index)) for index in chosen
+    ]
+    if needs_placeholder:
+        edits.append(DeleteEntry(target, 0))
+    if len(chosen) == len(source.entries):
+        return _without_field(_edited(document, edits), respelling.source)
+    edits += (DeleteEntry(source, index) for index in chosen)
+    return _edited(document, edits)
+
+
+def _with_lost_comments(
+    moved: Document, before: Document, field: str, keys: Set[EntryKey]
+) -> Document:
+    """Put the comments of a removed key above the first moved entry."""
+    remaining = Counter(comment.strip() for _, comment in moved.all_comments)
+    lost = []
+    for _, comment in before.all_comments:
+        remaining[comment.strip()] -= 1
+        if remaining[comment.strip()] < 0:
+            lost.append(comment.strip())
+    if not lost:
+        return moved
+    holder: nodes.Collection = _list_node(moved, field)
+    index = [entry_key(entry) in keys for entry in list_entries(moved, field)].index(True)
+    if holder.flow:  # a list on one line has no room for them
+        holder, index = _root(moved), _position(moved, field) or 0
+    head = moved.entry_comments(holder, index).head
+    return _edited(moved, [SetComment(holder, index, "head", (*lost, *head))])
+
+
+def _without_field(document: Document, field: str) -> Document:
+    position = _position(document, field)
+    if position is None:
+        return document
+    return _edited(document, [DeleteEntry(_root(document), position)])
+
+
+def _edited(document: Document, edits: Sequence[Edit]) -> Document:
+    if not edits:
+        return document
+    text = apply_edits(document, edits)
+    return Document(text, name=document.name, first_line=document.first_line)
+
+
+def _root(document: Document) -> nodes.Mapping:
+    assert isinstance(document.root, nodes.Mapping)
+    return document.root
+
+
+def _position(document: Document, field: str) -> int | None:
+    keys = [nodes.key_data(entry) for entry in _root(document).entries]
+    return keys.index(field) if field in keys else None
+
+
+def _list_node(document: Document, field: str) -> nodes.Sequence:
+    position = _position(document, field)
+    node = None if position is None else _root(document).entries[position].value
+    if not isinstance(node, nodes.Sequence):
+        raise DocumentError("edit-failed", f"`{field}` comes from an alias")
+    return node
