@@ -107,6 +107,13 @@ class Record:
             return found
         return Restriction(Allowed.NOTHING, Rule.POLICY_RULE, ruling)
 
+    def may_restrict_paths_below(self, path: Path) -> bool:
+        """Return whether the policy selects this path or one below it, and not only by value."""
+        restriction = self.restriction_at(path, is_leaf=False)
+        if restriction.rule is Rule.POLICY_RULE:
+            return any(rule.may_read_path for rule in self.policy.rules)
+        return restriction.allowed is not Allowed.ALL
+
     def may_protect_config_key(self, path: Path, values: Sides[MaybeValue]) -> bool:
         """Return whether the local value is a config file that may have a protected key."""
         is_file = self.policy.protected and path and config_format_by_name(path[-1])

@@ -52,16 +52,20 @@ def match_entries(node: Node) -> ListMatching | None:
     if matching is None or matching.has_keys:  # the policy may declare keys
         return matching
     if node.path[0] in PATCH_LISTS:
-        return _match_patches_by_file(matching, items)
+        return _match_patches_by_file(matching, items, node.record.policy.sees_one_file)
     # A side without entries has replaced none.
     return matching if all(items) else matching._replace(is_replaced=False)
 
 
-def _match_patches_by_file(matching: ListMatching, items: Items) -> ListMatching:
+def _match_patches_by_file(
+    matching: ListMatching, items: Items, sees_one_file: bool
+) -> ListMatching:
     """Match the entries that name a file by that file, and leave the others as they are."""
     files = items.map(lambda entries: [_patch_file(entry) for entry in entries])
     # One file with two targets is two patches, which only their content can tell apart.
-    repeated = {file for side in files for file, count in Counter(side).items() if count > 1}
+    unkeyed = {file for side in files for file, count in Counter(side).items() if count > 1}
+    if sees_one_file:
+        unkeyed |= _possible_renames(matching, files)
     positions: dict[str, list[int | None]] = {}
     rows: list[Row] = []
     evidence = dict(matching.evidence)
@@ -69,7 +73,7 @@ def _match_patches_by_file(matching: ListMatching, items: Items) -> ListMatching
         rest = list(row)
         for side, index in enumerate(row):
             file = None if index is None else files[side][index]
-            if file and file not in repeated:
+            if file and file not in unkeyed:
                 positions.setdefault(file, [None, None, None])[side] = index
                 rest[side] = None
                 evidence.pop((side, index), None)
@@ -82,6 +86,21 @@ def _match_patches_by_file(matching: ListMatching, items: Items) -> ListMatching
                 evidence[side, indexes[side]] = Evidence("item-key", "exact")
     rows.sort(key=_report_order)
     return ListMatching(rows, [], evidence).addressed_by_position()
+
+
+def _possible_renames(matching: ListMatching, files: Sides[list[str | None]]) -> set[str | None]:
+    """Return the files of each row whose original file neither side lists any more.
+
+    The kustomization alone cannot show that one side only renamed it, so such a row collides.
+    """
+    names: set[str | None] = set()
+    for row in matching.rows:
+        if row.original is None:
+            continue
+        file = files.original[row.original]
+        if file not in files.upstream and file not in files.local:
+            names.update(side[i] for side, i in zip(files, row, strict=True) if i is not None)
+    return names - set(files.upstream).intersection(files.local)
 
 
 def _report_order(row: Row) -> tuple[int, int]:

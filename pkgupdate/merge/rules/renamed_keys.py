@@ -134,9 +134,8 @@ def merge_renamed_key(record: Record, sides: SlotSides, path: Path, keys: Sides[
         outcome = outcome._replace(rule=Rule.ITEM_RENAMED)
     place = (*path, key_text(keys.local))
     at = record.restriction_at(place, is_leaf=False)
-    rules_read_paths = any(rule.may_read_path for rule in record.policy.rules)
     # After a rename, the policy's paths would no longer match.
-    if at.allowed is Allowed.PART and (at.rule is not Rule.POLICY_RULE or rules_read_paths):
+    if at.allowed is Allowed.PART and record.may_restrict_paths_below(place):
         at = Restriction(Allowed.NOTHING, at.rule)
     verdict = record.pick_winner(outcome, record.make_case(place, Sides(*keys)), at)
     edits: tuple[SetKey, ...] = ()

@@ -70,8 +70,9 @@ def _merge_kustomization_list(node: Node) -> Shape | None:
         return Shape("atomic", collision=Rule.LIST_REPLACED)
     if is_list(local):
         return Shape("items", matching, is_open=not both_have_list)
-    is_allowed = node.record.restriction_at(node.path, is_leaf=False).allowed is Allowed.ALL
-    return Shape("restore", matching) if is_allowed else _ATOMIC
+    return (
+        _ATOMIC if node.record.may_restrict_paths_below(node.path) else Shape("restore", matching)
+    )
 
 
 def _choose_merge_by_field(node: Node) -> Shape | None:

@@ -26,7 +26,6 @@ from pkgupdate.package.match.directories import Successors
 from pkgupdate.package.match.resources import Unit
 from pkgupdate.package.match.stage import Matched
 from pkgupdate.package.model.file_types import is_kustomization
-from pkgupdate.package.model.identity import Identity
 from pkgupdate.package.model.sources import PackageVersion, new_path, old_path
 from pkgupdate.references.files import NamedFile, find_file_references, relative_path
 
@@ -126,18 +125,16 @@ class _UpstreamPaths:
             # The file stays deleted, unless it also has documents that the old one lacked.
             origins = {u.original and u.original.path for u in self._units if _is_in(u, new)}
             return origins <= {old}
-        # What upstream has moved here from other files must still be deployed.
-        arrived = _named_resources(upstream, new) - _named_resources(original, old)
-        others = (path for path in self._loaded.changed if not self._loaded.is_plain_file(path))
-        return not arrived or all(arrived.isdisjoint(_named_resources(original, p)) for p in others)
+        # A file with further resources has to be listed; `deleted-returns` reports the old ones.
+        return _count_resources(upstream, new) <= _count_resources(original, old)
 
 
 def _is_in(unit: Unit, upstream_path: str) -> bool:
     return unit.upstream is not None and unit.upstream.path == upstream_path
 
 
-def _named_resources(version: PackageVersion, path: str) -> set[Identity | None]:
-    return {resource.identity for resource in file_documents(version, path) if resource.is_named}
+def _count_resources(version: PackageVersion, path: str) -> int:
+    return sum(resource.is_named for resource in file_documents(version, path))
 
 
 class _FilePaths(NamedTuple):

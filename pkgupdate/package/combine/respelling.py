@@ -65,6 +65,8 @@ def follow_respellings(unit: Unit, policy: Policy) -> Respelled | None:
         documents = Sides(before, upstream.part.document, local.part.document)
     except DocumentError:  # the merge reports it
         return None
+    if any(document.duplicate_keys for document in documents):  # these are merged by line
+        return None
     follower = _Follower(documents, resource_location(local, policy), extend_targets(policy, unit))
     for respelling in respellings():
         follower.follow(respelling)
@@ -111,7 +113,7 @@ class _Follower:
         by_local = _moved_entries(self.documents, respelling, LOCAL)
         if not (by_upstream or by_local):
             return
-        verdict = self._judge(respelling, by_upstream, by_local)
+        verdict = self._judge(respelling, by_upstream)
         is_withheld = verdict.kind is not Kind.AGREED and verdict.winner != "upstream"
         moved = by_local if is_withheld else by_upstream | by_local
         try:
@@ -125,16 +127,15 @@ class _Follower:
         self.documents = documents
         self.decisions.append(verdict.decision())
 
-    def _judge(
-        self, respelling: Respelling, by_upstream: Set[EntryKey], by_local: Set[EntryKey]
-    ) -> Verdict:
+    def _judge(self, respelling: Respelling, by_upstream: Set[EntryKey]) -> Verdict:
+        """Only a move of local entries changes the file, so only that asks the policy."""
         source, target = respelling.source, respelling.target
         if not by_upstream:
             case = self._case(respelling, Sides(source, source, target))
-            return Verdict(case, Kind.KEPT, Rule.RESPELLED, "local")
+            return pick_winner(Outcome(Kind.KEPT, Rule.RESPELLED, "local"), Policy(), case)
         if by_upstream.isdisjoint(_keys(self.documents.local, source)):
             case = self._case(respelling, Sides(source, target, target))
-            return Verdict(case, Kind.AGREED, Rule.RESPELLED, "local")
+            return pick_winner(Outcome(Kind.AGREED, Rule.RESPELLED, "local"), Policy(), case)
         # Policy rules, such as that of `--keep-local`, ask whether the list was edited.
         lists = self.documents.map(lambda document: _field(document, source))
         outcome = Outcome(Kind.APPLIED, Rule.RESPELLED, "upstream")

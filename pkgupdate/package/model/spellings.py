@@ -10,7 +10,7 @@ patches:
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Hashable, Iterable, Sequence, Set
+from collections.abc import Hashable, Iterable, Iterator, Sequence, Set
 from functools import cache
 from typing import Final, NamedTuple, TypeAlias
 
@@ -60,15 +60,6 @@ class Respelling(NamedTuple):
             is_forward=not self.is_forward,
             goes_first=not self.goes_first,
         )
-
-    def respell(self, entry: Value) -> Value:
-        """Return an entry as the target list writes it. A bare string cannot have a `target`."""
-        source = patch_source(entry)
-        if not self.wraps_strings or source is None:
-            return entry
-        if not self.is_forward:
-            return source.text
-        return {source.field: source.text} if isinstance(entry, str) else entry
 
     def can_move(self, documents: Iterable[Document], key: EntryKey) -> bool:
         """Return whether no version of an entry loses a field in the target list."""
@@ -125,20 +116,55 @@ def move_entries(document: Document, respelling: Respelling, keys: Set[EntryKey]
 def _with_respelled_entries(
     document: Document, respelling: Respelling, chosen: Sequence[int]
 ) -> Document:
+    """Wrap or unwrap the entries in their old list. Each string keeps its scalar style."""
+    if not respelling.wraps_strings:
+        return document
     source = _list_node(document, respelling.source)
+    if not respelling.is_forward:
+        return _edited(document, [*_unwrapping_edits(document, source, chosen)])
+    strings = [index for index in chosen if isinstance(source.entries[index].value.data, str)]
+    wrapped = _edited(document, [*_edits_for_empty_wrappers(source, strings)])
+    items = _list_node(wrapped, respelling.source).entries
     edits: list[Edit] = []
+    for index in strings:
+        item = items[index].value
+        assert isinstance(item, nodes.Mapping)
+        edits.append(SetValue(item, 0, FromEntry(document, source, index)))
+        comment = document.entry_comments(source, index).line
+        if comment and not source.flow:
+            edits.append(SetComment(item, 0, "line", (comment,)))
+    return _edited(wrapped, edits)
+
+
+def _edits_for_empty_wrappers(source: nodes.Sequence, strings: Sequence[int]) -> Iterator[Edit]:
+    """A comment beside the string would stay beside the dash, and push the map to the next line."""
+    for index in strings:
+        patch = patch_source(source.entries[index].value.data)
+        assert patch
+        yield SetValue(source, index, FromData({patch.field: _PLACEHOLDER}))
+        if not source.flow:
+            yield SetComment(source, index, "line", ())
+
+
+def _unwrapping_edits(
+    document: Document, source: nodes.Sequence, chosen: Sequence[int]
+) -> Iterator[Edit]:
+    """A bare string has no room for a `target`."""
     for index in chosen:
-        entry = source.entries[index].value.data
-        if (respelled := respelling.respell(entry)) != entry:
-            edits.append(SetValue(source, index, FromData(respelled)))
-    return _edited(document, edits)
+        item = source.entries[index].value
+        if isinstance(item, nodes.Mapping) and (patch := patch_source(item.data)):
+            keys = [nodes.key_data(entry) for entry in item.entries]
+            position = keys.index(patch.field)
+            yield SetValue(source, index, FromEntry(document, item, position))
+            comment = document.entry_comments(item, position).line
+            if comment and not source.flow:
+                yield SetComment(source, index, "line", (comment,))
 
 
 def _with_renamed_list(document: Document, respelling: Respelling) -> Document:
     """Rename the key, so that the list keeps its place and layout."""
     document = _without_field(document, respelling.target)
     position = _position(document, respelling.source)
-    assert position is not None
     return _edited(document, [SetKey(_root(document), position, respelling.target)])
 
 
@@ -150,7 +176,6 @@ def _with_transplanted_entries(
     if needs_placeholder:
         document = _without_field(document, respelling.target)
         after = _position(document, respelling.source)
-        assert after is not None
         new_list = InsertEntry(_root(document), after, respelling.target, FromData([_PLACEHOLDER]))
         document = _edited(document, [new_list])
     source = _list_node(document, respelling.source)
@@ -182,16 +207,15 @@ def _with_lost_comments(
     holder: nodes.Collection = _list_node(moved, field)
     index = [entry_key(entry) in keys for entry in list_entries(moved, field)].index(True)
     if holder.flow:  # a list on one line has no room for them
-        holder, index = _root(moved), _position(moved, field) or 0
+        holder, index = _root(moved), _position(moved, field)
     head = moved.entry_comments(holder, index).head
     return _edited(moved, [SetComment(holder, index, "head", (*lost, *head))])
 
 
 def _without_field(document: Document, field: str) -> Document:
-    position = _position(document, field)
-    if position is None:
+    if not isinstance(document.data, dict) or field not in document.data:
         return document
-    return _edited(document, [DeleteEntry(_root(document), position)])
+    return _edited(document, [DeleteEntry(_root(document), _position(document, field))])
 
 
 def _edited(document: Document, edits: Sequence[Edit]) -> Document:
@@ -206,14 +230,15 @@ def _root(document: Document) -> nodes.Mapping:
     return document.root
 
 
-def _position(document: Document, field: str) -> int | None:
+def _position(document: Document, field: str) -> int:
     keys = [nodes.key_data(entry) for entry in _root(document).entries]
-    return keys.index(field) if field in keys else None
+    if field not in keys:
+        raise DocumentError("edit-failed", f"`{field}` comes from a merge key")
+    return keys.index(field)
 
 
 def _list_node(document: Document, field: str) -> nodes.Sequence:
-    position = _position(document, field)
-    node = None if position is None else _root(document).entries[position].value
+    node = _root(document).entries[_position(document, field)].value
     if not isinstance(node, nodes.Sequence):
         raise DocumentError("edit-failed", f"`{field}` comes from an alias")
     return node

@@ -91,7 +91,7 @@ def test_upstreams_first_kustomization_misses_a_local_file(upstream_path, local_
 def test_a_resource_that_was_taken_out_of_the_build_is_reported_if_it_returns(is_unlisted):
     web = {"web.yaml": manifests("web")}
     original = listed(web | {"db.yaml": manifests("db")})
-    upstream = listed(web | {"database.yaml": manifests("db")})
+    upstream = listed(web | {"database.yaml": manifests("db", "backup")})
     local = original | listed(web) if is_unlisted else original
     warnings = [(w.check, w.file) for w in merge(original, upstream, local).warnings]
     assert warnings == ([("deleted-returns", "database.yaml")] if is_unlisted else [])

@@ -224,3 +224,25 @@ def test_kustomization_entry_follows_the_winning_upstream_name() -> None:
     original, upstream, local, _ = CASES["both sides renamed values"]
     result = merge(original, upstream, local, Policy(on_conflict=OnConflict.UPSTREAM))
     assert texts(local, result) == upstream
+
+
+@pytest.mark.parametrize("is_deleted", [False, True])
+def test_a_removed_entry_stays_removed_if_upstream_renames_its_file(is_deleted: bool) -> None:
+    app, extra = {"app.yaml": resource("app")}, {"extra.yaml": OLD}
+    original = {"kustomization.yaml": listing("app.yaml", "extra.yaml")} | app | extra
+    upstream = {"kustomization.yaml": listing("app.yaml", "web.yaml"), "web.yaml": OLD} | app
+    local = {"kustomization.yaml": listing("app.yaml")} | app | ({} if is_deleted else extra)
+    result = merge(original, upstream, local)
+    assert texts(local, result)["kustomization.yaml"] == listing("app.yaml")
+    assert not result.warnings
+
+
+def test_a_deleted_file_that_returns_renamed_with_a_new_resource_is_listed() -> None:
+    kept = {"a.yaml": resource("a"), "z.yaml": resource("z")}
+    both = OLD + "---\n" + resource("new")
+    original = {"kustomization.yaml": listing("old.yaml", "a.yaml", "z.yaml"), "old.yaml": OLD}
+    upstream = {"kustomization.yaml": listing("a.yaml", "z.yaml", "web.yaml"), "web.yaml": both}
+    local = {"kustomization.yaml": listing("a.yaml", "z.yaml")} | kept
+    files = texts(local, merge(original | kept, upstream | kept, local))
+    assert files["kustomization.yaml"] == listing("a.yaml", "z.yaml", "web.yaml")
+    assert files["web.yaml"] == resource("new")

@@ -1,0 +1,120 @@
+"""The other side's entries follow a respelled list, unless the policy withholds that."""
+
+import pytest
+import yaml
+
+from pkgupdate.merge.policy import Policy, Target
+from pkgupdate.merge.policy_rules import KEEP_LOCAL
+from tests.package.support import collisions, merge, resource, texts
+
+FILE = "kustomization.yaml"
+OLD = "patchesStrategicMerge: [a.yaml, b.yaml]\n"
+NEW = "patches: [{path: a.yaml}, {path: b.yaml}]\n"
+OWN = "patchesStrategicMerge: [a.yaml, b.yaml, own.yaml]\n"
+
+
+def merged(original, upstream, local, policy=None):
+    """Return the merged text, and the decisions that concern a whole list or collide."""
+    result = merge({FILE: original}, {FILE: upstream}, {FILE: local}, policy)
+    decisions = [d for d in result.decisions if len(d.path) == 1 or d.kind == "collision"]
+    return texts({FILE: local}, result)[FILE], [f"{d.kind} {d.rule}" for d in decisions]
+
+
+def test_upstream_follows_a_local_respelling():
+    upstream = "patchesStrategicMerge: [b.yaml, c.yaml]\n"
+    expected = "patches: [{path: b.yaml}, {path: c.yaml}]\n"
+    assert merged(OLD, upstream, NEW) == (expected, ["kept respelled"])
+
+
+def test_both_sides_may_respell():
+    upstream = "patches: [{path: a.yaml}, {path: b.yaml}, {path: c.yaml}]\n"
+    expected = "patches: [{path: b.yaml}, {path: c.yaml}]\n"
+    assert merged(OLD, upstream, "patches: [{path: b.yaml}]\n") == (expected, ["agreed respelled"])
+
+
+def test_an_own_patch_stays_after_the_one_that_upstream_moved():
+    upstream = "patchesStrategicMerge: [a.yaml]\npatches: [{path: b.yaml}]\n"
+    local = "patchesStrategicMerge: [first.yaml, a.yaml, b.yaml, last.yaml]\n"
+    assert yaml.safe_load(merged(OLD, upstream, local)[0]) == {
+        "patchesStrategicMerge": ["first.yaml", "a.yaml"],
+        "patches": [{"path": "b.yaml"}, {"path": "last.yaml"}],
+    }
+
+
+@pytest.mark.parametrize(
+    ("policy", "rule"),
+    [
+        (Policy(protected=[Target(FILE, "patchesStrategicMerge")]), "protected"),
+        (Policy(protected=[Target(FILE, "patchesStrategicMerge[*]")]), "protected"),
+        (Policy(protected=[Target(FILE, "patches")]), "protected"),
+        (Policy(protected=[Target(FILE)]), "protected"),
+        (Policy(scope=[Target(FILE, "images")]), "scope"),
+        (Policy(rules=(KEEP_LOCAL,)), "policy-rule"),
+        (Policy(choices={(FILE, "", "patchesStrategicMerge", "value"): "local"}), "choice"),
+    ],
+)
+def test_a_withheld_respelling_lists_no_patch_twice(policy, rule):
+    assert merged(OLD, NEW, OWN, policy) == (OWN, [f"withheld {rule}"])
+
+
+def test_an_unedited_protected_list_is_not_listed_twice():
+    policy = Policy(protected=[Target(FILE, "bases")])
+    assert merged("bases: [a]\n", "resources: [a]\n", "bases: [a]\n", policy)[0] == "bases: [a]\n"
+
+
+def test_keep_local_respells_a_list_that_was_not_edited():
+    text, _ = merged(OLD, NEW, "namespace: own\n" + OLD, Policy(rules=(KEEP_LOCAL,)))
+    assert text == "namespace: own\n" + NEW
+
+
+def test_later_updates_reach_a_list_whose_respelling_was_withheld():
+    second = "patches: [{path: b.yaml}]\n"
+    third = "patches: [{path: b.yaml}, {path: c.yaml}]\n"
+    text, _ = merged(NEW, second, OWN)
+    assert text == "patchesStrategicMerge: [b.yaml, own.yaml]\n"
+    assert yaml.safe_load(merged(second, third, text)[0]) == {
+        "patchesStrategicMerge": ["b.yaml", "own.yaml"],
+        "patches": [{"path": "c.yaml"}],
+    }
+
+
+def test_an_entry_with_a_target_is_never_moved_to_bare_strings():
+    upstream = "patches: [{path: a.yaml, target: {kind: Job}}, {path: b.yaml}]\n"
+    assert "collision edit-delete" in merged(NEW, upstream, OLD)[1]
+
+
+def json_patches(field, *names):
+    return f"{field}:\n" + "".join(f"- {{path: {n}.yaml, target: {{name: {n}}}}}\n" for n in names)
+
+
+def test_own_json_patches_stay_last_and_an_unlisted_one_stays_unlisted():
+    text, _ = merged(
+        json_patches("patchesJson6902", "a", "b"),
+        json_patches("patches", "a", "b"),
+        json_patches("patchesJson6902", "a", "own"),
+    )
+    assert text == json_patches("patchesJson6902", "own") + json_patches("patches", "a")
+
+
+def test_a_retargeted_json_patch_collides():
+    original = json_patches("patchesJson6902", "a")
+    local = original.replace("name: a", "name: team-a")
+    text, decisions = merged(original, json_patches("patches", "a"), local)
+    assert local in text
+    assert "collision delete-edit" in decisions
+
+
+def test_entries_that_cannot_be_moved_collide():
+    original = "crds: &shared [a.yaml]\npatchesStrategicMerge: *shared\n"
+    upstream = "crds: [a.yaml]\npatches: [{path: a.yaml}]\n"
+    assert "collision not-yaml" in merged(original, upstream, original + "namespace: own\n")[1]
+
+
+@pytest.mark.parametrize("is_deleted", [False, True])
+def test_an_unlisted_patch_stays_unlisted_if_it_is_renamed_and_respelled(is_deleted):
+    patch, other = {"a.yaml": resource("web")}, {"b.yaml": resource("db")}
+    upstream = {FILE: NEW.replace("a.yaml", "web.yaml"), "web.yaml": patch["a.yaml"]} | other
+    local = {FILE: "patchesStrategicMerge: [b.yaml]\n"} | other | ({} if is_deleted else patch)
+    result = merge({FILE: OLD} | patch | other, upstream, local)
+    assert texts(local, result)[FILE] == "patches: [{path: b.yaml}]\n"
+    assert not collisions(result)
