@@ -356,6 +356,7 @@ class UpdateRecord:
         resources of their file.
     renders: how the output of each forked chart changes, once for each set of values.
     adopted_file: the only file of a package whose folder also has unrelated manifests.
+    side_files: the changed documentation, tests and samples that no kustomization uses.
     """
 
     directory: Annotated[str, Fact(first, is_stored=False)] = ""
@@ -377,6 +378,7 @@ class UpdateRecord:
     edited_neighbours: Annotated[tuple[EditedResource, ...], Fact(union)] = ()
     renders: Annotated[tuple[RenderedChart, ...], Fact(_net_renders)] = ()
     adopted_file: Annotated[str, Fact(first)] = ""
+    side_files: Annotated[tuple[str, ...], Fact(union)] = ()
 
     @property
     def site(self) -> PackageSite:

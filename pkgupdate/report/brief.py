@@ -72,11 +72,11 @@ class Change(NamedTuple):
     """One change: its sign, the field, and the old and new value on one line (or empty).
 
     what: empty if a whole resource or file is added or removed.
-    lines: the changed lines of a multi-line string.
+    lines: the changed lines of a multi-line string, or with `is_shared` the flags of a command.
     is_counted: the changed lines are only counted.
     grant, crd_changes: the facts that `what` describes.
     is_rbac_rule: the value is a whole RBAC rule. is_layout: only white space changes.
-    grants: what a role gains and loses in all, or what a new binding or file allows.
+    grants: what a role gains and loses in all, or what a new binding, workload or file allows.
     is_shared: several decisions make this one change.
     is_image_step: it stands for many images that get the same version.
     has_rbac: the added file has a role or a binding.
@@ -409,6 +409,11 @@ def value_text(decision: Decision, whole: MaybeValue) -> str:
     value = shown_value(decision, whole)
     if isinstance(value, Missing) and not isinstance(whole, Missing):
         return ""
+    return flow_value(value)
+
+
+def flow_value(value: MaybeValue) -> str:
+    """Format a whole value on one line, a map or list in YAML's flow style."""
     if isinstance(value, dict | list):
         with suppress(SpliceError):  # a map with a repeated key, say
             return printable(flow_text(value, json_style=False))

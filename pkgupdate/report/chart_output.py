@@ -11,6 +11,7 @@ from __future__ import annotations
 
 import posixpath
 from collections.abc import Iterator, Sequence
+from dataclasses import replace
 from functools import lru_cache
 from typing import Final
 
@@ -21,16 +22,11 @@ from pkgupdate.merge.warnings import rules_enabling_only
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.model.sources import is_below, path_in
 from pkgupdate.package.package_merge import merge_trees
-from pkgupdate.package.tree import FileState, MemoryTree
-from pkgupdate.references.image_fields import tagged_images
-from pkgupdate.references.image_ref import ImageRef
+from pkgupdate.package.tree import MemoryTree
 from pkgupdate.report.display import count
 from pkgupdate.report.effects import classify_changes
 from pkgupdate.report.entries import Entry, Topic
-from pkgupdate.report.image_inventory import manifests_of
-from pkgupdate.report.image_steps import image_step, short_image_name
-from pkgupdate.report.notation import Notation
-from pkgupdate.report.phrases import Phrase
+from pkgupdate.report.notation import Notation, Phrase
 from pkgupdate.report.report import Report, make_report
 from pkgupdate.report.topics import TopicRow, TopicSummary
 from pkgupdate.util.file_names import CHART_FILE
@@ -60,6 +56,11 @@ class ChartOutput:
             self.entries += (e for e in classify_changes(output) if _identity(e) not in shown)
 
     @property
+    def as_report(self) -> Report:
+        """The report with the output instead of its changed files."""
+        return replace(self._report, changes=tuple(self.changes))
+
+    @property
     def given(self) -> str:
         """``the values of HelmRelease web``."""
         users = dict.fromkeys(user for render in self._renders for user in render.users)
@@ -79,19 +80,6 @@ class ChartOutput:
 
         others = (_with_own_topic(entry) for entry in of_files if not is_replaced(entry))
         return sorted([*self.entries, *others], key=lambda entry: entry.name.text)
-
-    def with_new_images(self, summary: TopicSummary, notation: Notation) -> TopicSummary:
-        """Add the images that come with a new workload or container."""
-        steps = filter(None, (image_step(entry.decision) for entry in self.entries))
-        stepped = {name for _, name in steps}
-        old = {image for c in self.changes for image in _images(c.before)}
-        new = dict.fromkeys(image for c in self.changes for image in _images(c.after))
-        phrases = []
-        for image in new:
-            name = short_image_name(image.name)
-            if image not in old and name not in stepped:
-                phrases.append(Phrase("+ ", notation.code(name + image.tag)))
-        return _with_row(summary, Topic.VERSIONS, phrases)
 
     def with_files(self, summary: TopicSummary, notation: Notation) -> TopicSummary:
         """Add the changed files that have no part in the summary of the output."""
@@ -147,11 +135,6 @@ def _report_of_output(render: RenderedChart) -> Report:
 def _as_tree(texts: Sequence[str]) -> MemoryTree:
     joined = "---\n".join([_ANCHOR, *filter(None, texts)])
     return MemoryTree({_OUTPUT: joined.encode(errors="replace")})
-
-
-def _images(output: FileState | None) -> Iterator[ImageRef]:
-    for resource in manifests_of(_OUTPUT, output):
-        yield from tagged_images(resource.text)
 
 
 def _identity(entry: Entry) -> tuple[object, ...]:

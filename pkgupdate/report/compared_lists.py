@@ -1,39 +1,43 @@
-"""Describe the changes that only the resources show: a role's rules, and a rewritten command."""
+"""Describe the changes that only the resources show: rules, flags and privileged containers."""
 
 from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Callable, Collection, Sequence
 from functools import partial
-from itertools import chain
-from typing import Final, TypeAlias
+from typing import TYPE_CHECKING, Final, TypeAlias
 
 from pkgupdate.document.values import MISSING, MaybeValue, key_text
 from pkgupdate.field_paths import Path
 from pkgupdate.merge.decisions import Decision
 from pkgupdate.merge.resource_id import parse_resource_id
 from pkgupdate.report.brief import (
+    ADDED,
     CHANGED,
     DELETED,
     Change,
     short_field_name,
     short_kind_and_name,
-    value_text,
 )
+from pkgupdate.report.command_lines import flag_changes, is_clear_by_item
 from pkgupdate.report.entries import (
     RBAC_KINDS,
     ROLE_RULES,
     Entry,
     Topic,
     adds_file,
-    may_add_rbac,
+    may_add_access,
     whole_list,
 )
 from pkgupdate.report.permissions import describe_binding, permission_changes
 from pkgupdate.report.report import Report
 from pkgupdate.report.resource_versions import ResourceVersions
+from pkgupdate.secrets.printable import printable
 
-_MIN_REWRITTEN: Final = 3
+if TYPE_CHECKING:
+    from pkgupdate.report.passed_access import PassedAccess
+
+_PASSED_ACCESS: Final = Change(CHANGED, "takes over the access of a removed role")
 
 _ReadVersions: TypeAlias = "Callable[[], tuple[MaybeValue, MaybeValue] | None]"
 
@@ -41,7 +45,7 @@ _ReadVersions: TypeAlias = "Callable[[], tuple[MaybeValue, MaybeValue] | None]"
 def with_resources_read(entries: list[Entry], report: Report) -> list[Entry]:
     """Return the entries, described by their resources where a single decision would mislead."""
     versions = ResourceVersions(report)
-    return _with_new_access(_with_lists_compared(entries, versions), versions)
+    return _with_new_access(_with_lists_compared(entries, versions), versions, report)
 
 
 def _with_lists_compared(entries: list[Entry], versions: ResourceVersions) -> list[Entry]:
@@ -55,7 +59,7 @@ def _with_lists_compared(entries: list[Entry], versions: ResourceVersions) -> li
         members = [entries[position] for position in group]
         if any(member.decision.is_secret for member in members):
             continue
-        describe = _describe_rules if path == ROLE_RULES else _describe_rewrite
+        describe = _describe_rules if path == ROLE_RULES else _describe_flags
         if described := describe(
             members, partial(versions.field_versions, members[0].decision, path)
         ):
@@ -70,55 +74,86 @@ def _describe_rules(entries: Sequence[Entry], read: _ReadVersions) -> tuple[Topi
     grants = permission_changes(*versions) if versions else None
     if grants is None:
         return None
-    if entries[0].topic is Topic.ADDED:
-        return Topic.ADDED, entries[0].change._replace(grants=grants)
     if not grants:
         return Topic.ROUTINE, Change(CHANGED, "rules regrouped; same permissions", is_shared=True)
     return Topic.PERMISSIONS, Change(CHANGED, "rules", grants=grants, is_shared=True)
 
 
-def _describe_rewrite(entries: Sequence[Entry], read: _ReadVersions) -> tuple[Topic, Change] | None:
-    """A list is rewritten if it loses some items, gains others, and keeps fewer than half."""
-    removed = sum(entry.change.sign == DELETED for entry in entries)
-    if not 0 < removed < len(entries) or len(entries) < _MIN_REWRITTEN:
-        return None
-    old, new = read() or (None, None)
+def _describe_flags(entries: Sequence[Entry], read: _ReadVersions) -> tuple[Topic, Change] | None:
+    """Name the flags that go and come, unless the entries already do."""
+    decisions = [entry.decision for entry in entries]
+    whole = decisions[0]
+    if isinstance(whole.path[-1], str):  # the list is added, removed or replaced as one value
+        old, new = ([] if side is MISSING else side for side in (whole.local, whole.result))
+    else:
+        whole = whole._replace(path=whole.path[:-1])
+        old, new = read() or (MISSING, MISSING)
     if not (isinstance(old, list) and isinstance(new, list)):
         return None
-    if 2 * sum(item in new for item in old) >= len(old):
+    if whole is not decisions[0] and is_clear_by_item(decisions, old, new):
         return None
-    first = entries[0].decision
-    whole = first._replace(path=first.path[:-1])
-    before, after = value_text(whole, old), value_text(whole, new)
-    change = Change(CHANGED, short_field_name(whole), before, after, is_shared=True)
-    is_exposure = any(entry.topic is Topic.EXPOSURE for entry in entries)
-    return Topic.EXPOSURE if is_exposure else Topic.SETTINGS, change
+    field = short_field_name(whole)
+    if not (lines := flag_changes(field, old, new)):
+        return None
+    change = Change(CHANGED, field, lines=lines, is_shared=True)
+    topics = {entry.topic for entry in entries}
+    if len(topics) == 1 and Topic.REMOVED_SETTINGS not in topics:
+        return entries[0].topic, change
+    if all(line.sign == DELETED for line in lines):
+        return Topic.REMOVED_SETTINGS, change
+    return Topic.EXPOSURE if Topic.EXPOSURE in topics else Topic.SETTINGS, change
 
 
-def _with_new_access(entries: list[Entry], versions: ResourceVersions) -> list[Entry]:
-    """Add what new bindings allow, and the roles in new files."""
+def _with_new_access(
+    entries: list[Entry], versions: ResourceVersions, report: Report
+) -> list[Entry]:
+    """Add what new roles, bindings and workloads allow, also those in new files."""
     added = {
-        position: _added_rbac(entry, versions)
+        position: _added_resources(entry, versions)
         for position, entry in enumerate(entries)
-        if may_add_rbac(entry)
+        if may_add_access(entry)
     }
     new_names = {short_kind_and_name(d.resource) for its in added.values() for d in its}
+    passed = _passed_access(entries, report) if any(k in RBAC_KINDS for k, _ in new_names) else None
     described = list(entries)
     for position, decisions in added.items():
+        grants: list[Change] = []
+        has_rbac, passes_access = False, False
+        for decision in decisions:
+            if parse_resource_id(decision.resource).kind not in RBAC_KINDS:
+                grants += _privileged_containers(decision, versions)
+                continue
+            access = _access(decision, versions, new_names)
+            gained = passed.new_part(decision.file, decision.resource, access) if passed else access
+            grants += gained
+            has_rbac, passes_access = True, passes_access or gained != access
+        if passes_access:
+            grants.append(_PASSED_ACCESS)
         entry = entries[position]
-        if decisions and not entry.change.grants:
-            grants = chain.from_iterable(_access(d, versions, new_names) for d in decisions)
-            change = entry.change._replace(grants=tuple(grants), has_rbac=adds_file(entry))
-            described[position] = entry._replace(change=change)
+        change = entry.change._replace(grants=tuple(grants), has_rbac=has_rbac and adds_file(entry))
+        described[position] = entry._replace(change=change)
     return described
 
 
-def _added_rbac(entry: Entry, versions: ResourceVersions) -> list[Decision]:
+def _passed_access(entries: Sequence[Entry], report: Report) -> PassedAccess | None:
+    """Access can only pass to a new role if something goes."""
+    if not any(entry.topic is Topic.REMOVED for entry in entries):
+        return None
+    from pkgupdate.report.passed_access import PassedAccess
+
+    return PassedAccess([change.as_stored for change in report.changes])
+
+
+def _added_resources(entry: Entry, versions: ResourceVersions) -> list[Decision]:
     """A new file that needs no merge comments is one decision, whatever resources it has."""
     decision = entry.decision
     resources = versions.resources_in(decision.file) if adds_file(entry) else [decision.resource]
-    rbac = (name for name in resources if parse_resource_id(name).kind in RBAC_KINDS)
-    return [decision._replace(resource=name) for name in rbac]
+    return [decision._replace(resource=name) for name in resources]
+
+
+def _privileged_containers(added: Decision, versions: ResourceVersions) -> list[Change]:
+    names = versions.privileged_containers(added)
+    return [Change(ADDED, printable(f"privileged container {name}")) for name in names]
 
 
 def _access(

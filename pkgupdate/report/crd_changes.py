@@ -29,12 +29,19 @@ def summarize_crd_change(old: str, new: str) -> ContentSummary:
     before, after, fields, settings = comparison = compare_crds(old, new)
     if not (before and after):
         return ContentSummary(format_line_counts(old, new))
+    new_types = {change.path: change.type_change for change in fields if change.type_change}
 
     def field_names(aspect: Aspect, other: str = "") -> list[str]:
         """A name that the other text has too gets its parent's, as in ``prober.noProxy``."""
         paths = {change.path or ("schema",) for change in fields if change.aspect is aspect}
-        ordered = sorted(paths, key=lambda path: (len(path), path))
-        return [".".join(path[-2:]) if f" {path[-1]}:" in other else path[-1] for path in ordered]
+        names = []
+        for path in sorted(paths, key=lambda path: (path not in new_types, len(path), path)):
+            if path in new_types and aspect is Aspect.NARROWED:
+                name = ".".join(path) if path[0] == "status" else path[-1]
+                names.append(f"{name} {new_types[path]}")
+            else:
+                names.append(".".join(path[-2:]) if f" {path[-1]}:" in other else path[-1])
+        return names
 
     def gained_versions(flag: str = "name") -> list[str]:
         return [v for v in served_versions(after, flag) if v not in served_versions(before, flag)]

@@ -33,7 +33,14 @@ from pkgupdate.report.brief import (
     variable_name,
 )
 from pkgupdate.report.content_summary import ContentSummary
-from pkgupdate.report.entries import NOT_DESCRIBED, Entry, Topic, may_add_rbac, whole_list
+from pkgupdate.report.entries import (
+    NOT_DESCRIBED,
+    RBAC_KINDS,
+    Entry,
+    Topic,
+    may_add_access,
+    whole_list,
+)
 from pkgupdate.report.message import (
     COMMENTS,
     DOCUMENT,
@@ -44,7 +51,7 @@ from pkgupdate.secrets.printable import printable
 
 _LONG_TEXT: Final = 200
 """Edits to a string with more lines, such as a dashboard, come after the settings."""
-_EMPTY: Final[tuple[MaybeValue, ...]] = (MISSING, NULL, {})
+_EMPTY: Final[tuple[MaybeValue, ...]] = (MISSING, NULL, {}, [])
 
 
 def classify_changes(report: Report) -> list[Entry]:
@@ -58,10 +65,12 @@ def classify_changes(report: Report) -> list[Entry]:
         summary = crd_summaries.get((decision.file, decision.resource))
         if summary and not _is_move(decision):
             name = names.name_of(decision)
-            entries.append(Entry(_crd_topic(summary), name, summarize_crd(summary), decision))
+            entries.append(
+                Entry(_crd_topic(summary), name, summarize_crd(summary), decision, summary)
+            )
         else:
             entries.append(_make_entry(item, names))
-    if any(whole_list(entry) or may_add_rbac(entry) for entry in entries):
+    if any(whole_list(entry) or may_add_access(entry) for entry in entries):
         from pkgupdate.report.compared_lists import with_resources_read  # most updates need none
 
         entries = with_resources_read(entries, report)
@@ -192,7 +201,7 @@ def _make_entry(item: Item, names: Names) -> Entry:
     if (topic := _classify_change(item, sign)) is Topic.ROUTINE:
         return Entry(topic, name, NOT_DESCRIBED, decision, item.summary)
     change = summarize_change(item, is_security_implied=topic is Topic.PERMISSIONS)
-    return Entry(topic, name, change, decision)
+    return Entry(topic, name, change, decision, item.summary)
 
 
 def _classify_change(item: Item, sign: str) -> Topic:
@@ -214,11 +223,20 @@ def _classify_change(item: Item, sign: str) -> Topic:
     is_label = resource_location(decision)[2][:2] == ("metadata", "labels")
     if is_label and not (kind == "ClusterRole" and _is_aggregation_label(decision)):
         return Topic.REMOVED_SETTINGS if sign == DELETED else Topic.OTHER
+    if kind in RBAC_KINDS and not is_label and _is_beside_access(decision):
+        return Topic.OTHER
     if _is_in_table("permission", kind, decision):
         return Topic.PERMISSIONS
     if _is_in_table("exposure", kind, decision) or _is_exposure_flag(decision):
         return Topic.EXPOSURE
     return _classify_setting(decision, kind, sign)
+
+
+def _is_beside_access(decision: Decision) -> bool:
+    """The annotations, the API version and the order of a role or binding allow nothing."""
+    path = resource_location(decision)[2]
+    is_about_form = path[:2] in (("metadata", "annotations"), ("apiVersion",))
+    return is_about_form or decision.subject is Subject.ORDER
 
 
 def _is_aggregation_label(decision: Decision) -> bool:

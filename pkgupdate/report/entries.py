@@ -8,6 +8,7 @@ from typing import Final, NamedTuple
 from pkgupdate.field_paths import Foreign, Path
 from pkgupdate.merge.decisions import Decision, Subject, list_item_resource
 from pkgupdate.merge.resource_id import parse_resource_id
+from pkgupdate.references.importance import is_workload
 from pkgupdate.report.brief import (
     CHANGED,
     Change,
@@ -48,6 +49,7 @@ class Topic(StrEnum):
     OTHER = "Other changes"
     SWITCHED_OFF = "Switched off"
     CHART_FILES = "Other files"
+    SAMPLES = "Samples"
     ROUTINE = "Routine changes"
 
 
@@ -77,10 +79,11 @@ def adds_file(entry: Entry) -> bool:
     return entry.topic is Topic.ADDED and not entry.decision.resource
 
 
-def may_add_rbac(entry: Entry) -> bool:
-    """Return whether an entry adds a role, a binding, or a file that may have one."""
-    is_rbac = parse_resource_id(entry.decision.resource).kind in RBAC_KINDS
-    return adds_file(entry) or (entry.topic is Topic.ADDED and is_rbac)
+def may_add_access(entry: Entry) -> bool:
+    """Return whether an entry adds a role, a binding, a workload, or a file that may have one."""
+    kind = parse_resource_id(entry.decision.resource).kind
+    may_grant = kind in RBAC_KINDS or is_workload(kind)
+    return adds_file(entry) or (entry.topic is Topic.ADDED and may_grant)
 
 
 def whole_list(entry: Entry) -> Path:
@@ -89,6 +92,8 @@ def whole_list(entry: Entry) -> Path:
     _, resource, path = resource_location(decision)
     if parse_resource_id(resource)[:2] in _ROLES:
         is_about_rules = path[:1] == ROLE_RULES and decision.subject not in COMMENTS
-        return ROLE_RULES if is_about_rules or entry.topic is Topic.ADDED else ()
+        return ROLE_RULES if is_about_rules else ()
+    if decision.subject is Subject.VALUE and path[-1:] in _COMMAND_LINES:
+        return path
     is_item = decision.subject is Subject.VALUE and path[-2:-1] in _COMMAND_LINES
     return path[:-1] if is_item and isinstance(path[-1], int | Foreign) else ()

@@ -2,22 +2,25 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
+from functools import lru_cache
 from typing import NamedTuple
 
 from pkgupdate.document.encoding import decode
-from pkgupdate.merge.decisions import Kind
+from pkgupdate.merge.decisions import Decision, Kind
 from pkgupdate.merge.resource_id import CRD_KIND
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.model.images import images_by_container
 from pkgupdate.package.model.manifests import split_manifests
 from pkgupdate.package.tree import FileState
 from pkgupdate.references.image_fields import (
+    field_pattern,
     parsed_image_fields,
     parsed_tagged_images,
     tagged_images,
 )
-from pkgupdate.references.image_ref import ImageRef
+from pkgupdate.references.image_ref import ImageRef, base_name, parse_image
 from pkgupdate.references.index import Manifest
 from pkgupdate.releases.notes_step import Numbers, version_numbers_in
 from pkgupdate.report.report import Report
@@ -49,6 +52,65 @@ def compare_images(changes: Sequence[FileChange]) -> ImageInventory:
     added = (image for m in with_unknown for image in _public_images(m) if image in unknown)
     is_unchanged = old == new and _have_same_image_fields(before, after)
     return ImageInventory(list(dict.fromkeys(added)), is_unchanged)
+
+
+class ImageSetChanges(NamedTuple):
+    """How the images differ beyond what the decisions show, such as those of a renamed workload."""
+
+    replaced: Sequence[tuple[ImageRef, ImageRef]] = ()
+    added: Sequence[ImageRef] = ()
+    removed: Sequence[ImageRef] = ()
+
+
+def image_set_changes(report: Report, decisions: Iterable[Decision]) -> ImageSetChanges:
+    """Compare the images of the changed files as two sets, without those of the decisions."""
+    from pkgupdate.report.effects import changed_image
+
+    collided = (item.decision for item in report.items_of_kind(Kind.COLLISION))
+    steps = list(filter(None, map(changed_image, [*decisions, *collided])))
+    skipped = {*report.side_files, *report.masks.files}
+    changes = [change for change in report.changes if change.path not in skipped]
+    before = [m for change in changes for m in manifests_of(change.path, change.before)]
+    after = [m for change in changes for m in manifests_of(change.path, change.after)]
+    gone = _images_only_in(before, after, [old for old, _ in steps])
+    come = _images_only_in(after, before, [new for _, new in steps])
+    return _with_successors_matched(gone, come)
+
+
+def _images_only_in(
+    manifests: Sequence[Manifest], others: Sequence[Manifest], explained: Iterable[ImageRef]
+) -> list[ImageRef]:
+    """A scan finds the candidates, so that only the documents with one are parsed."""
+    other_texts = {other.text for other in others}
+    known = {*explained, *(image for text in other_texts for image in _scanned_images(text))}
+    images: dict[ImageRef, None] = {}
+    for manifest in manifests:
+        if not manifest.kind or manifest.text in other_texts:
+            continue
+        if candidates := _scanned_images(manifest.text) - known:
+            parsed = [*images_by_container(manifest).values(), *_public_images(manifest)]
+            images |= dict.fromkeys(image for image in parsed if image in candidates)
+    # An image without a version mostly gets that of a kustomization.
+    known_names = {image.name for image in known}
+    return [image for image in images if any(image.version) or image.name not in known_names]
+
+
+@lru_cache(maxsize=4096)
+def _scanned_images(text: str) -> frozenset[ImageRef]:
+    in_fields = (parse_image(value) for _, value in field_pattern("image").findall(text))
+    return frozenset((*tagged_images(text), *filter(None, in_fields)))
+
+
+def _with_successors_matched(gone: Sequence[ImageRef], come: Sequence[ImageRef]) -> ImageSetChanges:
+    """An image replaces another if no other one with that name goes or comes."""
+    leaving, arriving = (Counter(base_name(image.name) for image in side) for side in (gone, come))
+    single = {name for name in leaving if leaving[name] == arriving[name] == 1}
+    earlier = {base_name(image.name): image for image in gone}
+    return ImageSetChanges(
+        [(earlier[base_name(new.name)], new) for new in come if base_name(new.name) in single],
+        [new for new in come if base_name(new.name) not in single],
+        [old for old in gone if base_name(old.name) not in single],
+    )
 
 
 def images_behind_release(report: Report) -> Iterator[tuple[str, str]]:

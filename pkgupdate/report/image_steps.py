@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from collections import Counter
-from collections.abc import Container, Iterable, Mapping, Sequence
+from collections import Counter, defaultdict
+from collections.abc import Container, Iterable, Iterator, Mapping, Sequence
 from posixpath import commonpath, dirname
 from typing import Final, NamedTuple
 
@@ -45,21 +45,30 @@ class ImageStep(NamedTuple):
 
 def image_step(decision: Decision) -> tuple[ImageStep, str] | None:
     """Return the step and the short name of the image that a decision changes, if any."""
-    if not (images := changed_image(decision)):
-        return None
-    old, new = images
+    images = changed_image(decision)
+    return step_between(*images) if images else None
+
+
+def step_between(old: ImageRef, new: ImageRef) -> tuple[ImageStep, str]:
+    """Return the step from one image to another, and the short name of the new one."""
     is_renamed = base_name(old.name) != base_name(new.name)
     old_version, new_version = _versions(old, new)
     locations = _locations(old.name, new.name)
     return ImageStep(old_version, new_version, *locations, is_renamed), short_image_name(new.name)
 
 
-def group_image_steps(decisions: Iterable[Decision], release: str) -> dict[ImageStep, list[str]]:
-    """Return the images of each step: the release's own first, then many, then major steps."""
+def group_image_steps(
+    decisions: Iterable[Decision], release: str, others: Iterable[tuple[ImageRef, ImageRef]] = ()
+) -> dict[ImageStep, list[str]]:
+    """Return the images of each step: the release's own first, then many, then major steps.
+
+    others: the old and new images of the steps that have no decision.
+    """
     names: dict[ImageStep, dict[str, None]] = {}
     # An image that runs matters more than one that a setting mentions.
     containers_first = sorted(decisions, key=lambda decision: decision.path[-1:] != ("image",))
     steps = list(filter(None, map(image_step, containers_first)))
+    steps += (step_between(old, new) for old, new in others)
     variants = Counter(step.without_variant for step in {step for step, _ in steps})
     for step, name in steps:
         if step.variant and variants[step.without_variant] > 1:
@@ -95,6 +104,20 @@ def format_image_steps(
     return texts
 
 
+def format_images(images: Sequence[ImageRef], notation: Notation) -> list[str]:
+    """Name images with their versions. Variants, such as `1.8-cart` and `1.8-mail`, are folded."""
+    variants: dict[tuple[str, str], list[str]] = defaultdict(list)
+    for image in images:
+        (version,) = abbreviate_digests([image.tag[1:] or image.digest[1:] or "latest"])
+        variants[short_image_name(image.name), version.partition("-")[0]].append(version)
+    texts = []
+    for (name, start), versions in variants.items():
+        number = len(set(versions))
+        version = versions[0] if number == 1 else f"{start}-* ({number} tags)"
+        texts.append(f"{notation.code(limit_length(name))} {notation.text(version)}")
+    return texts
+
+
 def format_step_of(
     step: ImageStep, names: Sequence[str], notation: Notation, *, is_same_move: bool = False
 ) -> str:
@@ -103,7 +126,10 @@ def format_step_of(
     def shown(name: str) -> str:
         return notation.code(limit_length(name))
 
-    images = abbreviate_names(list(map(shown, names)), most=_MAX_NAMES)
+    if notation.shows_what_runs:
+        images = ", ".join(map(shown, _without_repeated_names(names)))
+    else:
+        images = abbreviate_names(list(map(shown, names)), most=_MAX_NAMES)
     versions = notation.text(step.new if step.old == step.new else f"{step.old} → {step.new}")
     if not step.new_location:
         return f"{images} {versions}"
@@ -112,6 +138,15 @@ def format_step_of(
         return f"{old} {notation.text(step.old)} → {new} {notation.text(step.new)}"
     move = "moved likewise" if is_same_move else f"from {new} instead of {old}"
     return f"{images} {versions}, {move}"
+
+
+def _without_repeated_names(images: Sequence[str]) -> Iterator[str]:
+    """Shorten `shop:*-cart`, `shop:*-mail` to `shop:*-cart`, `*-mail`."""
+    last_name = ""
+    for image in images:
+        name, _, variant = image.partition(":")
+        yield variant if variant and name == last_name else image
+        last_name = name
 
 
 def short_image_name(name: str) -> str:

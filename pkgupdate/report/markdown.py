@@ -6,7 +6,6 @@ The order is: why it asks, what to do, what changes, and then everything else, f
 from __future__ import annotations
 
 from collections.abc import Sequence
-from dataclasses import replace
 from typing import Final, NamedTuple
 
 from pkgupdate.report.effects import classify_changes
@@ -114,7 +113,7 @@ def _render_sections(
 
         output = ChartOutput(report)
         entries = output.instead_of_files(entries)
-        with_images = replace(report, changes=tuple(output.changes))
+        with_images = output.as_report
     images, other_entries = render_images(with_images, entries)
     opening = "<br>".join(filter(None, ("" if is_part else render_summary(report), images)))
 

@@ -9,7 +9,7 @@ get pods               get, list pods              + allow list on pods
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from itertools import chain, islice
 from typing import Final
 
@@ -41,6 +41,17 @@ def permission_changes(old: MaybeValue, new: MaybeValue) -> tuple[Change, ...] |
         *(_loss(rule, new_rules) for rule in lost_rules),
         *(Change(CHANGED, f"still {rule.text}", grant=rule) for rule in _as_rules(remaining)),
     )
+
+
+def without_permissions(
+    grants: tuple[Change, ...], is_old: Callable[[Permission], bool]
+) -> tuple[Change, ...]:
+    """Return the grants of a new role without some of its permissions."""
+    permissions = [p for change in grants if change.grant for p in change.grant.permissions()]
+    remaining = [permission for permission in permissions if not is_old(permission)]
+    if len(remaining) == len(permissions):
+        return grants
+    return tuple(Change(ADDED, rule.text, grant=rule) for rule in _as_rules(remaining))
 
 
 def _loss(lost: PolicyRule, new_rules: Sequence[PolicyRule]) -> Change:

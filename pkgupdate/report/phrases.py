@@ -4,11 +4,12 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence
-from typing import Final, NamedTuple
+from typing import Final
 
 from pkgupdate import profiles
-from pkgupdate.document.values import MaybeValue, key_text
+from pkgupdate.document.values import MaybeValue, to_plain
 from pkgupdate.merge.decisions import Decision, Subject
+from pkgupdate.references.fields import value_at_path
 from pkgupdate.references.rbac import format_rule_items
 from pkgupdate.report.affinity import affinity_labels
 from pkgupdate.report.alerts import rule_changes
@@ -18,17 +19,21 @@ from pkgupdate.report.brief import (
     DELETED,
     Change,
     differs_only_in_comments,
-    short_field_name,
-    shown_value,
-    value_list_name,
-    value_text,
-    variable_name,
 )
-from pkgupdate.report.display import WHOLE, count, cut_around_difference, one_line
+from pkgupdate.report.content_summary import CrdAspect
+from pkgupdate.report.display import WHOLE, count, one_line
 from pkgupdate.report.effects import is_crd
 from pkgupdate.report.entries import Entry, Topic
+from pkgupdate.report.essentials import is_essential, is_minor
 from pkgupdate.report.message import COMMENTS
-from pkgupdate.report.notation import Notation
+from pkgupdate.report.notation import Notation, Phrase
+from pkgupdate.report.value_phrases import (
+    field_phrase,
+    flag_phrase,
+    line_phrase,
+    sign_text,
+    variable_phrases,
+)
 from pkgupdate.secrets.printable import printable, redact
 from pkgupdate.util.listing import abbreviate_names
 
@@ -37,22 +42,11 @@ _READ_VERBS: Final = frozenset(("get", "list", "watch"))
 _WRITE_VERBS: Final = frozenset(("create", "update", "patch", "delete"))
 
 
-class Phrase(NamedTuple):
-    """A change in words. Phrases with the same `head`, such as `+ env`, share it in a list.
-
-    is_gain: it may allow more than before, so a summary has to show it.
-    """
-
-    head: str
-    text: str
-    is_gain: bool = False
-
-
 def join_phrases(phrases: Sequence[Phrase], most: int, separator: str = ", ") -> str:
     """``+ env `A`, `B`; - `--debug` and 3 more``. separator: for phrases without a head."""
     texts_by_head: dict[str, list[str]] = {}
-    for head, text, _ in phrases[:most]:
-        texts_by_head.setdefault(head, []).append(text)
+    for phrase in phrases[:most]:
+        texts_by_head.setdefault(phrase.head, []).append(phrase.text)
     listed = "; ".join(
         head + (", " if head else separator).join(texts) for head, texts in texts_by_head.items()
     )
@@ -63,13 +57,28 @@ def resource_phrases(entries: Sequence[Entry], notation: Notation) -> Iterator[P
     """Yield the phrases for the changes of one topic in one resource."""
     changes = dict.fromkeys(entry.change for entry in entries)
     grants = [grant for change in changes for grant in change.grants or [change]]
-    yield from _grant_phrases(grants, notation)
-    bindings = (grant for change in changes for grant in change.grants if not grant.grant)
-    yield from (Phrase("+ ", notation.text(binding.what), is_gain=True) for binding in bindings)
+    yield from (phrase._replace(is_essential=True) for phrase in _grant_phrases(grants, notation))
+    for other in (grant for change in changes for grant in change.grants if not grant.grant):
+        sign = sign_text(other.sign, notation)
+        yield Phrase(sign, notation.text(other.what), other.sign == ADDED, is_essential=True)
     for entry in entries:
-        if not (entry.change.grant or entry.change.grants):
-            is_gain = entry.topic is Topic.PERMISSIONS and _may_allow_more(entry.decision)
-            yield from (p._replace(is_gain=is_gain) for p in _entry_phrases(entry, notation))
+        if entry.change.grant or entry.change.grants:
+            continue
+        is_gain = entry.topic is Topic.PERMISSIONS and _may_allow_more(entry.decision)
+        is_gain = is_gain or bool(_privileged_names(entry))
+        must_show, can_wait = is_essential(entry), is_minor(entry)
+        for phrase in _entry_phrases(entry, notation):
+            yield Phrase(phrase.head, phrase.text, is_gain, must_show, can_wait or phrase.is_minor)
+
+
+def _privileged_names(entry: Entry) -> list[str]:
+    """Name the privileged ones among the containers that an entry adds."""
+    if entry.topic is not Topic.CONTAINERS:
+        return []
+    added = to_plain(entry.decision.result) if entry.change.sign == ADDED else []
+    containers = added if isinstance(added, list) else [added]
+    privileged = (c for c in containers if value_at_path(c, "securityContext.privileged") is True)
+    return [str(container.get("name")) for container in privileged]
 
 
 def _may_allow_more(decision: Decision) -> bool:
@@ -90,15 +99,21 @@ def _only_restricts(field: object, value: MaybeValue) -> bool:
 
 def _entry_phrases(entry: Entry, notation: Notation) -> Iterator[Phrase]:
     topic, _, change, decision, _ = entry
-    sign = _sign(change.sign, notation)
-    if notable := [part for part in change.crd_changes if part.is_notable]:
-        yield from (Phrase("", _with_first_names(p.headline, p.names, notation)) for p in notable)
+    sign = sign_text(change.sign, notation)
+    if crd_phrases := list(_crd_phrases(entry, notation)):
+        yield from crd_phrases
+    elif change.lines and change.is_shared:
+        yield from (flag_phrase(flag, flag.what, topic, notation) for flag in change.lines)
     elif change.lines:
         settings = [line for line in change.lines if not _is_comment_or_space(line)]
-        yield from (_line_phrase(line, notation) for line in settings or change.lines)
-    elif change.is_shared:
-        wide = notation._replace(values_width=2 * notation.values_width)
-        yield _line_phrase(change, wide)
+        yield from (line_phrase(line, notation) for line in settings or change.lines)
+    elif privileged := _privileged_names(entry):
+        phrase = field_phrase(entry, notation)
+        names = "" if isinstance(decision.result, dict) else f": {', '.join(privileged)}"
+        remark = f"{notation.strong('privileged')}{notation.text(redact(names))}"
+        yield phrase._replace(text=f"{phrase.text} ({remark})")
+    elif notation.shows_what_runs and (variables := list(variable_phrases(entry, notation))):
+        yield from variables
     elif decision.function and isinstance(decision.result, dict) and "exec" in decision.result:
         yield Phrase(sign, f"{notation.code(change.what)} (an `exec` step)")
     elif decision.is_whole:
@@ -109,11 +124,19 @@ def _entry_phrases(entry: Entry, notation: Notation) -> Iterator[Phrase]:
     elif topic is Topic.SCHEDULING and (rules := [*_affinity_phrases(change, decision, notation)]):
         yield from rules
     else:
-        yield _field_phrase(change, topic, decision, notation)
+        yield field_phrase(entry, notation)
 
 
-def _sign(sign: str, notation: Notation) -> str:
-    return {ADDED: "+ ", DELETED: f"{notation.minus} ", CHANGED: ""}[sign]
+def _crd_phrases(entry: Entry, notation: Notation) -> Iterator[Phrase]:
+    """Only the entry's summary has the names of several new fields."""
+    changes = entry.change.crd_changes
+    if changes and entry.summary:
+        changes = entry.summary.crd_changes
+    for change in changes:
+        is_new = change.aspect == CrdAspect.NEW_FIELDS
+        if change.is_notable or (is_new and notation.shows_what_runs):
+            text = _with_first_names(change.headline, change.names, notation)
+            yield Phrase("", text, is_minor=is_new)
 
 
 def rule_phrases(entries: Sequence[Entry], notation: Notation) -> list[Phrase]:
@@ -123,7 +146,7 @@ def rule_phrases(entries: Sequence[Entry], notation: Notation) -> list[Phrase]:
         text = _with_first_names(
             count(number, noun), names if len(names) == number else (), notation
         )
-        phrases.append(Phrase(_sign(sign, notation) or "edits to ", text))
+        phrases.append(Phrase(sign_text(sign, notation) or "edits to ", text))
     return phrases or [Phrase("", "edited")]
 
 
@@ -150,7 +173,7 @@ def _affinity_phrases(change: Change, decision: Decision, notation: Notation) ->
         value = decision.result if change.sign == ADDED else decision.local
         for rule, labels in affinity_labels(decision.path, value).items():
             named = abbreviate_names(list(map(notation.code, labels)), most=_MAX_NAMES)
-            yield Phrase(_sign(change.sign, notation), f"{notation.text(rule)} by {named}")
+            yield Phrase(sign_text(change.sign, notation), f"{notation.text(rule)} by {named}")
 
 
 def _tls_label(decision: Decision) -> str:
@@ -191,7 +214,7 @@ def _grant_phrases(changes: Sequence[Change], notation: Notation) -> list[Phrase
         return sign != ADDED, target not in sensitive, verbs[key].keys() <= _READ_VERBS
 
     def head(sign: str, target: str) -> str:
-        start = "narrowed to " if sign == CHANGED else _sign(sign, notation)
+        start = "narrowed to " if sign == CHANGED else sign_text(sign, notation)
         return f"{start}{notation.text(_name_verbs([*verbs[sign, target]]))} on "
 
     ranked = sorted(verbs, key=rank)
@@ -237,70 +260,11 @@ def _name_verbs(verbs: Sequence[str]) -> str:
 def _with_first_names(headline: str, names: Iterable[str], notation: Notation) -> str:
     """``9 fields removed (a, b, c, …)``."""
     distinct = list(dict.fromkeys(names))
-    listed = ", ".join(map(notation.code, distinct[:_MAX_NAMES]))
-    rest = ", …" if len(distinct) > _MAX_NAMES else ""
+    listed = ", ".join(map(notation.code, distinct[: notation.names]))
+    rest = ", …" if len(distinct) > notation.names else ""
     return f"{notation.text(headline)} ({listed}{rest})" if distinct else notation.text(headline)
 
 
 def _is_comment_or_space(line: Change) -> bool:
     is_comment = all(text.startswith("#") for text in (line.old, line.new) if text)
     return is_comment or line.is_layout
-
-
-def _line_phrase(change: Change, notation: Notation) -> Phrase:
-    """Put the field in the head, so that the lines of one text name it once."""
-    return Phrase(
-        f"{_sign(change.sign, notation)}{notation.text(change.what)} ", _values(change, notation)
-    )
-
-
-def _values(change: Change, notation: Notation) -> str:
-    flag, equals, _ = change.old.partition("=")
-    if flag.startswith("--") and equals and change.new.startswith(f"{flag}="):
-        old, new = (value.removeprefix(f"{flag}=") for value in (change.old, change.new))
-        old, new = cut_around_difference(old, new, notation.values_width)
-        return f"{notation.code(f'{flag}={old}')} → {notation.code(new) if new else 'empty'}"
-    cut = cut_around_difference(change.old, change.new, notation.values_width)
-    return " → ".join(notation.code(value) for value in cut if value)
-
-
-def _item_names(value: MaybeValue) -> list[str]:
-    """Return the names in a list of variables, containers or volumes; none for other values."""
-    items = value if isinstance(value, list) else []
-    names = [item.get("name") if isinstance(item, dict) else None for item in items]
-    return [str(name) for name in names] if all(isinstance(n, str) for n in names) else []
-
-
-def _field_phrase(change: Change, topic: Topic, decision: Decision, notation: Notation) -> Phrase:
-    if decision.subject in COMMENTS:
-        field = short_field_name(decision)
-        return Phrase("the comment on ", notation.code(field)) if field else Phrase("", "a comment")
-    is_removed_setting = topic is Topic.REMOVED_SETTINGS
-    sign = "" if is_removed_setting else _sign(change.sign, notation)
-    if change.is_counted:
-        return Phrase("", f"{notation.code(change.what)} changes in many lines")
-    if change.sign == DELETED and isinstance(decision.local, dict | list):
-        change = change._replace(old=value_text(decision, decision.local))
-    values = _values(change, notation)
-    if values and (list_name := value_list_name(decision)):
-        is_flag = (change.old or change.new).startswith("--")
-        return Phrase(sign if is_flag else f"{sign}{notation.text(list_name)} ", values)
-    # The name of a list item, such as a volume, says more than the start of its fields.
-    is_named_item = decision.path and not isinstance(decision.path[-1], str)
-    item = decision.local if change.sign == DELETED else decision.result
-    if is_named_item and isinstance(item, dict) and isinstance(shown_value(decision, item), dict):
-        values = ""
-    if isinstance(item, list) and len(item) > 1 and change.sign != CHANGED and "…" in values:
-        values += f" (all {len(item)})" if change.sign == DELETED else f" ({len(item)} items)"
-    if change.sign != CHANGED and (item_names := _item_names(item)):
-        values = abbreviate_names(list(map(notation.code, item_names)), most=_MAX_NAMES)
-    if decision.path == ("data",) and isinstance(item, dict) and item:
-        keys = [notation.code(redact(key_text(key))) for key in item]
-        values = abbreviate_names(keys, most=_MAX_NAMES)
-    if decision.path[:-1] == ("data",) and not decision.text:
-        return Phrase(sign, f"{notation.code(redact(str(decision.path[-1])))} {values}".rstrip())
-    if variable := variable_name(decision):
-        return Phrase(f"{sign}env ", f"{notation.code(variable)} {values}".rstrip())
-    if values:
-        return Phrase(sign, f"{notation.text(change.what)} {values}")
-    return Phrase(sign, notation.code(change.what))

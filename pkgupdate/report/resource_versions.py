@@ -12,6 +12,7 @@ from pkgupdate.field_paths import Keyed, Path
 from pkgupdate.merge.decisions import Decision
 from pkgupdate.report.brief import resource_location
 from pkgupdate.report.report import Report
+from pkgupdate.secrets.printable import redact
 
 if TYPE_CHECKING:
     from pkgupdate.package.tree import FileState
@@ -52,6 +53,19 @@ class ResourceVersions:
         if self._masks.texts and self._masks.matcher.are_in([old, new]):
             return None
         return old, new
+
+    def privileged_containers(self, decision: Decision) -> list[str]:
+        """Name the privileged containers that the decision's resource has after the update."""
+        change = self._changes.get(decision.file)
+        if change is None or decision.is_secret or decision.file in self._masks.files:
+            return []
+        names: set[str] = set()
+        for manifest in self._manifests(decision.file, change.after).get(decision.resource, []):
+            if "privileged" in manifest.text:  # spares the parse
+                from pkgupdate.package.checks.privileges.fields import privileged_containers
+
+                names |= privileged_containers(manifest)
+        return [redact(self._masks.matcher.hide(name)) for name in sorted(names)]
 
     def resources_in(self, file: str) -> list[str]:
         """Return the resources that a changed file has after the update."""

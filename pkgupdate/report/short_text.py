@@ -8,15 +8,12 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Iterable, Iterator
-from typing import Final
 
-from pkgupdate.merge.decisions import Kind, Rule
+from pkgupdate.merge.decisions import Kind
 from pkgupdate.report import text
-from pkgupdate.report.applied import applied_sections, applied_title
 from pkgupdate.report.brief import Names
 from pkgupdate.report.build_lines import build_lines
 from pkgupdate.report.effects import classify_changes
-from pkgupdate.report.entries import Entry
 from pkgupdate.report.fitting import COPIED, WIDTH, Page
 from pkgupdate.report.kept_edits import describe_edit, kept_edits
 from pkgupdate.report.report import Report, package_lines, release_notes_lines
@@ -29,11 +26,6 @@ from pkgupdate.report.verdict import (
     unexplained_reason_lines,
 )
 from pkgupdate.secrets.printable import printable
-
-_WHOLE_LINES: Final = 15
-"""A listing of up to this many lines is shown instead of a summary."""
-_SUMMARY_LINES: Final = 19
-_NOT_FROM_UPSTREAM: Final = (Rule.RENDERED, Rule.CUSTOMIZED, Rule.CHOICE)
 
 
 def render_short_text(
@@ -118,56 +110,10 @@ def _render_edits(report: Report, page: Page) -> Iterator[Text]:
 
 
 def _render_changes(report: Report, page: Page, elsewhere: str) -> Iterator[Text]:
-    entries = classify_changes(report)
-    if not entries:
-        return
-    if report.renders:
-        yield from render_chart_output(report, entries, page)
-        return
-    title = Text(_changes_title(report), "bold")
-    if listing := _short_listing(entries, page):
-        yield from (title, *listing)
-        return
-    from pkgupdate.report.notation import PLAIN
-    from pkgupdate.report.topic_lines import render_topics
-    from pkgupdate.report.topics import summarize_by_topic
+    if entries := classify_changes(report):
+        from pkgupdate.report.change_summary import render_change_summary
 
-    # The order of the merge depends on which resources were edited.
-    entries.sort(key=lambda entry: entry.name.text)
-    summary = summarize_by_topic(entries, PLAIN, report.packages[0].to_ref)
-    yield from page.wrap(Text.assemble(title, (f", in brief: {elsewhere}", "dim")), 2)
-    yield from render_topics(summary, page, _SUMMARY_LINES)
-
-
-def _short_listing(entries: list[Entry], page: Page) -> list[Text]:
-    """Return the listing if it is short and has no topics, and so leaves nothing out."""
-    section, *_ = applied_sections(entries)
-    lines = [] if section.title else list(text.render_table(section, page, ""))
-    return lines if len(lines) <= _WHOLE_LINES else []
-
-
-def render_chart_output(report: Report, of_files: list[Entry], page: Page) -> Iterator[Text]:
-    """Summarize what a forked chart renders differently. of_files: the changes to its files."""
-    from pkgupdate.report.chart_output import ChartOutput
-    from pkgupdate.report.notation import PLAIN
-    from pkgupdate.report.topic_lines import render_topics
-    from pkgupdate.report.topics import summarize_by_topic
-
-    output = ChartOutput(report)
-    entries = output.instead_of_files(of_files)
-    summary = summarize_by_topic(entries, PLAIN, report.packages[0].to_ref)
-    summary = output.with_files(output.with_new_images(summary, PLAIN), PLAIN)
-    given = f", rendered with {printable(output.given)}"
-    outcome = "" if output.entries else ": the output stays the same"
-    yield from page.wrap(Text.assemble(("Upstream's changes", "bold"), given, outcome), 2)
-    yield from render_topics(summary, page, _SUMMARY_LINES)
-
-
-def _changes_title(report: Report) -> str:
-    applied = report.items_of_kind(Kind.APPLIED)
-    if any(item.decision.rule in _NOT_FROM_UPSTREAM for item in applied):
-        return applied_title(report)
-    return f"Upstream's changes ({report.counts[Kind.APPLIED]})"
+        yield from render_change_summary(report, entries, page, elsewhere)
 
 
 def _render_verdict(report: Report, page: Page) -> Iterator[Text]:

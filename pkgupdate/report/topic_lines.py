@@ -1,15 +1,18 @@
-"""Fit the summary by topic into a few lines of a terminal. What has no room is counted."""
+"""Fit the summary by topic into a terminal.
+
+What runs is always shown, and takes no room from the rest. What has no room is counted.
+"""
 
 from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
-from typing import Final
+from typing import Final, NamedTuple
 
 from pkgupdate.report.entries import Topic
 from pkgupdate.report.fitting import Page
-from pkgupdate.report.notation import PLAIN
-from pkgupdate.report.phrases import Phrase, join_phrases
+from pkgupdate.report.notation import PLAIN, Phrase
+from pkgupdate.report.phrases import join_phrases
 from pkgupdate.report.styled import Text
 from pkgupdate.report.topics import TopicRow, TopicSummary
 from pkgupdate.util.regex import regex
@@ -21,10 +24,20 @@ _LABELS: Final[dict[Topic, str]] = {
     Topic.OTHER: "Other",
     Topic.ROUTINE: "Routine",
 }
-_FIRST_LINES: Final = {Topic.REMOVED: 4, Topic.REMOVED_SETTINGS: 5, Topic.VERSIONS: 3}
+_FIRST_LINES: Final = {Topic.REMOVED: 4, Topic.REMOVED_SETTINGS: 5, Topic.ADDED: 3}
 """These topics grow to that many lines, in this order, before any other grows."""
-_MAX_LINES: Final = {Topic.OTHER: 6, Topic.SETTINGS: 9, Topic.SWITCHED_OFF: 3, Topic.CHART_FILES: 2}
+_MAX_LINES: Final = {
+    Topic.SETTINGS: 12,
+    Topic.SCHEMAS: 7,
+    Topic.MOVED: 3,
+    Topic.OTHER: 8,
+    Topic.SWITCHED_OFF: 3,
+    Topic.CHART_FILES: 2,
+    Topic.SAMPLES: 3,
+}
 """These are of no more use for being longer."""
+_FILE_LISTS: Final = (Topic.SWITCHED_OFF, Topic.CHART_FILES, Topic.SAMPLES)
+"""These change nothing that runs, so they are cut even in a small update."""
 _PER_TURN: Final = 3
 """A row shows this many changes before the next row shows any."""
 _WORD: Final = regex(r"… and \d+ more|(?:[+-] )?\S+")
@@ -33,22 +46,34 @@ _NARROW: Final = 72
 """Below this width, a topic's changes stand below its label."""
 
 
-class _Excerpt:
-    """The part of one topic that is shown. It starts with the gained permissions, or one change."""
+class TopicLines(NamedTuple):
+    """is_cut: some changes had no room."""
 
-    def __init__(self, topic: Topic, rows: Sequence[TopicRow], page: Page) -> None:
+    lines: list[Text]
+    is_cut: bool
+
+
+class _Excerpt:
+    """The part of one topic that is shown. It starts with what is never cut, or with one change."""
+
+    def __init__(self, rows: Sequence[TopicRow], page: Page, *, is_whole: bool) -> None:
         self._rows, self._page = rows, page
-        self._about_omitted = ", with no gain" if topic is Topic.PERMISSIONS else ""
         places = [(r, p) for r, row in enumerate(rows) for p in range(len(row.phrases))]
         self._order = sorted(places, key=self._rank)
-        gains = sum(phrase.is_gain for row in rows for phrase in row.phrases)
-        self._shown = max(gains, 1)
+        required = sum(phrase.is_required for row in rows for phrase in row.phrases)
+        self._shown = len(places) if is_whole else max(required, 1)
         self.lines = self._render(self._shown)
+        self._free_lines = len(self.lines) if required or is_whole else 0
         self._fill(len(self.lines))
 
     @property
     def is_whole(self) -> bool:
         return self._shown >= len(self._order)
+
+    @property
+    def room(self) -> int:
+        """The lines that it takes from the other topics."""
+        return len(self.lines) - self._free_lines
 
     def grow(self, spare_lines: int) -> bool:
         """Show at least one more change if it fits, and return whether it did."""
@@ -64,10 +89,11 @@ class _Excerpt:
         while not self.is_whole and len(lines := self._render(self._shown + 1)) <= most_lines:
             self._shown, self.lines = self._shown + 1, lines
 
-    def _rank(self, place: tuple[int, int]) -> tuple[bool, int]:
+    def _rank(self, place: tuple[int, int]) -> tuple[bool, bool, int]:
         row, position = self._rows[place[0]], place[1]
+        phrase = row.phrases[position]
         turn = position // _PER_TURN if row.title else 0
-        return not row.phrases[position].is_gain, turn
+        return not phrase.is_required, phrase.is_minor, turn
 
     def _render(self, number: int) -> list[Text]:
         chosen: dict[int, list[Phrase]] = defaultdict(list)
@@ -75,7 +101,7 @@ class _Excerpt:
             chosen[row].append(self._rows[row].phrases[position])
         texts = [self._row_text(self._rows[row], phrases) for row, phrases in chosen.items()]
         if omitted := sum(self._rows[row].resources for row, _ in self._order[number:]):
-            texts[-1].append(f" … and {omitted} more{self._about_omitted}", "dim")
+            texts[-1].append(f" … and {omitted} more", "dim")
         return [line for text in texts for line in self._page.wrap(text, 2, _WORD)]
 
     def _row_text(self, row: TopicRow, phrases: Sequence[Phrase]) -> Text:
@@ -83,40 +109,51 @@ class _Excerpt:
         return Text.assemble((f"{row.title}:", "bold"), " ", listed) if row.title else Text(listed)
 
 
-def render_topics(summary: TopicSummary, page: Page, most_lines: int) -> Iterator[Text]:
-    """Render each topic beside its label. Gained permissions may exceed `most_lines`."""
+def render_topics(
+    summary: TopicSummary, page: Page, room: int, *, is_small: bool = False
+) -> TopicLines:
+    """Render each topic beside its label. room: the lines for what may be cut."""
     routine = "; ".join(filter(None, (summary.routine.crds, summary.routine.rest)))
     rows = dict(summary.rows)
     if routine:
-        rows[Topic.ROUTINE] = [TopicRow("", [Phrase("", routine)])]
+        rows[Topic.ROUTINE] = [TopicRow("", [Phrase("", routine, is_essential=True)])]
     labels = {topic: _LABELS.get(topic, topic.value) for topic in rows}
     is_narrow = page.width < _NARROW
     column = 4 if is_narrow else max(map(len, labels.values()), default=0) + 4
     inner = Page(page.width - column)
-    excerpts = {topic: _Excerpt(topic, its_rows, inner) for topic, its_rows in rows.items()}
-    _share_room(excerpts, most_lines)
+    excerpts = {
+        topic: _Excerpt(its_rows, inner, is_whole=is_small and topic not in _FILE_LISTS)
+        for topic, its_rows in rows.items()
+    }
+    _share_room(excerpts, room)
+    lines: list[Text] = []
     for topic, excerpt in excerpts.items():
-        head = Text.assemble("  ", (labels[topic], "bold cyan"))
-        if is_narrow:
-            yield head
-            head = Text()
-        for line in excerpt.lines:
-            yield head + " " * (column - len(head.plain)) + line
-            head = Text()
+        lines += _beside_label(labels[topic], excerpt.lines, column, is_narrow=is_narrow)
+    return TopicLines(lines, not all(excerpt.is_whole for excerpt in excerpts.values()))
 
 
-def _share_room(excerpts: dict[Topic, _Excerpt], most_lines: int) -> None:
-    """Let the losses and images grow first, and then whichever topic is the shortest."""
+def _beside_label(label: str, lines: list[Text], column: int, *, is_narrow: bool) -> Iterator[Text]:
+    head = Text.assemble("  ", (label, "bold cyan"))
+    if is_narrow:
+        yield head
+        head = Text()
+    for line in lines:
+        yield head + " " * (column - len(head.plain)) + line
+        head = Text()
 
-    def turn(topic: Topic) -> tuple[bool, int]:
-        length = len(excerpts[topic].lines)
-        comes_first = length < _FIRST_LINES.get(topic, 0)
-        return not comes_first, 0 if comes_first else length
+
+def _share_room(excerpts: dict[Topic, _Excerpt], room: int) -> None:
+    """Let what goes and comes grow first, then whichever topic has least, and the samples last."""
+
+    def turn(topic: Topic) -> tuple[bool, bool, int]:
+        taken = excerpts[topic].room
+        comes_first = taken < _FIRST_LINES.get(topic, 0)
+        return topic is Topic.SAMPLES, not comes_first, 0 if comes_first else taken
 
     growing = list(excerpts)
     while growing:
         topic = min(growing, key=turn)
-        spare_lines = most_lines - sum(len(excerpt.lines) for excerpt in excerpts.values())
-        own_room = _MAX_LINES.get(topic, most_lines) - len(excerpts[topic].lines)
+        spare_lines = room - sum(excerpt.room for excerpt in excerpts.values())
+        own_room = _MAX_LINES.get(topic, room) - excerpts[topic].room
         if not excerpts[topic].grow(min(spare_lines, own_room)):
             growing.remove(topic)

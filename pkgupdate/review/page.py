@@ -98,11 +98,12 @@ def summary_blocks(report: Report) -> dict[str, list[StyledLine]]:
 
 
 def _chart_output_lines(report: Report) -> list[StyledLine]:
+    from pkgupdate.report.change_summary import render_change_summary
     from pkgupdate.report.effects import classify_changes
     from pkgupdate.report.fitting import Page
-    from pkgupdate.report.short_text import render_chart_output
 
-    lines = render_chart_output(report, classify_changes(report), Page(sys.maxsize, color=True))
+    page = Page(sys.maxsize, color=True)
+    lines = render_change_summary(report, classify_changes(report), page, "the files show all")
     return list(map(_styled_pieces, lines))
 
 

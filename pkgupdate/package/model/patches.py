@@ -4,6 +4,7 @@
     lists it as a patch      anything                                   yes
     lists it as a resource   anything                                   no
     does not list it         incomplete, named like a listed resource   yes, an optional one
+    names it in a comment    incomplete                                 yes, an unused one
     does not list it         anything else                              no
 
 In doubt a document is an object, so that its removal is still reported.
@@ -19,6 +20,7 @@ from pkgupdate.package.model.excerpts import abridge_manifest
 from pkgupdate.package.model.kustomization import enclosing_kustomizations, kustomizations_in
 from pkgupdate.references.fields import evaluate_condition
 from pkgupdate.references.index import Manifest, ReferenceIndex
+from pkgupdate.util.lines import plain_lines
 
 
 def is_patch(document: Manifest, index: ReferenceIndex) -> bool:
@@ -26,7 +28,8 @@ def is_patch(document: Manifest, index: ReferenceIndex) -> bool:
     if not index.kustomization_files:
         return False
     path = document.file
-    for kustomization in enclosing_kustomizations(index, path, posixpath.basename(path)):
+    mentioning = list(enclosing_kustomizations(index, path, posixpath.basename(path)))
+    for kustomization in mentioning:
         if any(entry.path == path for entry in kustomization.patches()):
             return True
         if path in kustomization.included_paths():
@@ -34,7 +37,15 @@ def is_patch(document: Manifest, index: ReferenceIndex) -> bool:
     if not document.name or not _is_incomplete(document):
         return False
     namesakes = _listed_files_with_namesake(document, index)
-    return bool(namesakes) and path not in namesakes
+    is_commented_out = any(_has_in_comment(index.text(k.path), path) for k in mentioning)
+    return (bool(namesakes) or is_commented_out) and path not in namesakes
+
+
+def _has_in_comment(kustomization: str, path: str) -> bool:
+    """Kubebuilder's kustomizations have `#- path: webhook_patch.yaml` for each optional patch."""
+    comments = (line.partition("#")[2] for line in plain_lines(kustomization))
+    names = {posixpath.basename(word) for comment in comments for word in comment.split()}
+    return posixpath.basename(path) in names
 
 
 def may_be_patch(document: Manifest, index: ReferenceIndex) -> bool:

@@ -202,6 +202,7 @@ def _check_changes(
 
         plan.notes += notes_on_kept_values(plan.decisions)
     if plan.changes_content:
+        from pkgupdate.package.model.side_files import unlisted_side_files
         from pkgupdate.planning.findings.object_changes import (
             object_changes,
             with_skipped_functions,
@@ -210,7 +211,9 @@ def _check_changes(
         objects = with_skipped_functions(
             object_changes(local, plan.changes), plan.skipped_functions
         )
-        plan.found = replace(plan.found, objects=objects)
+        paths = (change.path for change in plan.changes)
+        side_files = unlisted_side_files(paths, lambda: local, lambda: workspace.tree(""))
+        plan.found = replace(plan.found, objects=objects, side_files=side_files)
     if any(positional_segments(target.path) for target in settings.policy.protected):
         from pkgupdate.planning.policy.protected_positions import displaced_protection_notes
 

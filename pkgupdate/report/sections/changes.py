@@ -42,7 +42,14 @@ _DETAILS: Final = (
     (_Detail(1, 3), _Detail(1, 3)),
 )
 """The detail for most effects, and for the lesser ones. The first pair that fits is used."""
-_LESSER: Final = (Topic.MOVED, Topic.RULES, Topic.OTHER, Topic.SWITCHED_OFF, Topic.CHART_FILES)
+_LESSER: Final = (
+    Topic.MOVED,
+    Topic.RULES,
+    Topic.OTHER,
+    Topic.SWITCHED_OFF,
+    Topic.CHART_FILES,
+    Topic.SAMPLES,
+)
 _ABOUT_CHANGES: Final = (ReasonName.NOT_ROUTINE, ReasonName.STRUCTURAL_CHANGE)
 _MIN_WORDS: Final = 80
 """The room that the section has even after many actions."""
@@ -63,7 +70,8 @@ def render_changes(
         kind, _, name = kind_and_name(entry.resource_id)
         return entry.topic is Topic.REMOVED and (kind, name) in deleted
 
-    summary = summarize_by_topic((e for e in entries if not is_action(e)), MARKDOWN, "")
+    listed = (entry for entry in entries if not is_action(entry))
+    summary = summarize_by_topic(listed, MARKDOWN, "", report.side_files)
     rows, routine = output.with_files(summary, MARKDOWN) if output else summary
     room = max(words, _MIN_WORDS)
     for details in _DETAILS:

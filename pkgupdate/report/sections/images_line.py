@@ -12,7 +12,11 @@ from pkgupdate.references.image_ref import ImageRef, has_registry, image_name, p
 from pkgupdate.report.brief import resource_location
 from pkgupdate.report.effects import changed_image
 from pkgupdate.report.entries import Entry, Topic
-from pkgupdate.report.image_inventory import compare_images, images_behind_release
+from pkgupdate.report.image_inventory import (
+    compare_images,
+    image_set_changes,
+    images_behind_release,
+)
 from pkgupdate.report.image_steps import (
     format_image_steps,
     group_image_steps,
@@ -52,10 +56,13 @@ def render_images(report: Report, entries: Sequence[Entry]) -> tuple[str, list[E
         (with_own_line if image_outcome(item) else collided).append(item.decision)
     decisions = [*(entry.decision for entry in entries), *filter(is_deployed, collided)]
     release = report.packages[0].to_ref if report.packages else ""
-    steps = group_image_steps(decisions, release)
     is_update = any(package.from_commit for package in report.packages)
+    replaced = image_set_changes(report, [*decisions, *unused]).replaced if is_update else ()
+    replaced = [(old, new) for old, new in replaced if new.name + new.tag not in undeployed]
+    steps = group_image_steps(decisions, release, replaced)
     inventory = compare_images(report.changes if is_update else ())
     stepped = {name for _, name in filter(None, map(image_step, [*decisions, *with_own_line]))}
+    stepped.update(short_image_name(new.name) for _, new in replaced)
     added = [image for image in inventory.added if short_image_name(image.name) not in stepped]
     added = [image for image in added if image.name + image.tag not in undeployed]
     left_out = len({image_name(image) for image in undeployed})

@@ -5,6 +5,7 @@ A gain is a sensitive permission that no earlier rule gave to the same holder:
     the update                                                  gain
     renames, splits or narrows a role                           none
     moves the package to a different namespace                  none
+    removes a workload or account, and adds one like it         what no removed one could do
     gives a new or old workload an existing account             that account's permissions
     widens a role that has no binding in the package            the new rules: it is bound elsewhere
     adds a role that is neither bound nor aggregated            none
@@ -16,7 +17,8 @@ from __future__ import annotations
 from collections import Counter, defaultdict
 from collections.abc import Iterable, Iterator, Sequence
 from functools import cached_property
-from typing import Final, NamedTuple
+from itertools import chain
+from typing import Final, NamedTuple, TypeAlias
 
 from pkgupdate import profiles
 from pkgupdate.document.values import from_plain
@@ -35,11 +37,14 @@ from pkgupdate.package.checks.privileges.roles import (
 from pkgupdate.package.checks.privileges.sensitive import Sensitivity, own_namespaces
 from pkgupdate.package.checks.privileges.versions import Gain, Versions
 from pkgupdate.references.index import Manifest
-from pkgupdate.references.rbac import Permission, format_rbac_rule
+from pkgupdate.references.rbac import Permission, PolicyRule, format_rbac_rule
 
 _ADMIN_ROLE: Final = "a binding to an admin role"
 _UNKNOWN_ROLE: Final = "a binding to a role that the package does not define"
 _UNKNOWN_ACCOUNT: Final = "an account that the package does not define"
+
+_Predecessors: TypeAlias = tuple[Subject, ...]
+"""The earlier subjects whose access passes to one later subject."""
 
 
 class _Holder(NamedTuple):
@@ -63,13 +68,15 @@ class _GainedPermission(NamedTuple):
 
 def access_gains(versions: Versions) -> Iterator[Gain]:
     """Yield the sensitive permissions that somebody's old rules did not cover."""
-    comparison = _AccessComparison(versions)
+    comparison = AccessComparison(versions)
     yield from comparison.permission_gains()
     yield from comparison.unknown_roles()
     yield from comparison.unknown_accounts()
 
 
-class _AccessComparison:
+class AccessComparison:
+    """The roles, bindings and accounts of two versions."""
+
     def __init__(self, versions: Versions) -> None:
         self._versions = versions
         old, new = versions.old, versions.new
@@ -135,34 +142,67 @@ class _AccessComparison:
     def _subjects(self) -> Iterator[_Holder]:
         public = profiles.names("privileges", "everybody")
         for subject in dict.fromkeys(s for b in self._new.bindings for s in b.subjects):
-            earlier = self._earlier_subjects(subject)
-            for old in earlier:
-                grants = self._old.grants_of(old), self._new.grants_of(subject)
+            for earlier in self._earlier_subjects(subject):
+                grants = self._old_grants(earlier), self._new.grants_of(subject)
                 yield _Holder(str(subject), *grants, is_public=subject.name in public)
 
-    def _earlier_subjects(self, subject: Subject) -> list[Subject]:
-        """Return who a subject was. A new account stands for each account that it replaces."""
+    def _old_grants(self, subjects: Iterable[Subject]) -> list[Grant]:
+        return [grant for subject in subjects for grant in self._old.grants_of(subject)]
+
+    def _earlier_subjects(self, subject: Subject) -> list[_Predecessors]:
+        """Return who a subject was. A new account has one entry for each workload that uses it."""
         if subject.kind == "Group" and subject.name.startswith("system:serviceaccounts:"):
             prefix, _, namespace = subject.name.rpartition(":")
             name = f"{prefix}:{self._old_namespace.get(namespace, namespace)}"
-            return [subject._replace(name=name)]
+            return [(subject._replace(name=name),)]
         if subject.kind != ACCOUNT:
-            return [subject]
+            return [(subject,)]
         unmoved = self._unmoved(subject)
         if self._has_existed(unmoved):
-            return [unmoved]
-        originals = []
+            return [(unmoved,)]
+        with_retired = (unmoved, *self._retired_accounts_beside(unmoved))
+        earlier: list[_Predecessors] = []
         for workload in self._changed_users[subject.name]:
             if _has_account(_accounts(workload), subject):
                 original = self._versions.original_of(workload) or self._namesake_of(workload)
-                originals += (original and _accounts(original)) or [unmoved]
-        if originals:
-            return list(dict.fromkeys(originals))
+                accounts = _accounts(original) if original else []
+                earlier += [(account,) for account in accounts] or [with_retired]
+        if earlier:
+            return list(dict.fromkeys(earlier))
         for resource in self._declared[subject.name]:
             if _has_account(_declared_accounts([resource]), subject):
                 original = self._versions.original_of(resource)
-                originals += _declared_accounts([original] if original else [])
-        return originals or [unmoved]
+                earlier.append(tuple(_declared_accounts([original])) if original else with_retired)
+        return earlier or [(unmoved,)]
+
+    def _retired_accounts_beside(self, account: Subject) -> list[Subject]:
+        """In a different namespace, the release could declare an account that somebody else has."""
+        retired = self._retired_accounts
+        return [old for old in retired if may_be_same_namespace(old.namespace, account.namespace)]
+
+    @cached_property
+    def _retired_accounts(self) -> list[Subject]:
+        """The accounts of removed workloads, and the removed accounts that no workload had."""
+        removed = self._versions.changes.removed
+        deleted = list(self._versions.deleted([resource.kind for resource in removed]))
+        of_workloads = [account for resource in deleted for account in _accounts(resource)]
+        declared = _declared_accounts(deleted)
+        if declared:
+            used = [account for resource in self._versions.old for account in _accounts(resource)]
+            declared = [account for account in declared if not _has_account(used, account)]
+        return list(dict.fromkeys([*of_workloads, *declared]))
+
+    def rules_held_before(self, role: Manifest) -> list[list[PolicyRule]]:
+        """Return, for each holder of a role, its earlier rules in the scope of its binding."""
+        held = []
+        for binding in self._new.bindings:
+            if not any(bound.manifest is role for bound in self._new.roles_of(binding)):
+                continue
+            for subject in binding.subjects:
+                for earlier in self._earlier_subjects(subject):
+                    grants = self._old_grants(earlier)
+                    held.append([g.rule for g in grants if self._reaches(g.scope, binding.scope)])
+        return held
 
     def _namesake_of(self, workload: Manifest) -> Manifest | None:
         """Return the earlier workload of that name: a StatefulSet may become a Deployment."""
@@ -181,9 +221,10 @@ class _AccessComparison:
     def _workloads(self) -> Iterator[_Holder]:
         """Yield the workloads that take over an account, with what that account could do."""
         for workload, account, earlier in self._account_changes():
-            old = [grant for one in earlier for grant in self._old.grants_of(one)]
             if not earlier:  # every new pod gets what all accounts of its namespace have
-                old = self._old.grants_of(account._replace(name=""))
+                retired = self._retired_accounts_beside(self._unmoved(account))
+                earlier = [account._replace(name=""), *retired]
+            old = self._old_grants(earlier)
             # What the account gains in this update is reported at its roles and bindings.
             held = self._old.grants_of(account)
             new = [g for g in self._new.grants_of(account) if self._overlaps(held, g)]
@@ -290,11 +331,12 @@ class _AccessComparison:
                     gain = Gain(binding.manifest, _UNKNOWN_ROLE, detail)
                     yield self._with_holders(gain, (str(subject),))
 
-    def _was_bound(self, subject: Subject, binding: Binding) -> bool:
+    def _was_bound(self, earlier: _Predecessors, binding: Binding) -> bool:
         role = binding.role_kind, binding.role_name
+        bindings = chain.from_iterable(map(self._old.bindings_of, earlier))
         return any(
             (old.role_kind, old.role_name) == role and self._reaches(old.scope, binding.scope)
-            for old in self._old.bindings_of(subject)
+            for old in bindings
         )
 
     def unknown_accounts(self) -> Iterator[Gain]:

@@ -6,7 +6,7 @@ A resource is judged as a whole. It does not matter which of a pod's containers 
 from __future__ import annotations
 
 import posixpath
-from collections.abc import Collection, Iterator
+from collections.abc import Collection, Iterator, Sequence
 from fnmatch import fnmatchcase
 from typing import Any, NamedTuple
 
@@ -17,7 +17,13 @@ from pkgupdate.package.checks.privileges.versions import Gain, Versions
 from pkgupdate.package.model.images import containers_by_name
 from pkgupdate.profiles import Row
 from pkgupdate.references.fields import field_values, find_fields, value_at_path
-from pkgupdate.references.index import Manifest
+from pkgupdate.references.index import (
+    Manifest,
+    ReferenceIndex,
+    labels_at_path,
+    port_and_label_references,
+)
+from pkgupdate.util.listing import abbreviate_names
 
 
 class _Setting(NamedTuple):
@@ -37,9 +43,31 @@ def field_gains(versions: Versions) -> Iterator[Gain]:
             if old and row.get("is_capability"):
                 settings = list(_settings(new, row, skipped=privileged_containers(old)))
             known = list(_settings(old, row)) if old else []
+            exposed = _newly_selected(old, new, versions) if old and row.get("exposes") else []
             for setting in settings:
-                if not any(_covers(earlier, setting, row) for earlier in known):
-                    yield Gain(new, row["what"], _describe(setting, row))
+                detail = _describe(setting, row)
+                if exposed:
+                    yield Gain(new, row["what"], f"{detail}, now for {abbreviate_names(exposed)}")
+                elif not any(_covers(earlier, setting, row) for earlier in known):
+                    yield Gain(new, row["what"], detail)
+
+
+def _newly_selected(old: Manifest, new: Manifest, versions: Versions) -> list[str]:
+    """Name the existing workloads that a Service selects, and that it did not select before."""
+    if labels_at_path(old.data, "spec.selector") == labels_at_path(new.data, "spec.selector"):
+        return []
+    existing = {(resource.kind, resource.name) for resource in versions.old}
+    gained = _selected_workloads(new, versions.new) - _selected_workloads(old, versions.old)
+    return sorted(f"{kind} {name}" for kind, name in gained & existing)
+
+
+def _selected_workloads(service: Manifest, resources: Sequence[Manifest]) -> set[tuple[str, str]]:
+    index = ReferenceIndex.of(resources)
+    selected: set[tuple[str, str]] = set()
+    for reference in port_and_label_references(service):
+        if reference.labels:
+            selected.update((pod.owner.kind, pod.owner.name) for pod in index.resolve(reference))
+    return selected
 
 
 def privileged_containers(resource: Manifest) -> set[str]:

@@ -21,6 +21,7 @@ from pkgupdate.util.regex import regex
 from pkgupdate.util.text_cache import TextCache
 
 _REQUIRED: Final = "becomes required"
+_NEW_TYPE: Final = "changes its type "
 _NOT_SPEC: Final = ("apiVersion", "kind", "metadata", "status")
 """Some CRDs have no `spec`, so every other field at the top counts as a part of it."""
 _OPENING: Final = ("x-kubernetes-preserve-unknown-fields", "additionalProperties")
@@ -60,6 +61,11 @@ class SchemaChange(NamedTuple):
     def is_routine(self) -> bool:
         """Whether existing resources keep working."""
         return not self.problem
+
+    @property
+    def type_change(self) -> str:
+        """``from boolean to string``; empty if the type stays."""
+        return self.problem.removeprefix(_NEW_TYPE) if self.problem.startswith(_NEW_TYPE) else ""
 
     @property
     def message(self) -> str:
@@ -168,10 +174,14 @@ def _parse_block(block: str) -> Any:
 
 
 def _as_detail_outside_spec(change: SchemaChange) -> SchemaChange:
-    """Only the controller writes `status`, unless every resource must now have one."""
+    """Only the controller writes `status`, unless every resource must now have one.
+
+    A new type matters there too: the controller cannot read the objects that are already stored.
+    """
     is_outside = bool(change.path) and change.path[0] in _NOT_SPEC
     requires_status = change.path == ("status",) and change.problem == _REQUIRED
-    if change.is_routine or not is_outside or requires_status:
+    is_retyped_status = change.path[:1] == ("status",) and change.type_change
+    if change.is_routine or not is_outside or requires_status or is_retyped_status:
         return change
     return SchemaChange(Aspect.DETAIL, change.path)
 
@@ -234,7 +244,7 @@ def _lost_content(old: Any, new: Any) -> str:
     """Say why values that are stored in a field would be refused or pruned; else empty."""
     before, after = value_at_path(old, "type"), value_at_path(new, "type")
     if before and after and before != after and (before, after) != ("integer", "number"):
-        return f"changes its type from {before} to {after}"
+        return f"{_NEW_TYPE}from {before} to {after}"
     return "no longer keeps arbitrary keys" if _is_open(old) and not _is_open(new) else ""
 
 
