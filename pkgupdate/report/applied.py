@@ -146,7 +146,11 @@ def _group_entries(entries: Iterable[Entry]) -> Iterator[_Line]:
     def grouping_key(line: _Line) -> tuple[object, ...]:
         topic, name, change, decision, _ = line[0]
         if topic in (Topic.ADDED, Topic.REMOVED):  # variant files repeat one resource
-            return change, len(line) if change.what else 0, line[0].resource_id or name
+            return (
+                change,
+                len(line) if change.what else 0,
+                (name.kind and line[0].resource_id) or name,
+            )
         # Equal line counts do not make two changes identical.
         is_named = topic is not Topic.ROUTINE and decision.is_whole and change.is_counted
         return change, 0 if _is_shared(line) else len(line), name if is_named else ""

@@ -65,7 +65,8 @@ def _with_lists_compared(entries: list[Entry], versions: ResourceVersions) -> li
         ):
             topic, change = described
             for position in group:
-                compared[position] = entries[position]._replace(topic=topic, change=change)
+                if not _is_image_item(entries[position]):
+                    compared[position] = entries[position]._replace(topic=topic, change=change)
     return compared
 
 
@@ -81,6 +82,10 @@ def _describe_rules(entries: Sequence[Entry], read: _ReadVersions) -> tuple[Topi
 
 def _describe_flags(entries: Sequence[Entry], read: _ReadVersions) -> tuple[Topic, Change] | None:
     """Name the flags that go and come, unless the entries already do."""
+    images = {str(e.decision.local): str(e.decision.result) for e in entries if _is_image_item(e)}
+    entries = [entry for entry in entries if not _is_image_item(entry)]
+    if not entries:
+        return None
     decisions = [entry.decision for entry in entries]
     whole = decisions[0]
     if isinstance(whole.path[-1], str):  # the list is added, removed or replaced as one value
@@ -93,6 +98,7 @@ def _describe_flags(entries: Sequence[Entry], read: _ReadVersions) -> tuple[Topi
     if whole is not decisions[0] and is_clear_by_item(decisions, old, new):
         return None
     field = short_field_name(whole)
+    old = [images.get(item, item) if isinstance(item, str) else item for item in old]
     if not (lines := flag_changes(field, old, new)):
         return None
     change = Change(CHANGED, field, lines=lines, is_shared=True)
@@ -102,6 +108,11 @@ def _describe_flags(entries: Sequence[Entry], read: _ReadVersions) -> tuple[Topi
     if all(line.sign == DELETED for line in lines):
         return Topic.REMOVED_SETTINGS, change
     return Topic.EXPOSURE if Topic.EXPOSURE in topics else Topic.SETTINGS, change
+
+
+def _is_image_item(entry: Entry) -> bool:
+    """The image in a flag is listed among the images instead."""
+    return entry.topic is Topic.VERSIONS
 
 
 def _with_new_access(

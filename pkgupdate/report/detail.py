@@ -147,7 +147,9 @@ def expand_to_fields(
             is_moved = decision.new_path or change.path != decision.file
             is_described = not decision.resource and summarized[paths] and not is_moved
             if not expanded and not is_described:
-                expanded = [decision._replace(note="" if is_moved else LAYOUT)]
+                # A resource's move has a decision of its own.
+                describes_move = decision.new_path or (is_moved and not decision.resource)
+                expanded = [decision._replace(note="" if describes_move else LAYOUT)]
             found += expanded
         elif (decision.file, decision.resource) not in counted:
             counted.add((decision.file, decision.resource))  # unnamed documents count together

@@ -74,7 +74,30 @@ def classify_changes(report: Report) -> list[Entry]:
         from pkgupdate.report.compared_lists import with_resources_read  # most updates need none
 
         entries = with_resources_read(entries, report)
+    if any(entry.decision.removes_patch for entry in entries):
+        entries = _with_unused_patches(entries, report)
     return _with_moved_variables([_as_routine_if_empty(entry, report) for entry in entries])
+
+
+def _with_unused_patches(entries: list[Entry], report: Report) -> list[Entry]:
+    """Name a removed patch by its file if no kustomization had it: its target may not even exist.
+
+    A kustomization that had it changes too.
+    """
+    from pkgupdate.document.encoding import decode_lenient
+    from pkgupdate.package.model.kustomization import patch_files
+
+    before = {change.path: change.before for change in report.changes if change.before}
+    used = patch_files(before, lambda path: decode_lenient(before[path].content))
+    described = []
+    for entry in entries:
+        file = entry.decision.file
+        if entry.decision.removes_patch and file in before and file not in used:
+            name = Name("", printable(f"unused patch {file}"))
+            described.append(Entry(Topic.REMOVED, name, Change(DELETED, ""), entry.decision))
+        else:
+            described.append(entry)
+    return described
 
 
 def _with_moved_variables(entries: list[Entry]) -> list[Entry]:

@@ -7,13 +7,9 @@ from collections.abc import Iterable, Iterator, Sequence
 from functools import lru_cache
 from typing import NamedTuple
 
-from pkgupdate.document.encoding import decode
 from pkgupdate.merge.decisions import Decision, Kind
-from pkgupdate.merge.resource_id import CRD_KIND
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.model.images import images_by_container
-from pkgupdate.package.model.manifests import split_manifests
-from pkgupdate.package.tree import FileState
 from pkgupdate.references.image_fields import (
     field_pattern,
     parsed_image_fields,
@@ -24,8 +20,8 @@ from pkgupdate.references.image_ref import ImageRef, base_name, parse_image
 from pkgupdate.references.index import Manifest
 from pkgupdate.releases.notes_step import Numbers, version_numbers_in
 from pkgupdate.report.report import Report
+from pkgupdate.report.resource_versions import manifests_of
 from pkgupdate.secrets.documents import hide_secrets, secret_locations
-from pkgupdate.util.file_names import MANIFEST_SUFFIXES
 
 
 class ImageInventory(NamedTuple):
@@ -153,14 +149,6 @@ def _images_at_version(report: Report, version: Numbers) -> dict[str, str]:
 
 def _first_version(text: str) -> Numbers:
     return next(iter(version_numbers_in(text)), ())
-
-
-def manifests_of(path: str, file: FileState | None) -> Iterator[Manifest]:
-    """Yield the documents of one version of a changed file, except CRDs."""
-    if file and path.endswith(MANIFEST_SUFFIXES):
-        for manifest in split_manifests(path, decode(file.content) or ""):
-            if manifest.kind != CRD_KIND and not manifest.is_list:  # a List's items follow it
-                yield manifest
 
 
 def _public_images(manifest: Manifest) -> list[ImageRef]:

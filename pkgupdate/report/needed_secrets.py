@@ -12,7 +12,7 @@ from pkgupdate.merge.resource_id import parse_resource_id
 from pkgupdate.planning.record import UpdateRecord
 from pkgupdate.references.index import Manifest, secret_references
 from pkgupdate.references.mentions import scalar_tokens
-from pkgupdate.report.image_inventory import manifests_of
+from pkgupdate.report.resource_versions import manifests_of
 from pkgupdate.secrets.printable import printable
 
 

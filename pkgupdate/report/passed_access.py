@@ -12,8 +12,8 @@ from pkgupdate.package.checks.privileges.access import AccessComparison
 from pkgupdate.package.checks.privileges.versions import Versions
 from pkgupdate.references.rbac import Permission
 from pkgupdate.report.brief import Change
-from pkgupdate.report.image_inventory import manifests_of
 from pkgupdate.report.permissions import without_permissions
+from pkgupdate.report.resource_versions import manifests_of
 
 
 class PassedAccess:

@@ -10,9 +10,12 @@ from pkgupdate.document.encoding import decode
 from pkgupdate.document.values import MISSING, MaybeValue
 from pkgupdate.field_paths import Keyed, Path
 from pkgupdate.merge.decisions import Decision
+from pkgupdate.merge.resource_id import CRD_KIND
+from pkgupdate.package.model.manifests import split_manifests
 from pkgupdate.report.brief import resource_location
 from pkgupdate.report.report import Report
 from pkgupdate.secrets.printable import redact
+from pkgupdate.util.file_names import MANIFEST_SUFFIXES
 
 if TYPE_CHECKING:
     from pkgupdate.package.tree import FileState
@@ -25,6 +28,8 @@ class ResourceVersions:
     def __init__(self, report: Report) -> None:
         self._changes = {change.path: change.as_stored for change in report.changes}
         self._masks = report.masks
+        decisions = (item.decision for item in report.items)
+        self._moves = {(d.file, d.resource): d.new_path for d in decisions if d.new_path}
         self._manifests = cache(_manifests_by_id)
 
     def field_versions(
@@ -37,10 +42,15 @@ class ResourceVersions:
         from pkgupdate.secrets.documents import hide_secrets
 
         file, resource, _ = resource_location(decision)
-        change = self._changes.get(file)
-        if change is None or decision.is_secret or file in self._masks.files:
+        new_file = self._moves.get((file, resource), file)
+        source, target = self._changes.get(file), self._changes.get(new_file)
+        is_private = (
+            decision.is_secret or file in self._masks.files or new_file in self._masks.files
+        )
+        if source is None or target is None or is_private:
             return None
-        before, after = (self._manifests(file, state).get(resource, []) for state in change[1:])
+        before = self._manifests(file, source.before).get(resource, [])
+        after = self._manifests(new_file, target.after).get(resource, [])
         is_added = decision.is_whole and decision.local is MISSING
         if len(after) != 1 or len(before) != (0 if is_added else 1):
             return None
@@ -73,9 +83,15 @@ class ResourceVersions:
         return list(self._manifests(file, change.after)) if change else []
 
 
-def _manifests_by_id(file: str, state: FileState | None) -> dict[str, list[Manifest]]:
-    from pkgupdate.package.model.manifests import split_manifests
+def manifests_of(path: str, file: FileState | None) -> Iterator[Manifest]:
+    """Yield the documents of one version of a changed file, except CRDs."""
+    if file and path.endswith(MANIFEST_SUFFIXES):
+        for manifest in split_manifests(path, decode(file.content) or ""):
+            if manifest.kind != CRD_KIND and not manifest.is_list:  # a List's items follow it
+                yield manifest
 
+
+def _manifests_by_id(file: str, state: FileState | None) -> dict[str, list[Manifest]]:
     text = decode(state.content) if state else None
     by_id: dict[str, list[Manifest]] = {}
     for manifest in split_manifests(file, text or ""):

@@ -24,7 +24,12 @@ _LABELS: Final[dict[Topic, str]] = {
     Topic.OTHER: "Other",
     Topic.ROUTINE: "Routine",
 }
-_FIRST_LINES: Final = {Topic.REMOVED: 4, Topic.REMOVED_SETTINGS: 5, Topic.ADDED: 3}
+_FIRST_LINES: Final = {
+    Topic.REMOVED: 3,
+    Topic.REMOVED_SETTINGS: 4,
+    Topic.ADDED: 2,
+    Topic.SETTINGS: 6,
+}
 """These topics grow to that many lines, in this order, before any other grows."""
 _MAX_LINES: Final = {
     Topic.SETTINGS: 12,

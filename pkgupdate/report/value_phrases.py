@@ -21,7 +21,7 @@ from pkgupdate.report.brief import (
     value_text,
     variable_name,
 )
-from pkgupdate.report.display import cut_around_difference
+from pkgupdate.report.display import common_prefix_length, cut_around_difference
 from pkgupdate.report.entries import Entry, Topic
 from pkgupdate.report.essentials import essential_part, is_essential, is_essential_as_a_whole
 from pkgupdate.report.message import COMMENTS
@@ -174,8 +174,10 @@ def _name_list(names: Sequence[str], notation: Notation) -> str:
 
 
 def _with_shared_prefixes(names: Sequence[str]) -> Iterator[str]:
-    for prefix, group in groupby(names, key=lambda name: name[: name.rfind(".") + 1]):
+    for _, group in groupby(names, key=lambda name: name.split(".")[:-1][:2]):
         members = list(group)
+        start = members[0][: common_prefix_length(members)]
+        prefix = start[: start.rfind(".") + 1]
         if prefix and len(members) >= _MIN_FOLDED:
             endings = [name.removeprefix(prefix) for name in members]
             yield f"{prefix}{{{abbreviate_names(endings, most=_MAX_FOLDED)}}}"

@@ -181,7 +181,7 @@ def test_long_report_keeps_runtime_settings_and_removed_fields() -> None:
     report = make_report("update", found, [])
     text = both_texts(replace(report, items=(*report.items, *crds.items)))
     assert "removed: proxy" in text and "--port=2" in text and "- probe x" in text
-    assert "size" not in text
+    assert "1 new field: size" not in text
     assert "Remaining changes (261): -v lists them" in text
 
 

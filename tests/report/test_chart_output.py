@@ -12,6 +12,7 @@ from pkgupdate.report.chart_output import ChartOutput
 from pkgupdate.report.effects import classify_changes
 from pkgupdate.report.entries import Topic
 from pkgupdate.report.fitting import Page
+from pkgupdate.report.image_inventory import image_set_changes
 from pkgupdate.report.notation import PLAIN
 from pkgupdate.report.report import PackageReport, make_report
 from pkgupdate.report.topic_lines import render_topics
@@ -42,15 +43,16 @@ def test_the_renders_of_two_clusters_share_one_summary():
     prod = RenderedChart("", ("HelmRelease prod",), (WEB, AGENT), ("templates/off.yaml",))
     changes = [FileChange(path, None, FileState.whole(FileKind.FILE, b"")) for path in FILES]
     output = ChartOutput(replace(make_report("update", (), changes), renders=(lab, prod)))
-    summary = summarize_by_topic(output.entries, PLAIN, "")
-    rows, routine = output.with_files(output.with_new_images(summary, PLAIN), PLAIN)
+    images = image_set_changes(output.as_report, (entry.decision for entry in output.entries))
+    summary = summarize_by_topic(output.entries, PLAIN, "", images=images)
+    rows, routine = output.with_files(summary, PLAIN)
     texts = {
         topic: [p.head + p.text for row in its for p in row.phrases] for topic, its in rows.items()
     }
     assert len(output.entries) == 2
     assert texts == {
         Topic.ADDED: ["Pod agent"],
-        Topic.VERSIONS: ["web 1 → 2", "+ agent:5"],
+        Topic.VERSIONS: ["web 1 → 2", "+ agent 5"],
         Topic.SWITCHED_OFF: ["templates/off.yaml"],
         Topic.CHART_FILES: ["values.yaml"],
     }
@@ -78,8 +80,8 @@ def test_a_new_workload_is_named_before_new_bindings():
     bindings = [RenderedResource("b", n, "", f"{head}metadata: {{name: {n}}}\n") for n in "abc"]
     agent = "apiVersion: apps/v1\nkind: DaemonSet\nmetadata: {name: agent}\n"
     output = ChartOutput(report_with(*bindings, RenderedResource("a", "agent", "", agent)))
-    lines = render_topics(summarize_by_topic(output.entries, PLAIN, ""), Page(72), 1)
-    assert next(lines).plain.split()[:2] == ["Added", "DaemonSet"]
+    lines, _ = render_topics(summarize_by_topic(output.entries, PLAIN, ""), Page(72), 1)
+    assert lines[0].plain.split()[:2] == ["Added", "DaemonSet"]
 
 
 def test_the_html_report_has_the_summary():

@@ -165,6 +165,6 @@ def test_a_resource_that_a_file_holds_twice_is_named_once(fork, is_edited):
     fork.ok("update", "p@v1.0.1", "--commit")
     fork.edit(files(2, "large") if is_edited else {})
     fork.release(files(0, ""), "v1.0.2")
-    report = fork.ok("update", "p@v1.0.2")
+    report = fork.ok("update", "p@v1.0.2", "--format", "details")
     assert "3 × ConfigMap twin" in report and "in x.yaml, y.yaml, z.yaml" in report
     assert "× document" not in report

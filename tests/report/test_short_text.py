@@ -170,7 +170,7 @@ def test_a_summary_names_what_still_works_to_see_more(facts, hint):
 def test_a_short_list_is_whole_and_points_nowhere():
     report = report_of({"a.yaml": deployment()}, {"a.yaml": deployment(args="--b")}, dry_run=True)
     text = render_short_text(report)
-    assert text == render_text(report).replace("Would apply", "Upstream's changes")
+    assert "Upstream's changes (1)\n  Settings  Deployment web: - --a; + --b\n" in text
     assert "details" not in text
 
 

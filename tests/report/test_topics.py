@@ -49,7 +49,7 @@ def test_a_rewritten_command_is_one_change():
     old, new = with_field("command: [sh, -c, cp a b]"), with_field("command: [copy, a, b, c]")
     ((topic, [phrase]),) = phrases(old, new).items()
     assert topic is Topic.SETTINGS
-    assert phrase.text == '[sh, "-c", cp a b] → [copy, a, b, c]'
+    assert phrase.text == 'sh -c "cp a b" → copy a b c'
     assert "command[" not in both_texts(report_of(old, new))
 
 

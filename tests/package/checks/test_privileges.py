@@ -264,11 +264,63 @@ def test_new_image_loads_no_analysis():
     assert subprocess.check_output([sys.executable, "-c", script], input=changes) == b"[] set()\n"
 
 
-@pytest.mark.parametrize(("name", "is_reported"), [("web", False), ("other", True)])
-def test_a_workload_of_another_kind_keeps_its_access_only_under_its_name(name, is_reported):
-    old = [*READER, account("web"), workload("web", "web") | {"kind": "StatefulSet"}]
-    renamed = [role("reader-2", SECRETS), binding("b-2", "reader-2", account_subject("next"))]
-    assert bool(messages(old, [*renamed, account("next"), workload(name, "next")])) == is_reported
+OLD_WEB = [account("web"), workload("web", "web") | {"kind": "StatefulSet"}]
+NEXT = [role("reader-2", SECRETS), binding("b-2", "reader-2", account_subject("next"))]
+SUCCESSOR = [account("next"), workload("other", "next")]
+JOB_APP = [account("job"), workload("job", "job")]
+FOREIGN = account_subject("next") | {"namespace": "kube-system"}
+
+
+@pytest.mark.parametrize(
+    ("kept", "new", "is_reported"),
+    [
+        pytest.param([], [*NEXT, account("next"), workload("web", "next")], False, id="same-name"),
+        pytest.param([], [*NEXT, *SUCCESSOR], False, id="other-name"),
+        pytest.param([], [*READER, account("web"), workload("b", "web")], False, id="same-account"),
+        pytest.param(OLD_WEB, [*READER, *NEXT, *SUCCESSOR], True, id="old-workload-stays"),
+        pytest.param(
+            [],
+            [role("reader-2", rule("get list patch", "secrets")), NEXT[1], *SUCCESSOR],
+            True,
+            id="wider-role",
+        ),
+        pytest.param(
+            JOB_APP, [NEXT[0], binding("b-2", "reader-2", JOB)], True, id="existing-account"
+        ),
+        pytest.param(
+            [],
+            [
+                NEXT[0],
+                binding("b-2", "reader-2", FOREIGN),
+                resource("ServiceAccount", "next", "kube-system") | {"imagePullSecrets": []},
+                *SUCCESSOR,
+            ],
+            True,
+            id="foreign-account",
+        ),
+    ],
+)
+def test_access_may_pass_only_from_what_goes_to_what_comes(kept, new, is_reported):
+    old = [*READER, *OLD_WEB, *(resource for resource in kept if resource not in OLD_WEB)]
+    assert bool(messages(old, [*kept, *new])) == is_reported
+
+
+def load_balancer(app):
+    spec = {"type": "LoadBalancer", "selector": {"app": app}}
+    return resource("Service", "front") | {"spec": spec}
+
+
+def test_a_service_that_selects_another_existing_workload_exposes_it():
+    pods = [workload("web"), workload("db")]
+    assert messages([*pods, load_balancer("web")], [*pods, load_balancer("db")]) == [
+        "front: a Service that is reachable from outside (type LoadBalancer, now for Deployment db)"
+    ]
+
+
+def test_a_service_may_follow_its_workload_to_a_new_name_or_label():
+    old = [workload("web"), load_balancer("web")]
+    assert messages(old, [workload("shop"), load_balancer("shop")]) == []
+    assert messages(old, renamed(old, '"app": "web"', '"app": "shop"')) == []
 
 
 def pod_with(**contexts):

@@ -32,6 +32,9 @@ REMOTE = "resources: [https://example.com/base]\n"
         pytest.param(BASE, CLAIM, False, id="complete-alternative"),
         pytest.param(BASE, LARGER.replace("name: data", "name: logs"), False, id="no-target"),
         pytest.param(REMOTE, LARGER, False, id="target-is-not-listed"),
+        pytest.param(REMOTE + "#- path: x.yaml\n", LARGER, True, id="commented-out"),
+        pytest.param(REMOTE + "#- x.yaml\n", CLAIM, False, id="commented-out-object"),
+        pytest.param(REMOTE + "#- box.yaml\n", LARGER, False, id="other-file-commented-out"),
         pytest.param(None, LARGER, False, id="no-kustomization"),
     ],
 )
@@ -65,8 +68,16 @@ def test_a_removed_patch_is_no_removed_object(listing, is_object, comment):
     assert [old.name for old in deletions] == (["data"] if is_object else [])
 
 
-def test_the_report_lists_a_removed_patch_as_a_removed_setting():
-    original = {"claim.yaml": CLAIM, "x.yaml": LARGER, "kustomization.yaml": BASE}
+@pytest.mark.parametrize(
+    ("listing", "expected"),
+    [
+        ("patches: [x.yaml]\n", (Topic.REMOVED_SETTINGS, "the patch in x.yaml")),
+        ("", (Topic.REMOVED, "unused patch x.yaml")),
+    ],
+)
+def test_the_report_does_not_call_a_removed_patch_a_removed_object(listing, expected):
+    original = {"claim.yaml": CLAIM, "x.yaml": LARGER, "kustomization.yaml": BASE + listing}
     result = merge(original, {"claim.yaml": CLAIM, "kustomization.yaml": BASE}, original)
-    [entry] = classify_changes(make_report("merge", result.decisions, result.changes))
-    assert (entry.topic, entry.change.what) == (Topic.REMOVED_SETTINGS, "the patch in x.yaml")
+    entries = classify_changes(make_report("merge", result.decisions, result.changes))
+    [entry] = [entry for entry in entries if entry.decision.file == "x.yaml"]
+    assert (entry.topic, entry.change.what or entry.name.text) == expected
