@@ -6,6 +6,7 @@ from collections.abc import Iterator, Sequence
 from typing import Final
 
 from pkgupdate.merge.decisions import Kind, Rule
+from pkgupdate.package.model.side_files import is_documentation_or_test
 from pkgupdate.report.applied import applied_title
 from pkgupdate.report.entries import Entry, Topic
 from pkgupdate.report.essentials import has_value_of_interest
@@ -56,11 +57,11 @@ def render_change_summary(
 
 def _is_small(entries: Sequence[Entry], report: Report) -> bool:
     """A change that several resources share counts once, and so does each line, flag or rule."""
-    side_files = set(report.side_files)
+    counted_files = set(filter(is_documentation_or_test, report.side_files))
     sizes: dict[object, int] = {}
     for entry in entries:
         is_counted = entry.topic is Topic.ROUTINE and not has_value_of_interest(entry)
-        if is_counted or entry.decision.file in side_files:
+        if is_counted or entry.decision.file in counted_files:
             continue
         change = entry.described().change
         key = entry.name if entry.topic in (Topic.ADDED, Topic.REMOVED) else change

@@ -102,11 +102,12 @@ def _with_successors_matched(gone: Sequence[ImageRef], come: Sequence[ImageRef])
     leaving, arriving = (Counter(base_name(image.name) for image in side) for side in (gone, come))
     single = {name for name in leaving if leaving[name] == arriving[name] == 1}
     earlier = {base_name(image.name): image for image in gone}
-    return ImageSetChanges(
-        [(earlier[base_name(new.name)], new) for new in come if base_name(new.name) in single],
-        [new for new in come if base_name(new.name) not in single],
-        [old for old in gone if base_name(old.name) not in single],
-    )
+    replaced = [
+        (earlier[base_name(new.name)], new) for new in come if base_name(new.name) in single
+    ]
+    added = [new for new in come if base_name(new.name) not in single]
+    removed = [old for old in gone if base_name(old.name) not in single]
+    return ImageSetChanges(replaced, added, removed)
 
 
 def images_behind_release(report: Report) -> Iterator[tuple[str, str]]:

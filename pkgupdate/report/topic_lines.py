@@ -38,10 +38,10 @@ _MAX_LINES: Final = {
     Topic.OTHER: 8,
     Topic.SWITCHED_OFF: 3,
     Topic.CHART_FILES: 2,
-    Topic.SAMPLES: 3,
+    Topic.SAMPLES: 8,
 }
 """These are of no more use for being longer."""
-_FILE_LISTS: Final = (Topic.SWITCHED_OFF, Topic.CHART_FILES, Topic.SAMPLES)
+_FILE_LISTS: Final = (Topic.SWITCHED_OFF, Topic.CHART_FILES)
 """These change nothing that runs, so they are cut even in a small update."""
 _PER_TURN: Final = 3
 """A row shows this many changes before the next row shows any."""

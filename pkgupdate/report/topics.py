@@ -109,8 +109,6 @@ def _split_off_side_files(
             counted.append(entry)
         else:
             samples.append(entry)
-    if all(entry.topic is Topic.ROUTINE for entry in running):  # the package may be an example
-        return [*running, *samples], [], counted
     return running, samples, counted
 
 

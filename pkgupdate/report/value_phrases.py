@@ -197,7 +197,9 @@ def _names_in(decision: Decision, value: MaybeValue) -> list[str]:
         return [redact(key_text(key)) for key in value]
     items = value if isinstance(value, list) else []
     names = [item.get("name") if isinstance(item, dict) else None for item in items]
-    return [str(name) for name in names] if all(isinstance(n, str) for n in names) else []
+    if not all(isinstance(name, str) for name in names):
+        return []
+    return list(map(str, names))
 
 
 def _sign_in(topic: Topic, sign: str, notation: Notation) -> str:

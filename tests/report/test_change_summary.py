@@ -88,7 +88,7 @@ def test_samples_come_last_and_documentation_is_counted():
     text = summary(OLD | version("x"), NEW | version("y"), side_files=side_files)
     assert "Samples ConfigMap sample: url" in text
     assert "documentation and tests in 1 file" in text and "README" not in text
-    assert "Settings ConfigMap sample" in summary(version("x"), version("y"), side_files=side_files)
+    assert "sample: url x →" in summary(version("x"), version("y"), side_files=side_files)
 
 
 @pytest.mark.parametrize("verbs", [("get", "list"), ("list", "get")])
