@@ -12,6 +12,7 @@ from contextlib import suppress
 from itertools import chain
 from typing import Final
 
+from pkgupdate import profiles
 from pkgupdate.document import nodes
 from pkgupdate.document.encoding import decode
 from pkgupdate.document.stream import Part, Stream
@@ -29,7 +30,7 @@ from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.three_way import Outcome
 from pkgupdate.package.assemble.layout import replace_documents
 from pkgupdate.package.combine.apply import apply_decisions
-from pkgupdate.package.combine.kustomizations import RenamedEntries
+from pkgupdate.package.combine.kustomizations import RenamedEntries, delete_entry
 from pkgupdate.package.combine.stage import Draft
 from pkgupdate.package.load.stage import Loaded
 from pkgupdate.package.match.directories import Successors
@@ -40,9 +41,11 @@ from pkgupdate.package.model.sources import new_path, old_path, parent_folders
 from pkgupdate.package.tree import FileState
 from pkgupdate.package.write_check import check_write
 from pkgupdate.references.files import NamedFile, find_file_references, relative_path
+from pkgupdate.references.patch_entries import PATCH_LISTS
 
 _ANY_FOLDER: Final = "chartHome"
 """The only field that references a directory without a kustomization."""
+_RESOURCE_LISTS: Final = profiles.names("file_references", "resource_field")
 
 
 class Side:
@@ -101,7 +104,9 @@ def follow_path_references(loaded: Loaded, matched: Matched, draft: Draft) -> It
     upstream = Side({**folders, **moved}, matched.in_upstream, matched.in_local)
     results, ours = draft.files, local.source
     files = {path for path in ours.paths | results.keys() if results.get(path, path)}
-    targets = _ReferenceTargets(files, local, upstream, draft.renamed_entries)
+    targets = _ReferenceTargets(
+        files, local, upstream, draft.renamed_entries, _renamed_but_deleted(loaded, draft) - files
+    )
     has_moved = bool(local.renamed) or any(not results.get(path, path) for path in ours.paths)
     for path in sorted(
         p for p in (files if has_moved else results) if is_kustomization(p) or is_kptfile(p)
@@ -123,12 +128,31 @@ def follow_path_references(loaded: Loaded, matched: Matched, draft: Draft) -> It
             results[path] = FileState.whole(state.kind, replace_documents(stream, texts))
 
 
+def _renamed_but_deleted(loaded: Loaded, draft: Draft) -> set[str]:
+    """Return upstream's new files that have a resource of a locally deleted file."""
+    paths = set()
+    for merged in draft.resources:
+        original, upstream, local = merged.unit
+        if original and upstream and not local and original.path not in loaded.sources.local.paths:
+            paths.add(upstream.path)
+    return paths - loaded.sources.original.paths
+
+
 class _ReferenceTargets:
-    """The paths that kustomizations can reference after the merge."""
+    """The paths that kustomizations can reference after the merge.
+
+    deleted: upstream's files that the result lacks, since their former names were deleted locally.
+    """
 
     def __init__(
-        self, files: Set[str], local: Side, upstream: Side, renamed: RenamedEntries
+        self,
+        files: Set[str],
+        local: Side,
+        upstream: Side,
+        renamed: RenamedEntries,
+        deleted: Set[str],
     ) -> None:
+        self._deleted = deleted
         self._files = files
         self._renamed = renamed
         self._local = local
@@ -143,6 +167,9 @@ class _ReferenceTargets:
             entries = [e for e in entries if len(e.path) == 4 and e.path[3] in CONFIG_PATHS]
         listed = {(id(entry.collection), entry.normalized_text) for entry in entries}
         for entry in entries:
+            if self._shares_deletion(entry, path):
+                yield _remove_entry(entry, part, path, policy)
+                continue
             text, note = self._new_entry_text(entry, path)
             if text == entry.text and not note:
                 continue
@@ -168,6 +195,11 @@ class _ReferenceTargets:
             elif verdict.result != entry.text:
                 edits = (SetValue(entry.collection, entry.position, FromData(verdict.result)),)
             yield verdict.decision(edits=edits, note=note)
+
+    def _shares_deletion(self, entry: NamedFile, path: str) -> bool:
+        """Return whether upstream lists a resource or patch whose file stays deleted."""
+        is_resource_or_patch = entry.path[0] in (*_RESOURCE_LISTS, *PATCH_LISTS)
+        return is_resource_or_patch and entry.package_relative_path(path) in self._deleted
 
     def _new_entry_text(self, entry: NamedFile, path: str) -> tuple[str | None, str]:
         """Return an entry's new text (None if its target is gone) and a note."""
@@ -212,3 +244,12 @@ class _ReferenceTargets:
         if not name.startswith("../") or path not in self._files:
             return ""
         return f"{name} is outside the directory, which kustomize's load restrictor forbids"
+
+
+def _remove_entry(entry: NamedFile, part: Part, path: str, policy: Policy) -> Decision:
+    """Leave out an entry that the merge took from upstream, since the build would fail."""
+    place = Place(path, str(document_identity(part) or ""))
+    case = Case(place, entry.path, values=Sides(MISSING, entry.text, MISSING))
+    verdict = pick_winner(Outcome(Kind.WITHHELD, Rule.FILE_MOVED, "local"), policy, case)
+    edits = (delete_entry(entry, part.document),) if verdict.winner == "local" else ()
+    return verdict.decision(edits=edits, note="its file was deleted locally, under its former name")

@@ -280,14 +280,14 @@ def _rewrite_entry_paths(
             text = fetched
         place = id(entry.collection), text and entry._replace(text=text).normalized_text
         if text is None or (place in listed and isinstance(entry.collection, nodes.Sequence)):
-            edits.append(_deletion(entry, document))
+            edits.append(delete_entry(entry, document))
         elif text != entry.text:
             edits.append(SetValue(entry.collection, entry.position, FromData(text)))
         listed.add(place)
     return _edited(resource, edits)
 
 
-def _deletion(entry: NamedFile, document: Document) -> DeleteEntry:
+def delete_entry(entry: NamedFile, document: Document) -> DeleteEntry:
     """Delete an entry. Nothing remains of a list item without its `path`, not even a `target`."""
     if entry.field == "path" and id(entry.collection) in document.collection_parents:
         parent, position = document.collection_parents[id(entry.collection)]

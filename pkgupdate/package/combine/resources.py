@@ -138,6 +138,8 @@ class UnitMerger:
         self._policy = loaded.policy
         self._setters = loaded.setters.setters_by_file(units)
         self._siblings = units
+        self.respelled: set[Resource | None] = set()
+        """The local kustomizations that were respelled. The report names their kept edits."""
         self._choices: dict[tuple[str, str], dict[DecisionKey, Choice]] = defaultdict(dict)
         for key, choice in loaded.policy.choices.items():
             self._choices[key[:2]][key] = choice
@@ -398,7 +400,8 @@ class UnitMerger:
         original = unit.original
         path, moves = self._placement.decide_path(unit, self._policy)
         is_unchanged = original is not None and original.bare_text == upstream.bare_text
-        if is_unchanged and (upstream.bare_text == local.bare_text or not self._policy.takes_back):
+        needs_local_edits = self._policy.takes_back or local in self.respelled
+        if is_unchanged and (upstream.bare_text == local.bare_text or not needs_local_edits):
             is_upstreams = path != local.path and original and original.part.text == local.part.text
             text, decisions = (upstream if is_upstreams else local).part.text, []
         elif upstream.bare_text == local.bare_text:

@@ -86,6 +86,7 @@ def _merge_with_kustomizations(
     for index, unit in enumerate(matched.units):
         if respelled := follow_respellings(unit, loaded.policy):
             units[index], respellings[index] = respelled
+            merger.respelled.add(respelled.unit.local)
     removed = loaded.sources.original.paths - loaded.sources.upstream.paths
     kept = {path for path in removed if draft.files.get(path)}
     units = rewrite_kustomization_paths(

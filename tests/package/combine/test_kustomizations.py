@@ -246,3 +246,14 @@ def test_a_deleted_file_that_returns_renamed_with_a_new_resource_is_listed() -> 
     files = texts(local, merge(original | kept, upstream | kept, local))
     assert files["kustomization.yaml"] == listing("a.yaml", "z.yaml", "web.yaml")
     assert files["web.yaml"] == resource("new")
+
+
+def test_a_deleted_file_is_not_listed_in_the_folder_to_which_upstream_moves_it() -> None:
+    service = resource("web", "spec:\n  type: NodePort\n", kind="Service")
+    app = {"app/a.yaml": resource("a"), "kustomization.yaml": listing("app")}
+    original = app | {"app/kustomization.yaml": listing("a.yaml", "b.yaml"), "app/b.yaml": service}
+    local = app | {"app/kustomization.yaml": listing("a.yaml")}
+    upstream = local | {"kustomization.yaml": listing("app", "web.yaml"), "web.yaml": service}
+    result = merge(original, upstream, local)
+    assert texts(local, result) == local
+    assert not result.warnings
