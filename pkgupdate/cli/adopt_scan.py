@@ -64,7 +64,7 @@ def scan_lines(report: ScanReport, *, has_adopted: bool = False) -> Iterator[str
     elif report.suggestions:
         yield "Nothing was written. `adopt` checks each address against your files."
         if not all(suggestion.notes for suggestion in report.suggestions):
-            yield "To adopt all copies without a note, add --all."
+            yield "Add --all to adopt these copies. It skips each one that has a note."
 
 
 def _whole_folder_lines(folders: Sequence[str]) -> Iterator[str]:

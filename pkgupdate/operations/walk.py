@@ -22,7 +22,7 @@ from pkgupdate.history.stepwise import (
     recover_walk,
     require_stopped_walk,
 )
-from pkgupdate.history.upstream_steps import Pace, find_upstream_steps
+from pkgupdate.history.upstream_steps import Pace, UpstreamRoute, find_upstream_steps
 from pkgupdate.journal.stopped_walk import StoppedWalk, load_stopped_walk
 from pkgupdate.kptfile.kptfile import Kptfile, read_package_kptfile
 from pkgupdate.merge.decisions import Choices, Kind
@@ -134,40 +134,23 @@ def update_stepwise(
     dry_run: bool,
 ) -> PackageReport:
     """Update a package one upstream commit at a time, making at most `most` commits."""
+    # A resumed walk keeps the target and the flags that it began with.
     configs, state = _start_or_resume_walk(ui, target, resume=resume)
     root, config = target.root, configs.later
     settings = ui.package_settings(config)
     request = ui.request._replace(
         ref=state.target, original=None, accept_upstream=False, trace_all=False, trace_sources=False
     )
-    if settings.policy.conflict_markers:
-        raise UsageError(
-            "usage",
-            "a walk could commit conflict markers",
-            hint="use either --walk or --conflict-markers",
-        )
+    _refuse_conflict_markers(settings)
     error: PkgUpdateError | None = None
     notes: list[NamedNote] = []
-    with (
-        _reopen_repositories(ui.run, state) if resume else nullcontext(shared) as repositories,
-        nullcontext(notes) if dry_run else lock_and_recover(root) as notes,
-    ):
-        check_package(root)
-        if not dry_run:
-            check_commit(root)
-        if state.staged and not dry_run:
-            state = recover_walk(root)._replace(flags=state.flags)
-        elif not dry_run:
-            _refuse_if_walk_stopped(root)
-        if skips and not state.at:
-            raise UsageError(
-                "usage",
-                "the walk was interrupted between steps, so there is no step to skip",
-                hint=command("update", root, "--continue"),
-            )
-        require_clean_work_tree(Checkout(root), allow_dirty=settings.allow_dirty, is_update=True)
+    opened = _reopen_repositories(ui.run, state) if resume else nullcontext(shared)
+    with opened as repositories, nullcontext(notes) if dry_run else lock_and_recover(root) as notes:
+        # Each step becomes a commit, so the walk starts from committed files.
+        state = _prepare_work_tree(root, state, settings, skips=skips, dry_run=dry_run)
+
+        # A new walk ends at the version that a plain update would choose.
         ui.show_task(f"fetching the upstream history of {root}")
-        pace = Pace.CHANGES if config["walk"] == "false" else Pace(config["walk"])
         kptfile = read_package_kptfile(root)
         resolved = ResolvedRef(*state.resolved) if state.resolved else None
         if not resume:
@@ -177,23 +160,16 @@ def update_stepwise(
             notes += choice.notes_of_walk(
                 lambda: plan_update(root, settings, at_once, repositories).notes
             )
-        # With merged branches, the lock alone does not determine the remaining steps.
-        since = (state.since if pace is Pace.ALL else "") or state.base or None
-        history = find_upstream_steps(
-            kptfile,
-            since,
-            state.target,
-            pace,
-            repositories,
-            prereleases=settings.prereleases,
-            resolved=resolved,
-        )
+
+        # List the commits up to that version, and pin it: a branch may move while the walk waits.
+        pace = Pace.CHANGES if config["walk"] == "false" else Pace(config["walk"])
+        history = _remaining_steps(kptfile, state, pace, resolved, settings, repositories)
         request = request._replace(
             ref=state.target, applies_limits=False, choice=None, resolved=history.target
         )
-        if state.since:
-            history = history.remaining_after_commit(state.base or kptfile.require_lock().commit)
         state = state._replace(since=state.since or history.start, resolved=history.target)
+
+        # Merge and commit step by step. If a later step fails, the earlier ones are still reported.
         decide = _make_step_resolver(ui, configs, root, dry_run=dry_run)
         walk = Walk(root, history, settings, request, repositories, decide, state)
         walk.most, walk.skips, walk.dry_run = most, skips, dry_run
@@ -205,10 +181,66 @@ def update_stepwise(
             if not walk.reports:
                 raise
             is_finished, error = False, failure
+
+    # A collision stops the walk, and the report says how to continue.
     if walk.steps[-1].outcome == StepOutcome.COLLIDED:
         error = _walk_stopped_error(root, walk)
-    report = walk.report(notes, () if dry_run else _next_steps(root, walk, is_finished=is_finished))
-    return PackageReport(str(root), report, error, config.policy())
+    next_steps = () if dry_run else _next_steps(root, walk, is_finished=is_finished)
+    return PackageReport(str(root), walk.report(notes, next_steps), error, config.policy())
+
+
+def _refuse_conflict_markers(settings: PackageSettings) -> None:
+    if settings.policy.conflict_markers:
+        raise UsageError(
+            "usage",
+            "a walk could commit conflict markers",
+            hint="use either --walk or --conflict-markers",
+        )
+
+
+def _prepare_work_tree(
+    root: Path, state: StoppedWalk, settings: PackageSettings, *, skips: bool, dry_run: bool
+) -> StoppedWalk:
+    """Recover an interrupted step, and refuse a package in which no step can be committed."""
+    check_package(root)
+    if not dry_run:
+        check_commit(root)
+        if state.staged:
+            state = recover_walk(root)._replace(flags=state.flags)
+        else:
+            _refuse_if_walk_stopped(root)
+    if skips and not state.at:
+        raise UsageError(
+            "usage",
+            "the walk was interrupted between steps, so there is no step to skip",
+            hint=command("update", root, "--continue"),
+        )
+    require_clean_work_tree(Checkout(root), allow_dirty=settings.allow_dirty, is_update=True)
+    return state
+
+
+def _remaining_steps(
+    kptfile: Kptfile,
+    state: StoppedWalk,
+    pace: Pace,
+    resolved: ResolvedRef | None,
+    settings: PackageSettings,
+    repositories: Repositories,
+) -> UpstreamRoute:
+    # With merged branches, the lock alone does not determine the remaining steps.
+    first = state.since if pace is Pace.ALL else ""
+    history = find_upstream_steps(
+        kptfile,
+        first or state.base or None,
+        state.target,
+        pace,
+        repositories,
+        prereleases=settings.prereleases,
+        resolved=resolved,
+    )
+    if not state.since:
+        return history
+    return history.remaining_after_commit(state.base or kptfile.require_lock().commit)
 
 
 def _choose_target(

@@ -338,3 +338,15 @@ def test_a_deletion_is_committed_although_the_disk_seems_to_have_the_file(consum
     commit_updates([Written.without_plan(consumer.path / "shop", rename)], "Rename\n")
     assert consumer.git("ls-tree", "--name-only", "HEAD:shop").split() == ["CM.yaml", "Kptfile"]
     assert consumer.git("diff", "--cached", "--name-only").split() == staged
+
+
+@pytest.mark.parametrize(("git", "is_noted"), [("git2.31", True), ("git", False)])
+def test_enabling_notes_what_an_old_git_leaves_unchecked(
+    consumer, tmp_path, monkeypatch, git, is_noted
+):
+    (tmp_path / "bin").mkdir()
+    (tmp_path / "bin/git").symlink_to(program(git))
+    monkeypatch.setenv("PATH", str(tmp_path / "bin"), prepend=os.pathsep)
+    done = consumer.pkgupdate("git", "enable")
+    assert done.returncode == 0, done.stderr
+    assert ("may go unchecked" in done.stdout + done.stderr) == is_noted

@@ -2,13 +2,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
+from operator import attrgetter
 from typing import Final, NamedTuple
 
 from pkgupdate import profiles
 from pkgupdate.builds.held_images.versions import keeps_version
 from pkgupdate.field_paths import Keyed, Path, format_path
-from pkgupdate.matching.engine import Key, Matcher, Pairs, Pass
+from pkgupdate.matching.engine import Basis, Matcher, Pass
 from pkgupdate.merge.resource_id import CRD_KIND
 from pkgupdate.package.model.images import overridden_image
 from pkgupdate.package.model.kustomization import Kustomization
@@ -92,21 +93,22 @@ def with_overrides(
     return overridden
 
 
-def _same(key: Key[Container]) -> Callable[[Matcher[Container]], Pairs[Container]]:
-    return lambda matcher: matcher.propose_pairs_by_key(key)
+def _same(name: str, basis: Basis, *fields: str) -> Pass[Matcher[Container], Container]:
+    """Return a pass that matches containers which are equal in these fields."""
+    return Pass(name, basis, lambda matcher: matcher.propose_pairs_by_key(attrgetter(*fields)))
 
 
 _PASSES: Final[Sequence[Pass[Matcher[Container], Container]]] = (
-    Pass("identity", "exact", _same(lambda c: c.place)),
-    Pass("other-file", "exact", _same(lambda c: (c.resource, c.path))),
-    Pass("other-namespace", "heuristic", _same(lambda c: (c.file, c.kind_and_name, c.name))),
-    Pass("name", "heuristic", _same(lambda c: (c.kind_and_name, c.name))),
-    Pass("renamed", "heuristic", _same(lambda c: (c.file, c.kind_and_name, c.image_name))),
-    Pass("renamed-and-moved", "heuristic", _same(lambda c: (c.kind_and_name, c.image_name))),
-    Pass("renamed-resource", "heuristic", _same(lambda c: (c.file, c.name, c.image_name))),
-    Pass("renamed-resource-and-file", "heuristic", _same(lambda c: (c.name, c.image_name))),
-    Pass("renamed-resource-and-image", "heuristic", _same(lambda c: (c.file, c.path))),
-    Pass("same-image", "heuristic", _same(lambda c: c.image_name)),
+    _same("identity", "exact", "place"),
+    _same("other-file", "exact", "resource", "path"),
+    _same("other-namespace", "heuristic", "file", "kind_and_name", "name"),
+    _same("name", "heuristic", "kind_and_name", "name"),
+    _same("renamed", "heuristic", "file", "kind_and_name", "image_name"),
+    _same("renamed-and-moved", "heuristic", "kind_and_name", "image_name"),
+    _same("renamed-resource", "heuristic", "file", "name", "image_name"),
+    _same("renamed-resource-and-file", "heuristic", "name", "image_name"),
+    _same("renamed-resource-and-image", "heuristic", "file", "path"),
+    _same("same-image", "heuristic", "image_name"),
 )
 
 

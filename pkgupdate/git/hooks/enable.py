@@ -423,6 +423,14 @@ def _setup_notes(
         where = git.run("config", "--show-scope", "core.hooksPath").text.partition("\t")[0]
         if where and where not in ("local", "worktree"):
             yield f"core.hooksPath is a {where} setting: these hooks serve other repositories too"
+    if driver and _is_old_git(git):
+        yield "with Git before 2.39, stashes and `git rebase --apply` may go unchecked"
+
+
+def _is_old_git(git: Git) -> bool:
+    """Vendors append to the version, as in `git version 2.39.5 (Apple Git-154)`."""
+    version = _GIT_VERSION.search(git.run("version").text)
+    return version is not None and (int(version[1]), int(version[2])) < (2, 39)
 
 
 def _can_start_program(program: str) -> bool:
@@ -436,6 +444,7 @@ def _can_start_program(program: str) -> bool:
 PATTERNS = ("Kptfile", "*.yaml", "*.yml")
 _OF_SHARED_FOLDERS = ("Kptfile.*", f"{BASE_FILE}.*")
 
+_GIT_VERSION = regex(r"(\d+)\.(\d+)")
 _BOM = "\ufeff"
 _BEGIN = "# >>> pkgupdate: merge driver (written by `pkgupdate git enable`)"
 _END = "# <<< pkgupdate"
