@@ -3,16 +3,29 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Callable, Iterable, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from itertools import chain, product
 from typing import TypeAlias
 
+from pkgupdate.document.values import MaybeValue
 from pkgupdate.matching.engine import Matcher, Pairs, T
 from pkgupdate.matching.thresholds import MARGIN, MAX_CANDIDATES, MAX_WORK, SIMILAR_CONTENT
 
 Feature: TypeAlias = tuple[tuple[str, ...], str]
 """A field path and its value. A line of text has an empty path."""
 Features: TypeAlias = "Counter[Feature]"
+
+
+def leaf_features(data: MaybeValue, path: tuple[str, ...] = ()) -> Iterator[Feature]:
+    """Yield each scalar with its path. List indexes are omitted, so an insertion shifts nothing."""
+    if isinstance(data, dict) and data:
+        for key, value in data.items():
+            yield from leaf_features(value, (*path, str(key)))
+    elif isinstance(data, list) and data:
+        for value in data:
+            yield from leaf_features(value, (*path, "[]"))
+    else:
+        yield path, repr(data)
 
 
 def similarity(one: Features, other: Features) -> float:

@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
-import re
 from collections import Counter
 from collections.abc import Iterator, Set
 from typing import Final
 
 from pkgupdate.document.values import MaybeValue
-from pkgupdate.matching.scores import Feature, Features, similarity
+from pkgupdate.matching.in_place import replace_name
+from pkgupdate.matching.scores import Feature, Features, leaf_features, similarity
 from pkgupdate.matching.thresholds import MAX_CANDIDATES as MAX_CANDIDATES  # documented here
 from pkgupdate.matching.thresholds import MAX_WORK as MAX_WORK
 from pkgupdate.matching.thresholds import SIMILAR_CONTENT
@@ -23,8 +23,8 @@ ADDRESS: Final = (("apiVersion",), ("kind",), ("metadata", "name"), ("metadata",
 
 
 def value_features(data: MaybeValue) -> Features:
-    """Return a document's scalars. List indexes are omitted, so an insertion shifts nothing."""
-    return Counter(f for f in _leaf_features(data, ()) if f[0] not in (("apiVersion",), ("kind",)))
+    """Return a document's scalars, without its type."""
+    return Counter(f for f in leaf_features(data) if f[0] not in (("apiVersion",), ("kind",)))
 
 
 def content_features(data: MaybeValue) -> Features:
@@ -88,30 +88,6 @@ def common_strings(
     added = other - one
     paths = {path for path, _ in added}
     for path, text in one - other:
-        if path in paths and not (old in text and (path, _replace_name(text, old, new)) in added):
+        if path in paths and not (old in text and (path, replace_name(text, old, new)) in added):
             return None
     return {(path, text) for path, text in one & other if path[:1] not in _BOILERPLATE}
-
-
-def similarity_after_rename(one: Features, other: Features, old: str, new: str) -> float:
-    """Score two resources, counting labels and other values that follow the name as unchanged."""
-    renamed: Features = Counter(
-        (path, text if (path, text) in other or not old else _replace_name(text, old, new))
-        for path, text in one.elements()
-    )
-    return similarity(renamed, other)
-
-
-def _replace_name(text: str, old: str, new: str) -> str:
-    return new.join(re.split(rf"(?<![^\W_]){re.escape(old)}(?![^\W_])", text))
-
-
-def _leaf_features(data: MaybeValue, path: tuple[str, ...]) -> Iterator[Feature]:
-    if isinstance(data, dict) and data:
-        for key, value in data.items():
-            yield from _leaf_features(value, (*path, str(key)))
-    elif isinstance(data, list) and data:
-        for value in data:
-            yield from _leaf_features(value, (*path, "[]"))
-    else:
-        yield path, repr(data)

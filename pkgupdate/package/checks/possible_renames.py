@@ -8,6 +8,7 @@ from functools import cache, partial
 from typing import Final
 
 from pkgupdate.matching.engine import Matcher
+from pkgupdate.matching.in_place import similarity_after_rename
 from pkgupdate.matching.scores import Features, match_by_score, similarity
 from pkgupdate.matching.thresholds import SIMILAR_CONTENT
 from pkgupdate.merge.decisions import Place, Rule
@@ -15,7 +16,7 @@ from pkgupdate.merge.match.same_item import shares_words
 from pkgupdate.package.checks.context import CheckContext, Finding
 from pkgupdate.package.load.resource import Resource
 from pkgupdate.package.match.surroundings import group_and_kind
-from pkgupdate.package.similarity import line_features, similarity_after_rename
+from pkgupdate.package.similarity import line_features
 from pkgupdate.references.index import Manifest, is_built_in_group
 
 MAX_NEW_IN_FILE: Final = 3

@@ -73,6 +73,8 @@ class FileMerger:
         ):
             upstream = original
         outcome = decide_three_way(original, upstream, local)
+        if upstream is MISSING and paths.local != paths.original:  # the rename is the local edit
+            outcome = forced_collision(Rule.DELETE_EDIT, "local")
         if outcome is None or outcome.kind is Kind.KEPT:
             return FileMerge(file.path, before)
         if (

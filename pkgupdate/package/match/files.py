@@ -83,7 +83,10 @@ def judge_move(paths: Sides[str], rule: Rule, policy: Policy) -> Verdict:
 
 
 def find_moves(loaded: Loaded) -> tuple[list[Move], list[Decision]]:
-    """Find the plain files that upstream moved, or that local moved and upstream changed."""
+    """Find the plain files that upstream moved, or that local moved and upstream changed.
+
+    Of the files that local moved and upstream deleted, only templates are found.
+    """
     original, upstream, local = loaded.sources
     is_plain = loaded.merges_by_lines
 
@@ -119,6 +122,11 @@ def find_moves(loaded: Loaded) -> tuple[list[Move], list[Decision]]:
     for old in sorted(a.pairs.keys() & b.pairs.keys()):
         guess = a.heuristic_match(old, UPSTREAM) or b.heuristic_match(old, LOCAL)
         moves.append(Move(Sides(old, a.pairs[old], b.pairs[old]), b.pairs[old], guess))
+    # Upstream's deletion of a manifest finds its resources in any file. A template needs its path.
+    for old in sorted(b.pairs.keys() - a.pairs.keys()):
+        if old in loaded.as_text:
+            new = b.pairs[old]
+            moves.append(Move(Sides(old, old, new), new, b.heuristic_match(old, LOCAL)))
     return moves, theirs.unfollowed_move_notes() + ours.unfollowed_move_notes()
 
 

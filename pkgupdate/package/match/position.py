@@ -6,18 +6,23 @@ This is the weakest evidence, so it runs last, and only where a change would oth
 from __future__ import annotations
 
 from collections import Counter
+from collections.abc import Hashable
 from typing import Final
 
 from pkgupdate.matching.engine import Pairs, Pass
+from pkgupdate.matching.in_place import pairs_in_place, similarity_after_rename
 from pkgupdate.matching.scores import Features, similarity
-from pkgupdate.matching.thresholds import MAX_RENAME_PAIRS, SIMILAR_IN_PLACE
+from pkgupdate.matching.thresholds import SIMILAR_IN_PLACE
 from pkgupdate.merge.match.guesses import is_principal_field
 from pkgupdate.merge.match.item_names import matches_profile_pattern, profile
 from pkgupdate.package.load.resource import Resource
-from pkgupdate.package.match.rename_evidence import contradicts_rename, metadata_name
+from pkgupdate.package.match.rename_evidence import (
+    contradicts_rename,
+    metadata_name,
+    run_different_programs,
+)
 from pkgupdate.package.match.resource_passes import ResourceMatcher, ResourcePass
 from pkgupdate.package.match.surroundings import group_and_kind
-from pkgupdate.package.similarity import similarity_after_rename
 
 POSITION: Final[ResourcePass] = Pass("resource-position", "heuristic")
 
@@ -33,7 +38,7 @@ def match_by_position(upstream: ResourceMatcher, local: ResourceMatcher) -> None
         pairs = []
         for old, new in candidates[m].items():
             twin = other.pairs.get(old) or candidates[other].get(old)
-            score = m.scores[old, new] = _content_score(old, new, is_local=m is local)
+            score = m.scores[old, new] = _content_score(old, new)
             if twin and old in candidates[other]:
                 score = max(score, _content_score(twin, new))
             is_similar = score >= SIMILAR_IN_PLACE and not _rename_changes_meaning(m, old, new)
@@ -47,24 +52,18 @@ def _pair_by_position(m: ResourceMatcher) -> Pairs[Resource]:
     """Pair equally many resources of one kind that follow the same matched one of that kind."""
     if m.edited.isdisjoint(m.removed_items()):
         return
-    slots = {}
-    for side, origins in (
-        (m.old, {r: r for r in m.pairs}),
-        (m.new, {n: o for o, n in m.pairs.items()}),
-    ):
-        previous: dict[object, Resource] = {}
-        for r in side:
-            file_and_kind = m.file_of(r), group_and_kind(r)
-            if r in origins:
-                previous[file_and_kind] = origins[r]
-            elif r.is_named:
-                slots[r] = file_and_kind, previous.get(file_and_kind)
-    for olds, news in m.group_unmatched_items(slots.get):
-        if len(olds) == len(news) and len(olds) ** 2 <= MAX_RENAME_PAIRS:
-            for old, new in zip(olds, news, strict=True):
-                rivals = (_content_score(old, rival) for rival in news if rival is not new)
-                if old in m.edited and all(rival < _content_score(old, new) for rival in rivals):
-                    yield old, new
+
+    def file_and_kind(resource: Resource) -> Hashable:
+        return m.file_of(resource), group_and_kind(resource)
+
+    olds = [r for r in m.old if r.is_named or r in m.pairs]
+    news = [r for r in m.new if r.is_named or r in m.taken]
+    # Scoring parses the documents, so leave out the files and kinds that have no change to carry.
+    with_edits = {file_and_kind(r) for r in m.removed_items() if r in m.edited}
+    olds = [r for r in olds if file_and_kind(r) in with_edits]
+    for old, new in pairs_in_place(olds, news, m.pairs, _content_score, file_and_kind):
+        if old in m.edited:
+            yield old, new
 
 
 def _content_features(resource: Resource) -> Features:
@@ -75,20 +74,15 @@ def _content_features(resource: Resource) -> Features:
     )
 
 
-def _resource_images(resource: Resource) -> set[str]:
-    return {text for path, text in resource.key_strings if path[-1:] == ("image",)}
+def _content_score(old: Resource, new: Resource) -> float:
+    """Return the share of values that stay once the new name replaces the old one.
 
-
-def _content_score(old: Resource, new: Resource, *, is_local: bool = False) -> float:
-    """Score the content. Labels may follow a local name if the workload keeps its images.
-
-    A missed upstream rename collides, but a missed local one would only stop getting updates.
+    With the name replaced, any two workloads of one author are similar. So their images must agree.
     """
-    if is_local and _resource_images(old) and _resource_images(old) == _resource_images(new):
-        return similarity_after_rename(
-            _content_features(old), _content_features(new), metadata_name(old), metadata_name(new)
-        )
-    return similarity(_content_features(old), _content_features(new))
+    before, after = _content_features(old), _content_features(new)
+    if run_different_programs([old], [new]):
+        return similarity(before, after)
+    return similarity_after_rename(before, after, metadata_name(old), metadata_name(new))
 
 
 def _rename_changes_meaning(m: ResourceMatcher, old: Resource, new: Resource) -> bool:
@@ -130,6 +124,10 @@ def _is_match_contradicted(
         and contradicts_rename(m.around, old, new, is_local_patch)
     ):
         return True
-    known = [*other.new, *m.around.same_identity_resources(new, new)]
+    namesakes = m.around.same_identity_resources(new, new)
+    # A side that renames a resource also renames its patches.
+    is_patch = m.names.after.is_patch
+    patched = [r for r in namesakes if r in m.new and (is_patch(r) or is_patch(new))]
+    known = [*other.new, *(r for r in namesakes if r not in patched)]
     known += m.finder.find_by_identity(new.identity, new.directory) if m.is_upstream else ()
     return any((r.identity, r.directory) == (new.identity, new.directory) for r in known)

@@ -5,10 +5,11 @@ Equal content is not enough: the autoscaler of `web` may have been replaced by t
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Mapping, Set
+from collections.abc import Callable, Iterable, Iterator, Mapping, Set
 from typing import TypeAlias
 
 from pkgupdate.matching.scores import Feature
+from pkgupdate.merge.match.containers import run_related_images
 from pkgupdate.merge.match.same_item import shares_words
 from pkgupdate.package.load.resource import Resource
 from pkgupdate.package.match.surroundings import MatchContext
@@ -94,6 +95,20 @@ def _is_workload_with_same_pods(old: Resource, new: Resource) -> bool:
     runs_image = any(path[-1:] == ("image",) for path, _ in old.key_strings)
     shorter, longer = sorted((selector(old), selector(new)), key=len)
     return runs_image and bool(shorter) and shorter <= longer
+
+
+def run_different_programs(olds: Iterable[Resource], news: Iterable[Resource]) -> bool:
+    """Return whether either version has a workload, and their images are not related."""
+    before, after = _images(olds), _images(news)
+    return bool(before or after) and not run_related_images(before, after)
+
+
+def _images(resources: Iterable[Resource]) -> set[str]:
+    images: set[str] = set()
+    for resource in resources:
+        quoted = (text for path, text in resource.key_strings if path[-1:] == ("image",))
+        images.update(text.strip("'\"") for text in quoted)
+    return images
 
 
 def metadata_name(resource: Resource) -> str:

@@ -168,7 +168,8 @@ def _moved_files(loaded: Loaded) -> tuple[list[Move], list[Decision], dict[str, 
             guesses |= dict.fromkeys(move.paths, move.guess)
         if loaded.policy.guesses or not move.guess:
             moves.append(move)
-        elif len({*move.paths}) == len(move.paths):  # no deletion collides with an edit here
+        elif not any(move.paths.original in side.paths for side in loaded.sources[1:]):
+            # Both sides removed the old path, so no deletion collides with an edit here.
             notes += refused_rename_collision(move.path, move.guess)
     # Otherwise the matching of resources would claim the YAML end of a move too.
     yaml_ends = (path for move in moves for path in move.paths if not loaded.merges_by_lines(path))

@@ -18,3 +18,66 @@ workload() {
   printf '  selector:\n    matchLabels:\n      app: %s\n  template:\n    metadata:\n      labels:\n        app: %s\n' "$2" "$2"
   printf '    spec:\n      containers:\n      - name: main\n        image: example.org/%s:1.0.0\n' "${3:-$2}"
 }
+# labelled NAME: the start of a Deployment with its name in every label. container NAME IMAGE continues it.
+labelled() {
+  printf 'apiVersion: apps/v1\nkind: Deployment\nmetadata:\n  name: %s\n  labels:\n    app: %s\nspec:\n  replicas: 1\n' "$1" "$1"
+  printf '  selector:\n    matchLabels:\n      app: %s\n  template:\n    metadata:\n      labels:\n        app: %s\n' "$1" "$1"
+  printf '    spec:\n      containers:\n'
+}
+container() { printf '      - name: %s\n        image: example.org/%s\n' "$1" "$2"; }
+# hardened NAME IMAGE PORT: a container with the boilerplate that unrelated ones share.
+hardened() {
+  container "$1" "$2"
+  cat <<END
+        imagePullPolicy: IfNotPresent
+        ports:
+        - containerPort: $3
+        securityContext:
+          allowPrivilegeEscalation: false
+          readOnlyRootFilesystem: true
+          runAsNonRoot: true
+          capabilities:
+            drop: [ALL]
+        resources:
+          requests:
+            cpu: 100m
+            memory: 64Mi
+          limits:
+            memory: 256Mi
+END
+}
+# of_suite NAME ROLE CONTAINER COMMAND VERSION: a Deployment whose image has several programs.
+of_suite() {
+  cat <<END
+apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: $1
+  labels:
+    role: $2
+spec:
+  selector:
+    matchLabels:
+      role: $2
+  template:
+    metadata:
+      labels:
+        role: $2
+    spec:
+      terminationGracePeriodSeconds: 20
+      enableServiceLinks: false
+      containers:
+      - name: $3
+        command: [/bin/$4]
+        image: example.org/suite:$5
+        ports:
+        - containerPort: 8080
+        env:
+        - name: LOG_LEVEL
+          value: info
+        resources:
+          requests:
+            cpu: 100m
+            memory: 64Mi
+END
+}

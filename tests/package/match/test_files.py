@@ -4,6 +4,7 @@ from itertools import product
 
 import pytest
 
+from pkgupdate.merge.decisions import Rule
 from pkgupdate.merge.policy import OnConflict, Policy
 from tests.package.support import collisions, merge, resource, texts
 
@@ -42,6 +43,32 @@ def test_an_edited_template_that_upstream_deletes_is_whole_or_gone(template, win
     result = merge({"a.yaml": template}, {}, local, Policy(OnConflict(winner)))
     assert len(collisions(result)) == 1
     assert texts(local, result) == (local if winner == "local" else {})
+
+
+@each_template
+@pytest.mark.parametrize("path", ["ours.yaml", "network/a.yaml"])
+@pytest.mark.parametrize("is_edited", [False, True])
+@pytest.mark.parametrize("winner", ["local", "upstream"])
+def test_a_renamed_template_collides_with_upstreams_deletion(template, path, is_edited, winner):
+    kept = {"b.yaml": resource("b")}
+    local = kept | {path: edited(template, "first") if is_edited else template}
+    result = merge(kept | {"a.yaml": template}, kept, local, Policy(OnConflict(winner)))
+    assert [(d.file, d.rule) for d in collisions(result)] == [(path, Rule.DELETE_EDIT)]
+    assert texts(local, result) == (local if winner == "local" else kept)
+
+
+@each_template
+def test_exact_matching_does_not_hide_the_deletion_of_a_renamed_template(template):
+    local = {"ours.yaml": edited(template, "first")}
+    result = merge({"a.yaml": template}, {}, local, Policy(matching="exact"))
+    assert texts(local, result) == local and collisions(result)
+
+
+@each_template
+def test_a_template_that_both_deleted_does_not_collide_with_a_new_one(template):
+    local = {"ours.yaml": f"{{{{- if .Values.mine }}}}\n{resource('mine')}{END}"}
+    result = merge({"a.yaml": template}, {}, local)
+    assert texts(local, result) == local and not collisions(result)
 
 
 @each_template

@@ -188,12 +188,22 @@ def test_patches_of_different_list_items_are_different(field, theirs, ours):
     assert merged(original, original | {"p1.yaml": with_items(theirs) + GROWTH}, local)[0] == local
 
 
-@pytest.mark.parametrize(("comment", "is_renamed"), [(" # kpt-merge: /web", True), ("", False)])
-def test_a_file_without_the_merge_comments_of_its_copy_is_the_teams_own(comment, is_renamed):
-    marked = A.replace("metadata:", "metadata: # kpt-merge: /a")
+@pytest.mark.parametrize(
+    ("neighbour_comment", "comment", "is_renamed"),
+    [
+        pytest.param(" # kpt-merge: /a", "", False, id="only the fetched file has one"),
+        pytest.param(" # kpt-merge: /a", " # kpt-merge: /web", True, id="it names the original"),
+        pytest.param(" # kpt-merge: /a", " # kpt-merge: /app", True, id="it has the new name"),
+        pytest.param("", "", True, id="an adopted copy has none"),
+    ],
+)
+def test_a_file_without_the_merge_comments_of_its_copy_is_the_teams_own(
+    neighbour_comment, comment, is_renamed
+):
+    neighbour = A.replace("metadata:", f"metadata:{neighbour_comment}")
     own = web("app").replace("metadata:", f"metadata:{comment}", 1)
     sides = package(a=A, web=web()), package(a=A, web=web(image="shop:2"))
-    files, _ = merged(*sides, package(a=marked, app=own))
+    files, _ = merged(*sides, package(a=neighbour, app=own))
     assert ("shop:2" in files["app.yaml"]) is is_renamed
 
 
@@ -224,16 +234,62 @@ def test_a_renamed_patch_whose_only_value_is_edited_is_a_guess():
     assert files == local and collisions(result)
 
 
+@pytest.mark.parametrize(
+    ("upstream", "is_followed"),
+    [
+        pytest.param({"app.yaml": web("app")}, True, id="the only arrival"),
+        pytest.param({"app.yaml": web("app"), "a.yaml": A}, True, id="the only one of its kind"),
+        pytest.param({"app.yaml": web("app"), "b.yaml": web("b")}, False, id="two arrive"),
+        pytest.param({"app.yaml": web("app", "mail:1")}, False, id="unrelated image"),
+        pytest.param({"other/app.yaml": web("app")}, False, id="a different folder"),
+    ],
+)
+def test_a_similar_file_may_take_the_place_of_a_removed_one(upstream, is_followed):
+    kept = {"c.yaml": C}
+    local = kept | {"web.yaml": web(more=EDIT)}
+    files, result = merged(kept | {"web.yaml": web()}, kept | upstream, local)
+    followed = kept | upstream | {"app.yaml": web("app", more=EDIT)}
+    assert files == (followed if is_followed else local | upstream)
+    assert ("heuristic-match" in {w.check for w in result.warnings}) is is_followed
+
+
 @pytest.mark.parametrize("is_listed", [True, False])
-def test_similar_lines_are_a_rename_only_if_the_file_is_listed_instead(is_listed):
-    sides = [package(web=web()), package(app=web("app")), package(web=web(more=EDIT))]
+def test_a_similar_local_file_is_a_rename_only_if_it_is_listed_instead(is_listed):
+    sides = [package(web=web()), package(web=web(more=EDIT)), package(app=web("app"))]
     if not is_listed:
         for side in sides:
             del side["kustomization.yaml"]
     files, result = merged(*sides)
     assert files["app.yaml"] == web("app", more=EDIT if is_listed else "")
-    assert ("web.yaml" in files) is not is_listed
     assert ("heuristic-match" in {w.check for w in result.warnings}) is is_listed
+
+
+@pytest.mark.parametrize("renaming_side", ["upstream", "local"])
+def test_the_listed_file_wins_over_an_unlisted_copy(renaming_side):
+    variant = {"legacy.yaml": web()}
+    renamed, edited = package(app=web(image="shop:2")) | variant, package(web=web(more=EDIT))
+    sides = (renamed, edited) if renaming_side == "upstream" else (edited, renamed)
+    files, _ = merged(package(web=web()), *sides)
+    assert files == package(app=web(image="shop:2", more=EDIT)) | variant
+
+
+def test_an_unrelated_listed_file_does_not_hide_the_rename_of_an_unlisted_one():
+    upstream = package(a=A) | {"legacy.yaml": web()}
+    files, _ = merged(package(web=web()), upstream, package(web=web(more=EDIT)))
+    assert files == upstream | {"legacy.yaml": web(more=EDIT)}
+
+
+def test_a_name_that_two_new_files_have_proves_no_match():
+    stub = {"stub.yaml": SCALE}
+    upstream = stub | {"all.yaml": joined(A, web(image="shop:2"))}
+    files, _ = merged({"web.yaml": web()}, upstream, {"web.yaml": web(more=EDIT)})
+    assert files == stub | {"all.yaml": joined(A, web(image="shop:2", more=EDIT))}
+
+
+def test_an_addition_does_not_follow_a_rename_into_an_existing_local_file():
+    files, _ = merged({"x.yaml": A}, {"z.yaml": A}, {"x.yaml": joined(A, B), "z.yaml": C})
+    assert files["x.yaml"].removeprefix("---\n") == B
+    assert B not in files["z.yaml"] and C in files["z.yaml"]
 
 
 @pytest.mark.parametrize("renaming_side", ["upstream", "local"])

@@ -53,22 +53,30 @@ def web(name: str, image: str, more: str = "") -> str:
     return resource(name, body, kind="Web")
 
 
-def merge_renamed_web(image: str) -> Files:
+def merge_renamed_web(image: str, others: Files) -> Files:
     """Upstream renames `web` to `shop` and moves it, while the local copy adds a field."""
     api: Files = {"b/api.yaml": web("api", "api:1")}
     original = api | {"a/web.yaml": web("web", image)}
-    upstream = api | {"a/shop.yaml": web("shop", image)}
+    upstream = api | others | {"a/shop.yaml": web("shop", image)}
     local = api | {"a/web.yaml": web("web", image, "  mine: 1\n")}
     merged = texts(local, merge(original, upstream, local))
-    return {name: text for name, text in merged.items() if name not in api}
+    return {name: text for name, text in merged.items() if name not in api | others}
+
+
+SECOND_ARRIVAL: Files = {"a/mail.yaml": web("mail", "mail:1")}
 
 
 def test_content_that_keeps_the_old_name_identifies_a_renamed_resource() -> None:
-    assert merge_renamed_web(image="web:1") == {"a/shop.yaml": web("shop", "web:1", "  mine: 1\n")}
+    merged = merge_renamed_web("web:1", SECOND_ARRIVAL)
+    assert merged == {"a/shop.yaml": web("shop", "web:1", "  mine: 1\n")}
+
+
+def test_equal_content_identifies_the_only_arrival_in_a_folder() -> None:
+    assert merge_renamed_web("shop:1", {}) == {"a/shop.yaml": web("shop", "shop:1", "  mine: 1\n")}
 
 
 def test_equal_content_alone_does_not_identify_a_renamed_resource() -> None:
-    assert merge_renamed_web(image="shop:1") == {
+    assert merge_renamed_web("shop:1", SECOND_ARRIVAL) == {
         "a/shop.yaml": web("shop", "shop:1"),
         "a/web.yaml": web("web", "shop:1", "  mine: 1\n"),
     }

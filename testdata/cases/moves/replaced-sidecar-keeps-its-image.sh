@@ -1,0 +1,17 @@
+#!/bin/bash
+# A user expects: if they replaced upstream's log sidecar by a login proxy, then the proxy keeps its image when upstream
+# raises the log sidecar's. The two containers share only their boilerplate.
+. "$(dirname "$0")/../prelude.sh" || exit 2
+. "$CHECKOUT/testdata/cases/moves/helpers.bash" || exit 2
+app() { labelled shop; container main "shop:$1"; hardened "$2" "$3" "$4"; echo "        args: [$5]"; }
+catalog; mkdir shop
+app 1.0.0 log-shipper logtail:3.0 2020 --config=/etc/logs.conf > shop/app.yaml; release v1.0.0
+app 1.0.1 log-shipper logtail:3.1 2020 --config=/etc/logs.conf > shop/app.yaml; release v1.0.1
+team; must get "$URL/shop@v1.0.0" shop; save get
+app 1.0.0 login-proxy doorman:7.6 4180 --backend=127.0.0.1:8080 > shop/app.yaml; save "a proxy instead of the log sidecar"
+run update shop@v1.0.1 || fault "the update fails"
+updated shop v1.0.1
+grep -q 'shop:1.0.1' shop/app.yaml || fault "the release did not arrive"
+grep -A1 'name: login-proxy' shop/app.yaml | grep -q 'doorman:7.6' || fault "the proxy has lost its image"
+grep -q logtail shop/app.yaml && fault "the log sidecar is back"
+exit 0
