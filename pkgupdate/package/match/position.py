@@ -125,9 +125,7 @@ def _is_match_contradicted(
     ):
         return True
     namesakes = m.around.same_identity_resources(new, new)
-    # A side that renames a resource also renames its patches.
-    is_patch = m.names.after.is_patch
-    patched = [r for r in namesakes if r in m.new and (is_patch(r) or is_patch(new))]
-    known = [*other.new, *(r for r in namesakes if r not in patched)]
+    # A side that renames a resource also renames its patches, and its copies in all-in-one files.
+    known = [*other.new, *(r for r in namesakes if r not in m.new)]
     known += m.finder.find_by_identity(new.identity, new.directory) if m.is_upstream else ()
     return any((r.identity, r.directory) == (new.identity, new.directory) for r in known)

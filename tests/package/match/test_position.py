@@ -59,6 +59,14 @@ def test_upstream_may_rename_the_patch_of_a_workload_too(edited_file):
     assert texts(local, result) == upstream | {edited_file: upstream[edited_file] + EDIT}
 
 
+def test_upstream_may_rename_a_resource_in_each_variant_of_a_file():
+    original = dict.fromkeys(["full.yaml", "lite.yaml"], workload("web"))
+    upstream = dict.fromkeys(original, workload("front", "shop:2"))
+    local = original | {"lite.yaml": workload("web") + EDIT}
+    result = merge(original, upstream, local)
+    assert texts(local, result) == upstream | {"lite.yaml": upstream["lite.yaml"] + EDIT}
+
+
 def test_a_local_patch_with_the_old_name_does_not_contradict_upstreams_rename():
     original = {"app.yaml": workload("web"), "kustomization.yaml": "resources:\n- app.yaml\n"}
     upstream = original | {"app.yaml": workload("front", "shop:2")}
