@@ -168,13 +168,18 @@ def _moved_files(loaded: Loaded) -> tuple[list[Move], list[Decision], dict[str, 
             guesses |= dict.fromkeys(move.paths, move.guess)
         if loaded.policy.guesses or not move.guess:
             moves.append(move)
-        elif not any(move.paths.original in side.paths for side in loaded.sources[1:]):
-            # Both sides removed the old path, so no deletion collides with an edit here.
+        elif _would_go_unnoticed(move, loaded):
             notes += refused_rename_collision(move.path, move.guess)
     # Otherwise the matching of resources would claim the YAML end of a move too.
     yaml_ends = (path for move in moves for path in move.paths if not loaded.merges_by_lines(path))
     loaded.merge_as_text(dict.fromkeys(yaml_ends, Reason("it comes from a template")))
     return moves, notes, guesses
+
+
+def _would_go_unnoticed(move: Move, loaded: Loaded) -> bool:
+    """If both sides removed the old path in different ways, no deletion collides with an edit."""
+    is_gone = not any(move.paths.original in side.paths for side in loaded.sources[1:])
+    return is_gone and move.paths.upstream != move.paths.local
 
 
 def _partition_changed_paths(loaded: Loaded, moved: set[str]) -> tuple[list[str], list[str]]:

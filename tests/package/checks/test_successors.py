@@ -134,7 +134,9 @@ MOUNT = {"name": "mount", "image": "docker.io/net/node:1", "command": ["node", "
     [({}, True), ({"image": "quay.io/net/other:2"}, False), ({"command": ["serve"]}, False)],
 )
 def test_the_container_that_replaces_an_edited_one_is_named(change, is_reported):
-    added = MOUNT | {"name": "bootstrap", "image": "quay.io/net/node:2"} | change
+    # With this many new values, the merge does not take it for a rename.
+    grown = {"name": "bootstrap", "image": "quay.io/net/node:2", "tty": True, "stdin": True}
+    added = MOUNT | grown | change
     versions = MOUNT, added, MOUNT | {"image": "{{ .Node }}"}
     messages = warned(*(with_containers("DaemonSet", MAIN, one) for one in versions)).values()
     expected = (

@@ -313,8 +313,13 @@ def test_rename_is_followed_if_the_content_still_has_the_old_name(
         return resource(name, body, kind="Deployment", version="apps/v1")
 
     local = {"x.yaml": deployment("web", 5)}
-    upstream = {"x.yaml": deployment("front", 1).replace(":1\n", ":2\n")}
+    # A second arrival, so that the position is no evidence.
+    mail = "---\n" + resource(
+        "mail", "spec:\n  paused: true\n", kind="Deployment", version="apps/v1"
+    )
+    upstream = {"x.yaml": deployment("front", 1).replace(":1\n", ":2\n") + mail}
     merged = texts(local, merge({"x.yaml": deployment("web", 1)}, upstream, local))["x.yaml"]
+    merged = merged.replace(mail, "")
     assert (merged == deployment("front", 5).replace(":1\n", ":2\n")) is follows
     assert merged.count("kind: Deployment") == (1 if follows else 2)
 
