@@ -36,7 +36,7 @@ own-key-renamed            rr  rr  rr  rr  rr    rr  rr  rr  rr  rr
 labels-to-annotations      rr  rr  oo  rr  rr    rr  rr  cc  cc  rr
 sidecar-to-init            rr  rr  rr  rr  rr    cc  cc  cc  cc  rr
 lone-container-renamed     cc  cc  cc  cc  ..    cc  cc  cc  cc  ..
-sidecar-renamed            rr  rr  rr  rr  rr    cc  rr  cc  cc  rr
+sidecar-renamed            cc  cc  cc  cc  rc    cc  cc  cc  cc  rr
 sidecar-to-daemonset-file  rr  rr  rr  rr  rr    rr  rr  rr  rr  --
 env-to-configmap           rr  rr  oo  rr  rr    rr  rr  oo  rr  rr
 env-to-configmap-file      rr  rr  oo  rr  rr    rr  rr  oo  --  --
