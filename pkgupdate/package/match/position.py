@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Hashable
+from functools import partial
 from typing import Final
 
 from pkgupdate.matching.engine import Pairs, Pass
@@ -19,6 +20,7 @@ from pkgupdate.package.load.resource import Resource
 from pkgupdate.package.match.rename_evidence import (
     contradicts_rename,
     metadata_name,
+    names_different_workloads,
     run_different_programs,
 )
 from pkgupdate.package.match.resource_passes import ResourceMatcher, ResourcePass
@@ -38,9 +40,9 @@ def match_by_position(upstream: ResourceMatcher, local: ResourceMatcher) -> None
         pairs = []
         for old, new in candidates[m].items():
             twin = other.pairs.get(old) or candidates[other].get(old)
-            score = m.scores[old, new] = _content_score(old, new)
+            score = m.scores[old, new] = _content_score(m, old, new)
             if twin and old in candidates[other]:
-                score = max(score, _content_score(twin, new))
+                score = max(score, _similarity_with_new_name(twin, new))
             is_similar = score >= SIMILAR_IN_PLACE and not _rename_changes_meaning(m, old, new)
             agrees = twin is not None and twin.identity == new.identity
             if agrees or (is_similar and not _is_match_contradicted(m, other, old, new)):
@@ -61,7 +63,7 @@ def _pair_by_position(m: ResourceMatcher) -> Pairs[Resource]:
     # Scoring parses the documents, so leave out the files and kinds that have no change to carry.
     with_edits = {file_and_kind(r) for r in m.removed_items() if r in m.edited}
     olds = [r for r in olds if file_and_kind(r) in with_edits]
-    for old, new in pairs_in_place(olds, news, m.pairs, _content_score, file_and_kind):
+    for old, new in pairs_in_place(olds, news, m.pairs, partial(_content_score, m), file_and_kind):
         if old in m.edited:
             yield old, new
 
@@ -74,7 +76,16 @@ def _content_features(resource: Resource) -> Features:
     )
 
 
-def _content_score(old: Resource, new: Resource) -> float:
+def _content_score(m: ResourceMatcher, old: Resource, new: Resource) -> float:
+    """Score a candidate. The Service of a replaced workload is not a renamed one either."""
+    literal = similarity(_content_features(old), _content_features(new))
+    renamed = _similarity_with_new_name(old, new)
+    if renamed > literal and names_different_workloads(m.around, old, new):
+        return literal
+    return renamed
+
+
+def _similarity_with_new_name(old: Resource, new: Resource) -> float:
     """Return the share of values that stay once the new name replaces the old one.
 
     With the name replaced, any two workloads of one author are similar. So their images must agree.

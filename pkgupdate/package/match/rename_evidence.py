@@ -103,6 +103,19 @@ def run_different_programs(olds: Iterable[Resource], news: Iterable[Resource]) -
     return bool(before or after) and not run_related_images(before, after)
 
 
+def names_different_workloads(around: MatchContext, old: Resource, new: Resource) -> bool:
+    """Return whether two resources without images have the names of unrelated workloads."""
+    if _images([old, new]):
+        return False
+
+    def with_same_name(resource: Resource, by_word: Mapping[str, list[Resource]]) -> list[Resource]:
+        name = metadata_name(resource)
+        return [other for other in by_word.get(name, ()) if metadata_name(other) == name]
+
+    before, after = around.resources_by_word
+    return run_different_programs(with_same_name(old, before), with_same_name(new, after))
+
+
 def _images(resources: Iterable[Resource]) -> set[str]:
     images: set[str] = set()
     for resource in resources:

@@ -50,6 +50,15 @@ def test_an_edit_does_not_move_to_the_service_of_an_existing_workload(neighbour,
     assert ("name: web" not in texts(local, result)["app.yaml"]) is is_followed
 
 
+@pytest.mark.parametrize(("image", "is_followed"), [("shop:2", True), ("mail:2", False)])
+def test_a_service_follows_the_name_of_its_workload_only_if_that_was_renamed(image, is_followed):
+    original = {"app.yaml": service("web"), "workload.yaml": workload("web")}
+    upstream = {"app.yaml": service("front"), "workload.yaml": workload("front", image)}
+    local = original | {"app.yaml": service("web") + "  type: LoadBalancer\n"}
+    result = merge(original, upstream, local)
+    assert ("name: web" not in texts(local, result)["app.yaml"]) is is_followed
+
+
 @pytest.mark.parametrize("edited_file", ["app.yaml", "scale.yaml"])
 def test_upstream_may_rename_the_patch_of_a_workload_too(edited_file):
     original = with_patch("web", {"app.yaml": workload("web", role="api")})
