@@ -16,7 +16,14 @@ from pkgupdate.document.values import MISSING, MaybeValue, Missing
 from pkgupdate.document.write.render import flow_text
 from pkgupdate.field_paths import Foreign, Keyed, Path, Segment, format_path, positional_segments
 from pkgupdate.kptfile import is_kptfile
-from pkgupdate.merge.decisions import ONLY_A_PATCH, Decision, Kind, Subject, list_item_resource
+from pkgupdate.merge.decisions import (
+    ONLY_A_PATCH,
+    Decision,
+    Kind,
+    Rule,
+    Subject,
+    list_item_resource,
+)
 from pkgupdate.merge.resource_id import CRD_KIND, parse_resource_id
 from pkgupdate.references.importance import is_workload
 from pkgupdate.references.rbac import PolicyRule, read_plain_rule
@@ -185,6 +192,8 @@ def short_field_name(decision: Decision, *, is_security_implied: bool = False) -
     """
     if decision.function:
         return _shown_name(pipeline_location(decision, is_short=True))
+    if decision.merge_rule is Rule.RESPELLED:  # its values are the names of the list
+        return "list"
     if decision.is_about_lines:
         whole = decision._replace(subject=Subject.VALUE, path=decision.path[:-1])
         return f"{short_field_name(whole) if whole.path else ''} line {decision.path[-1]}".strip()
