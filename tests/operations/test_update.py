@@ -30,7 +30,7 @@ def test_update_reports_applied_kept_and_colliding_changes(run: Run, shop: Path)
     assert f'  > upstream  384Mi\n    local     1Gi ({ours}, "ours")\n' in outcome.out
     assert "correct-horse" not in outcome.out
     assert "Not taken from upstream (1)\n  HorizontalPodAutoscaler web " in outcome.out
-    assert re.search(r"^  \+ PodDisruptionBudget web$", outcome.out, re.MULTILINE)
+    assert re.search(r"^  Added +PodDisruptionBudget web$", outcome.out, re.MULTILINE)
     assert "next: git add -- shop && git diff --cached -- shop\n" in outcome.out
     text = (shop / "web.yaml").read_text()
     assert "--log-level=warn # the log is paid by the line" in text
