@@ -396,7 +396,7 @@ def _old_and_new_refs(package: PackageRecord) -> tuple[str, str]:
     if package.from_ref == package.to_ref and package.from_commit != package.to_commit:
         return package.from_commit[:7], package.to_commit[:7]
     folder, slash, version = package.from_ref.rpartition("/")
-    if version and package.to_ref.startswith(f"{folder}{slash}"):  # as in shop/v1, shop/v2
+    if slash and package.to_ref.startswith(f"{folder}{slash}"):  # as in shop/v1, shop/v2
         return version, package.to_ref.removeprefix(f"{folder}{slash}")
     return short_ref(package.from_ref) or _NONE, short_ref(package.to_ref)
 

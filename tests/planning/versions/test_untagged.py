@@ -103,7 +103,7 @@ def test_update_advises_the_release_that_outdated_names(fork):
     out = fork.ok("update", "p")
     assert f"up to date with {fork.commit[:7]}; v1.10.0 is out: pkgupdate update p@latest" in out
     assert "pkgupdate update --all @latest" in fork.ok("update", "--all")
-    fork.ok("update", "--all", "@latest", "--commit")
+    assert f"  {fork.commit[:7]}  v1.10.0  " in fork.ok("update", "--all", "@latest", "--commit")
     assert "size: xl" in fork.read("a.yaml")
 
 
