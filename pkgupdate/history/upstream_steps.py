@@ -267,8 +267,10 @@ def _versions_between(
     first = named.get(fetched.ref.removeprefix("refs/tags/"))
     last = named.get(target.ref.removeprefix("refs/tags/"))
     if first is None or last is None:
-        between = upstream.history(fetched.commit, target.commit, "", first_parents=False)
-        ids = {commit.commit for commit in between}
+        # Not `history`, which leaves out the merge commits that releases are often tagged on.
+        start = upstream.locked_commit(fetched.commit)
+        upstream.cache_history([start, target.commit])
+        ids = set(upstream.run_query("rev-list", f"{start}..{target.commit}").split())
     for version in versions:
         if version.is_prerelease and not prereleases and version != last:
             continue

@@ -76,6 +76,16 @@ def test_a_walk_does_not_pass_a_major_release_between_its_steps(fork):
     assert "size: xxl" in fork.read("a.yaml")
 
 
+def test_a_walk_by_tags_takes_a_release_that_is_a_merge_commit(fork):
+    git(fork.upstream, "switch", "-qc", "prepare")
+    fork.release(sized("xxl"))
+    git(fork.upstream, "switch", "-q", "main")
+    git(fork.upstream, "merge", "-q", "--no-ff", "--no-edit", "prepare")
+    git(fork.upstream, "tag", "v1.11.0")
+    fork.release(sized("xxxl"), "v1.12.0")
+    assert "Steps (3)" in fork.ok("update", "p@v1.12.0", "--walk=tags", "--dry-run")
+
+
 def test_the_notes_of_every_release_since_are_read(fork):
     notes = (
         "## v1.11.0\n\n- Faster.\n\n## v1.10.0\n\n### Breaking changes\n\n- Drop the `shop` API.\n"
