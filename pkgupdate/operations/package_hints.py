@@ -47,6 +47,8 @@ def name_the_package(name: str, packages: Sequence[Path], words: Sequence[str]) 
 
 
 def _best_suited(packages: Sequence[Path], suits: Callable[[Path], int]) -> list[Path]:
+    if len(packages) == 1:  # no other can be meant, and its own error says more
+        return list(packages)
     ranks: dict[Path, int] = {}
     for package in packages:
         with suppress(PkgUpdateError, OSError):  # the command would fail there too
