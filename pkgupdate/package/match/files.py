@@ -127,7 +127,9 @@ def find_moves(loaded: Loaded) -> tuple[list[Move], list[Decision]]:
         if old in loaded.as_text:
             new = b.pairs[old]
             moves.append(Move(Sides(old, old, new), new, b.heuristic_match(old, LOCAL)))
-    return moves, theirs.unfollowed_move_notes() + ours.unfollowed_move_notes()
+    notes = theirs.unfollowed_move_notes() + ours.unfollowed_move_notes()
+    notes += (note for note in b.unfollowed_move_notes() if note.file in loaded.as_text)
+    return moves, notes
 
 
 def _match_to_yaml_files(matcher: FileMatcher, loaded: Loaded, added: Set[str]) -> None:
@@ -146,6 +148,7 @@ def _match_to_yaml_files(matcher: FileMatcher, loaded: Loaded, added: Set[str]) 
     removed = sorted(filter(may_hold_yaml, original.paths - side.paths - matcher.pairs.keys()))
     candidates = unexplained_yaml_files(loaded, side, added)
     to_yaml = match_plain_files(original, removed, side, candidates, templates)
+    matcher.ambiguous |= to_yaml.ambiguous
     for old in sorted(templates & to_yaml.pairs.keys()):
         if not may_be_copy(original, old, side, to_yaml.pairs[old]):
             continue

@@ -64,6 +64,14 @@ def test_exact_matching_does_not_hide_the_deletion_of_a_renamed_template(templat
     assert texts(local, result) == local and collisions(result)
 
 
+def test_two_copies_of_a_template_that_upstream_deletes_are_reported():
+    template = TEMPLATES["one document"]
+    local = {"one.yaml": edited(template, "first"), "two.yaml": edited(template, "last")}
+    result = merge({"a.yaml": template}, {}, local)
+    assert texts(local, result) == local
+    assert [d.file for d in result.decisions if d.rule is Rule.AMBIGUOUS] == ["a.yaml"]
+
+
 @each_template
 def test_a_template_that_both_deleted_does_not_collide_with_a_new_one(template):
     local = {"ours.yaml": f"{{{{- if .Values.mine }}}}\n{resource('mine')}{END}"}
