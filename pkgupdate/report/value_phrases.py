@@ -65,8 +65,10 @@ def variable_phrases(entry: Entry, notation: Notation) -> Iterator[Phrase]:
     """Yield a phrase for each environment variable that an entry adds or removes as a whole."""
     head = f"{_sign_in(entry.topic, entry.change.sign, notation)}env "
     for variable in _variables(entry.decision):
-        name = notation.code(redact(key_text(variable["name"])))
-        yield Phrase(head, f"{name} {_variable_value(variable, notation)}".rstrip())
+        # In a secret value, even the name is hidden, but the path has it.
+        name = variable_name(entry.decision) or redact(key_text(variable["name"]))
+        value = _variable_value(variable, notation)
+        yield Phrase(head, f"{notation.code(name)} {value}".rstrip())
 
 
 def _variables(decision: Decision) -> list[dict[Value, Value]]:

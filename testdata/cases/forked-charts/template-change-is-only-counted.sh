@@ -9,7 +9,7 @@ mkdir "$T/../tests"; snapshot false > "$T/../tests/expected.yaml"; release v1.0.
 service > "$T/service.yaml"; snapshot true > "$T/../tests/expected.yaml"; echo Notes > "$T/../README.md"
 deployment indexer example.org/indexer:3 > "$T/indexer.yaml"; release v1.0.1
 get v1.0.0
-must update app@v1.0.1 --dry-run; says 'TCP|streams'; says 'Added +Deployment indexer'; says 'indexer:3'
+must update app@v1.0.1 --dry-run; says 'TCP|streams'; says 'Added +Deployment indexer'; says 'indexer 3'
 says 'documentation and tests in 2 files'; clean || fault "the update stops for the expected output of a test"
 must update app@v1.0.1 --dry-run --format details; says 'TCP|streams'; says README.md
 exit 0

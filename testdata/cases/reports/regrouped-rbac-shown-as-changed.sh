@@ -7,7 +7,7 @@ upstream; { role; rule configmaps; rule events; rule pods; } > app/deploy/role.y
 if trigger; then { role; rule configmaps events pods; } > app/deploy/role.yaml; else rule services >> app/deploy/role.yaml; fi; release v1.0.1
 get v1.0.0
 for form in text details markdown; do
-  must update app@v1.0.1 --dry-run --format $form; says 'ClusterRole worker'
+  must update app@v1.0.1 --dry-run --format $form; says 'regrouped'
   grep -q pods "$W/out" && fault "access to pods is listed as changed"
 done
 exit 0

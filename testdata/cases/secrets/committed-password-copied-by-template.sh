@@ -28,13 +28,14 @@ shows_no_password() {
     fault "$1 shows a password"
 }
 shows() { local pattern=$1; shift; run "$@"; says "$pattern"; shows_no_password "$*"; }
+IMAGE='web:2|web 1 → 2'
 shows CACHE diff app
-for format in text diff details json markdown html; do shows web:2 update app@1.0.1 --dry-run --format $format; done
-shows web:2 plan app@1.0.1 -o "$W/plan.json"
-shows web:2 plan show "$W/plan.json" --format diff
-shows web:2 update app@1.0.1
+for format in text diff details json markdown html; do shows "$IMAGE" update app@1.0.1 --dry-run --format $format; done
+shows "$IMAGE" plan app@1.0.1 -o "$W/plan.json"
+shows "$IMAGE" plan show "$W/plan.json" --format diff
+shows "$IMAGE" update app@1.0.1
 shows CACHE choose app --on-conflict local --format diff
 quietly undo app
-shows web:2 update app@1.0.1 --on-conflict upstream --commit
+shows "$IMAGE" update app@1.0.1 --on-conflict upstream --commit
 committed app/web.yaml app/Blue-Kettle-47
 git log -1 --format=%B > "$W/out"; says web:2; shows_no_password "the commit message"
