@@ -14,6 +14,7 @@ import posixpath
 from typing import Final, Literal, NamedTuple
 
 from pkgupdate.document.document import Document
+from pkgupdate.document.values import Value
 from pkgupdate.errors import DocumentError
 
 PATCH_LISTS: Final = ("patches", "patchesStrategicMerge", "patchesJson6902")
@@ -48,6 +49,12 @@ def patch_source(entry: object) -> PatchSource | None:
     if entry.get("path") and isinstance(entry["path"], str):
         return PatchSource("path", entry["path"])
     return None
+
+
+def patch_settings(entry: Value) -> dict[Value, Value]:
+    """Return what an entry has besides its patch, such as `target` and `options`."""
+    fields = entry.items() if isinstance(entry, dict) else ()
+    return {key: value for key, value in fields if key not in ("path", "patch")}
 
 
 def _is_inline_patch(text: str) -> bool:

@@ -13,7 +13,8 @@ instead, since both lists would otherwise have them.
 
 from __future__ import annotations
 
-from collections.abc import Set
+from collections.abc import Mapping, Set
+from itertools import dropwhile
 from typing import NamedTuple
 
 from pkgupdate.document.document import BOM, Document
@@ -28,21 +29,25 @@ from pkgupdate.merge.judge import (
     pick_winner,
     restriction_at,
 )
-from pkgupdate.merge.match.rows import LOCAL, UPSTREAM
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.three_way import Outcome, forced_collision
 from pkgupdate.package.combine.resource_changes import extend_targets, resource_location
 from pkgupdate.package.load.resource import Resource
+from pkgupdate.package.match.directories import Successors
 from pkgupdate.package.match.resources import Unit
+from pkgupdate.package.match.stage import Matched
 from pkgupdate.package.model.spellings import (
     EntryKey,
     Respelling,
     entry_key,
     list_entries,
     move_entries,
+    rename_empty_list,
     respellings,
 )
+from pkgupdate.references.files import find_file_references, relative_path
+from pkgupdate.references.patch_entries import patch_settings
 from pkgupdate.secrets.encryption import is_encrypted
 
 
@@ -53,7 +58,7 @@ class Respelled(NamedTuple):
     decisions: list[Decision]
 
 
-def follow_respellings(unit: Unit, policy: Policy) -> Respelled | None:
+def follow_respellings(unit: Unit, matched: Matched, policy: Policy) -> Respelled | None:
     """Give the versions of a kustomization one spelling. None if they can be merged as they are."""
     original, upstream, local = unit
     if not upstream or not local or not local.is_kustomization:
@@ -67,14 +72,20 @@ def follow_respellings(unit: Unit, policy: Policy) -> Respelled | None:
         return None
     if any(document.duplicate_keys for document in documents):  # these are merged by line
         return None
-    follower = _Follower(documents, resource_location(local, policy), extend_targets(policy, unit))
+    versions = Sides(
+        _Version(before, {}),
+        _Version(documents.upstream, _former_keys(original, upstream, matched.in_upstream)),
+        _Version(documents.local, _former_keys(original, local, matched.in_local)),
+    )
+    follower = _Follower(versions, resource_location(local, policy), extend_targets(policy, unit))
     for respelling in respellings():
         follower.follow(respelling)
     is_unedited = original is not None and original.bare_text == local.bare_text
     is_applied = all(decision.kind is Kind.APPLIED for decision in follower.decisions)
     if not follower.decisions or (is_unedited and is_applied):
         return None
-    return Respelled(Sides(*map(_with_document, unit, follower.documents)), follower.decisions)
+    respelled = (version.document for version in follower.versions)
+    return Respelled(Sides(*map(_with_document, unit, respelled)), follower.decisions)
 
 
 def _may_need_respelling(unit: Unit, policy: Policy) -> bool:
@@ -98,34 +109,105 @@ def _with_document(resource: Resource | None, document: Document) -> Resource | 
     return resource.with_text(BOM * document.bom + document.text)
 
 
+def _former_keys(
+    original: Resource | None, side: Resource, successors: Successors
+) -> Mapping[EntryKey, EntryKey]:
+    """Map the entries of the files that a side renamed to the original's entries."""
+    if original is None:
+        return {}
+    keys = {}
+    for entry in find_file_references(original.part.document.root):
+        old = entry.package_relative_path(original.path)
+        new = successors.current_path(old)
+        if new != old:
+            keys[entry_key(relative_path(new, side.directory))] = entry_key(entry.name)
+    return keys
+
+
+class _Version(NamedTuple):
+    """One version of the kustomization. A renamed file has the key of its original name."""
+
+    document: Document
+    former_keys: Mapping[EntryKey, EntryKey]
+
+    def key(self, entry: Value) -> EntryKey:
+        key = entry_key(entry)
+        return self.former_keys.get(key, key)
+
+    def keys(self, field: str) -> set[EntryKey]:
+        return set(map(self.key, self.entries(field)))
+
+    def entries(self, field: str) -> list[Value]:
+        return list_entries(self.document, field)
+
+    def field(self, name: str) -> MaybeValue:
+        data = self.document.data
+        return data.get(name, MISSING) if isinstance(data, dict) else MISSING
+
+    def settings(self, field: str, key: EntryKey) -> list[dict[Value, Value]]:
+        """Return what each entry with this key has besides its patch, such as a `target`."""
+        return [patch_settings(entry) for entry in self.entries(field) if self.key(entry) == key]
+
+    def with_move(self, respelling: Respelling, keys: Set[EntryKey]) -> _Version:
+        entries = self.entries(respelling.source)
+        own_keys = {entry_key(entry) for entry in entries if self.key(entry) in keys}
+        return self._replace(document=move_entries(self.document, respelling, own_keys))
+
+
 class _Follower:
     """Applies one respelling after the other to the three versions."""
 
-    def __init__(self, documents: Sides[Document], place: Place, policy: Policy) -> None:
-        self.documents = documents
+    def __init__(self, versions: Sides[_Version], place: Place, policy: Policy) -> None:
+        self.versions = versions
         self.decisions: list[Decision] = []
         self._place = place
         self._policy = policy
 
     def follow(self, respelling: Respelling) -> None:
         """Move the entries that a side has moved, in the other versions too."""
-        by_upstream = _moved_entries(self.documents, respelling, UPSTREAM)
-        by_local = _moved_entries(self.documents, respelling, LOCAL)
+        original, upstream, local = self.versions
+        by_upstream = _moved_entries(respelling, original, upstream, local)
+        by_local = _moved_entries(respelling, original, local, upstream)
         if not (by_upstream or by_local):
             return
         verdict = self._judge(respelling, by_upstream)
-        is_withheld = verdict.kind is not Kind.AGREED and verdict.winner != "upstream"
-        moved = by_local if is_withheld else by_upstream | by_local
         try:
-            documents = self.documents.map(lambda d: move_entries(d, respelling, moved))
-            if is_withheld:
-                upstream = _moved_back(documents, respelling, by_upstream - by_local)
-                documents = documents._replace(upstream=upstream)
+            if verdict.kind is Kind.AGREED or verdict.winner == "upstream":
+                self._move(respelling, by_upstream | by_local)
+                self.decisions.append(verdict.decision())
+            else:
+                self._move(respelling, by_local)
+                self._move_back(respelling, by_upstream - by_local, verdict)
         except DocumentError:
-            self.decisions.append(self._unwritable(respelling))
-            return
-        self.documents = documents
-        self.decisions.append(verdict.decision())
+            self.versions = Sides(original, upstream, local)
+            note = f"the entries cannot be moved to `{respelling.target}` safely; check both lists"
+            self._collide(respelling, Rule.NOT_YAML, note)
+
+    def _move(self, respelling: Respelling, keys: Set[EntryKey]) -> None:
+        original, upstream, local = self.versions.map(lambda v: v.with_move(respelling, keys))
+        if keys:  # so that the comments in an empty list merge with those of its successor
+            original = original._replace(document=rename_empty_list(original.document, respelling))
+        self.versions = Sides(original, upstream, local)
+
+    def _move_back(self, respelling: Respelling, keys: Set[EntryKey], verdict: Verdict) -> None:
+        """Take upstream's move back. That collides if the old list cannot say the same."""
+        original, upstream, local = self.versions
+        source, target = respelling.source, respelling.target
+        returning = keys & (original.keys(source) | local.keys(source))
+        is_incomplete = False
+        if respelling.wraps_strings and respelling.is_forward:
+            # The old list runs first, so upstream's new patches above these have to join them.
+            earlier = _keys_until(upstream, target, returning) - original.keys(target)
+            with_settings = {key for key in earlier if any(upstream.settings(target, key))}
+            returning |= earlier - with_settings
+            is_incomplete = bool(with_settings)
+        moved_back = upstream.with_move(respelling.reversed, returning)
+        self.versions = self.versions._replace(upstream=moved_back)
+        if is_incomplete:
+            note = f"`{source}` cannot have the targets or the order of upstream's `{target}`"
+            self._collide(respelling, Rule.RESPELLED, note)
+        else:
+            self.decisions.append(verdict.decision())
 
     def _judge(self, respelling: Respelling, by_upstream: Set[EntryKey]) -> Verdict:
         """Only a move of local entries changes the file, so only that asks the policy."""
@@ -133,11 +215,11 @@ class _Follower:
         if not by_upstream:
             case = self._case(respelling, Sides(source, source, target))
             return pick_winner(Outcome(Kind.KEPT, Rule.RESPELLED, "local"), Policy(), case)
-        if by_upstream.isdisjoint(_keys(self.documents.local, source)):
+        if by_upstream.isdisjoint(self.versions.local.keys(source)):
             case = self._case(respelling, Sides(source, target, target))
             return pick_winner(Outcome(Kind.AGREED, Rule.RESPELLED, "local"), Policy(), case)
         # Policy rules, such as that of `--keep-local`, ask whether the list was edited.
-        lists = self.documents.map(lambda document: _field(document, source))
+        lists = self.versions.map(lambda version: version.field(source))
         outcome = Outcome(Kind.APPLIED, Rule.RESPELLED, "upstream")
         asked = self._case(respelling, lists)
         verdict = pick_winner(outcome, self._policy, asked, self._restriction(respelling))
@@ -154,79 +236,66 @@ class _Follower:
     def _case(self, respelling: Respelling, values: Sides[MaybeValue]) -> Case:
         return Case(self._place, (respelling.source,), values=values)
 
-    def _unwritable(self, respelling: Respelling) -> Decision:
+    def _collide(self, respelling: Respelling, rule: Rule, note: str) -> None:
+        """Report that the local list stays. The policy has had its say."""
         source, target = respelling.source, respelling.target
         case = self._case(respelling, Sides(source, target, source))
-        outcome = forced_collision(Rule.NOT_YAML, "local")
-        note = f"the entries cannot be moved to `{target}` safely; check both lists by hand"
-        return pick_winner(outcome, self._policy, case).decision(note=note)
+        verdict = pick_winner(forced_collision(rule, "local"), Policy(), case)
+        self.decisions.append(verdict.decision(note=note))
 
 
-def _moved_entries(documents: Sides[Document], respelling: Respelling, side: int) -> set[EntryKey]:
-    """Return the entries that belong in the target list, since this side has moved them there."""
-    original, mover = documents.original, documents[side]
-    other = documents.local if side == UPSTREAM else documents.upstream
+def _moved_entries(
+    respelling: Respelling, original: _Version, mover: _Version, other: _Version
+) -> set[EntryKey]:
+    """Return the entries that belong in the target list, since one side has moved them there."""
     source, target = respelling.source, respelling.target
-    arrived = _keys(mover, target) - _keys(original, target)
-    if not arrived:
-        return set()
-    left_behind = _keys(mover, source)
-    # If both sides added an entry, each in a different list, it goes to the newer one.
-    candidates = _keys(original, source)
-    if respelling.is_forward:
-        candidates = candidates | _keys(other, source)
+    arrived = mover.keys(target) - original.keys(target)
+    left_behind = mover.keys(source)
+    candidates = original.keys(source)
+    if respelling.is_forward:  # an entry that each side added to a different list goes to the newer
+        candidates |= other.keys(source)
     moved = (candidates & arrived) - left_behind
     if not respelling.keeps_meaning:
-        return {key for key in moved if _is_same_entry(documents, respelling, side, key)}
-    if not respelling.is_forward:
-        return {key for key in moved if respelling.can_move(documents, key)}
-    if _keys(original, source) and not left_behind:  # the side has given up the list
+        return {key for key in moved if _has_same_target(respelling, key, original, mover, other)}
+    if not respelling.is_forward:  # a bare string has no room for settings
+        settings = {
+            key: original.settings(source, key) + other.settings(source, key) for key in moved
+        }
+        return {key for key in moved if not any(settings[key])}
+    has_emptied_list = bool(original.keys(source) and arrived) and not left_behind
+    if has_emptied_list or _has_renamed_key(respelling, original, mover):
         return candidates
     return moved | (_additions_after(moved, original, other, source) - left_behind)
 
 
-def _is_same_entry(
-    documents: Sides[Document], respelling: Respelling, side: int, key: EntryKey
+def _has_renamed_key(respelling: Respelling, original: _Version, mover: _Version) -> bool:
+    """Return whether a side replaced the key. Scaffolded lists often have only comments."""
+    source, target = respelling.source, respelling.target
+    has_lost_old = original.field(source) is not MISSING and mover.field(source) is MISSING
+    has_gained_new = original.field(target) is MISSING and mover.field(target) is not MISSING
+    return has_lost_old and has_gained_new
+
+
+def _has_same_target(
+    respelling: Respelling, key: EntryKey, original: _Version, mover: _Version, other: _Version
 ) -> bool:
     """Return whether the other side has not edited a JSON patch's entry.
 
     Its target may name what a prefix or namespace makes of a resource, which `patches` never see.
     """
-    other = documents.local if side == UPSTREAM else documents.upstream
-    before = _entries_with_key(documents.original, respelling.source, key)
-    unchanged = before or _entries_with_key(documents[side], respelling.target, key)
-    return _entries_with_key(other, respelling.source, key) in ([], unchanged)
+    unchanged = original.settings(respelling.source, key) or mover.settings(respelling.target, key)
+    return other.settings(respelling.source, key) in ([], unchanged)
 
 
 def _additions_after(
-    moved: Set[EntryKey], original: Document, other: Document, source: str
+    moved: Set[EntryKey], original: _Version, other: _Version, source: str
 ) -> set[EntryKey]:
     """Return the other side's new entries below a moved one, which have to stay later than it."""
-    additions = set()
-    is_below = False
-    known = _keys(original, source)
-    for key in map(entry_key, list_entries(other, source)):
-        is_below = is_below or key in moved
-        if is_below and key not in known:
-            additions.add(key)
-    return additions
+    keys = map(other.key, other.entries(source))
+    return set(dropwhile(lambda key: key not in moved, keys)) - original.keys(source)
 
 
-def _moved_back(
-    documents: Sides[Document], respelling: Respelling, keys: Set[EntryKey]
-) -> Document:
-    """Return upstream's version without its move. Its new entries stay where they are."""
-    known = _keys(documents.original, respelling.source) | _keys(documents.local, respelling.source)
-    return move_entries(documents.upstream, respelling.reversed, keys & known)
-
-
-def _keys(document: Document, field: str) -> set[EntryKey]:
-    return {entry_key(entry) for entry in list_entries(document, field)}
-
-
-def _entries_with_key(document: Document, field: str, key: EntryKey) -> list[Value]:
-    return [entry for entry in list_entries(document, field) if entry_key(entry) == key]
-
-
-def _field(document: Document, name: str) -> MaybeValue:
-    return document.data.get(name, MISSING) if isinstance(document.data, dict) else MISSING
+def _keys_until(version: _Version, field: str, wanted: Set[EntryKey]) -> set[EntryKey]:
+    """Return the keys of a list, up to the last of the wanted ones."""
+    from_end = map(version.key, reversed(version.entries(field)))
+    return set(dropwhile(lambda key: key not in wanted, from_end))

@@ -84,7 +84,7 @@ def _merge_with_kustomizations(
     units = list(matched.units)
     respellings = {}
     for index, unit in enumerate(matched.units):
-        if respelled := follow_respellings(unit, loaded.policy):
+        if respelled := follow_respellings(unit, matched, loaded.policy):
             units[index], respellings[index] = respelled
             merger.respelled.add(respelled.unit.local)
     removed = loaded.sources.original.paths - loaded.sources.upstream.paths

@@ -10,7 +10,7 @@ patches:
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Hashable, Iterable, Iterator, Sequence, Set
+from collections.abc import Hashable, Iterator, Sequence, Set
 from functools import cache
 from typing import Final, NamedTuple, TypeAlias
 
@@ -61,14 +61,6 @@ class Respelling(NamedTuple):
             goes_first=not self.goes_first,
         )
 
-    def can_move(self, documents: Iterable[Document], key: EntryKey) -> bool:
-        """Return whether no version of an entry loses a field in the target list."""
-        for document in documents:
-            for entry in list_entries(document, self.source):
-                if entry_key(entry) == key and isinstance(entry, dict) and len(entry) > 1:
-                    return False
-        return True
-
 
 @cache
 def respellings() -> Sequence[Respelling]:
@@ -111,6 +103,15 @@ def move_entries(document: Document, respelling: Respelling, keys: Set[EntryKey]
     else:
         moved = _with_transplanted_entries(respelled, respelling, chosen)
     return _with_lost_comments(moved, document, respelling.target, keys)
+
+
+def rename_empty_list(document: Document, respelling: Respelling) -> Document:
+    """Give a list without entries its new key, unless that exists. Raises DocumentError."""
+    fields = document.data if isinstance(document.data, dict) else {}
+    is_empty = respelling.source in fields and not list_entries(document, respelling.source)
+    if not is_empty or respelling.target in fields:
+        return document
+    return _with_renamed_list(document, respelling)
 
 
 def _with_respelled_entries(

@@ -118,3 +118,44 @@ def test_an_unlisted_patch_stays_unlisted_if_it_is_renamed_and_respelled(is_dele
     result = merge({FILE: OLD} | patch | other, upstream, local)
     assert texts(local, result)[FILE] == "patches: [{path: b.yaml}]\n"
     assert not collisions(result)
+
+
+def test_a_withheld_respelling_keeps_the_order_of_upstreams_patches():
+    upstream = "patches: [{path: new.yaml}, {path: a.yaml}, {path: b.yaml}, {path: last.yaml}]\n"
+    text, _ = merged(OLD, upstream, OWN, Policy(rules=(KEEP_LOCAL,)))
+    assert yaml.safe_load(text) == {
+        "patchesStrategicMerge": ["new.yaml", "a.yaml", "b.yaml", "own.yaml"],
+        "patches": [{"path": "last.yaml"}],
+    }
+
+
+@pytest.mark.parametrize("first", ["", "{path: a.yaml}, "])
+def test_a_withheld_respelling_collides_if_the_old_list_would_lose_a_target(first):
+    name = "new" if first else "a"
+    upstream = f"patches: [{{path: {name}.yaml, target: {{kind: Job}}}}, {first}{{path: b.yaml}}]\n"
+    text, decisions = merged(OLD, upstream, OWN, Policy(rules=(KEEP_LOCAL,)))
+    assert OWN in text
+    assert decisions[0] == "collision respelled"
+
+
+def test_an_uncommented_entry_follows_a_list_that_has_only_comments():
+    original = "patchesStrategicMerge:\n#- a.yaml\n#- b.yaml\n\nnamespace: shop\n"
+    upstream = "patches:\n#- path: a.yaml\n#- path: b.yaml\n\nnamespace: shop\n"
+    text, _ = merged(original, upstream, original.replace("#- a", "- a"))
+    assert yaml.safe_load(text) == {"patches": [{"path": "a.yaml"}], "namespace": "shop"}
+
+
+def test_an_unlisted_json_patch_stays_unlisted_if_it_is_renamed_and_respelled():
+    patch = "- op: replace\n  path: /spec/replicas\n  value: 3\n"
+    original = {FILE: json_patches("patchesJson6902", "a"), "a.yaml": patch}
+    upstream = {FILE: json_patches("patches", "a").replace("a.yaml", "b.yaml"), "b.yaml": patch}
+    local = original | {FILE: "namespace: own\n"}
+    assert texts(local, merge(original, upstream, local))[FILE] == "namespace: own\n"
+
+
+def test_a_renamed_patch_stays_before_an_own_one_in_a_list_that_was_not_respelled():
+    files = {"a.yaml": resource("web"), "b.yaml": resource("db")}
+    upstream = {FILE: NEW.replace("a.yaml", "web.yaml"), "web.yaml": files["a.yaml"]}
+    local = files | {FILE: OWN, "own.yaml": resource("own")}
+    result = merge(files | {FILE: NEW}, upstream | {"b.yaml": files["b.yaml"]}, local)
+    assert texts(local, result)[FILE] == OWN.replace("a.yaml", "web.yaml")
