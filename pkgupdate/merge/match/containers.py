@@ -1,16 +1,16 @@
 """Decide whether a container with a new name may be an old one, or replaces it.
 
 Unrelated containers share most of their values: the security context, requests and pull policy.
-So similarity counts only if the images are related, and the shell script, if any, is the same.
+So similarity counts only if the images and executables are related, and any shell script is equal.
 """
 
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Collection, Hashable
+from collections.abc import Collection, Hashable, Iterator
 from typing import Final
 
-from pkgupdate.document.values import Value, key_text
+from pkgupdate.document.values import MaybeValue, Value, key_text
 from pkgupdate.matching.in_place import similarity_after_rename
 from pkgupdate.matching.scores import leaf_features
 from pkgupdate.merge.match.cli_flags import has_shell_script
@@ -48,14 +48,29 @@ def renamed_container_score(old: Value, new: Value) -> float:
 
     It is 0 for containers that run different programs.
     """
-    if not are_related_images(container_image(old), container_image(new)):
+    if not _run_related_programs(old, new):
         return 0.0
     assert isinstance(old, dict) and isinstance(new, dict)
-    if _shell_command(old) != _shell_command(new):
-        return 0.0
     before, after = (Counter(leaf_features(non_key_fields(c, ["name"]))) for c in (old, new))
     old_name, new_name = (key_text(container.get("name", "")) for container in (old, new))
     return similarity_after_rename(before, after, old_name, new_name)
+
+
+def _run_related_programs(old: Value, new: Value) -> bool:
+    """One image, such as busybox or postgres, may run `sysctl` in one container and `wget` next."""
+    if not are_related_images(container_image(old), container_image(new)):
+        return False
+    assert isinstance(old, dict) and isinstance(new, dict)
+    if _shell_command(old) != _shell_command(new):
+        return False
+    before, after = _executable(old), _executable(new)
+    return not before or not after or _are_related_names(before, after)
+
+
+def _executable(container: dict[Value, Value]) -> str:
+    """Return the file name of the command; '' if the image's entrypoint runs."""
+    command = container.get("command")
+    return key_text(command[0]).rpartition("/")[2] if isinstance(command, list) and command else ""
 
 
 def _shell_command(container: dict[Value, Value]) -> Hashable:
@@ -79,8 +94,11 @@ def are_related_images(one: str, other: str) -> bool:
     """
     if not one or not other:
         return False
-    first, second = base_name(image_name(one)), base_name(image_name(other))
-    return first == second or not _product_words(first).isdisjoint(_product_words(second))
+    return _are_related_names(base_name(image_name(one)), base_name(image_name(other)))
+
+
+def _are_related_names(one: str, other: str) -> bool:
+    return one == other or not _product_words(one).isdisjoint(_product_words(other))
 
 
 def _product_words(name: str) -> set[str]:
@@ -89,15 +107,27 @@ def _product_words(name: str) -> set[str]:
     return set(_WORD.findall(name)).difference(profile("generic_image_word"))
 
 
-def run_related_images(old_images: Collection[str], new_images: Collection[str]) -> bool:
-    """Return whether two workloads run related images, apart from added or else removed ones.
+def containers_in(data: MaybeValue) -> Iterator[Value]:
+    """Yield the maps that have an image, at any depth."""
+    if isinstance(data, dict):
+        if container_image(data):
+            yield data
+        for value in data.values():
+            yield from containers_in(value)
+    elif isinstance(data, list):
+        for value in data:
+            yield from containers_in(value)
 
-    One related image is not enough, since different workloads have the same sidecar.
+
+def have_related_containers(olds: Collection[Value], news: Collection[Value]) -> bool:
+    """Return whether two workloads run related programs, apart from added or else removed ones.
+
+    One related container is not enough, since different workloads have the same sidecar.
     """
 
-    def are_all_continued(images: Collection[str], others: Collection[str]) -> bool:
-        return all(any(are_related_images(image, other) for other in others) for image in images)
+    def are_all_continued(containers: Collection[Value], others: Collection[Value]) -> bool:
+        return all(any(_run_related_programs(c, other) for other in others) for c in containers)
 
-    if not old_images or not new_images:
+    if not olds or not news:
         return False
-    return are_all_continued(old_images, new_images) or are_all_continued(new_images, old_images)
+    return are_all_continued(olds, news) or are_all_continued(news, olds)

@@ -6,10 +6,13 @@ Equal content is not enough: the autoscaler of `web` may have been replaced by t
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Mapping, Set
+from contextlib import suppress
 from typing import TypeAlias
 
+from pkgupdate.document.values import Value
+from pkgupdate.errors import DocumentError
 from pkgupdate.matching.scores import Feature
-from pkgupdate.merge.match.containers import run_related_images
+from pkgupdate.merge.match.containers import containers_in, have_related_containers
 from pkgupdate.merge.match.same_item import shares_words
 from pkgupdate.package.load.resource import Resource
 from pkgupdate.package.match.surroundings import MatchContext
@@ -98,14 +101,14 @@ def _is_workload_with_same_pods(old: Resource, new: Resource) -> bool:
 
 
 def run_different_programs(olds: Iterable[Resource], news: Iterable[Resource]) -> bool:
-    """Return whether either version has a workload, and their images are not related."""
-    before, after = _images(olds), _images(news)
-    return bool(before or after) and not run_related_images(before, after)
+    """Return whether either version has a workload, and their programs are not related."""
+    before, after = _containers(olds), _containers(news)
+    return bool(before or after) and not have_related_containers(before, after)
 
 
 def names_different_workloads(around: MatchContext, old: Resource, new: Resource) -> bool:
     """Return whether two resources without images have the names of unrelated workloads."""
-    if _images([old, new]):
+    if _containers([old, new]):
         return False
 
     def with_same_name(resource: Resource, by_word: Mapping[str, list[Resource]]) -> list[Resource]:
@@ -116,12 +119,13 @@ def names_different_workloads(around: MatchContext, old: Resource, new: Resource
     return run_different_programs(with_same_name(old, before), with_same_name(new, after))
 
 
-def _images(resources: Iterable[Resource]) -> set[str]:
-    images: set[str] = set()
+def _containers(resources: Iterable[Resource]) -> list[Value]:
+    containers: list[Value] = []
     for resource in resources:
-        quoted = (text for path, text in resource.key_strings if path[-1:] == ("image",))
-        images.update(text.strip("'\"") for text in quoted)
-    return images
+        if "image" in resource.part.text:
+            with suppress(DocumentError):
+                containers += containers_in(resource.part.document.data)
+    return containers
 
 
 def metadata_name(resource: Resource) -> str:

@@ -5,7 +5,7 @@ import yaml
 
 from pkgupdate.api import merge_yaml
 from pkgupdate.merge.decisions import Kind
-from pkgupdate.merge.match.containers import are_related_images, run_related_images
+from pkgupdate.merge.match.containers import are_related_images, have_related_containers
 from pkgupdate.merge.policy import Policy
 
 BOILERPLATE = {"imagePullPolicy": "Always", "tty": True, "securityContext": {"runAsUser": 1}}
@@ -84,6 +84,7 @@ def test_a_shell_must_keep_its_script(script, name):
         ("example.org/proxy:1", "localhost:5000/team/proxy@sha256:ab", True),
         ("shop-server", "shop_agent", True),
         ("kube-mail-exporter", "kube-shop-exporter", False),
+        ("csi-attacher", "csi-resizer", False),
         ("acme/shop:v1", "acme/mail:v1", False),
         ("shop-2", "mail-2", False),
         ("{{ .Values.shop.image }}", "{{ .Values.mail.image }}", False),
@@ -104,4 +105,18 @@ def test_related_images(one, other, are_related):
     ],
 )
 def test_related_workloads(before, after, are_related):
-    assert run_related_images(before.split(), after.split()) is are_related
+    olds, news = ([*map(container, side.split())] for side in (before, after))
+    assert have_related_containers(olds, news) is are_related
+
+
+@pytest.mark.parametrize(("command", "name"), [("/bin/pool-allocator", "new"), ("wget", "old")])
+def test_one_image_must_run_a_related_executable(command, name):
+    old = container("old", "box:1", command=["/usr/bin/pool-controller"])
+    new = container("new", "box:1", command=[command])
+    assert edited_names(merge([MAIN, old], [MAIN, new])) == [name]
+
+
+def test_workloads_with_different_shell_scripts_are_not_related():
+    backup, purge = (container("job", "db:1", command=["sh", "-c", s]) for s in ("dump", "purge"))
+    assert have_related_containers([backup], [backup])
+    assert not have_related_containers([backup], [purge])
