@@ -217,7 +217,7 @@ def test_the_main_path_names_functions_that_exist() -> None:
 
 def test_the_rule_table_names_existing_files() -> None:
     page = (PROGRAM.parent / "docs" / "architecture.md").read_text()
-    table = page.partition("## Where each subject lives")[2].partition("\n## ")[0]
+    table = page.partition("## What all commands share")[2].partition("\n## ")[0]
     files = re.findall(r"`([\w/]+\.py)`", table)
     assert len(files) > 10
     assert not [file for file in files if not (PROGRAM / file).is_file()]
