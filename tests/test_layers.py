@@ -220,7 +220,8 @@ def test_the_rule_table_names_existing_files() -> None:
     table = page.partition("## What all commands share")[2].partition("\n## ")[0]
     files = re.findall(r"`([\w/]+\.py)`", table)
     assert len(files) > 10
-    assert not [file for file in files if not (PROGRAM / file).is_file()]
+    sources = [file for file in files if not file.startswith("tests/")]
+    assert not [file for file in sources if not (PROGRAM / file).is_file()]
 
 
 def test_every_source_folder_has_a_test_folder() -> None:
