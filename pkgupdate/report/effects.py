@@ -38,6 +38,7 @@ from pkgupdate.report.entries import (
     RBAC_KINDS,
     Entry,
     Topic,
+    adds_file,
     may_add_access,
     whole_list,
 )
@@ -48,6 +49,7 @@ from pkgupdate.report.message import (
 )
 from pkgupdate.report.report import Item, Report
 from pkgupdate.secrets.printable import printable
+from pkgupdate.util.file_names import MANIFEST_SUFFIXES
 
 _LONG_TEXT: Final = 200
 """Edits to a string with more lines, such as a dashboard, come after the settings."""
@@ -76,7 +78,19 @@ def classify_changes(report: Report) -> list[Entry]:
         entries = with_resources_read(entries, report)
     if any(entry.decision.removes_patch for entry in entries):
         entries = _with_unused_patches(entries, report)
+    if possible_patches := [entry.decision for entry in entries if _may_add_json_patch(entry)]:
+        from pkgupdate.report.json_patches import fields_set_by_new_patches
+
+        fields = fields_set_by_new_patches(possible_patches, report)
+        entries += (_make_entry(Item(decision, "upstream"), names) for decision in fields)
     return _with_moved_variables([_as_routine_if_empty(entry, report) for entry in entries])
+
+
+def _may_add_json_patch(entry: Entry) -> bool:
+    """A strategic merge patch may also be rewritten as a list of operations."""
+    decision = entry.decision
+    is_rewritten = not decision.path and isinstance(decision.result, list)
+    return is_rewritten or (adds_file(entry) and decision.file.endswith(MANIFEST_SUFFIXES))
 
 
 def _with_unused_patches(entries: list[Entry], report: Report) -> list[Entry]:

@@ -47,7 +47,7 @@ class Topic(StrEnum):
     MOVED = "Renamed or moved"
     RULES = "Prometheus rules"
     OTHER = "Other changes"
-    SWITCHED_OFF = "Switched off"
+    SWITCHED_OFF = "Not rendered"
     CHART_FILES = "Other files"
     SAMPLES = "Samples"
     ROUTINE = "Routine changes"

@@ -11,7 +11,7 @@ get v1.0.0; mkdir base prod; helm_release 'replicas: 2' > base/release.yaml; ech
 printf 'resources: [../base]\npatches: [{path: values.yaml}]\n' > prod/kustomization.yaml
 helm_release 'cluster: prod' > prod/values.yaml; save fork
 must update app@v1.0.1 --dry-run; clean || fault "the update stops, although the overlay has the value, and no agent"
-says 'Switched off +templates/agent.yaml'
+says 'Not rendered +templates/agent.yaml'
 helm_release 'cluster: prod' 'agent: true' > prod/values.yaml; save agent
 must update app@v1.0.1 --dry-run; needs_review new-privileges
 helm_release 'replicas: 3' > prod/values.yaml; save forget
