@@ -106,6 +106,7 @@ def check_builds(
         why = "neither kustomize nor kubectl is on PATH" if is_enabled else "`build` is off"
         findings.note_nothing_built(why)
         report = replace(findings.report([]), users=users, comparisons=comparisons)
+        report.used_from_outside = _used_from_outside(affected, update)
         return charts.added_to(report) if charts else report
     inputs = {path for target in affected for path in target.after.files}
     inputs.update(charts.inputs if charts else ())
@@ -120,11 +121,20 @@ def check_builds(
         check.note_rejections(deployed)
     report = replace(findings.report(builds), users=users, outputs=check.outputs)
     report.comparisons = comparisons
+    report.used_from_outside = _used_from_outside(affected, update)
     checked = {build.path for build in builds if build.status not in ("skipped", "broken")}
     report.checked = [target for target in targets.all if target.name in checked]
     if (built := check.complete_output(affected)) is not None:
         report.undeployed_images = undeployed_images(update, built)
     return charts.added_to(report) if charts else report
+
+
+def _used_from_outside(targets: Sequence[Target], update: RepositoryUpdate) -> set[str]:
+    paths: set[str] = set()
+    for target in targets:
+        if target.is_outside or target.is_deployer:
+            paths.update(target.before.files, target.after.files)
+    return {relative_path(path, update.package) for path in paths if update.is_in_package(path)}
 
 
 class _Jobs(NamedTuple):

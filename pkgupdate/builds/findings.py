@@ -80,6 +80,7 @@ class BuildReport:
     renders: each forked chart that renders before and after, once for each set of values.
     rendered_templates: those of which the renders show all that is deployed.
     undeployed_files: the documentation and tests of those charts, which may look like manifests.
+    used_from_outside: the files that an affected overlay or deployer reads, from the package.
     """
 
     warnings: list[MergeWarning]
@@ -95,6 +96,7 @@ class BuildReport:
     renders: Sequence[Render] = ()
     rendered_templates: set[str] = field(default_factory=set)
     comparisons: Comparisons | None = None
+    used_from_outside: set[str] = field(default_factory=set)
     chart_uses: Callable[[str], Sequence[ChartUse]] = lambda folder: ()
     undeployed_files: set[str] = field(default_factory=set)
 

@@ -312,6 +312,7 @@ def _add_builds(
     plan.found = replace(
         plan.found,
         builds=tuple(report.builds),
+        side_files=tuple(p for p in plan.found.side_files if p not in report.used_from_outside),
         undeployed_images=report.undeployed_images,
         objects=as_deployed_by(report.users, plan.found.objects),
     )

@@ -279,6 +279,9 @@ FOREIGN = account_subject("next") | {"namespace": "kube-system"}
         pytest.param([], [*READER, account("web"), workload("b", "web")], False, id="same-account"),
         pytest.param(OLD_WEB, [*READER, *NEXT, *SUCCESSOR], True, id="old-workload-stays"),
         pytest.param(
+            [], [*READER, account("web"), *NEXT, *SUCCESSOR], True, id="old-binding-stays"
+        ),
+        pytest.param(
             [],
             [role("reader-2", rule("get list patch", "secrets")), NEXT[1], *SUCCESSOR],
             True,

@@ -177,8 +177,14 @@ class AccessComparison:
 
     def _retired_accounts_beside(self, account: Subject) -> list[Subject]:
         """In a different namespace, the release could declare an account that somebody else has."""
-        retired = self._retired_accounts
-        return [old for old in retired if may_be_same_namespace(old.namespace, account.namespace)]
+        bound = [subject for binding in self._new.bindings for subject in binding.subjects]
+        beside = []
+        for old in self._retired_accounts:
+            # Access that a different account keeps is copied, and does not pass.
+            keeps_access = old.name != account.name and _has_account(bound, old)
+            if may_be_same_namespace(old.namespace, account.namespace) and not keeps_access:
+                beside.append(old)
+        return beside
 
     @cached_property
     def _retired_accounts(self) -> list[Subject]:
