@@ -88,6 +88,7 @@ class Change(NamedTuple):
     is_image_step: it stands for many images that get the same version.
     has_rbac: the added file has a role or a binding.
     needs_groups: the role keeps such a resource in a different API group than the lost `grant`'s.
+    container: whose flag it is, if the pod has several containers.
     """
 
     sign: str
@@ -105,6 +106,7 @@ class Change(NamedTuple):
     is_image_step: bool = False
     has_rbac: bool = False
     needs_groups: bool = False
+    container: str = ""
 
 
 class Name(NamedTuple):

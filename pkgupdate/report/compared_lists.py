@@ -8,7 +8,7 @@ from functools import partial
 from typing import TYPE_CHECKING, Final, TypeAlias
 
 from pkgupdate.document.values import MISSING, MaybeValue, key_text
-from pkgupdate.field_paths import Path
+from pkgupdate.field_paths import Keyed, Path
 from pkgupdate.merge.decisions import Decision
 from pkgupdate.merge.resource_id import parse_resource_id
 from pkgupdate.report.brief import (
@@ -21,6 +21,7 @@ from pkgupdate.report.brief import (
 )
 from pkgupdate.report.command_lines import flag_changes, is_clear_by_item
 from pkgupdate.report.entries import (
+    NOT_DESCRIBED,
     RBAC_KINDS,
     ROLE_RULES,
     Entry,
@@ -67,7 +68,28 @@ def _with_lists_compared(entries: list[Entry], versions: ResourceVersions) -> li
             for position in group:
                 if not _is_image_item(entries[position]):
                     compared[position] = entries[position]._replace(topic=topic, change=change)
+        if container := _one_of_several_containers(members[0].decision, path, versions):
+            for position in group:
+                compared[position] = _in_container(compared[position], container)
     return compared
+
+
+def _one_of_several_containers(decision: Decision, path: Path, versions: ResourceVersions) -> str:
+    """Name the container of a command line, unless the workload's name implies it."""
+    if len(path) < 3 or not isinstance(path[-2], Keyed):
+        return ""
+    _, containers = versions.field_versions(decision, path[:-2]) or (MISSING, MISSING)
+    if path[-3] == "containers" and isinstance(containers, list) and len(containers) == 1:
+        return ""
+    name, _, _ = short_field_name(decision._replace(path=path, names=())).rpartition(" ")
+    return name
+
+
+def _in_container(entry: Entry, container: str) -> Entry:
+    if entry.change is NOT_DESCRIBED:
+        return entry
+    lines = tuple(line._replace(container=container) for line in entry.change.lines)
+    return entry._replace(change=entry.change._replace(container=container, lines=lines))
 
 
 def _describe_rules(entries: Sequence[Entry], read: _ReadVersions) -> tuple[Topic, Change] | None:

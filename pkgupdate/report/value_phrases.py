@@ -37,7 +37,6 @@ _WHOLE_WIDTH: Final = 400
 _MIN_FOLDED: Final = 3
 _MAX_FOLDED: Final = 20
 _FLAG: Final = regex(r"--[^=\s]*[= ]")
-_COMMAND_LINE: Final = regex(r"(?:^| )(?:args|command)$")
 _KEY_SOURCES: Final = {"configMapKeyRef": "ConfigMap", "secretKeyRef": "Secret"}
 
 
@@ -53,10 +52,10 @@ def line_phrase(change: Change, notation: Notation) -> Phrase:
 
 
 def flag_phrase(flag: Change, list_name: str, topic: Topic, notation: Notation) -> Phrase:
-    """Word an item of a list. A flag needs only its container, so that equal flags fold."""
+    """Word an item of a list. A flag needs no name of the list, so that equal flags fold."""
     sign = _sign_in(topic, flag.sign, notation)
     is_flag = (flag.old or flag.new).startswith("--")
-    name = _COMMAND_LINE.sub("", list_name) if is_flag else list_name
+    name = flag.container if is_flag else list_name
     head = f"{sign}{notation.text(name)} " if name else sign
     if notation.shows_what_runs:
         notation = notation._replace(values_width=_FLAG_WIDTH)

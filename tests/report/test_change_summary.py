@@ -104,3 +104,10 @@ def test_the_same_change_in_many_items_is_folded():
         return {"s.yaml": f"{head}spec: {{ports: [{items}]}}\n"}
 
     assert "3 × ports.appProtocol http → grpc" in summary(ports("http"), ports("grpc"))
+
+
+def test_a_flag_names_its_container_if_the_pod_has_several():
+    def with_sidecar(flags):
+        return {"w.yaml": f"{deployment()}      - {{name: proxy, image: p, args: [{flags}]}}\n"}
+
+    assert "+ proxy --tls" in summary(with_sidecar("--v=1"), with_sidecar("--v=1, --tls"))
