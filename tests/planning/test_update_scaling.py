@@ -205,8 +205,9 @@ def test_an_update_loads_only_what_it_needs(up: Repo, use: Repo) -> None:
     package = fork(up, use, 3, 1, 1)
     target = f"{package}@{git(up.path, 'rev-parse', 'v1')}"
     writing = {"pkgupdate.document.write.edits", "pkgupdate.journal.journal"}
-    assert modules("update", target) == {"yaml", *writing}  # the ref alone is new
-    assert modules("update", target, "--allow-dirty") == {"yaml"}
+    # The ref alone is new. A copy at a commit compares the releases, to advise the newest.
+    assert modules("update", target) == {"yaml", "nodesemver", *writing}
+    assert modules("update", target, "--allow-dirty") == {"yaml", "nodesemver"}
     use.commit({})
     assert modules("update", f"{package}@v2") == {
         "yaml",
