@@ -97,14 +97,23 @@ def test_warm_cache_avoids_downloading_again(up: Repo, use: Repo) -> None:
     assert subcommands(log) == ["config", "fetch", "cat-file"]
 
 
-def test_up_to_date_commit_starts_no_git_process(up: Repo, use: Repo) -> None:
+def test_up_to_date_commit_only_looks_for_a_newer_release(up: Repo, use: Repo) -> None:
     package = fork(up, use, 3, 1, 1)
     commit = git(up.path, "rev-parse", "v1")
     log: list[str] = []
     tree = CountingTree(package)
-    plan_in_memory(tree, ref=commit, log=log.append)
-    assert not log
+    plan = plan_in_memory(tree, ref=commit, log=log.append)
+    assert plan.packages[0].newer == "v2"
+    assert subcommands(log) == ["config", "ls-remote", "fetch", "cat-file"]
     assert set(tree.was_read) == {"Kptfile"}
+
+
+def test_up_to_date_commit_needs_no_reachable_upstream(up: Repo, use: Repo) -> None:
+    package = fork(up, use, 3, 1, 1)
+    commit = git(up.path, "rev-parse", "v1")
+    up.path.rename(up.path.with_name("gone"))
+    plan = plan_in_memory(CountingTree(package), ref=commit)
+    assert plan.packages[0].record.is_newer_unknown
 
 
 def test_only_two_commits_are_fetched(up: Repo, use: Repo, tmp_path: Path) -> None:
