@@ -21,6 +21,7 @@ from pkgupdate.builds.gitops_deployer import (
 )
 from pkgupdate.builds.resources import resources_behind_links
 from pkgupdate.package.checks.deployers import SyncPolicy
+from pkgupdate.package.model.file_types import KUSTOMIZE_GROUP
 from pkgupdate.package.model.kustomization import Kustomization
 from pkgupdate.package.model.manifests import split_manifests
 from pkgupdate.package.model.sources import path_in
@@ -276,7 +277,7 @@ def _problem(path: str, documents: list[Manifest], text: str) -> str:
         if not document.kind:
             looks_like_resource = index > 0 or all(word in text for word in _RESOURCE_WORDS)
             return "it has a document that is no resource" if looks_like_resource else ""
-        if document.group == "kustomize.config.k8s.io":
+        if document.group == KUSTOMIZE_GROUP:
             return "it is a kustomization, which a `directory` source does not build"
         is_named = document.name or value_at_path(document.data, "metadata.generateName")
         if not is_named and not document.is_list:

@@ -29,7 +29,7 @@ from pkgupdate.krm.packages_on_disk import PackagesOnDisk
 from pkgupdate.krm.resource_list import plain_documents
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.checks.routine.documents import is_never_deployed
-from pkgupdate.package.model.file_types import Route, file_type
+from pkgupdate.package.model.file_types import KUSTOMIZE_GROUP, Route, file_type
 from pkgupdate.package.model.identity import Identity, document_identity, parse_identity
 from pkgupdate.package.model.krmignore import Ignore
 from pkgupdate.package.model.sources import FilteredTree
@@ -37,7 +37,7 @@ from pkgupdate.package.model.subpackages import find_kptfile
 from pkgupdate.package.tree import Entries, FileEntry, FileKind, Tree, blob_id
 from pkgupdate.util.file_names import MANIFEST_SUFFIXES
 
-_NAMELESS_GROUP = "kustomize.config.k8s.io"
+_NAMELESS_GROUP = KUSTOMIZE_GROUP
 """kpt accepts resources of this group without a name."""
 
 

@@ -12,7 +12,7 @@ from collections.abc import Iterator
 
 from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.document.values import MISSING, Value
-from pkgupdate.field_paths import Foreign, Path, Segment
+from pkgupdate.field_paths import Foreign, Path, Segment, pointer_path
 from pkgupdate.merge.decisions import Decision, Subject
 from pkgupdate.package.model.kustomization import patch_files
 from pkgupdate.package.model.manifests import split_manifests
@@ -25,13 +25,17 @@ def fields_set_by_new_patches(decisions: list[Decision], report: Report) -> Iter
 
     decisions: those that add a file, or replace all of its content.
     """
-    after = {c.path: decode_lenient(c.after.content) for c in report.changes if c.after}
+    after = {change.path: change.after for change in report.changes if change.after}
+
+    def read(path: str) -> str:
+        return decode_lenient(after[path].content)
+
     # A kustomization that gains a patch changes too.
-    listed = patch_files(after, after.__getitem__)
+    listed = patch_files(after, read)
     for decision in decisions:
         if decision.file not in listed or decision.file not in after:
             continue
-        fields = [*_set_fields(decision.file, after[decision.file])]
+        fields = [*_set_fields(decision.file, read(decision.file))]
         if decision.is_secret or not _may_show(decision.file, fields, report):
             continue
         addition = decision._replace(subject=Subject.VALUE, resource="", note="")
@@ -54,13 +58,12 @@ def _set_fields(file: str, text: str) -> Iterator[tuple[Path, Value]]:
                 continue
             # Only the resource has the name that would show `env/0/value` to be a password.
             if value not in (None, [], {}) and not pointer.endswith("/value"):
-                yield tuple(map(_segment, pointer.split("/")[1:])), value
+                yield tuple(map(_segment, pointer_path(pointer))), value
 
 
 def _segment(token: str) -> Segment:
-    if token == "-" or token.isdecimal():
-        return Foreign("+", 0)
-    return token.replace("~1", "/").replace("~0", "~")
+    is_list_index = token == "-" or token.isdecimal()
+    return Foreign("+", 0) if is_list_index else token
 
 
 def _may_show(file: str, fields: list[tuple[Path, Value]], report: Report) -> bool:

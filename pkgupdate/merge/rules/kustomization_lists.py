@@ -1,6 +1,6 @@
 """Rules for the lists at the top of a kustomization, such as `resources` and `patches`.
 
-kustomize reads a missing, null and empty list alike, so each entry is decided separately:
+kustomize treats a missing, null and empty list as equal, so each entry is decided separately:
 
     original   upstream   local     result
     [a]        -          [a, b]    [b]
@@ -62,7 +62,7 @@ def _match_patches_by_file(
 ) -> ListMatching:
     """Match the entries that name a file by that file, and leave the others as they are."""
     files = items.map(lambda entries: [_patch_file(entry) for entry in entries])
-    # One file with two targets is two patches, which only their content can tell apart.
+    # One file with two targets is two patches, which only their content distinguishes.
     unkeyed = {file for side in files for file, count in Counter(side).items() if count > 1}
     if sees_one_file:
         unkeyed |= _possible_renames(matching, files)

@@ -16,7 +16,7 @@ from pkgupdate.kptfile import KPTFILE, is_kptfile
 from pkgupdate.kptfile.kptfile import read_kptfile
 from pkgupdate.package.checks.refusals import oversized_in_file
 from pkgupdate.package.model.excerpts import abridge_manifest
-from pkgupdate.package.model.file_types import is_kustomization
+from pkgupdate.package.model.file_types import KUSTOMIZE_GROUP, is_kustomization
 from pkgupdate.package.model.manifests import split_manifests
 from pkgupdate.package.model.patches import is_patch
 from pkgupdate.package.model.resource_changes import is_deployed
@@ -29,7 +29,7 @@ from pkgupdate.sources.helm_hooks import is_kept_on_removal
 from pkgupdate.util.file_names import INSTALL_SUFFIX, MANIFEST_SUFFIXES
 
 _CRD: Final = "CustomResourceDefinition"
-_TOOL_GROUPS: Final = ("kustomize.config.k8s.io", "kpt.dev", "fn.kpt.dev", "pkgupdate.dev")
+_TOOL_GROUPS: Final = (KUSTOMIZE_GROUP, "kpt.dev", "fn.kpt.dev", "pkgupdate.dev")
 """Their resources configure programs, and never reach a cluster."""
 
 
