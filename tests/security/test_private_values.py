@@ -1,6 +1,6 @@
 """Every command in every format, with private values that do not look like passwords.
 
-Invariant: Git never gets one, and an output shows one exactly where `docs/security.md` says so.
+Invariant: Git never gets one, and an output shows one exactly where the manual says so.
 """
 
 import re
@@ -19,7 +19,7 @@ from tests.support.upstream_repo import Repo, config_map, git, kptfile
 __all__ = ["programs"]
 pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("programs")]
 
-PAGE = Path(__file__).parents[2] / "docs" / "security.md"
+PAGE = Path(__file__).parents[2] / "docs" / "secrets-reference.md"
 DEFAULTS = {"licence": "none", "registry": "quay.example.com/acme", "tenant": "nobody"}
 OURS = {"licence": "Qx7Lm2Vb9Tz4Kw8Rn3Hd", "registry": "hub.wrenfield.example/payments"}
 OURS["tenant"] = "larkspur"
