@@ -21,6 +21,7 @@ from pkgupdate.kptfile.functions import (
 )
 from pkgupdate.merge.decisions import Kind, Rule
 from pkgupdate.package.checks.context import CheckContext, kustomization_index
+from pkgupdate.package.model.file_types import is_kustomization
 from pkgupdate.package.model.manifests import split_manifests
 from pkgupdate.references.fields import field_values, value_at_path
 from pkgupdate.references.index import ReferenceIndex
@@ -170,6 +171,12 @@ def touches_values(ctx: CheckContext) -> bool:
 def changes_kustomization(ctx: CheckContext) -> bool:
     """Require a changed kustomization."""
     return bool(kustomization_index(ctx.local.for_files(ctx.changed_files)).paths)
+
+
+def merges_labels_list(ctx: CheckContext) -> bool:
+    """Require a kustomization with `labels` entries that has parts of both sides."""
+    paths = filter(is_kustomization, ctx.files_differing_from_upstream)
+    return any("pairs" in ctx.result.text(path) for path in paths)
 
 
 def merges_resources(ctx: CheckContext) -> bool:

@@ -89,6 +89,12 @@ class Kustomization(NamedTuple):
                 labels.update(labels_at_path(entry, "pairs"))
         return labels
 
+    def labels(self) -> Iterator[tuple[str, str]]:
+        """Yield the labels that it sets, in the order in which kustomize applies them."""
+        for entry in field_values(self.data, "labels.*"):
+            yield from sorted(labels_at_path(entry, "pairs"))
+        yield from sorted(labels_at_path(self.data, "commonLabels"))
+
     def listed_paths(self) -> Iterator[str]:
         """Yield every file and folder that it references."""
         for reference in path_references(self.data):
