@@ -19,6 +19,7 @@ _UNLIST_AGAIN: Final = (
     "If you do not want it, remove the file's entry from the kustomization. "
     "If you need the file's other resources, delete only this one from it."
 )
+_REPEAT_EDIT: Final = "Repeat your edit in the resource that replaces it, or list this file."
 
 
 def listed_paths(index: ReferenceIndex) -> set[str]:
@@ -46,6 +47,26 @@ def unlisted_files(ctx: CheckContext) -> Iterator[Finding]:
             yield Finding(
                 Place(path), "no kustomization lists this file after the update, so it is not built"
             )
+
+
+def edits_moved_to_unlisted_files(ctx: CheckContext) -> Iterator[Finding]:
+    """Report a local edit that follows its resource from a listed file to an unlisted one.
+
+    Upstream keeps the Deployment `web` only in `web-legacy.yaml`, and lists a new `front`.
+    """
+    moves = []
+    for merged in ctx.merged:
+        original, _, local = merged.unit
+        is_moved = merged.text is not None and not merged.stays_in_file
+        if is_moved and original and local and original.bare_text != local.bare_text:
+            moves.append((local, merged.path))
+    if not moves:
+        return
+    listed_before, listed_after = listed_paths(ctx.local), listed_paths(ctx.result)
+    for local, new_path in moves:
+        if local.path in listed_before and new_path not in listed_after:
+            message = f"your edit moved here from {local.path}; no kustomization lists this file"
+            yield Finding(Place(new_path), message, hint=_REPEAT_EDIT)
 
 
 def unlisted_additions(ctx: CheckContext) -> Iterator[Finding]:

@@ -112,3 +112,23 @@ def test_upstreams_first_kustomization_misses_a_kept_file_and_a_subfolder_but_no
     own = {"db.yaml": manifests("db") + "  edited: a\n", "common/own.yaml": manifests("own")}
     original = web | {"db.yaml": manifests("db")}
     assert unlisted(original, listed(web), web | own | overlay) == ["common/own.yaml", "db.yaml"]
+
+
+@pytest.mark.parametrize(
+    ("edit", "lists_old_file", "lists_variant", "expected"),
+    [
+        pytest.param("  edited: a\n", True, False, ["legacy.yaml"], id="the edit leaves the build"),
+        pytest.param("", True, False, [], id="no edit"),
+        pytest.param("  edited: a\n", True, True, [], id="the variant is listed"),
+        pytest.param("  edited: a\n", False, False, [], id="the edit was never built"),
+    ],
+)
+def test_an_edit_is_reported_if_it_follows_its_resource_into_an_unlisted_variant(
+    edit, lists_old_file, lists_variant, expected
+):
+    web, front, db = (manifests(name) for name in ("web", "front", "db"))
+    old_file, variant = {"web.yaml": web}, {"legacy.yaml": web}
+    original = old_file | listed({"db.yaml": db} | (old_file if lists_old_file else {}))
+    new_files = {"db.yaml": db, "front.yaml": front}
+    upstream = variant | listed(new_files | (variant if lists_variant else {}))
+    assert unlisted(original, upstream, original | {"web.yaml": web + edit}) == expected
