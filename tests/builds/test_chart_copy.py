@@ -73,3 +73,28 @@ def test_a_template_depends_on_the_cluster_through_its_helpers(template, depends
 def test_other_files_are_inputs_only_if_a_template_reads_files(template, others):
     chart = chart_copy({"own.yaml": "", "charts/db-1.0.0.tgz": b"", "templates/a.yaml": template})
     assert chart.inputs == ["web/Chart.yaml", *others, "web/templates/a.yaml"]
+
+
+@pytest.mark.parametrize(
+    "files",
+    [
+        pytest.param({"files/db-1.0.0.tgz": b""}, id="an archive elsewhere"),
+        pytest.param({"charts/db": ""}, id="a file that is no archive"),
+        pytest.param({"files/db/Chart.yaml": "name: db"}, id="a chart elsewhere"),
+        pytest.param({"charts/db/values.yaml": "name: db"}, id="a folder without a chart"),
+    ],
+)
+def test_only_a_chart_in_charts_is_a_dependency(files):
+    chart = chart_copy({"Chart.yaml": "dependencies: [{name: db}]"} | files)
+    assert chart.absent_dependencies == ["db"]
+
+
+@pytest.mark.parametrize("path", ["values.yaml", "examples/shop/Chart.yaml"])
+def test_only_a_chart_file_lists_dependencies(path):
+    assert chart_copy({path: "dependencies: [{name: db}]"}).absent_dependencies == []
+
+
+def test_an_absent_dependency_takes_nothing_else_with_it():
+    kept = "maintainers: [{name: db}]\ndependencies: [%s{name: own, alias: db}]\n"
+    files = {"Chart.yaml": kept % "{name: db, version: 1}, ", "charts/own/Chart.yaml": "name: own"}
+    assert chart_copy(files).files_for_helm["Chart.yaml"].decode() == kept % ""

@@ -2,7 +2,7 @@
 
 import pytest
 
-from pkgupdate.builds.chart_findings import render_warnings
+from pkgupdate.builds.chart_findings import render_reasons, render_warnings
 from pkgupdate.builds.chart_render import Render
 from pkgupdate.builds.chart_users import default_user
 from pkgupdate.builds.resources import deployable_resources
@@ -18,6 +18,12 @@ SERVER_SIDE = SyncPolicy(options=("ServerSideApply=true",))
 CASES = {
     "a removed claim": (CLAIM % "", "", None, ["destructive-removal"]),
     "a claim that Helm keeps": (CLAIM % "helm.sh/resource-policy: keep", "", None, []),
+    "the same under Argo CD": (
+        CLAIM % "helm.sh/resource-policy: keep",
+        "",
+        SyncPolicy(),
+        ["destructive-removal"],
+    ),
     "a large object under Helm": ("", LARGE, None, []),
     "a large object under Argo CD": ("", LARGE, SyncPolicy(), ["too-large-to-apply"]),
     "a large object, applied server-side": ("", LARGE, SERVER_SIDE, []),
@@ -45,3 +51,38 @@ def test_a_private_render_names_only_the_template_and_the_kind():
     [warning] = warnings_of(CLAIM.replace("name: data", "name: harbour") % "", "", is_private=True)
     assert (warning.file, "harbour" in repr(warning)) == ("web/templates/a.yaml", False)
     assert "PersistentVolumeClaim" in warning.message
+
+
+JOB = (
+    "apiVersion: batch/v1\nkind: Job\nmetadata: {name: %s, annotations: {%s}}\n"
+    "spec: {template: {spec: {containers: [{name: a, image: 'a:%s'}]}}}\n"
+)
+
+
+def render_of(old, new):
+    before, after = (deployable_resources("web/templates/a.yaml", t.encode()) for t in (old, new))
+    return Render("web", "web", [default_user("web")], before, after, False, NO_MASKS, "web")
+
+
+@pytest.mark.parametrize(
+    ("annotation", "later_name", "expected"),
+    [
+        pytest.param("", "a", ["immutable-field"], id="a fixed name"),
+        pytest.param("", None, ["immutable-field"], id="no later render"),
+        pytest.param("", "b", [], id="a new name each time"),
+        pytest.param("helm.sh/hook: pre-upgrade", "a", [], id="a hook"),
+    ],
+)
+def test_a_changed_job_is_refused_unless_each_upgrade_creates_it(annotation, later_name, expected):
+    render = render_of(*(JOB % ("a", annotation, tag) for tag in "12"))
+    later = render_of("", JOB % (later_name, "", "2")).after if later_name else None
+    warnings = render_warnings(render, Policy(), render.before, lambda: later)
+    assert [warning.check for warning in warnings] == expected
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "expected"),
+    [(CLAIM % "", "", ["undeployed"]), ("", "", []), (CLAIM % "", CLAIM % "a: b", [])],
+)
+def test_a_chart_that_no_longer_renders_anything_needs_a_review(old, new, expected):
+    assert [reason.check for reason in render_reasons(render_of(old, new))] == expected

@@ -17,3 +17,11 @@ def test_a_chart_at_the_top_without_a_user_has_neither_name():
     assert note == (
         "only the files of the chart were checked, not its output with its default values: why"
     )
+
+
+def test_the_values_are_unknown_only_if_there_is_no_user_at_all():
+    assert chart_notes.unknown_values(ChartUsers([], [])) == [
+        "your values, since no HelmRelease or Application here uses it"
+    ]
+    assert chart_notes.unknown_values(ChartUsers([], ["`a`"])) == ["the values of `a`"]
+    assert chart_notes.unknown_values(ChartUsers([default_user("web")], [])) == []

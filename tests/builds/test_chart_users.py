@@ -2,7 +2,7 @@
 
 import pytest
 
-from pkgupdate.builds.chart_users import find_chart_users
+from pkgupdate.builds.chart_users import default_user, find_chart_users
 from pkgupdate.builds.team_files import TeamFiles
 from tests.support.deployers import resource
 from tests.support.team_files import PACKAGE, helm_application, helm_release, team_files
@@ -27,9 +27,21 @@ def application(helm, **others):
     return {"app.yaml": helm_application(helm)} | files
 
 
-def application_set(helm):
-    template = {"metadata": {"name": "web"}, "spec": {"source": {"path": PACKAGE, "helm": helm}}}
-    spec = {"generators": [{"clusters": {}}], "template": template}
+GENERATORS = """%s
+configMapGenerator:
+- {name: given, files: [values.yaml=v.yaml], %s}
+- {name: other, files: [values.yaml=w.yaml]}
+"""
+
+
+def in_namespace_a(kustomization):
+    local = release(FROM_MAP, kustomization=kustomization, v="a: 1", w="a: 2")
+    return local | {"r.yaml": local["r.yaml"].replace("{name: web}", "{name: web, namespace: a}")}
+
+
+def application_set(helm, path=PACKAGE, **fields):
+    template = {"metadata": {"name": "web"}, "spec": {"source": {"path": path, "helm": helm}}}
+    spec = {"generators": [{"clusters": {}}], "template": template} | fields
     return {"app.yaml": resource("argoproj.io/v1alpha1", "ApplicationSet", spec)}
 
 
@@ -76,6 +88,96 @@ CASES = {
         {"a": "${HOME} $ARGOCD_APP_NAME"},
         (),
     ),
+    "a variable in a key": (
+        release("values: {'${A}': 1, b: 1}"),
+        {"b": 1},
+        ("the variables in `${A}`",),
+    ),
+    "ciphertext": (
+        release("values: {a: 'ENC[AES256_GCM,data:eA==,iv:eA==,tag:eA==,type:str]', b: 1}"),
+        {"b": 1},
+        ("encrypted values",),
+    ),
+    "a variable of Argo CD under Flux": (
+        release("values: {a: $ARGOCD_APP_NAME}"),
+        {"a": "$ARGOCD_APP_NAME"},
+        (),
+    ),
+    "a variable of Argo CD": (
+        application(
+            "{parameters: [{name: a, value: $ARGOCD_APP_NAME}, {name: $KUBE_A, value: b}]}"
+        ),
+        {},
+        ("the variables in `a`", "the variables in `$KUBE_A`"),
+    ),
+    "parameters without a name": (
+        application("{parameters: [{value: a}, {name: '[0]', value: b}]}"),
+        {},
+        ("a parameter without a name",),
+    ),
+    "a list and braces": (
+        application(
+            "{parameters: [{name: a, value: '{x,2}'}, {name: b, value: '{x'},"
+            " {name: c, value: 'x}'}]}"
+        ),
+        {"a": ["x", 2], "b": "{x", "c": "x}"},
+        (),
+    ),
+    "a scalar replaces a map": (
+        application("{valueFiles: [/v.yaml], values: 'a: 2'}", v="a: {b: 1}"),
+        {"a": 2},
+        (),
+    ),
+    "a recursive glob": (
+        application("{valueFiles: ['/**.yaml'], ignoreMissingValueFiles: true}"),
+        {},
+        ("`/**.yaml`",),
+    ),
+    "a variable in a file that may be missing": (
+        application("{valueFiles: [/$ARGOCD_ENV_A.yaml], ignoreMissingValueFiles: true}"),
+        {},
+        ("`/$ARGOCD_ENV_A.yaml`",),
+    ),
+    "a ConfigMap without that key": (
+        release(FROM_MAP, m=MAP % "other.yaml: 'a: 1'"),
+        {},
+        ("ConfigMap `given`",),
+    ),
+    "a ConfigMap that names its namespace": (
+        release(FROM_MAP, m=MAP.replace("given", "given, namespace: b") % "values.yaml: 'a: 1'"),
+        {"a": 1},
+        (),
+    ),
+    "one of several generators": (
+        release(FROM_MAP, kustomization=GENERATORS % ("", ""), v="a: 1", w="a: 2"),
+        {"a": 1},
+        (),
+    ),
+    "a generator of the same namespace": (
+        in_namespace_a(GENERATORS % ("namespace: a", "")),
+        {"a": 1},
+        (),
+    ),
+    "a generator without a namespace": (in_namespace_a(GENERATORS % ("", "")), {"a": 1}, ()),
+    "a generator of a different namespace": (
+        in_namespace_a(GENERATORS % ("", "namespace: b")),
+        {},
+        ("ConfigMap `given`",),
+    ),
+    "a kustomization of a different namespace": (
+        in_namespace_a(GENERATORS % ("namespace: b", "")),
+        {},
+        ("ConfigMap `given`",),
+    ),
+    "a generated key that is the file's name": (
+        release(
+            FROM_MAP,
+            kustomization="configMapGenerator: [{name: given, files: [values.yaml]}]",
+            values="a: 1",
+        ),
+        {"a": 1},
+        (),
+    ),
     "postRenderers": (release("postRenderers: [{kustomize: {}}]"), {}, ("`postRenderers`",)),
     "Argo CD's order": (
         application(
@@ -108,6 +210,8 @@ CASES = {
         {"b": 1},
         ("the variables in `a`",),
     ),
+    "a set's open path": (application_set({}, "vendor/{{name}}"), {}, ("what its generator sets",)),
+    "a set's patch": (application_set({}, templatePatch="a"), {}, ("what its generator sets",)),
     "a set's open file": (
         application_set({"valueFiles": ["/x/{{name}}.yaml"]}) | {"x/prod.yaml": "a: 1"},
         {},
@@ -186,3 +290,76 @@ def test_a_generated_config_map_is_taken_from_the_build_of_its_cluster():
     [user] = users(local, may_build=True).known
     assert (user.values, user.is_complete) == ({"a": 2}, True)
     assert "prod/values.yaml" in user.inputs
+
+
+DESTINATION = "{}\n  destination: {namespace: shop}"
+
+
+@pytest.mark.parametrize(
+    ("local", "name", "namespace"),
+    [
+        (release("releaseName: own"), "own", "default"),
+        (release("releaseName: '${NAME}'"), "web", "default"),
+        (in_namespace_a(""), "web", "a"),
+        (application("{releaseName: own, namespace: own}"), "own", "own"),
+        (application(DESTINATION), "web", "shop"),
+    ],
+)
+def test_a_release_has_the_name_and_namespace_that_its_user_gives(local, name, namespace):
+    [user] = users(local).known
+    assert user.release[:2] == (name, namespace)
+
+
+@pytest.mark.parametrize("name", ["'{{name}}'", "null"])
+def test_an_application_without_a_fixed_name_is_named_after_its_set(name):
+    local = {"app.yaml": application_set({})["app.yaml"].replace('"web"', name)}
+    [user] = users(local).known
+    assert user.title == "Application app"
+
+
+@pytest.mark.parametrize(("helm", "version"), [("{kubeVersion: '1.30'}", "1.30"), ("{}", "")])
+def test_an_application_may_set_the_version_of_kubernetes(helm, version):
+    [user] = users(application(helm)).known
+    assert user.release.kube_version == version
+
+
+@pytest.mark.parametrize(
+    ("fields", "defaults", "unknown"),
+    [
+        ("", {"a": 1, "b": 2}, ("`absent.yaml`",)),
+        (", ignoreMissingValuesFiles: true", {"a": 1, "b": 2}, ()),
+    ],
+)
+def test_values_files_of_flux_are_merged_and_may_be_optional(fields, defaults, unknown):
+    chart_fields = f"valuesFiles: [v.yaml, w.yaml, absent.yaml]{fields}"
+    local = {"r.yaml": helm_release("", chart_fields=chart_fields), "v.yaml": "a: 1"}
+    [user] = users(local | {"w.yaml": "b: 2"}).known
+    assert (user.release.defaults, user.unknown) == (defaults, unknown)
+
+
+def test_an_encrypted_values_file_is_left_out():
+    encrypted = "a: ENC[AES256_GCM,data:eA==,iv:eA==,tag:eA==,type:str]\nb: 1\n"
+    encrypted += "sops:\n  mac: ENC[AES256_GCM,data:eA==,iv:eA==,tag:eA==,type:str]\n  version: 3\n"
+    [user] = users(application("{valueFiles: [/v.yaml]}", v=encrypted)).known
+    assert (user.values, user.unknown, user.inputs) == ({}, ("`v.yaml`",), {"app.yaml"})
+
+
+def test_upstreams_own_examples_and_other_resources_are_no_users():
+    example = {"examples/r.yaml": helm_release(""), "examples/app.yaml": helm_application("{}")}
+    namesake = helm_release("").replace("kind: HelmRelease", "kind: NoHelmRelease")
+    local = release("", other=namesake, second=helm_release("", "./db").replace("web", "db"))
+    found = find_chart_users(team_files(local, example), PACKAGE, may_build=False)
+    assert [user.build_name for user in found.known] == ["r.yaml#web"]
+
+
+def test_values_are_complete_only_with_a_user_and_for_all_users():
+    assert not users({}).are_complete
+    assert not users(release("") | application("{valueFiles: [/absent.yaml]}")).are_complete
+    assert not default_user("").is_complete
+    assert default_user("").build_name == "."
+
+
+def test_an_overlay_that_is_not_built_gives_its_patch_and_an_unknown_rest():
+    found = users(two_clusters())
+    assert [(user.overlay, user.values["b"]) for user in found.known] == [("lab", 2), ("prod", 3)]
+    assert not found.are_complete

@@ -106,3 +106,25 @@ def test_the_values_of_a_chart_are_found(local, places):
     files = team_files(local, {"Chart.yaml": "name: web\n"}, package=CHART)
     located = [(keys, f"{at.file}:{at.line}") for keys, at in ChartValues(files).given_to(CHART)]
     assert located == [(("a", "b"), place) for place in places]
+
+
+@pytest.mark.parametrize(
+    ("local", "expected"),
+    [
+        pytest.param({}, False, id="nothing"),
+        pytest.param({"r.yaml": helm_release("", CHART)}, True, id="a release"),
+        pytest.param(application("{}"), True, id="an Application"),
+        pytest.param(application("{}", path="'shop/charts/{{name}}'"), False, id="a pattern"),
+        pytest.param(kustomization("valuesInline: {a: 1}"), True, id="a kustomization"),
+        pytest.param(PARENT, False, id="a parent without a user"),
+        pytest.param(PARENT | {"r.yaml": helm_release("", "shop")}, True, id="a parent's user"),
+    ],
+)
+def test_a_chart_has_a_user_if_something_installs_it_or_its_parent(local, expected):
+    files = team_files(local, {"Chart.yaml": "name: web\n"}, package=CHART)
+    assert ChartValues(files).has_user(CHART) is expected
+
+
+def test_a_parent_chart_is_an_indirect_user():
+    files = team_files(PARENT, {"Chart.yaml": "name: web\n"}, package=CHART)
+    assert list(ChartValues(files).indirect_users(CHART)) == ["the parent chart `shop`"]

@@ -1,12 +1,17 @@
 """Small forked charts in memory, and Helm to render them."""
 
 import os
+import re
+import shutil
 from pathlib import Path
+from tempfile import TemporaryDirectory
 
 import pytest
 
+from pkgupdate.builds import chart_render
 from pkgupdate.builds.chart_copy import ChartCopy
 from pkgupdate.builds.usage import RepositoryFile
+from pkgupdate.errors import UpstreamError
 from tests.support import conda_programs
 
 METADATA = {"Chart.yaml": "apiVersion: v2\nname: web\nversion: 1.0.0\n"}
@@ -27,3 +32,31 @@ def chart_copy(files, links=()):
     }
     by_path = {f"web/{n}": RepositoryFile(content, n in links) for n, content in contents.items()}
     return ChartCopy("web", contents, by_path.get)
+
+
+@pytest.fixture
+def scripted_helm(monkeypatch):
+    """Replace Helm for the decisions that follow its answer. Returns the flags of each run.
+
+    It prints the templates as they are. A line `# fails FLAG: TEXT` makes TEXT its error, if it
+    gets that flag; the flag may be left out.
+    """
+    runs = []
+
+    def run_program(*words, **_):
+        runs.append(words)
+        chart, output = Path(words[-1]), ""
+        for template in sorted(chart.glob("templates/*.yaml")):
+            text = template.read_text()
+            for flag, error in re.findall(r"# fails ?(\S*): (.*)", text):
+                if not flag or flag in words:
+                    raise UpstreamError("source-failed", "helm failed", why=error)
+            output += f"---\n# Source: web/templates/{template.name}\n{text}\n"
+        return output.encode()
+
+    which = shutil.which
+    monkeypatch.setattr(shutil, "which", lambda name: name if name == "helm" else which(name))
+    monkeypatch.setattr(chart_render, "run_program", run_program)
+    monkeypatch.setattr(chart_render, "scratch_folder", TemporaryDirectory)  # without a process
+    monkeypatch.setattr(chart_render, "_run_helm", chart_render._run_helm.__wrapped__)
+    return runs

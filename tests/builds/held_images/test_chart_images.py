@@ -1,7 +1,8 @@
 import pytest
 import yaml
 
-from pkgupdate.builds.held_images.chart_images import chart_images
+from pkgupdate.builds.held_images.chart_images import chart_images, comes_from, raised_defaults
+from pkgupdate.references.image_ref import split_image
 from pkgupdate.sources.source import ChartDefaults
 
 
@@ -22,9 +23,44 @@ from pkgupdate.sources.source import ChartDefaults
         ("serverImageTag: '1.0'", {"serverImageTag": ":1.0"}),
         ("db: {image: {repository: db}}", {"db.image.tag": "db"}),
         ("input: {tag: kube}", {}),
+        ("chart: {repository: stable}", {}),
+        ("image: {pullPolicy: Always}", {}),
+        ("web: {image: {tag: '1.0'}}", {"web.image.tag": ":1.0"}),
+        ("web: {repository: web, tag: '1.0'}", {"web.tag": "web:1.0"}),
+        ("image: {repository: web, digest: ''}", {"image.tag": "web:2.0"}),
+        ("{image: 'web:1.0', proxyImageTag: '3'}", {"proxyImageTag": "web:3", "image": "web:1.0"}),
+        ("initImage: busybox", {"initImage": "busybox"}),
     ],
 )
 def test_images_are_read_by_the_usual_keys(values, expected):
     metadata = {"appVersion": "2.0", "dependencies": [{"name": "db"}]}
     images = chart_images(ChartDefaults(metadata, yaml.safe_load(values)))
     assert {".".join(keys): "".join(found.image) for keys, found in images.items()} == expected
+
+
+def test_a_users_digest_decides_instead_of_the_tag():
+    chart = ChartDefaults({}, {"image": {"repository": "web"}})
+    (default,) = chart_images(chart).values()
+    (pinned,) = chart_images(chart, {"image": {"digest": "sha256:ab"}}).values()
+    assert ("".join(default.image), default.keys) == ("web", ("image", "tag"))
+    assert pinned.keys == ("image", "digest")
+
+
+def test_only_an_image_of_both_versions_can_be_raised():
+    old = ChartDefaults({}, {"webImage": "web:1", "dbImage": "db:1"})
+    new = ChartDefaults({}, {"webImage": "web:2", "dbImage": "db:1", "newImage": "new:1"})
+    assert list(raised_defaults(old, new)) == [("webImage",)]
+
+
+@pytest.mark.parametrize(
+    ("rendered", "pinned", "expected"),
+    [
+        ("registry.test/web:v1.0-alpine", "web:1.0", True),
+        ("db:1.0", "web:1.0", False),
+        ("web:2.0", "web:1.0", False),
+        ("web@sha256:ab", "other:1.0@sha256:ab", True),
+        ("web:1.0", "web:1.0@sha256:ab", False),
+    ],
+)
+def test_a_rendered_image_is_traced_to_its_value(rendered, pinned, expected):
+    assert comes_from(split_image(rendered), split_image(pinned)) is expected

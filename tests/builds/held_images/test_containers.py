@@ -11,6 +11,7 @@ from pkgupdate.package.model.manifests import split_manifests
         ("Pod", "spec: {containers: [{name: web, image: 'web:${TAG}'}]}", [("web", "web:${TAG}")]),
         ("Prometheus", "spec: {image: 'prometheus:3'}", [("spec.image", "prometheus:3")]),
         ("Pod", "spec: {containers: [{name: web, image: '{{ .Values.image }}'}]}", []),
+        ("CustomResourceDefinition", "spec: {default: {image: 'web:1'}}", []),
         ("ConfigMap", "data: {image: 'web:1'}", []),
     ],
 )

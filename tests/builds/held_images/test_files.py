@@ -55,3 +55,23 @@ def test_only_a_kustomization_that_lists_a_file_is_its_neighbour():
 def test_kustomizations_that_include_each_other_end():
     files = {"a/kustomization.yaml": "resources: [../b]", "b/kustomization.yaml": "bases: [../a]"}
     assert deployed(files).of_kustomization("a") == []
+
+
+def test_a_component_acts_on_the_resources_wherever_it_is_listed():
+    images = [{"name": IMAGE, "newTag": "2"}]
+    files = {
+        "part/kustomization.yaml": json.dumps({"kind": "Component", "images": images}),
+        "job/kustomization.yaml": json.dumps({"images": [{"name": IMAGE, "newTag": "3"}]}),
+        "prod/kustomization.yaml": "components: [../part]\nresources: [web.yaml, absent, ../job]\n",
+        "prod/web.yaml": WEB,
+    }
+    (container,) = deployed(files).of_kustomization("prod")
+    assert (container.image.tag, container.set_in) == (":2", "part/kustomization.yaml")
+
+
+@pytest.mark.parametrize("spec", ["{image: 'X:1'}", "{pools: [{name: a, image: 'X:1'}]}"])
+def test_images_entries_reach_only_lists_of_containers(spec):
+    text = f"apiVersion: a.test/v1\nkind: Pool\nmetadata: {{name: a}}\nspec: {spec}\n"
+    listing = {"resources": ["a.yaml"], "images": [{"name": IMAGE, "newTag": "2"}]}
+    files = {"a.yaml": text.replace("X", IMAGE), "kustomization.yaml": json.dumps(listing)}
+    assert [c.image.tag for c in deployed(files).of_kustomization("")] == [":1"]

@@ -1,5 +1,11 @@
 import pytest
 
+from pkgupdate.builds.held_images.findings import HeldImage, as_reasons, is_deliberate
+from pkgupdate.document.values import MISSING
+from pkgupdate.merge.decisions import Decision, Kind, Rule, Subject
+from pkgupdate.merge.policy import Policy, Target
+from pkgupdate.references.image_ref import split_image
+from pkgupdate.verdict.rules import VerdictRules
 from tests.support.deployers import BASE, NEW_TAG, WEB
 from tests.support.forks import POLICY
 from tests.support.held_images import UNTAGGED, held, overlay, protecting
@@ -43,3 +49,63 @@ def test_a_protected_images_entry_is_deliberate(site):
     old, new = (overlay("web.yaml", tag=tag, folder="") for tag in "12")
     site.prepare(old | {"web.yaml": UNTAGGED}, new, protecting("kustomization.yaml", "images"))
     assert held(site) == []
+
+
+IMAGE_PATH = ("spec", "containers", 0, "image")
+HELD = HeldImage(
+    "the package", "web.yaml", "Pod/web", IMAGE_PATH, split_image("web:1"), split_image("web:2"), ""
+)
+PINNED = HELD._replace(sources=("kustomization.yaml",))
+IN_VALUES = HELD._replace(file="values.yaml", resource="", path=("image", "tag"))
+KEPT = Decision(Kind.COLLISION, Rule.EDIT_EDIT, file="web.yaml", resource="Pod/web")
+KEPT = KEPT._replace(path=IMAGE_PATH, upstream="web:2", local="web:1", result="web:1")
+WHOLE = {"subject": Subject.FILE, "path": (), "upstream": "new", "local": "old", "result": "old"}
+IN_SOURCE = {"file": "kustomization.yaml", "resource": ""}
+VALUE = {"file": "values.yaml", "resource": "", "upstream": "2", "local": "1", "result": "1"}
+SETTER = {"file": "setters.yaml", "resource": "ConfigMap/setters", "path": ("data", "web")}
+EXCUSES = {
+    "a collision that keeps it": (HELD, {}, True),
+    "a protection": (HELD, {"kind": Kind.WITHHELD, "rule": Rule.PROTECTED}, True),
+    "a deletion withholds it unasked": (HELD, {"kind": Kind.WITHHELD}, False),
+    "an answer that applies": (HELD, {"kind": Kind.APPLIED, "rule": Rule.CHOICE}, False),
+    "a field that the copy lacks": (HELD, {"local": MISSING}, False),
+    "upstream wins": (HELD, {"result": "web:2"}, False),
+    "a different version": (HELD, {"upstream": "web:3"}, False),
+    "a different resource": (HELD, {"resource": "Pod/other"}, False),
+    "the list of containers": (HELD, {"path": IMAGE_PATH[:2]}, True),
+    "a renamed container": (HELD, {"path": ("spec", "containers", 1, "image")}, True),
+    "a moved container": (HELD, {"path": ("spec", "init"), "upstream": {"image": "web:2"}}, True),
+    "a version label": (HELD, {"path": ("metadata", "labels", "version")}, False),
+    "the entire resource": (HELD, WHOLE | {"subject": Subject.RESOURCE, "file": "b.yaml"}, True),
+    "the entire file": (HELD, WHOLE | {"resource": ""}, True),
+    "the entire file, taken": (HELD, WHOLE | {"resource": "", "result": "new"}, False),
+    "a different file": (HELD, WHOLE | IN_SOURCE, False),
+    "a neighbour in the file": (HELD, WHOLE | {"resource": "Pod/other"}, False),
+    "the file with the pin": (PINNED, WHOLE | IN_SOURCE, True),
+    "an images entry": (PINNED, IN_SOURCE | {"path": ("images", 0), "upstream": "2"}, True),
+    "a literal with the image": (PINNED, IN_SOURCE | {"path": ("literals", 0)}, True),
+    "a label beside the pin": (PINNED, IN_SOURCE | {"path": ("labels",), "upstream": "2"}, False),
+    "a setter": (HELD, SETTER, True),
+    "a setter beside a pin": (PINNED, SETTER, False),
+    "the value of a chart": (IN_VALUES, VALUE | {"path": ("image", "tag")}, True),
+    "a different image of a chart": (IN_VALUES, VALUE | {"path": ("db", "image", "tag")}, False),
+}
+
+
+@pytest.mark.parametrize(("image", "fields", "expected"), EXCUSES.values(), ids=EXCUSES)
+def test_only_a_decision_that_keeps_this_image_excuses_it(image, fields, expected):
+    unrelated = KEPT._replace(kind=Kind.APPLIED)
+    assert is_deliberate(image, [unrelated, KEPT._replace(**fields)], Policy()) is expected
+
+
+def test_a_protected_image_is_deliberate_without_any_decision():
+    assert is_deliberate(HELD, [], Policy(protected=(Target("Pod/web"),)))
+
+
+def test_a_waiver_names_the_resource_or_else_the_file():
+    untagged = IN_VALUES._replace(image=split_image("web"))
+    first, second = as_reasons([HELD, untagged], VerdictRules())
+    assert "resource: Pod/web," in first.hint
+    assert "resource: values.yaml," in first.hint
+    assert first.message == "the package keeps web:1, but the new manifests are for web:2"
+    assert "keeps web without a tag" in second.message

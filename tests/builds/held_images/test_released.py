@@ -1,5 +1,9 @@
 import pytest
 
+from pkgupdate.builds.held_images.files import DeployedFiles
+from pkgupdate.builds.held_images.released import Released
+from pkgupdate.builds.inputs import find_build_inputs
+from pkgupdate.builds.usage import RepositoryFile
 from tests.support.deployers import WEB, kustomization
 from tests.support.held_images import IMAGE, UNTAGGED, held, overlay
 from tests.support.upstream_repo import config_map
@@ -27,3 +31,37 @@ def test_a_version_that_upstreams_component_sets_is_held(site, is_patch):
     local = kustomization("", resources=["base/web.yaml"], components=["base/part"], images=pin)
     site.prepare({"web.yaml": UNTAGGED} | component("1"), component("2"), local)
     assert held(site) == [("web.yaml", "apps/Deployment/web")]
+
+
+def released(files):
+    def read(path):
+        return RepositoryFile(files[path].encode()) if path in files else None
+
+    return Released(DeployedFiles(read), read, lambda path: path.startswith("base/"), None), read
+
+
+RELEASE = {"base/web.yaml": WEB} | overlay("web.yaml", folder="base")
+
+
+def test_only_the_outermost_kustomization_of_the_package_counts():
+    files = RELEASE | overlay("..", folder="base/ha") | overlay("../base/ha")
+    release, read = released(files)
+    assert release.included_in(find_build_inputs("prod", read)) == ["base/ha"]
+
+
+def test_a_kustomization_that_the_team_added_to_the_package_is_not_upstreams():
+    _, read = released(RELEASE | overlay("..", folder="base/own"))
+    release, _ = released(RELEASE)
+    assert release.included_in(find_build_inputs("base/own", read)) == ["base"]
+
+
+@pytest.mark.parametrize(("folders", "tag"), [(["base"], ":1"), (["base", "base/next"], ":2")])
+def test_without_kustomize_the_files_say_what_a_release_deploys(folders, tag):
+    images = [{"name": "example.com/web", "newTag": "2"}]
+    files = RELEASE | kustomization("base/next", kind="Component", images=images)
+    release, _ = released(files | {"base/eu.yaml": WEB.replace("name: web\n", "name: eu\n")})
+    containers = release.containers(folders, {"base/web.yaml", "base/eu.yaml"})
+    assert [(c.file, c.image.tag) for c in containers] == [
+        ("base/web.yaml", tag),
+        ("base/eu.yaml", tag),
+    ]

@@ -40,6 +40,7 @@ def test_a_raise_is_noticed_in_any_style(template):
         ("kustomization.yaml", "newTag: 1", "newTag: 2", True),
         ("kustomization.yaml", "resources: [a]", "resources: [a, b]", False),
         ("kustomization.yaml", "path: /image\nvalue: web:1", "path: /image\nvalue: web:2", True),
+        ("kustomization.yaml", "x: &t 1\nnewTag: *t", "x: &t 2\nnewTag: *t", True),
         ("values.yaml", "version: 1", "version: 2", True),
         ("Chart.yaml", "appVersion: 1", "appVersion: 2", True),
         ("Chart.yaml", "version: 1", "version: 2", False),
@@ -53,6 +54,7 @@ def test_only_a_changed_version_may_be_a_raise(path, old, new, expected):
     ("path", "text", "expected"),
     [
         ("web.yaml", "image: mirror.example.net/web:2\nimage: proxy:1", False),
+        ("kustomization.yaml", "resources: [web.yaml]", False),
         ("copy.yaml", "image: web:1", True),
         ("web.yaml", "image: web:0.9", True),
         ("kustomization.yaml", "images: [{name: web, newTag: '1'}]", True),

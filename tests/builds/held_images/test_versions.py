@@ -25,6 +25,13 @@ A, B = (f"@sha256:{letter * 64}" for letter in "ab")
         (":1.1.0-r1", ":1.1.0-r2", ":1.1.0-r0", False),
         (f":1.0.0{A}", f":1.1.0{B}", f":1.0.0{B}", True),
         (A, B, A, False),
+        (":1.0.0", f":1.1.0{B}", ":1.1.0", True),
+        (f":1.0.0{A}", ":1.1.0", f":1.1.0{A}", True),
+        (f":1.0.0{A}", f":1.1.0{B}", ":1.1.0@sha256:cc", True),
+        (":edge", ":stable", ":stable-arm64", True),
+        (":1.0.0", ":stable", ":1.1.0", False),
+        (":1.1.0", ":1.2.0", ":1.0.0", False),
+        (":1.1.0-alpine", ":1.1.0-debian", ":1.1.0-ubi", False),
         (f":stable{A}", f":stable{B}", f":stable{A}", False),
         (":7.0-alpine", ":7.2-alpine", ":7.2.4-alpine", True),
         (":1.1.0-rc.1", ":1.1.0-rc.2", ":1.1.0", True),
@@ -44,6 +51,8 @@ def test_only_the_new_version_or_a_later_one_has_arrived(old, new, running, expe
         (f"web:1{A}", f"web:2{A}", True),
         (f"web:1{A}", f"web:1{B}", False),
         ("web:1", "web:2", False),
+        ("web:1", f"web:1{A}", True),
+        (f"web:1{A}", "web:1", True),
     ],
 )
 def test_a_digest_decides_whether_the_version_stays(before, after, expected):

@@ -1,0 +1,248 @@
+"""What follows from Helm's answers. `test_chart_check.py` has Helm's real ones."""
+
+import pytest
+
+from pkgupdate.builds import chart_check
+from pkgupdate.builds.chart_check import ChartCheck
+from pkgupdate.builds.chart_render import KUBE_VERSION, Renderer, RenderFailure, Version
+from pkgupdate.builds.chart_users import Release
+from pkgupdate.builds.findings import BuildReport
+from pkgupdate.builds.usage import no_private_files
+from pkgupdate.merge.policy import Policy
+from tests.support.chart_renders import MAP, METADATA, chart_copy, scripted_helm  # noqa: F401
+from tests.support.team_files import PACKAGE, helm_application, helm_release, team_files
+
+pytestmark = pytest.mark.usefixtures("scripted_helm")
+
+KNOWN = {"r.yaml": helm_release("values: {a: 1}")}
+PARTLY_KNOWN = {"r.yaml": helm_release("valuesFrom: [{kind: Secret, name: s}]")}
+OLD, NEW = MAP % "a: old", MAP % "a: new"
+SYNTAX = "# fails: Error: parse error at (web/templates/a.yaml:1): unexpected EOF\n"
+REFUSAL = "# fails: Error: execution error at (web/templates/a.yaml:1): no\n"
+ASKS_CLUSTER = "# {{ .Capabilities.KubeVersion }}\n"
+
+
+def chart(template, folder="", **others):
+    files = METADATA | {"templates/a.yaml": template} | others
+    return {folder + name: text for name, text in files.items()}
+
+
+def check(local, old, new, find_private=no_private_files, is_enabled=True, progress=None):
+    old, new = (chart(side) if isinstance(side, str) else side for side in (old, new))
+    checked = ChartCheck(team_files(local, old, new), find_private, Policy(), is_enabled=is_enabled)
+    checked.run(progress)
+    return checked
+
+
+def outcome(checked):
+    results = checked.results
+    notes = [note.name.label.removeprefix("chart-") for note in results.notes]
+    return [build.status for build in results.builds], notes
+
+
+FAILURES = {
+    "a mistake": (KNOWN, OLD, SYNTAX, ["failed"], []),
+    "a mistake beside a question": (KNOWN, OLD, SYNTAX + ASKS_CLUSTER, ["failed"], []),
+    "a refusal": (KNOWN, OLD, REFUSAL, ["failed"], []),
+    "a refusal that the cluster may lift": (
+        KNOWN,
+        OLD,
+        REFUSAL + ASKS_CLUSTER,
+        ["skipped"],
+        ["no-longer-renders"],
+    ),
+    "a newer Kubernetes": (
+        KNOWN,
+        OLD,
+        "# fails: Error: chart requires kubeVersion: >=2",
+        ["skipped"],
+        ["no-longer-renders"],
+    ),
+    "no answer": (KNOWN, OLD, "# fails: killed", ["skipped"], ["no-longer-renders"]),
+    "an unknown value": (PARTLY_KNOWN, OLD, SYNTAX, [], ["no-longer-renders"]),
+    "an earlier failure": (KNOWN, SYNTAX, NEW, [], ["not-rendered"]),
+    "no failure": (KNOWN, OLD, NEW, ["changed"], []),
+    "only a comment changes": (KNOWN, OLD, f"{OLD}---\n# note\n", ["unchanged"], []),
+    "no user": ({}, OLD, NEW, ["changed"], ["partly-rendered"]),
+}
+
+
+@pytest.mark.parametrize(
+    ("local", "old", "new", "builds", "notes"), FAILURES.values(), ids=FAILURES
+)
+def test_a_build_fails_only_if_nothing_else_can_explain_it(local, old, new, builds, notes):
+    assert outcome(check(local, old, new)) == (builds, notes)
+
+
+@pytest.mark.parametrize(("local", "lacking"), [(PARTLY_KNOWN, "Secret `s`"), ({}, "your values")])
+def test_the_note_on_a_failure_names_what_the_render_lacked(local, lacking):
+    [note] = check(local, OLD, SYNTAX).results.notes
+    assert note.endswith(f"Check whether it does with {lacking}")
+
+
+@pytest.mark.parametrize(
+    ("local", "old", "new"),
+    [
+        pytest.param(KNOWN, chart(OLD), chart(OLD), id="nothing changes"),
+        pytest.param(KNOWN, {"a.yaml": OLD}, chart(NEW), id="a new chart"),
+        pytest.param(KNOWN, chart(OLD), {"a.yaml": NEW}, id="a removed chart"),
+        pytest.param({}, chart(OLD, "helm/"), chart(NEW, "helm/"), id="an unused chart"),
+    ],
+)
+def test_some_charts_are_not_rendered(local, old, new):
+    assert outcome(check(local, old, new)) == ([], [])
+
+
+@pytest.mark.parametrize(
+    "local",
+    [
+        pytest.param({"r.yaml": helm_release("", f"./{PACKAGE}/helm")}, id="a release"),
+        pytest.param({"helmfile.yaml": f"chart: ./{PACKAGE}/helm"}, id="an unread user"),
+        pytest.param({f"{PACKAGE}/helm/Kptfile": "kind: Kptfile"}, id="a Kptfile"),
+    ],
+)
+def test_a_chart_in_a_subfolder_is_rendered_if_something_shows_its_use(local):
+    shown = []
+    checked = check(local, chart(OLD, "helm/"), chart(NEW, "helm/"), progress=shown.append)
+    assert (outcome(checked)[0], shown) == (["changed"], [f"chart {PACKAGE}/helm"])
+
+
+def test_a_chart_is_rendered_if_only_a_values_file_of_its_user_changes():
+    local = {"app.yaml": helm_application("{valueFiles: [../prod/v.yaml]}", f"{PACKAGE}/helm")}
+    old, new = (chart(OLD, "helm/") | {"prod/v.yaml": f"a: {n}"} for n in "12")
+    assert outcome(check(local, old, new)) == (["unchanged"], [])
+
+
+def test_nothing_is_rendered_with_builds_off_or_after_the_time_limit(monkeypatch):
+    [off] = check(KNOWN, OLD, NEW, is_enabled=False).results.notes
+    monkeypatch.setattr(chart_check, "SECONDS_IN_TOTAL", -1)
+    [late] = check(KNOWN, OLD, NEW).results.notes
+    assert off.endswith("`build` is off")
+    assert late.endswith("seconds for all renders is reached")
+
+
+@pytest.mark.parametrize(
+    ("local", "is_judged"), [(KNOWN, True), (PARTLY_KNOWN, False), ({}, False)]
+)
+def test_a_render_speaks_for_the_templates_only_with_all_values(local, is_judged):
+    assert check(local, OLD, NEW).results.judged_charts == [PACKAGE] * is_judged
+
+
+def test_a_chart_is_not_judged_if_it_fails_for_one_of_its_users():
+    local = KNOWN | {"app.yaml": helm_application("{}")}
+    checked = check(local, OLD, NEW + SYNTAX.replace("fails", "fails --is-upgrade"))
+    assert (outcome(checked)[0], checked.results.judged_charts) == (["failed", "changed"], [])
+
+
+def test_only_documentation_and_tests_count_as_undeployed():
+    others = {"README.md": "", "values.yaml": "", "templates/tests/a.yaml": "", "ci/a.yaml": ""}
+    results = check(KNOWN, chart(OLD, **others), chart(NEW, **others)).results
+    assert results.supporting_files == {f"{PACKAGE}/README.md", f"{PACKAGE}/ci/a.yaml"}
+
+
+@pytest.mark.parametrize(
+    ("helm", "old", "cause"),
+    [
+        ("{}", OLD, None),
+        ("{}", SYNTAX, "its chart did not render before the update"),
+        ("{valueFiles: [/absent.yaml]}", OLD, "rendered without `/absent.yaml`"),
+    ],
+)
+def test_an_application_is_checked_only_by_a_complete_render(helm, old, cause):
+    results = check({"app.yaml": helm_application(helm)}, old, NEW).results
+    assert results.unchecked_applications.get(("app.yaml", "web")) == cause
+    assert (("app.yaml", "web") in results.checked_applications) == (cause is None)
+
+
+@pytest.mark.parametrize("private", ["r.yaml", f"{PACKAGE}/templates/a.yaml"])
+def test_the_error_of_a_chart_with_a_private_input_is_not_shown(private):
+    checked = check(KNOWN, OLD, SYNTAX, lambda paths: set(paths) & {private})
+    [warning] = checked.results.warnings
+    assert warning.message.endswith("is not shown, since an input is private")
+    assert [use.is_private for use in checked.added_to(BuildReport([])).chart_uses(PACKAGE)] == [
+        True
+    ]
+
+
+@pytest.mark.parametrize(("local", "name"), [(KNOWN, "r.yaml#web"), ({}, PACKAGE)])
+def test_each_use_of_a_chart_has_its_render(local, name):
+    report = check(local, OLD, NEW).added_to(BuildReport([]))
+    [use] = report.chart_uses(PACKAGE)
+    assert (use.user.build_name, use.render.name, use.is_private) == (name, name, False)
+    assert report.chart_uses("elsewhere") == []
+
+
+RELEASE = Release("web", "shop", {})
+
+
+def renderer(old, new, release=RELEASE, **others):
+    charts = (chart_copy({"templates/a.yaml": text} | others) for text in (old, new))
+    return Renderer(*(Version(copy, release) for copy in charts))
+
+
+@pytest.mark.parametrize(
+    ("fields", "files", "flag", "is_given"),
+    [
+        ({}, {}, "--is-upgrade", True),
+        ({"is_upgrade": False}, {}, "--is-upgrade", False),
+        ({}, {}, f"--kube-version={KUBE_VERSION}", True),
+        ({"kube_version": "1.30"}, {}, "--kube-version=1.30", True),
+        ({}, {}, "--skip-schema-validation", False),
+        ({"checks_schema": False}, {}, "--skip-schema-validation", True),
+        ({}, {"values.schema.json": '{"$ref": "b.json"}'}, "--skip-schema-validation", True),
+    ],
+)
+def test_helm_gets_the_flags_of_the_release(fields, files, flag, is_given, request):
+    renderer(OLD, OLD, RELEASE._replace(**fields), **files).compare()
+    assert {flag in run for run in request.getfixturevalue("scripted_helm")} == {is_given}
+
+
+NO_UPGRADE = REFUSAL.replace("fails", "fails --is-upgrade")
+ASKS_UPGRADE = "# {{ .Release.IsUpgrade }}\n"
+
+
+def test_a_chart_that_always_refused_an_upgrade_is_rendered_as_an_install():
+    refuses = NO_UPGRADE + ASKS_UPGRADE
+    rendering = renderer(OLD + refuses, NEW + refuses, **{"templates/b.yaml": ""})
+    [old], [new], _ = rendering.compare()
+    assert (old.data["data"], new.data["data"]) == ({"a": "old"}, {"a": "new"})
+    assert rendering.lacks_upgrade
+
+
+@pytest.mark.parametrize(
+    ("old", "new"),
+    [
+        pytest.param(OLD + ASKS_UPGRADE, NO_UPGRADE, id="only the new version refuses"),
+        pytest.param(NO_UPGRADE, NEW, id="no template asks"),
+    ],
+)
+def test_any_other_failure_of_an_upgrade_stands(old, new):
+    with pytest.raises(RenderFailure):
+        renderer(old, new).compare()
+
+
+@pytest.mark.parametrize(
+    ("is_upgrade", "name"), [(True, "job-2"), (False, "job-.Release.Revision")]
+)
+def test_only_an_upgrade_has_a_later_revision(is_upgrade, name):
+    template = OLD.replace("name: web", "name: job-.Release.Revision")
+    release = RELEASE._replace(is_upgrade=is_upgrade)
+    [later] = renderer(template, template, release).of_next_revision()
+    assert later.name == name
+
+
+@pytest.mark.parametrize(
+    ("kind", "metadata", "expected"),
+    [
+        ("ConfigMap", "\n  name: web", "shop"),
+        ("ConfigMap", "{name: web}", "shop"),
+        ("ConfigMap", "\n  name: web\n  namespace: ''", "shop"),
+        ("ConfigMap", "{name: web, namespace: own}", "own"),
+        ("Namespace", "{name: web}", ""),
+    ],
+)
+def test_a_resource_gets_the_namespace_of_the_release(kind, metadata, expected):
+    template = f"apiVersion: v1\nkind: {kind}\nmetadata: {metadata}\n"
+    [resource], _, _ = renderer(template, template).compare()
+    assert (resource.name, resource.namespace) == ("web", expected)
+    assert resource.text.count("namespace:") == bool(expected)
