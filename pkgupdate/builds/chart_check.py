@@ -3,6 +3,7 @@
 the new chart fails, and                              result
 all values and dependencies are here                  the warning `build-failed`
 a value or a dependency is missing                    a note
+the same, but a template is invalid or lost a helper  a note, and `not-checked`
 it may only lack the cluster, or a `lookup` there     a note, and `not-checked`
 the old chart fails too, or Helm is missing           a note; only the files are judged
 """
@@ -40,6 +41,7 @@ from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.warnings import MergeWarning
 from pkgupdate.package.model.sources import is_below, path_in
 from pkgupdate.references.files import relative_path
+from pkgupdate.references.index import Manifest
 from pkgupdate.secrets.printable import printable
 from pkgupdate.util.file_names import CHART_FILE
 
@@ -160,7 +162,15 @@ class ChartCheck:
         )
         base = (renderer.with_defaults(original) if is_customized else None) or render.before
         results.warnings += render_warnings(render, self._policy, base, renderer.of_next_revision)
-        results.reasons += render_reasons(render)
+
+        def unedited(template: str) -> list[Manifest]:
+            name = relative_path(template, render.chart)
+            resources = render.before
+            if old.chart.files.get(name) != original.files.get(name):
+                resources = renderer.without_edits(original) or []
+            return [resource for resource in resources if resource.file == template]
+
+        results.reasons += render_reasons(render, unedited)
 
     def _has_private_input(self, chart: ChartCopy, users: Sequence[ChartUser]) -> bool:
         values = {path for user in users for path in user.inputs}
@@ -191,11 +201,14 @@ class ChartCheck:
         lacking += [*missing_parts(new), *outdated_parts(old.chart, chart)]
         # `fail` and `required` may depend on the cluster, unlike a mistake in the syntax.
         is_refusal = failure.is_refusal and chart.depends_on_cluster(failure.template)
-        if failure.is_inconclusive or is_refusal:
-            if not lacking:  # all values and parts are known, so the update must not be clean
-                results.builds += (
-                    Build(user.build_name, "skipped", _NO_LONGER_RENDERS) for user in complete
-                )
+        needs_cluster = failure.is_inconclusive or is_refusal
+        # A value may switch off the use of a removed helper, but no value supplies one.
+        is_in_templates = failure.is_syntax_error or old.chart.defines(failure.missing_helper)
+        if lacking and is_in_templates:
+            results.builds += _skipped_builds(users)
+        elif not lacking and needs_cluster:  # all values and parts are known
+            results.builds += _skipped_builds(complete)
+        if needs_cluster:
             lacking.append("your cluster")
         if lacking:
             note = chart_notes.no_longer_renders(chart.folder, users[0], error, lacking)
@@ -261,6 +274,11 @@ class ChartCheck:
             else:
                 uses.append(ChartUse(user, None, self._has_private_input(chart, [user])))
         return uses
+
+
+def _skipped_builds(users: Sequence[ChartUser]) -> list[Build]:
+    """A skipped build makes the update `not-checked`."""
+    return [Build(user.build_name, "skipped", _NO_LONGER_RENDERS) for user in users]
 
 
 def _with_distinct_names(users: Sequence[ChartUser]) -> list[ChartUser]:

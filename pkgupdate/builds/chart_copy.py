@@ -144,6 +144,10 @@ class ChartCopy:
                 paths.append(path_in(self.folder, name))
         return paths
 
+    def defines(self, helper: str) -> bool:
+        """Return whether one of its templates has a `define` of that name."""
+        return helper in self._helpers
+
     def depends_on_cluster(self, template: str) -> bool:
         """Return whether a template, or a helper that it calls, may ask about the cluster."""
         return self.may_execute(template, ASKS_CLUSTER)

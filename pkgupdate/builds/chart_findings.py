@@ -8,13 +8,16 @@ has a very large object, and Argo CD does not apply it  Helm records nothing in 
 
 from __future__ import annotations
 
+from collections import defaultdict
 from collections.abc import Callable, Iterator, Sequence
+from dataclasses import replace
 from functools import cache
 from typing import Final
 
 from pkgupdate.builds.chart_render import Render
 from pkgupdate.builds.comparison import BuildComparison, BuildVersion, ChangedCrds
 from pkgupdate.builds.resources import Layers
+from pkgupdate.builds.review_reasons import undeployed_edits
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.resource_id import parse_resource_id
 from pkgupdate.merge.warnings import MergeWarning
@@ -23,6 +26,7 @@ from pkgupdate.package.checks.immutable import IMMUTABLE_FIELD
 from pkgupdate.package.checks.privileges import new_privileges
 from pkgupdate.package.checks.refusals import TOO_LARGE
 from pkgupdate.package.model.sources import path_in
+from pkgupdate.references.files import relative_path
 from pkgupdate.references.index import Manifest
 from pkgupdate.sources.helm_hooks import hook_events, is_kept_on_removal
 from pkgupdate.util.file_names import CHART_FILE
@@ -74,10 +78,34 @@ def render_warnings(
             return bool(argo) or not is_kept_on_removal(old[name])
         return True
 
+    duplicates = list(_new_duplicates(render))
+    yield from (shown_finding(warning, render) for warning in duplicates)
+    repeated = {warning.resource for warning in duplicates}
     crds, comparison = ChangedCrds([], []), comparison_of(render)
     for warning in comparison.resource_warnings(base, crds, policy, lambda _: deployers):
-        if applies(warning):
+        # Other warnings about a duplicate would explain which copy `kubectl apply` takes.
+        if applies(warning) and warning.resource not in repeated:
             yield shown_finding(warning._replace(hint=_hint(warning)), render)
+
+
+def _new_duplicates(render: Render) -> Iterator[MergeWarning]:
+    """Report a resource that is now rendered twice. Unlike kustomize, `helm template` allows it."""
+    before, after = _templates_by_resource(render.before), _templates_by_resource(render.after)
+    for resource, templates in after.items():
+        if len(templates) > max(1, len(before[resource])):
+            names = (f"`{relative_path(path, render.chart)}`" for path in dict.fromkeys(templates))
+            message = f"the build of {render.name} has it twice, from {' and '.join(names)}"
+            hint = "Delete one of the two, or switch it off in the values."
+            yield MergeWarning("possible-duplicate", templates[-1], resource, (), message, hint)
+
+
+def _templates_by_resource(resources: Sequence[Manifest]) -> dict[str, list[str]]:
+    """A hook is left out, since it may share its name with a resource that comes after it."""
+    templates = defaultdict(list)
+    for resource in resources:
+        if resource.name and not hook_events(resource.text):
+            templates[resource.id].append(resource.file)
+    return templates
 
 
 def _hint(warning: MergeWarning) -> str:
@@ -85,8 +113,13 @@ def _hint(warning: MergeWarning) -> str:
     return _HINTS.get(warning.check) or _OR_PROTECT.sub("", warning.hint)
 
 
-def render_reasons(render: Render) -> Iterator[MergeWarning]:
-    """Yield what the output newly allows, and report an output that becomes empty."""
+def render_reasons(
+    render: Render, unedited: Callable[[str], Sequence[Manifest]]
+) -> Iterator[MergeWarning]:
+    """Yield what the output newly allows, and what it loses of the team's work.
+
+    unedited: returns what a template rendered before the update, without the team's edits of it.
+    """
     for finding in new_privileges(render.before, render.after, lambda: render.after):
         yield shown_finding(finding, render)
     if render.before and not render.after:
@@ -95,6 +128,9 @@ def render_reasons(render: Render) -> Iterator[MergeWarning]:
             path_in(render.chart, CHART_FILE),
         )
         yield review_finding(ReasonName.UNDEPLOYED, message, file)
+        return
+    for finding in undeployed_edits(replace(comparison_of(render), unedited=unedited)):
+        yield shown_finding(finding, render)
 
 
 def shown_finding(finding: MergeWarning, render: Render) -> MergeWarning:

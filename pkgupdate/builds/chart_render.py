@@ -40,6 +40,7 @@ _ENVIRONMENT: Final = {"HELM_NO_PLUGINS": "1", "HELM_DEBUG": "false", "KUBECONFI
 _MAX_MESSAGE: Final = 400
 _ERROR: Final = regex(r"(?ms)^Error: (.*?)(?:^Use --debug.*)?\Z")
 _TEMPLATE: Final = regex(r"""[\w.-]+?/((?:charts/[\w.-]+/)*templates/[^\s:()"']+)""")
+_MISSING_HELPER: Final = regex(r'no template "([^"]+)" associated|template "([^"]+)" not defined')
 _EXECUTING: Final = regex(r'executing "[^"]*" ')
 _SOURCE_LINE: Final = regex(r"\A(?:---\n)?\s*(?:# Source: .*\n)*")
 ASKS_FOR_UPGRADE: Final = regex(r"\bIs(?:Upgrade|Install)\b")
@@ -51,6 +52,7 @@ class RenderFailure(Exception):
 
     is_inconclusive: it may render with a cluster, or with more time.
     is_refusal: the chart itself called `fail` or `required`.
+    missing_helper: the name that an `include` or `template` did not find, if any.
     """
 
     def __init__(self, message: str, *, is_inconclusive: bool = False) -> None:
@@ -59,6 +61,9 @@ class RenderFailure(Exception):
         self.template = named[1] if named else ""
         self.is_inconclusive = is_inconclusive
         self.is_refusal = "execution error at" in message
+        self.is_syntax_error = "parse error at" in message
+        helper = _MISSING_HELPER.search(message)
+        self.missing_helper = (helper[1] or helper[2]) if helper else ""
         self.is_earlier_version = False
 
 
@@ -140,7 +145,14 @@ class Renderer:
 
     def with_defaults(self, original: ChartCopy) -> list[Manifest] | None:
         """Return what upstream's own chart renders under the same name; None if it does not."""
-        version = Version(original, self._old.release._replace(values={}, defaults=None))
+        release = self._old.release._replace(values={}, defaults=None)
+        return self._resources_or_none(Version(original, release))
+
+    def without_edits(self, original: ChartCopy) -> list[Manifest] | None:
+        """Like `with_defaults`, but with the values that the release had."""
+        return self._resources_or_none(Version(original, self._old.release))
+
+    def _resources_or_none(self, version: Version) -> list[Manifest] | None:
         with suppress(RenderFailure):
             return _resources(self._render(version), version)
         return None

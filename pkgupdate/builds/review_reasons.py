@@ -30,6 +30,11 @@ def undeployed_resources(build: BuildComparison) -> Iterator[MergeWarning]:
     """Report a build that becomes empty, and locally changed resources that leave a build."""
     if build.before.built and not build.after.built:
         yield review_finding(ReasonName.UNDEPLOYED, f"the build of {build.name} is now empty")
+    yield from undeployed_edits(build)
+
+
+def undeployed_edits(build: BuildComparison) -> Iterator[MergeWarning]:
+    """Report the resources that were edited, added or patched locally, and leave a build."""
     for old in _removed_resources(build):
         local = build.before.files.find_source_resource(old)
         if local is None:

@@ -7,9 +7,11 @@ from pkgupdate.builds.chart_check import ChartCheck
 from pkgupdate.builds.chart_render import KUBE_VERSION, Renderer, RenderFailure, Version
 from pkgupdate.builds.chart_users import Release
 from pkgupdate.builds.findings import BuildReport
+from pkgupdate.builds.team_files import TeamFiles
 from pkgupdate.builds.usage import no_private_files
 from pkgupdate.merge.policy import Policy
 from tests.support.chart_renders import MAP, METADATA, chart_copy, scripted_helm  # noqa: F401
+from tests.support.deployers import resource
 from tests.support.team_files import PACKAGE, helm_application, helm_release, team_files
 
 pytestmark = pytest.mark.usefixtures("scripted_helm")
@@ -19,6 +21,8 @@ PARTLY_KNOWN = {"r.yaml": helm_release("valuesFrom: [{kind: Secret, name: s}]")}
 OLD, NEW = MAP % "a: old", MAP % "a: new"
 SYNTAX = "# fails: Error: parse error at (web/templates/a.yaml:1): unexpected EOF\n"
 REFUSAL = "# fails: Error: execution error at (web/templates/a.yaml:1): no\n"
+HELPER = '# {{ define "web.name" }}\n'
+NO_HELPER = '# fails: Error: template: no template "web.name" associated with template "gotpl"\n'
 ASKS_CLUSTER = "# {{ .Capabilities.KubeVersion }}\n"
 
 
@@ -59,7 +63,10 @@ FAILURES = {
         ["no-longer-renders"],
     ),
     "no answer": (KNOWN, OLD, "# fails: killed", ["skipped"], ["no-longer-renders"]),
-    "an unknown value": (PARTLY_KNOWN, OLD, SYNTAX, [], ["no-longer-renders"]),
+    "an unknown value may lift a refusal": (PARTLY_KNOWN, OLD, REFUSAL, [], ["no-longer-renders"]),
+    "no value fixes a mistake": (PARTLY_KNOWN, OLD, SYNTAX, ["skipped"], ["no-longer-renders"]),
+    "no value supplies a helper": ({}, OLD + HELPER, NO_HELPER, ["skipped"], ["no-longer-renders"]),
+    "a dependency may supply a new helper": ({}, OLD, NO_HELPER, [], ["no-longer-renders"]),
     "an earlier failure": (KNOWN, SYNTAX, NEW, [], ["not-rendered"]),
     "no failure": (KNOWN, OLD, NEW, ["changed"], []),
     "only a comment changes": (KNOWN, OLD, f"{OLD}---\n# note\n", ["unchanged"], []),
@@ -170,6 +177,77 @@ def test_each_use_of_a_chart_has_its_render(local, name):
     [use] = report.chart_uses(PACKAGE)
     assert (use.user.build_name, use.render.name, use.is_private) == (name, name, False)
     assert report.chart_uses("elsewhere") == []
+
+
+def results_of_merge(original, local, merged):
+    """Each side is the text of the chart's only template."""
+    readers = (team_files(KNOWN, chart(text)).update.after for text in (original, local, merged))
+    files = team_files(KNOWN, chart(original), chart(merged))
+    update = files.update._replace(
+        **dict(zip(("original", "before", "after"), readers, strict=True))
+    )
+    checked = ChartCheck(
+        TeamFiles(update, files.paths, list), no_private_files, Policy(), is_enabled=True
+    )
+    checked.run()
+    return checked.results
+
+
+JOB = "apiVersion: batch/v1\nkind: Job\nmetadata: {name: web}\nspec: {backoffLimit: 1}\n"
+
+
+@pytest.mark.parametrize(
+    ("local", "expected"),
+    [
+        pytest.param(f"{OLD}---\n{JOB}", [], id="no edit"),
+        pytest.param(f"{OLD}---\n{JOB}status: {{}}", ["batch/Job/default/web"], id="an edit of it"),
+        pytest.param(f"{MAP % 'a: own'}---\n{JOB}", [], id="an edit beside it"),
+    ],
+)
+def test_a_resource_that_leaves_the_render_needs_a_review_if_it_was_edited(local, expected):
+    reasons = results_of_merge(f"{OLD}---\n{JOB}", local, NEW).reasons
+    assert [reason.resource for reason in reasons] == expected
+
+
+HOOK = NEW.replace("data:\n  a", "  annotations: {helm.sh/hook: pre-install}\ndata:\n  a")
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "is_reported"),
+    [
+        pytest.param(JOB, NEW, True, id="upstream adds it too"),
+        pytest.param(OLD, NEW, False, id="it was there twice"),
+        pytest.param("", HOOK, False, id="a hook"),
+    ],
+)
+@pytest.mark.parametrize("own", ["0", "z"], ids=["yours is first", "yours is last"])
+def test_a_resource_that_is_now_rendered_twice_is_reported(own, old, new, is_reported):
+    template = {f"templates/{own}.yaml": MAP % "a: own"}
+    warnings = check(KNOWN, chart(old) | template, chart(new) | template).results.warnings
+    assert [warning.check for warning in warnings] == ["possible-duplicate"] * is_reported
+
+
+def pod_with(*flags):
+    container = {"name": "web", "image": "web:1", "args": ["--port=80", *flags]}
+    return resource("v1", "Pod", {"containers": [container]})
+
+
+@pytest.mark.parametrize(
+    ("original", "local", "merged", "is_reported"),
+    [
+        pytest.param([], ["--wait=5m"], ["--wait=5m", "--wait=9s"], True, id="upstream's wins"),
+        pytest.param([], ["--wait=5m"], ["--wait=9s", "--wait=5m"], False, id="yours wins"),
+        pytest.param(
+            [], ["--to=a"], ["--to=a", "--to=b", "--to=c"], False, id="upstream repeats it"
+        ),
+        pytest.param(
+            ["--to=a"], ["--to=b"], ["--to=b", "--to=c"], False, id="upstream adds a second"
+        ),
+    ],
+)
+def test_a_flag_that_both_sides_add_is_no_repeatable_flag(original, local, merged, is_reported):
+    results = results_of_merge(*(pod_with(*flags) for flags in (original, local, merged)))
+    assert ("stale-override" in [warning.check for warning in results.warnings]) == is_reported
 
 
 RELEASE = Release("web", "shop", {})

@@ -85,4 +85,6 @@ def test_a_changed_job_is_refused_unless_each_upgrade_creates_it(annotation, lat
     [(CLAIM % "", "", ["undeployed"]), ("", "", []), (CLAIM % "", CLAIM % "a: b", [])],
 )
 def test_a_chart_that_no_longer_renders_anything_needs_a_review(old, new, expected):
-    assert [reason.check for reason in render_reasons(render_of(old, new))] == expected
+    assert [
+        reason.check for reason in render_reasons(render_of(old, new), lambda _: [])
+    ] == expected

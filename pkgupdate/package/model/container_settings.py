@@ -226,11 +226,20 @@ def flag_syntax(versions: Sides[Container], result: Container) -> FlagSyntax:
     """Find the flags that take the next word as their value, and those that can be repeated."""
     lists = versions.map(lambda container: list(container.command_lists().values()))
     with_values = flags_with_values(lists.map(lambda parts: [w for part in parts for w in part]))
+
+    def count_flags(words: list[Any]) -> Counter[str]:
+        return Counter(flag_setting(flag)[0] for _, flag in _flags_in(words, with_values))
+
     repeatable: set[str] = set()
+    for words in chain(*lists):
+        repeatable.update(name for name, count in count_flags(words).items() if count > 1)
     # In a build, only the result shows upstream's new flags.
-    for words in chain(*lists, result.command_lists().values()):
-        counts = Counter(flag_setting(flag)[0] for _, flag in _flags_in(words, with_values))
-        repeatable.update(name for name, count in counts.items() if count > 1)
+    in_original, in_local = (count_flags([*chain(*side)]) for side in (lists.original, lists.local))
+    for words in result.command_lists().values():
+        for name, count in count_flags(words).items():
+            is_added_by_both = count == 2 and name in in_local and name not in in_original
+            if count > 1 and not is_added_by_both:
+                repeatable.add(name)
     return FlagSyntax(with_values, repeatable)
 
 
