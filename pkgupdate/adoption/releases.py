@@ -53,7 +53,7 @@ class Releases:
         has_release_ref = address.ref in refs.tags and parse_version(address.ref)
         family_tag = address.ref if has_release_ref else None
         if not family_tag and CHART_FILE in revisions[-1].blobs:
-            family_tag = family_tag_of_chart(refs, path)
+            family_tag = family_tag_of_chart(upstream, path)
         family_tag = family_tag or family_tag_of_images(refs, path, in_copy, read)
         self.versions = package_versions(refs, path, family_tag or "")
         images = ReleaseImages(self.versions, read)

@@ -104,13 +104,12 @@ def tag_named_by_images(refs: Refs, directory: str, numbers: Set[str]) -> str | 
     return _tag_of_only_family(named)
 
 
-def family_tag_of_chart(refs: Refs, directory: str) -> str | None:
+def family_tag_of_chart(upstream: _Repository, directory: str) -> str | None:
     """Return a tag of the family that releases a chart apart from its program, if there is one.
 
     Between two releases of the chart, the program's tags have whatever was on the branch.
     """
-    if _has_prefix(package_versions(refs, directory, "")):
-        return None
+    refs = upstream.refs()
     versions = filter(None, map(parse_version, refs.tags))
     of_charts = [version for version in versions if mentions_chart(version.family)]
     name_words = set(_WORD.findall(directory.rpartition("/")[2].lower()))
@@ -119,11 +118,51 @@ def family_tag_of_chart(refs: Refs, directory: str) -> str | None:
         words = _WORD.findall(version.family.lower())
         return all(word in name_words or mentions_chart(word) for word in words)
 
-    return _tag_of_only_family(list(filter(names_no_other_chart, of_charts)))
+    own = list(filter(names_no_other_chart, of_charts))
+    tag = _tag_of_only_family(own)
+    if tag is None:
+        return None
+    newest = max(own, key=cmp_to_key(compare_versions))
+    usual = package_versions(refs, directory, "")
+    # descheduler abandoned `descheduler-0.18.99` for `descheduler-helm-chart-0.19.0`.
+    if _has_prefix(usual) and compare_versions(usual[-1], newest) >= 0:
+        return None
+    return None if precedes_chart_release(upstream, newest, directory) else tag
+
+
+def precedes_chart_release(upstream: _Repository, version: Version, directory: str) -> bool:
+    """Return whether a chart's tag has a placeholder, which only the plain tag fills in.
+
+    MetalLB's `metallb-chart-0.16.0` has `version: 0.0.0`, and its `v0.16.0` has the real chart.
+    """
+    refs = upstream.refs()
+    plain = [v for v in package_versions(refs, directory, "") if v.number == version.number]
+    if not plain:
+        return False
+    commits = [refs.tags[version.tag], refs.tags[plain[0].tag]]
+    in_chart_tag, in_plain_tag = (_chart_version(upstream, c, directory) for c in commits)
+    return in_chart_tag != version.number and in_plain_tag == version.number
+
+
+def _chart_version(upstream: _Repository, commit: str, directory: str) -> str:
+    """Return the `version` of a folder's chart; empty if it has none."""
+    import yaml
+
+    path = f"{directory.rstrip('/')}/{CHART_FILE}"
+    upstream.fetch_trees([commit])
+    blob = upstream.content_id(commit, path)
+    if not blob:
+        return ""
+    upstream.ensure_all([(commit, path)])
+    try:
+        metadata = yaml.load(upstream.read_one(blob), yaml.BaseLoader)
+    except (yaml.YAMLError, RecursionError):
+        return ""
+    return str(metadata.get("version", "")) if isinstance(metadata, dict) else ""
 
 
 def _family_tag_if_chart(upstream: _Repository, commit: str, directory: str) -> str | None:
-    tag = family_tag_of_chart(upstream.refs(), directory)
+    tag = family_tag_of_chart(upstream, directory)
     if tag is None:  # spares the fetch
         return None
     upstream.fetch_trees([commit])
@@ -144,7 +183,7 @@ def family_tag_of_commit(upstream: _Repository, commit: str, directory: str) -> 
     refs = upstream.refs()
     usual, others = package_versions(refs, directory, ""), _prefixed_versions(refs)
     if _has_prefix(usual):
-        return None
+        return _family_tag_if_chart(upstream, commit, directory)
     known = _known_families(upstream.repo, directory) - {""}
     versions = filter(None, map(parse_version, refs.tags))
     if tag := _tag_of_only_family([version for version in versions if version.family in known]):

@@ -8,7 +8,7 @@ TOOL = WEB.replace("web", "tool").replace(":1", ":7")
 OLD = {"web.yaml": WEB, "tool.yaml": TOOL}
 NEW = {"web.yaml": WEB.replace(":1", ":2"), "tool.yaml": TOOL.replace(":7", ":8")}
 BOTH = kustomization("", resources=["web.yaml", "tool.yaml"])
-ONLY_WEB = "**Images:** `web` 1 → 2 · 1 more in files that no kustomize build uses"
+ONLY_WEB = "**Images:** `web` 1 → 2 · 1 more that no kustomize build deploys"
 DELETE_TOOL = "{apiVersion: apps/v1, kind: Deployment, metadata: {name: tool}, $patch: delete}"
 
 

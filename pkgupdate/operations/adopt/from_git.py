@@ -66,7 +66,11 @@ from pkgupdate.upstream.address import (
 )
 from pkgupdate.upstream.refs import ResolvedRef
 from pkgupdate.upstream.repository import Upstream
-from pkgupdate.upstream.tag_families import mentions_chart, tags_with_content
+from pkgupdate.upstream.tag_families import (
+    mentions_chart,
+    precedes_chart_release,
+    tags_with_content,
+)
 from pkgupdate.upstream.versioned_paths import path_for_release
 from pkgupdate.upstream.versions import parse_version
 
@@ -347,7 +351,8 @@ def _earlier_chart_release(
     name, number = (chart_field(copy.contents, key) for key in ("name", "version"))
     versions = filter(None, map(parse_version, upstream.refs().tags if number else ()))
     named = [version for version in versions if version.number == number]
-    tags = [v.tag for v in named if mentions_chart(v.family) or v.family == f"{name}-"]
+    of_chart = [v for v in named if mentions_chart(v.family) or v.family == f"{name}-"]
+    tags = [v.tag for v in of_chart if not precedes_chart_release(upstream, v, base.path)]
     if len(tags) != 1 or base.tag in tags:
         return None
     release = upstream.resolve(tags[0], "/")

@@ -96,7 +96,7 @@ def render_images(report: Report, entries: Sequence[Entry]) -> tuple[str, list[E
     if added:
         texts.append(f"{len(added)} added: {_name_images(added)}")
     if left_out:
-        texts.append(f"{left_out} more in files that no kustomize build uses")
+        texts.append(f"{left_out} more that no kustomize build deploys")
     label = "Images" if len(stepped) + len(added) + left_out > 1 else "Image"
     return f"**{label}:** {' · '.join(texts)}", [e for e in entries if not is_shown(e)]
 
@@ -107,7 +107,7 @@ def _only_undeployed(decisions: Iterable[Decision], images: Sequence[str]) -> st
     named = " · ".join(steps[:_MAX_IMAGE_NAMES]) or _name_images(
         list(filter(None, map(parse_image, images)))
     )
-    return named and f"{named}, in files that no kustomize build uses"
+    return named and f"{named}, which no kustomize build deploys"
 
 
 def _without_steps(
