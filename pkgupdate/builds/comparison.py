@@ -19,7 +19,7 @@ from pkgupdate.builds.resources import (
     source_resources,
 )
 from pkgupdate.document.kubernetes_values import kubernetes_data
-from pkgupdate.field_paths import Keyed, Path
+from pkgupdate.field_paths import Keyed, Path, format_path
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.warnings import MergeWarning, rules_enabling_only
@@ -133,8 +133,7 @@ class BuildComparison:
         counterpart = self._upstream_counterparts.get(old)
         for path, field in self._changed_fields(versions, counterpart):
             problem = _describe_override(field, path)
-            is_upstreams = counterpart is not None and field.unedited == field.old_built
-            if problem and not is_upstreams:
+            if problem and not _is_upstreams_override(field, path, old, counterpart):
                 check = HIDDEN_CHANGE if problem == HIDDEN_CHANGE else "stale-override"
                 yield self._make_warning(check, new, path, f"the build of {self.name} {problem}")
 
@@ -292,6 +291,19 @@ def _resource_data(resource: Manifest, has_schemas: bool) -> Any:
         if isinstance(parent, dict):  # some versions of it may be in flow style
             parent["openAPIV3Schema"] = {}
     return data
+
+
+def _is_upstreams_override(
+    field: FieldVersions, path: Path, built: Manifest, unedited: Manifest | None
+) -> bool:
+    """Return whether upstream's own earlier build treats a field as the team's does."""
+    if unedited is None or field.unedited != field.old_built:
+        return False
+    if field.old_source is not None or field.new_built is not None:
+        return True
+    # Both builds lack what is new in the input, so only the list or map around it shows it.
+    around = format_path(path[:-1])
+    return field_values(built.data, around) == field_values(unedited.data, around)
 
 
 def _describe_override(field: FieldVersions, path: Path) -> str:

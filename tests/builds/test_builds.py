@@ -526,3 +526,20 @@ def test_shifted_patch_of_a_crd_schema_is_reported(site):
     local = overlay(patch("CustomResourceDefinition", "shops.example.com", removal))
     site.prepare(old | {"kustomization.yaml": "resources: [crd.yaml]\n"}, new, local)
     assert "the build of prod no longer removes this" in [w[3] for w in site.warnings()]
+
+
+@pytest.mark.parametrize("is_upstreams", [False, True])
+def test_a_new_flag_that_a_patch_in_the_package_hides_is_a_note_if_the_patch_is_yours(
+    site, is_upstreams
+):
+    def with_args(*flags):
+        return WEB.replace("[serve, URL]", json.dumps(flags))
+
+    patched = {"kustomization.yaml": f"{BASE['kustomization.yaml']}patches: [{{path: p.yaml}}]\n"}
+    patched["p.yaml"] = with_args("--port=80", "--v=4")
+    original = BASE | {"web.yaml": with_args("--port=80")} | (patched if is_upstreams else {})
+    local = {f"base/{name}": text for name, text in patched.items()}
+    local["base/kustomization.yaml"] += "namePrefix: own-\n"
+    site.prepare(original, {"web.yaml": with_args("--port=80", "--auth=true")}, local)
+    notes = [note for note in site.report()["notes"] if "hides upstream's change" in note]
+    assert len(notes) == (not is_upstreams)

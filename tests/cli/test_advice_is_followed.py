@@ -237,6 +237,12 @@ def files_were_overwritten(team):
     return team.run("update", f"{SHOP}@v1.2.0")
 
 
+@provokes("upgraded-by-hand", f"update {QUOTED}@v1.1.0 --squash")
+def files_were_overwritten_before_a_walk(team):
+    team.commit(releases_with_images(team)[1])
+    return team.run("update", f"{SHOP}@v1.2.0", "--walk")
+
+
 @provokes("copy-moved", "git mv")
 def files_moved_without_the_kptfile(team):
     files = releases_with_images(team)[0]

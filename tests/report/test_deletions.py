@@ -145,6 +145,8 @@ def test_an_object_without_a_namespace_is_in_that_of_its_own_chart():
     removed = {"a.yaml": config_map("a", x=1), "db/b.yaml": config_map("b", x=1)}
     deletions = find_deletions(package(kptfiles | removed), package(kptfiles))
     assert {old.name: old.namespace for old in deletions} == {"a": "shop", "b": "data"}
+    template = {"a.yaml": config_map("'{{ .Release.Name }}'", x=1)}
+    assert list(find_deletions(package(kptfiles | template), package(kptfiles))) == []
 
 
 @pytest.mark.parametrize("form", ["text", "markdown"])

@@ -70,11 +70,13 @@ def expected_documents(
     added: Iterable[tuple[int, str]],
     *,
     has_header: bool = True,
+    order: Sequence[int] | None = None,
 ) -> tuple[str, ...]:
     """Return the expected documents of a file after changes (None deletes) and additions.
 
     added: each text with the index of the document that it follows, or -1 for the top.
     has_header: the first document still includes the file header, which always stays at the top.
+    order: the indexes of all documents, if they are reordered.
 
     A trailing empty document means that the final newline is optional: when documents are added or
     removed, the file keeps its previous ending if possible.
@@ -89,12 +91,11 @@ def expected_documents(
     for index, text in added:
         lines = text.replace("\r\n", "\n").replace("\n", line_end)
         following.setdefault(index, []).append(lines)
-    found = [
-        text
-        for index, kept in enumerate([None, *texts], -1)
-        for text in (kept, *following.get(index, ()))
-        if text is not None
-    ]
+    found = [*following.get(-1, ())]
+    for index in order or range(len(texts)):
+        if (kept := texts[index]) is not None:
+            found.append(kept)
+        found += following.get(index, ())
     if not found:
         return ()
     is_joined = following or None in texts

@@ -7,6 +7,7 @@ kustomize treats a missing, null and empty list as equal, so each entry is decid
     [a]        [a, c]     -         [c]
     -          [c]        [b]       [b, c]
     [a]        -          null      null
+    [a]        [c]        [a, b]    [c, b]
 
 A patch is its file. So `path: b` is never an edit of `path: a`, however similar their targets are.
 """
@@ -53,8 +54,10 @@ def match_entries(node: Node) -> ListMatching | None:
         return matching
     if node.path[0] in PATCH_LISTS:
         return _match_patches_by_file(matching, items, node.record.policy.sees_one_file)
-    # A side without entries has replaced none.
-    return matching if all(items) else matching._replace(is_replaced=False)
+    # A side without entries has replaced none. Nor has one that only added some.
+    original, upstream, local = items
+    only_adds = any(all(entry in side for entry in original) for side in (upstream, local))
+    return matching if all(items) and not only_adds else matching._replace(is_replaced=False)
 
 
 def _match_patches_by_file(

@@ -1,7 +1,8 @@
 """Put merged documents back into files.
 
-A local file keeps its order and every byte around the changed documents. A new document follows its
-upstream predecessor and any local-only documents after that. A new file gets upstream's layout.
+A local file keeps every byte around the changed documents, and its order unless only upstream
+changed that. A new document follows its upstream predecessor and any local-only documents after
+that. A new file gets upstream's layout.
 
 The comments at the top belong to the file, not to its first document (but see `load/headers.py`).
 """
@@ -36,6 +37,11 @@ from pkgupdate.merge.decisions import Decision, Place, Subject
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.record import Record
 from pkgupdate.merge.sides import Sides
+from pkgupdate.package.assemble.reordering import (
+    is_reordered,
+    moves_comments_between_documents,
+    upstream_order,
+)
 from pkgupdate.package.combine.resources import Merged
 from pkgupdate.package.load.document_text import has_local_margin_changes
 from pkgupdate.package.load.headers import comment_lines, local_header_comments
@@ -86,7 +92,7 @@ def assemble_files(
         local = sources.local.documents_without_header(path)
         joined = None
         if local is not None:
-            joined = _render_changed_file(path, local, items, sources)
+            joined = _render_changed_file(path, local, items, sources, policy)
         elif upstream := sources.upstream.documents_without_header(path):
             joined = _render_new_file(path, _with_local_line_endings(path, upstream, items), items)
         if joined:
@@ -155,7 +161,6 @@ def _place_comments(
     texts, merged = settled.abridge_versions(whole), settled.abridge_result(joined.text)
     if has_unchanged_comments(*texts, merged) or not needs_comment_line_merge(texts, merged):
         return joined
-    from pkgupdate.package.assemble.reordering import is_reordered, moves_comments_between_documents
 
     decisions = [*joined.decisions, *(d for item in items for d in item.decisions)]
     undecided = [
@@ -371,7 +376,7 @@ def _trailing_blank_lines(header: str) -> str:
 
 
 def _render_changed_file(
-    path: str, stream: Stream, items: list[Merged], sources: PackageVersions
+    path: str, stream: Stream, items: list[Merged], sources: PackageVersions, policy: Policy
 ) -> Joined | None:
     replacements: dict[int, str | None] = {}
     decided: dict[int, str | None] = {}
@@ -386,7 +391,8 @@ def _render_changed_file(
     additions = _documents_to_insert(path, items)
     if not additions and _is_left_empty(path, stream, replacements, items, sources):
         return None
-    return _render_documents(stream, replacements, additions, decided)
+    order = upstream_order(path, items, len(stream.parts), policy)
+    return _render_documents(stream, replacements, additions, decided, order)
 
 
 def _render_documents(
@@ -394,10 +400,13 @@ def _render_documents(
     replacements: Mapping[int, str | None],
     additions: Sequence[tuple[int, str]],
     decided: Mapping[int, str | None],
+    order: Sequence[int] | None = None,
 ) -> Joined:
     documents = [part.text for part in stream.parts]
-    after = expected_documents(documents, decided, additions, has_header=stream.has_header)
-    return Joined(stream.render(replacements, additions), after, [])
+    after = expected_documents(
+        documents, decided, additions, has_header=stream.has_header, order=order
+    )
+    return Joined(stream.render(replacements, additions, order), after, [])
 
 
 def _is_left_empty(

@@ -1,7 +1,4 @@
-"""Keep comments with their documents in a file whose documents one side reordered.
-
-A diff knows no documents. It may rather move a body than the comments around it, if those repeat.
-"""
+"""Handle a file whose documents one side reordered."""
 
 from __future__ import annotations
 
@@ -11,23 +8,54 @@ from itertools import pairwise
 
 from pkgupdate.document.stream import Stream
 from pkgupdate.merge.comments.gaps import full_line_comments, is_content_line
+from pkgupdate.merge.match.rows import LOCAL, UPSTREAM
+from pkgupdate.merge.policy import Policy
 from pkgupdate.package.combine.resources import Merged
 from pkgupdate.util.lines import lines_of
 
 
 def is_reordered(path: str, items: Sequence[Merged]) -> bool:
     """Return whether upstream or local changed the order of a file's documents."""
-    upstream = [(item.unit.original, item.unit.upstream) for item in items]
-    local = [(item.unit.original, item.unit.local) for item in items]
-    for pairs in (upstream, local):
-        moves = sorted((a.index, b.index) for a, b in pairs if a and b and a.path == b.path == path)
-        if any(one[1] > following[1] for one, following in pairwise(moves)):
-            return True
-    return False
+    return _reorders(UPSTREAM, path, items) or _reorders(LOCAL, path, items)
+
+
+def _reorders(side: int, path: str, items: Sequence[Merged]) -> bool:
+    pairs = ((item.unit.original, item.unit[side]) for item in items)
+    moves = sorted((a.index, b.index) for a, b in pairs if a and b and a.path == b.path == path)
+    return any(one[1] > following[1] for one, following in pairwise(moves))
+
+
+def upstream_order(
+    path: str, items: Sequence[Merged], count: int, policy: Policy
+) -> list[int] | None:
+    """Return the indexes of a local file's documents in upstream's order; None if theirs stays.
+
+    `kubectl apply` follows that order, so upstream may move a Namespace or a CRD to the top.
+    A document that upstream's file lacks stays after its predecessor.
+    """
+    if not _reorders(UPSTREAM, path, items) or _reorders(LOCAL, path, items):
+        return None
+    if not policy.refinements.orders_items or policy.scope:
+        return None
+    upstream_indexes = {}
+    for item in items:
+        _, upstream, local = item.unit
+        if not (upstream and local and item.stays_in_file and upstream.path == local.path == path):
+            continue
+        if policy.is_protected(str(local.identity or ""), path, ()):
+            return None
+        upstream_indexes[local.index] = upstream.index
+    ranks = [-1]
+    for index in range(count):
+        ranks.append(upstream_indexes.get(index, ranks[-1]))
+    return sorted(range(count), key=lambda index: ranks[index + 1])
 
 
 def moves_comments_between_documents(merged: str, by_line: str) -> bool:
-    """Return whether a line merge gives a document a comment that another one had in `merged`."""
+    """Return whether a line merge gives a document a comment that another one had in `merged`.
+
+    A diff knows no documents. It may move a body instead of the comments around it, if they repeat.
+    """
     before, after = _comments_by_document(merged), _comments_by_document(by_line)
     left = {comment for _, comment in before - after}
     return any(comment in left for _, comment in after - before)

@@ -184,7 +184,8 @@ def find_deletions(old: PackageManifests, new: PackageManifests) -> Iterator[Clu
     for resource in _removed_resources(old, new):
         # Conflict markers or template tags may hide a resource that is still there.
         is_hidden = any(resource.kind in text and resource.name in text for text in unreadable)
-        if is_hidden or resource.group in _TOOL_GROUPS:
+        has_template_tag = "{{" in resource.name + resource.namespace  # no object has that name
+        if is_hidden or has_template_tag or resource.group in _TOOL_GROUPS:
             continue
         # Charts stop shipping their Namespace or CRDs, and still need them.
         is_referenced = new.references(resource.kind, old.namespace_of(resource), resource.name)

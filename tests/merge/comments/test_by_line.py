@@ -148,7 +148,7 @@ ENDS = {
         files(ALPHA, BETA, config_map("c")),
         files(BETA, ALPHA, config_map("c")),
         files(ALPHA, BETA, config_map("c", 2)),
-        files(ALPHA, BETA, config_map("c", 2)),
+        files(BETA, ALPHA, config_map("c", 2)),
     ),
     "different first document on each side": (
         files(ALPHA, BETA),

@@ -5,7 +5,11 @@ import yaml
 
 from pkgupdate.api import merge_yaml
 from pkgupdate.merge.decisions import Kind
-from pkgupdate.merge.match.containers import are_related_images, have_related_containers
+from pkgupdate.merge.match.containers import (
+    are_related_images,
+    container_program,
+    have_related_containers,
+)
 from pkgupdate.merge.policy import Policy
 
 BOILERPLATE = {"imagePullPolicy": "Always", "tty": True, "securityContext": {"runAsUser": 1}}
@@ -120,3 +124,22 @@ def test_workloads_with_different_shell_scripts_are_not_related():
     backup, purge = (container("job", "db:1", command=["sh", "-c", s]) for s in ("dump", "purge"))
     assert have_related_containers([backup], [backup])
     assert not have_related_containers([backup], [purge])
+
+
+@pytest.mark.parametrize("fields", [{"command": "run"}, {"args": "{{ .Values.args }}"}])
+def test_a_container_whose_command_is_no_list_has_no_known_program(fields):
+    assert container_program(container("web")) is not None
+    assert container_program(container("web", **fields)) is None
+
+
+@pytest.mark.parametrize("command", [None, [], "wget"])
+def test_a_command_is_compared_only_if_both_containers_have_one(command):
+    with_command, without = container("a", "tools", command=["sysctl"]), container("b", "tools")
+    without["command"] = command
+    assert have_related_containers([with_command], [without])
+    assert have_related_containers([without], [with_command])
+
+
+def test_nothing_is_related_to_a_missing_image_or_to_no_containers():
+    assert not are_related_images("", "")
+    assert not have_related_containers([], [MAIN])

@@ -97,3 +97,68 @@ def test_one_file_cannot_show_whether_an_unlisted_patch_was_renamed(sees_one_fil
     sides = [("proxy.yaml", "kind: Job"), kept], [("auth-proxy.yaml", "kind: Job"), kept], [kept]
     policy = Policy(sees_one_file=sees_one_file)
     assert merged(*(patches(*side) for side in sides), policy)[1] == rules
+
+
+@pytest.mark.parametrize(
+    ("upstream", "local"), [("[base]", "[a.yaml, own]"), ("[a.yaml, own]", "[base]")]
+)
+def test_an_addition_combines_with_a_replacement_of_all_entries(upstream, local):
+    data, rules = merged("resources: [a.yaml]", f"resources: {upstream}", f"resources: {local}")
+    assert (sorted(data["resources"]), rules) == (["base", "own"], [])
+
+
+@pytest.mark.parametrize(
+    ("original", "upstream", "local"),
+    [
+        pytest.param("x: {crds: [a]}", "x: {}", "x: {crds: [a, b]}", id="a nested list"),
+        pytest.param("crds: [a]", "crds: text", "crds: [a, b]", id="a string"),
+        pytest.param("crds: [a]", "crds: [b]", "crds: [c]", id="two replacements"),
+    ],
+)
+def test_only_lists_at_the_top_are_decided_by_entry(original, upstream, local):
+    assert len(merged(original, upstream, local)[1]) == 1
+
+
+@pytest.mark.parametrize(
+    ("original", "upstream", "local", "expected"),
+    [
+        pytest.param("crds: []", "", "crds: [b]", {"crds": ["b"]}, id="upstream drops nothing"),
+        pytest.param("crds: []", "crds: [c]", "", {"crds": ["c"]}, id="local drops nothing"),
+        pytest.param("crds: [a]", "crds:", "", {}, id="both remove the entry"),
+        pytest.param("crds: [a]", "", "crds: [a]", {}, id="only upstream changes it"),
+        pytest.param("crds: [a]", "crds: [a, c]", "crds: [a]", {"crds": ["a", "c"]}, id="adds"),
+    ],
+)
+def test_removing_an_empty_list_is_no_change(original, upstream, local, expected):
+    lines = (
+        f"{side}\nnameSuffix: {n}" for side, n in ((original, "a"), (upstream, "a"), (local, "b"))
+    )
+    assert merged(*lines) == (expected | {"nameSuffix": "b"}, [])
+
+
+def test_inline_patches_are_merged_by_their_content():
+    old, new = (f"'[{{op: add, path: /a, value: {n}}}]'" for n in "12")
+    entries = (
+        f"patches: [{{patch: {text}, target: {{kind: {kind}}}}}]"
+        for text, kind in ((old, "Job"), (new, "Job"), (old, "Pod"))
+    )
+    expected = {"patch": "[{op: add, path: /a, value: 2}]", "target": {"kind": "Pod"}}
+    assert merged(*entries) == ({"patches": [expected]}, [])
+
+
+def test_an_entry_without_a_patch_is_kept():
+    data, rules = merged("patches: [{path: a}]", "patches: [{path: b}]", "patches: [{path: a}, {}]")
+    assert (data["patches"].count({}), {"path": "b"} in data["patches"], rules) == (1, True, [])
+
+
+@pytest.mark.parametrize(
+    ("upstream", "local", "expected"),
+    [
+        pytest.param("[{path: a}, {path: c}]", "[{path: b}]", ["b", "c"], id="you replace one"),
+        pytest.param("[{path: c}]", "[{path: a}, {path: b}]", ["b", "c"], id="upstream does"),
+    ],
+)
+def test_one_file_suffices_while_a_side_still_lists_the_patch(upstream, local, expected):
+    sides = (f"patches: {entries}" for entries in ("[{path: a}]", upstream, local))
+    data, rules = merged(*sides, Policy(sees_one_file=True))
+    assert (sorted(entry["path"] for entry in data["patches"]), rules) == (expected, [])

@@ -98,3 +98,54 @@ def test_a_target_that_moves_along_is_not_reported():
 )
 def test_a_namespace_without_effect_is_not_reported(local):
     assert dangling(OLD, NEW, local) == []
+
+
+READS_SITE = {"a.yaml": pod("old", USES["ConfigMap"])} | SITE
+LISTING = "resources: [a.yaml, site.yaml]\n"
+
+
+@pytest.mark.parametrize(
+    ("others", "is_reported"),
+    [
+        pytest.param({"kustomization.yaml": LISTING}, True, id="a plain kustomization"),
+        pytest.param({"kustomization.yaml": f"{LISTING}namespace: x"}, False, id="it sets one"),
+        pytest.param(
+            {"kustomization.yaml": "resources: [site.yaml]\npatches: [{path: a.yaml}]"},
+            False,
+            id="the pod is a patch",
+        ),
+    ],
+)
+def test_a_kustomization_may_decide_the_namespace(others, is_reported):
+    assert bool(dangling(OLD | others, NEW | others, READS_SITE | others)) is is_reported
+
+
+def test_a_target_that_gets_its_namespace_from_a_kustomization_may_be_anywhere():
+    own = {"own/site.yaml": SITE["site.yaml"]}
+    own["own/kustomization.yaml"] = "resources: [site.yaml]\nnamespace: new\n"
+    assert dangling(OLD, NEW, READER | own) == []
+
+
+def test_a_patch_in_the_new_namespace_is_no_target():
+    patch = {"p/site.yaml": placed("ConfigMap", "site", "new")}
+    patch["p/kustomization.yaml"] = "patches: [{path: site.yaml}]\n"
+    assert len(dangling(OLD, NEW, READS_SITE | patch)) == 1
+
+
+def test_a_target_that_the_update_removes_is_reported_once():
+    [message] = dangling(OLD | SITE, NEW, READS_SITE)
+    assert "stays in" not in message
+
+
+@pytest.mark.parametrize(
+    ("volume", "is_reported"),
+    [
+        pytest.param({"configMap": {"name": "site"}}, True, id="the same reference"),
+        pytest.param({"configMap": {"name": "other"}}, False, id="a different name"),
+        pytest.param({"secret": {"secretName": "site"}}, False, id="a different kind"),
+    ],
+)
+def test_only_the_same_reference_counts_as_moved(volume, is_reported):
+    upstream = {"a.yaml": pod("new", {"volumes": [{"name": "a"} | volume]})}
+    messages = dangling(READER, upstream, READS_SITE)
+    assert any("in namespace `new`, but it" in message for message in messages) is is_reported

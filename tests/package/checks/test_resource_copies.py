@@ -78,3 +78,28 @@ def test_a_merge_by_git_is_checked_by_its_result():
     sides = Sides(ORIGINAL, CHANGED, COPIES).map(tree)
     warnings = check_result(sides, tree(result), Policy(merges_branches=True))
     assert stale(warnings) == [("video.yaml", "worker-video")]
+
+
+def test_a_copy_that_has_only_a_part_of_the_change_is_named():
+    upstream = {"worker.yaml": worker(level="warn", more="  retries: few\n")}
+    local = COPIES | {"video.yaml": worker("worker-video", level="warn", more=OWN)}
+    assert stale(merge(ORIGINAL, upstream, local).warnings) == [("video.yaml", "worker-video")]
+
+
+def test_a_change_of_only_a_comment_is_missing_from_no_copy():
+    upstream = {"worker.yaml": worker(level="info # the default")}
+    assert stale(merge(ORIGINAL, upstream, COPIES).warnings) == []
+
+
+def test_each_copy_of_a_removed_resource_is_named_unless_it_collides():
+    original = ORIGINAL | {"other.yaml": worker("other").replace("/worker", "/other")}
+    upstream = {"other.yaml": original["other.yaml"]}
+    warnings = merge(original, upstream, upstream | COPIES).warnings
+    assert stale(warnings) == [("video.yaml", "worker-video")]
+    assert "upstream removed it in worker.yaml" in warnings[-1].message
+
+
+def test_one_copy_beside_a_patch_is_not_several_copies():
+    patch = {"p.yaml": PATCH["patch.yaml"], "kustomization.yaml": "patches: [{path: p.yaml}]\n"}
+    local = {"video.yaml": worker("x", more=OWN).replace("jobs", "video")} | patch
+    assert stale(merge(ORIGINAL, CHANGED, local).warnings) == []

@@ -159,3 +159,67 @@ def test_a_renamed_patch_stays_before_an_own_one_in_a_list_that_was_not_respelle
     local = files | {FILE: OWN, "own.yaml": resource("own")}
     result = merge(files | {FILE: NEW}, upstream | {"b.yaml": files["b.yaml"]}, local)
     assert texts(local, result)[FILE] == OWN.replace("a.yaml", "web.yaml")
+
+
+def test_only_a_kustomization_is_respelled():
+    sides = [{"values.yaml": text} for text in (OLD, NEW, OWN)]
+    assert [d.rule for d in collisions(merge(*sides))] == ["delete-edit"]
+
+
+def test_a_kustomization_with_a_duplicate_key_is_merged_by_line():
+    _, decisions = merged(OLD, NEW, f"{OWN}namePrefix: a\nnamePrefix: b\n")
+    assert "applied respelled" not in decisions
+
+
+@pytest.mark.parametrize(
+    "policy", [Policy(scope=[Target(FILE, "patches")]), Policy(rules=(KEEP_LOCAL,))]
+)
+def test_an_unedited_list_is_listed_once_under_any_policy(policy):
+    text, _ = merged(OLD, NEW, OLD, policy)
+    assert text in (OLD, NEW)
+
+
+def test_two_new_kustomizations_list_a_base_once():
+    upstream, local = {FILE: "resources: [base]\n"}, {FILE: "bases: [base, own]\n"}
+    data = yaml.safe_load(texts(local, merge({}, upstream, local))[FILE])
+    assert data == {"resources": ["base", "own"]}
+
+
+@pytest.mark.parametrize(
+    ("original", "upstream", "expected"),
+    [
+        pytest.param(
+            "bases: [a]\nresources: [r]\n",
+            "resources: [r, b]\n",
+            {"resources": ["r", "own", "b"]},
+            id="upstream replaces the last base by a resource",
+        ),
+        pytest.param(
+            "bases: [a]\nresources: [r]\n",
+            "resources: [r]\n",
+            {"bases": ["own"], "resources": ["r"]},
+            id="upstream only removes it",
+        ),
+        pytest.param("bases: [a]\n", "{}\n", {"bases": ["own"]}, id="no list remains"),
+    ],
+)
+def test_your_entries_move_only_if_upstream_lists_something_instead(original, upstream, expected):
+    data = yaml.safe_load(merged(original, upstream, original.replace("[a]", "[a, own]"))[0])
+    assert {key: sorted(entries) for key, entries in data.items()} == {
+        key: sorted(entries) for key, entries in expected.items()
+    }
+
+
+def test_a_list_that_only_you_have_stays_beside_upstreams_first_resources():
+    text, _ = merged(
+        "namePrefix: a\n", "namePrefix: a\nresources: [r]\n", "namePrefix: a\nbases: [own]\n"
+    )
+    assert yaml.safe_load(text) == {"namePrefix": "a", "bases": ["own"], "resources": ["r"]}
+
+
+def test_a_json_patch_follows_although_upstream_changes_its_target():
+    entry = "[{path: a.yaml, target: {kind: Job, name: %s}}]\n"
+    original = "patchesJson6902: " + entry % "old"
+    text, decisions = merged(original, "patches: " + entry % "new", f"{original}namePrefix: a\n")
+    assert yaml.safe_load(text) == yaml.safe_load(f"patches: {entry % 'new'}namePrefix: a")
+    assert "applied respelled" in decisions

@@ -1,0 +1,67 @@
+"""A file gets upstream's order of documents, and each document keeps its edits and comments."""
+
+import random
+
+import pytest
+
+from pkgupdate.document.stream import Stream
+from pkgupdate.merge.policy import Policy, Target
+from tests.package.support import merge, resource, texts
+
+
+def document(name, own="", theirs=""):
+    return f"# about {name}\n" + resource(name, f"data:\n  own: v{own}\n  theirs: v{theirs}\n")
+
+
+def order(original, upstream, local, policy=None):
+    sides = [
+        {"a.yaml": "---\n".join(resource(name, kind=f"Kind{name}") for name in names)}
+        for names in (original, upstream, local)
+    ]
+    text = texts(sides[2], merge(*sides, policy))["a.yaml"]
+    return "".join(part.document.data["metadata"]["name"] for part in Stream(text).parts)
+
+
+@pytest.mark.parametrize(
+    ("upstream", "local", "expected"),
+    [
+        pytest.param("cab", "abcx", "cxab", id="yours follows its predecessor"),
+        pytest.param("cab", "xabc", "xcab", id="yours stays at the top"),
+        pytest.param("cuab", "ac", "cua", id="an addition and a deletion"),
+        pytest.param("ca", "abcx", "cxa", id="upstream also removes one"),
+        pytest.param("cab", "bac", "bac", id="both reorder"),
+        pytest.param("abcu", "bac", "bacu", id="only you reorder"),
+    ],
+)
+def test_the_side_that_reorders_decides(upstream, local, expected):
+    assert order("abc", upstream, local) == expected
+
+
+@pytest.mark.parametrize(
+    "policy",
+    [
+        pytest.param(Policy(kpt_compat=True), id="as in kpt"),
+        pytest.param(Policy(protected=(Target("Kinda/a"),)), id="a protection"),
+        pytest.param(Policy(scope=(Target("Kinda/a"),)), id="a scope"),
+    ],
+)
+def test_a_policy_may_keep_the_local_order(policy):
+    assert order("abc", "cab", "abcx", policy) == "abcx"
+
+
+@pytest.mark.parametrize("seed", range(40))
+def test_no_document_loses_an_edit_or_a_comment(seed):
+    rng = random.Random(seed)
+    names = list("abcde")
+    shuffled = rng.sample(names, len(names))
+    ours, theirs = (dict.fromkeys(rng.sample(names, 2), mark) for mark in "12")
+    header = rng.choice(["", "---\n", "# Copyright\n\n", "# Copyright\n---\n"])
+    newline = rng.choice(["\n", "\r\n"])
+
+    def file(names, ours, theirs):
+        documents = (document(n, ours.get(n, ""), theirs.get(n, "")) for n in names)
+        return {"a.yaml": (header + "---\n".join(documents)).replace("\n", newline)}
+
+    local = file(names, ours, {})
+    result = merge(file(names, {}, {}), file(shuffled, {}, theirs), local)
+    assert texts(local, result) == file(shuffled, ours, theirs)
