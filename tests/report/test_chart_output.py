@@ -2,6 +2,8 @@
 
 from dataclasses import replace
 
+import pytest
+
 from pkgupdate.builds.rendered_chart import RenderedChart, RenderedResource
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
@@ -18,7 +20,7 @@ from pkgupdate.report.report import PackageReport, make_report
 from pkgupdate.report.topic_lines import render_topics
 from pkgupdate.report.topics import summarize_by_topic
 from pkgupdate.review.page import report_page
-from tests.support.reports import PACKAGE
+from tests.support.reports import PACKAGE, report_of
 from tests.support.team_files import tree
 
 POD = "apiVersion: v1\nkind: Pod\nmetadata: {name: %s}\nspec: {containers: [{image: '%s'}]}\n"
@@ -87,3 +89,38 @@ def test_a_new_workload_is_named_before_new_bindings():
 def test_the_html_report_has_the_summary():
     page = report_page(PackageReport("", report_with(AGENT), None))
     assert "Pod agent" in "".join(text for line in page.overview["rendered"] for text, _ in line)
+
+
+def with_empty_render(old, new, chart=""):
+    return replace(report_of(old, new), renders=(RenderedChart(chart, (), (), ()),))
+
+
+def entries_of_files(old, new, chart=""):
+    report = with_empty_render(old, new, chart)
+    entries = ChartOutput(report).instead_of_files(classify_changes(report))
+    return [(entry.decision.file, entry.topic) for entry in entries]
+
+
+@pytest.mark.parametrize(
+    ("file", "text", "expected"),
+    [
+        ("web/Chart.yaml", "dependencies: [{name: db, version: %s}]", [Topic.DEPENDENCIES]),
+        ("web/Chart.yaml", "kubeVersion: '%s'", [Topic.OTHER]),
+        ("web/Chart.yaml", "appVersion: '%s'", []),
+        ("web/values.yaml", "dependencies: %s", []),
+        ("other.yaml", "dependencies: %s", [Topic.OTHER]),
+    ],
+)
+def test_a_file_is_described_only_where_no_render_speaks_for_it(file, text, expected):
+    old, new = ({file: text % number + "\n"} for number in ("1.0.0", "2.0.0"))
+    topics = [topic for _, topic in entries_of_files(old, new, "web")]
+    assert [
+        Topic.DEPENDENCIES if t is Topic.DEPENDENCIES else Topic.OTHER for t in topics
+    ] == expected
+
+
+def test_a_render_without_a_user_adds_only_rows_that_have_something():
+    old, new = ({"Chart.yaml": f"version: {n}\n"} for n in "12")
+    output = ChartOutput(with_empty_render(old, new))
+    empty = summarize_by_topic([], PLAIN, "")
+    assert (output.given, output.with_files(empty, PLAIN)) == ("the chart's default values", empty)

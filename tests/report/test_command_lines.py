@@ -2,9 +2,10 @@
 
 import pytest
 
-from pkgupdate.report.command_lines import flag_changes
+from pkgupdate.document.values import MISSING, from_plain
+from pkgupdate.report.command_lines import flag_changes, is_clear_by_item
 from pkgupdate.report.text import render_text
-from tests.support.applied_changes import one_line
+from tests.support.applied_changes import decision, one_line
 from tests.support.reports import deployment, report_of, short_text, unfolded
 
 CASES = {
@@ -15,6 +16,8 @@ CASES = {
     "shell": ("sh -c run", "start now", ["~sh -c run>start now"]),
     "repeated-flag": ("--x=a --x=b", "--x=c --x=b --x=d", ["---x=a>", "+>--x=c", "+>--x=d"]),
     "order": ("--a --b", "--b --a --c", ["+>--c", "~>in a different order"]),
+    "only the order": ("--a --b", "--b --a", []),
+    "a flag after words": ("serve", "serve --debug", ["+>--debug"]),
     "same": ("--a --b", "--a --b", []),
 }
 
@@ -47,3 +50,26 @@ def test_the_value_of_a_password_flag_stays_hidden(render, old):
     text = render(update(old, "--login, nobody, --password, hunter3x"))
     assert "nobody" in text
     assert "hunter" not in text
+
+
+def test_a_number_is_one_word():
+    [change] = flag_changes("args", ["sleep", from_plain(1)], ["sleep", from_plain(2)])
+    assert (change.old, change.new) == ("sleep 1", "sleep 2")
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "steps", "expected"),
+    [
+        pytest.param(["--a=1"], ["--a=2"], [("--a=1", "--a=2")], True, id="a flag's value"),
+        pytest.param(["--a=1"], ["--b=2"], [("--a=1", "--b=2")], False, id="a different flag"),
+        pytest.param(["--a=1"], ["run"], [("--a=1", "run")], False, id="a flag becomes a word"),
+        pytest.param(["--a", "1"], ["--b", "1"], [("--a", MISSING)], False, id="half of a flag"),
+        pytest.param(["--a", "1"], ["--a=2"], [("1", "--a=2")], False, id="a separate value"),
+        pytest.param(["-c", "a b"], ["-c", "a c"], [("a b", "a c")], True, id="a script"),
+        pytest.param(["-c", "a b"], ["-c", "a"], [("a b", "a")], False, id="no longer a script"),
+        pytest.param(["-c", "a b"], [], [("a b", MISSING)], False, id="a removed script"),
+    ],
+)
+def test_items_are_listed_singly_only_if_each_is_a_whole_flag(old, new, steps, expected):
+    decisions = [decision("spec.args[0]", before, after, "Pod/a") for before, after in steps]
+    assert is_clear_by_item(decisions, old, new) is expected

@@ -84,3 +84,8 @@ def test_declined_values_do_not_decline_the_next_edit():
 def test_the_revert_of_an_update_with_the_old_title_is_noticed():
     merged = request_titled("Update production from 6.9.4 to 6.9.5", "merged")
     assert [r.check for r in with_revert_noted([merged], FILE).review_reasons] == ["reverted"]
+
+
+def test_a_new_version_is_named_even_if_the_values_changed_too():
+    package = CHART._replace(to_ref="7.0.0", has_new_values=True)
+    assert "edited" not in update_title([report_of(package)])

@@ -11,7 +11,7 @@ from pkgupdate.report.notation import PLAIN
 from pkgupdate.report.report import make_report
 from pkgupdate.report.topics import summarize_by_topic
 from tests.support.applied_changes import decision, one_line
-from tests.support.reports import both_texts, deployment, report_of, unfolded
+from tests.support.reports import both_texts, deployment, report_of, role, short_text, unfolded
 
 
 def phrases(old, new):
@@ -99,3 +99,45 @@ def test_a_kustomization_is_named_by_its_file():
     old = {"a/kustomization.yaml": "kind: Kustomization\nnamePrefix: a-\n"}
     new = {"a/kustomization.yaml": "kind: Kustomization\nnamePrefix: b-\n"}
     assert "a/kustomization.yaml" in unfolded(report_of(old, new))
+
+
+def topics_with_side_files(old, new, file):
+    entries = classify_changes(report_of({file: old}, {file: new}))
+    return list(summarize_by_topic(entries, PLAIN, "", side_files={file}).rows)
+
+
+def test_a_sample_comes_last_unless_it_grants_access():
+    file = "examples/a.yaml"
+    assert topics_with_side_files(deployment(), deployment(args="--b"), file) == [Topic.SAMPLES]
+    assert topics_with_side_files(role("get"), role("get", "list"), file) == [Topic.PERMISSIONS]
+    assert topics_with_side_files(deployment(), deployment(checksum="2"), file) == []
+
+
+def pools(field, *values):
+    items = "".join(f"  - {{name: p{n}, {field % value}}}\n" for n, value in enumerate(values))
+    head = "apiVersion: a.io/v1\nkind: Thing\nmetadata: {name: a}\n"
+    return {"a.yaml": f"{head}spec:\n  pools:\n{items}"}
+
+
+def texts_of(old, new):
+    return [p.head + p.text for its in phrases(old, new).values() for p in its]
+
+
+def test_one_change_to_many_items_is_counted():
+    old, new = (pools("mode: %s", *[mode] * 6) for mode in ("slow", "fast"))
+    assert texts_of(old, new) == ["6 × pools.mode slow → fast"]
+    assert texts_of(pools("a: b%s", *[""] * 6), pools("a: b%s", *[", mode: fast"] * 6)) == [
+        "+ 6 × pools.mode fast"
+    ]
+
+
+def test_resources_of_one_kind_name_it_once():
+    def package(flag):
+        pod = deployment("db", args=flag).replace("Deployment", "StatefulSet")
+        return {
+            "a.yaml": "---\n".join([deployment("a", args=flag), deployment("b", args=flag), pod])
+        }
+
+    assert "Deployment a, b, StatefulSet db:" in one_line(
+        short_text(report_of(package("--a"), package("--a, --b")))
+    )

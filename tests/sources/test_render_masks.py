@@ -103,3 +103,17 @@ def test_a_heading_in_a_secrets_config_text_is_no_secret(line):
     config = f"|\n    {line}\n    retries: 3\n"
     public = f"kind: ConfigMap\nmetadata: {{name: a}}\ndata:\n  config: {config}"
     assert masked_texts("", secret("stringData", "config", config), public) == set()
+
+
+@pytest.mark.parametrize(
+    ("line", "is_hidden"), [("database:", False), ("[database]", False), (PASSWORD, True)]
+)
+def test_a_heading_in_the_config_text_of_a_secret_is_no_secret(line, is_hidden):
+    config = secret("stringData", "config", f"|\n    {line}\n    other")
+    assert (line in masked_texts("", config, pod(f"'x {line}'"))) is is_hidden
+
+
+@pytest.mark.parametrize(("key", "is_hidden"), [("password", True), ("comment", False)])
+def test_a_field_outside_the_data_of_a_secret_counts_only_as_a_password(key, is_hidden):
+    stray = f"kind: Secret\nmetadata: {{name: login}}\n{key}: {PASSWORD}\n"
+    assert (PASSWORD in masked_texts("", stray, pod(PASSWORD))) is is_hidden
