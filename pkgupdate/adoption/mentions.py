@@ -11,7 +11,7 @@ from pkgupdate.errors import PkgUpdateError
 from pkgupdate.secrets.printable import redact
 from pkgupdate.sources.addresses import parse_source
 from pkgupdate.upstream.address import Address, from_web_url, parse_address
-from pkgupdate.upstream.remote import same_repo
+from pkgupdate.upstream.remote import parse_remote
 
 UNKNOWN_VERSION: Final = "VERSION"
 """Stands for a version that the repository does not name, and that the user must supply."""
@@ -65,9 +65,11 @@ class Source(NamedTuple):
         return parse_address(self.address) if self.kind in ("git", "repository") else None
 
     def is_in(self, repositories: Iterable[str]) -> bool:
-        """Return whether this is a Git address in one of some repositories."""
-        git = self.git
-        return bool(git and any(same_repo(git.repo, repository) for repository in repositories))
+        """Return whether this is a Git address in one of some repositories, by any protocol."""
+        if self.git is None:
+            return False
+        own, *others = map(parse_remote, (self.git.repo, *repositories))
+        return (own.hostname, own.web_path) in ((r.hostname, r.web_path) for r in others)
 
 
 def sources_in(command: Command, chart_repositories: Mapping[str, str]) -> Iterator[Source]:

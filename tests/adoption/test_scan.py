@@ -8,6 +8,7 @@ from importlib.resources import files
 import jsonschema
 import pytest
 
+from pkgupdate.adoption.mentions import Source
 from tests.support.adoption import resource
 from tests.support.example import git
 from tests.support.scanning import commands, proposed, write
@@ -320,3 +321,17 @@ def test_credentials_in_a_script_stay_out_of_the_output(fork):
 )
 def test_wrong_arguments_are_explained(fork, words, code):
     assert f"error[{code}]" in fork.run("adopt", *words).err
+
+
+@pytest.mark.parametrize(
+    ("origin", "is_own"),
+    [
+        ("git@github.com:acme/cluster.git", True),
+        ("https://github.com/acme/cluster", True),
+        ("git@github.com:acme/other.git", False),
+        ("git@example.org:acme/cluster.git", False),
+    ],
+)
+def test_the_repository_itself_is_recognized_under_any_protocol(origin, is_own):
+    source = Source("git", "https://github.com/acme/cluster.git/apps/old.yaml@main")
+    assert source.is_in([origin]) is is_own

@@ -256,3 +256,10 @@ def test_the_hooks_fix_does_not_override_protection(repository: Repository) -> N
         resolve_conflicts_with_side(text, "ours"),
         resolve_conflicts_with_side(text, "theirs"),
     ) == (OURS, BOTH)
+
+
+def test_an_entry_follows_a_respelled_list_although_the_lines_merge():
+    base = "patchesStrategicMerge:\n- size.yaml\n# more patches\n"
+    theirs = "patches:\n- path: size.yaml\n# more patches\n"
+    status, text = drive(base, theirs, f"{base}- own.yaml\n", "shop/kustomization.yaml")
+    assert (status, text) == (0, f"{theirs}- path: own.yaml\n")

@@ -303,3 +303,8 @@ def test_disable_keeps_attributes_that_the_team_has_committed(repository: Reposi
     status = enable.disable("local", repository.path)
     assert not status.driver and "is committed, so it stays" in status.notes[0]
     assert repository.git("status", "--porcelain") == ""
+
+
+def test_a_block_that_git_checked_out_with_crlf_is_current():
+    checked_out = add_attributes_block(None).replace("\n", "\r\n")
+    assert add_attributes_block(checked_out) == checked_out

@@ -167,6 +167,8 @@ def _contradicts_line_merge(decision: Decision, data: list[Value]) -> bool:
         return is_real or _changes_rbac_subject(decision, data)
     if _is_list_map_conversion(decision):
         return False
+    if decision.rule is Rule.RESPELLED:  # Git left the other branch's entries in their old form
+        return True
     if decision.kind is Kind.COLLISION:
         return decision.subject is Subject.VALUE and decision.rule is not Rule.LIST_REPLACED
     return decision.rule in _EMBEDDED and not _has_merged_string(data, decision)

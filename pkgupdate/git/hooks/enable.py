@@ -461,7 +461,7 @@ def add_attributes_block(text: str | None) -> str:
     is_new = text is None or _was_created_by_enable(text)
     rest = _BLOCK.sub("", text or "")
     bom = _BOM if rest.startswith(_BOM) else ""
-    newline = detect_newline(rest)
+    newline = detect_newline(rest or text or "")
     end = _END_NEW if is_new else _END
     merged = (
         f"{pattern} merge=pkgupdate" for pattern in (*PATTERNS, BASE_FILE, *_OF_SHARED_FOLDERS)
