@@ -11,7 +11,8 @@ from pkgupdate.settings.config import load_config
 from pkgupdate.settings.table import SETTINGS
 from pkgupdate.util.limits import Limits
 from tests.support.command_fixtures import isolated_home, run
-from tests.support.upstream_repo import config_map, git, write_files
+from tests.support.forks import POLICY
+from tests.support.upstream_repo import config_map, git, kptfile, write_files
 
 __all__ = ["isolated_home", "run"]
 
@@ -124,3 +125,11 @@ def test_a_policy_keeps_nothing_out_of_a_new_package(team, run, text):
     assert run("get", address(team, "v1.0.0"), "app").code == 0
     assert "v1.0.0" in (team / "app/app.yaml").read_text()
     assert "key: a" in (team / "app/s.yaml").read_text()
+
+
+def test_a_subpackage_gets_no_rule_that_is_not_inherited(tmp_path):
+    rules = "customize: {namespaces: {shop: ours}, inherit: false}\n"
+    write_files(tmp_path, {"Kptfile": kptfile("app"), "pkgupdate.yaml": POLICY + rules})
+    settings = PackageSettings.from_config(load_config(tmp_path))
+    assert settings.rules_for("") == settings.customize
+    assert settings.rules_for("db") != settings.customize

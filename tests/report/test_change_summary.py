@@ -4,8 +4,10 @@ from dataclasses import replace
 
 import pytest
 
+from pkgupdate.merge.decisions import Rule
+from pkgupdate.report.report import make_report
 from pkgupdate.secrets.masks import NO_MASKS
-from tests.support.applied_changes import one_line
+from tests.support.applied_changes import decision, one_line
 from tests.support.forks import config_map
 from tests.support.reports import deployment, report_of, role, short_text, unfolded
 
@@ -111,3 +113,34 @@ def test_a_flag_names_its_container_if_the_pod_has_several():
         return {"w.yaml": f"{deployment()}      - {{name: proxy, image: p, args: [{flags}]}}\n"}
 
     assert "+ proxy --tls" in summary(with_sidecar("--v=1"), with_sidecar("--v=1, --tls"))
+
+
+def test_changes_that_a_rule_made_are_not_called_upstreams():
+    of_upstream = decision("spec.a", "1", "2", "Thing/a")
+    of_rule = decision("spec.b", "1", "2", "Thing/a")._replace(rule=Rule.CUSTOMIZED)
+    assert "Upstream's changes (1)" in short_text(make_report("update", [of_upstream], []))
+    assert "Applied (2)" in short_text(make_report("update", [of_upstream, of_rule], []))
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "side_files"),
+    [
+        pytest.param(
+            *(
+                {f"w{n}.yaml": deployment(f"w{n}", checksum=f"{v}{n}") for n in range(30)}
+                for v in "ab"
+            ),
+            (),
+            id="checksums",
+        ),
+        pytest.param(
+            *({f"tests/{p}": text for p, text in side.items()} for side in (OLD, NEW)),
+            [f"tests/{p}" for p in OLD],
+            id="tests",
+        ),
+    ],
+)
+def test_what_is_only_counted_leaves_an_update_small(old, new, side_files):
+    described = annotated("description", "Old"), annotated("description", "New")
+    text = summary(old | described[0], new | described[1], side_files=tuple(side_files))
+    assert "annotation description Old → New" in text

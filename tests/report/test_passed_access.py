@@ -30,3 +30,5 @@ def app(name, verbs="get", kind="Deployment"):
 def test_only_what_no_removed_account_had_is_a_gain(new, gain):
     text = one_line(short_text(report_of(app("door"), new)))
     assert gain in text if gain else "on secrets" not in text
+    is_beside = "door-0.yaml" in new
+    assert ("takes over the access" in text) is not is_beside

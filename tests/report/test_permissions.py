@@ -8,7 +8,7 @@ import yaml
 
 from pkgupdate.document.values import from_plain
 from pkgupdate.references.rbac import Permission, PolicyRule
-from pkgupdate.report.permissions import permission_changes
+from pkgupdate.report.permissions import permission_changes, without_permissions
 from tests.support.reports import both_texts, deployment, report_of, role, short_text, unfolded
 from tests.support.seeds import seeds
 
@@ -122,3 +122,11 @@ def test_a_loss_names_its_group_if_the_resource_stays_in_a_different_one():
     old = {"r.yaml": role("get").replace("['']", "['', apps]")}
     report = report_of(old, {"r.yaml": role("get")})
     assert "get on `pods (apps)`" in unfolded(report)
+
+
+def test_a_role_without_old_permissions_keeps_its_grants_as_they_are_written():
+    rules = from_plain([{"apiGroups": [""], "resources": ["pods"], "verbs": ["get", "list"]}])
+    grants = permission_changes([], rules)
+    assert without_permissions(grants, lambda permission: False) is grants
+    [remaining] = without_permissions(grants, lambda permission: permission.verb == "get")
+    assert remaining.what == "list on pods"

@@ -1,6 +1,7 @@
 """Reports built directly from decisions and file changes."""
 
 import json
+from collections import Counter
 from collections.abc import Iterator
 from importlib.resources import files
 from itertools import pairwise
@@ -24,7 +25,7 @@ from pkgupdate.report.brief import Names
 from pkgupdate.report.display import as_yaml, cut_at_same_offsets, one_line, without_common_comment
 from pkgupdate.report.fitting import COPIED, Page
 from pkgupdate.report.markdown import render_markdown
-from pkgupdate.report.report import Item, Report, make_report
+from pkgupdate.report.report import Item, Report, StepLine, make_report
 from pkgupdate.report.styled import Text
 from pkgupdate.report.text import collision_block, render_text
 from pkgupdate.report.unified import render_diff
@@ -636,3 +637,9 @@ def test_collision_inside_a_secret_string_shows_keys_but_no_values(text: str) ->
         render_json(report),
     ):
         assert "topsecret" not in shown
+
+
+@pytest.mark.parametrize(("release", "name"), [("v1.2.0", "v1.2.0"), ("", "0123456")])
+def test_a_step_of_a_walk_is_named_by_its_tag_or_else_its_commit(release, name):
+    step = StepLine("applied", "0123456789", "", "", "", "", "", 1, Counter(), release=release)
+    assert step.name == name

@@ -257,3 +257,14 @@ def test_a_deleted_file_is_not_listed_in_the_folder_to_which_upstream_moves_it()
     result = merge(original, upstream, local)
     assert texts(local, result) == local
     assert not result.warnings
+
+
+def test_a_deleted_file_stays_unlisted_whatever_upstream_adds_to_other_files() -> None:
+    app, grown = (
+        {"app.yaml": text}
+        for text in (resource("app"), resource("app") + "---\n" + resource("new"))
+    )
+    original = {"kustomization.yaml": listing("app.yaml", "extra.yaml"), "extra.yaml": OLD} | app
+    upstream = {"kustomization.yaml": listing("app.yaml", "web.yaml"), "web.yaml": OLD} | grown
+    local = {"kustomization.yaml": listing("app.yaml"), "own.yaml": resource("own")} | app
+    assert texts(local, merge(original, upstream, local)) == local | grown
