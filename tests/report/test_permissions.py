@@ -129,4 +129,4 @@ def test_a_role_without_old_permissions_keeps_its_grants_as_they_are_written():
     grants = permission_changes([], rules)
     assert without_permissions(grants, lambda permission: False) is grants
     [remaining] = without_permissions(grants, lambda permission: permission.verb == "get")
-    assert remaining.what == "list on pods"
+    assert remaining.what == "allow list on pods (core)"
