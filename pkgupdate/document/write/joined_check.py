@@ -98,7 +98,7 @@ def expected_documents(
         found += following.get(index, ())
     if not found:
         return ()
-    is_joined = following or None in texts
+    is_joined = following or None in texts or order
     is_open = not (documents[-1].endswith("\n") and found[-1].endswith("\n"))
     return (top, *found, "") if is_joined and is_open else (top, *found)
 

@@ -3,6 +3,7 @@
 import random
 
 import pytest
+import yaml
 
 from pkgupdate.document.stream import Stream
 from pkgupdate.merge.policy import Policy, Target
@@ -65,3 +66,32 @@ def test_no_document_loses_an_edit_or_a_comment(seed):
     local = file(names, ours, {})
     result = merge(file(names, {}, {}), file(shuffled, {}, theirs), local)
     assert texts(local, result) == file(shuffled, ours, theirs)
+
+
+ENDINGS = ("", "  text: |\n    line\n", "  text: |+\n    line\n\n", "# the end\n", "\n")
+SEPARATORS = ("---\n", "--- # next\n", "...\n---\n", "---\n# only a comment\n---\n", "---\n---\n")
+
+
+def data_of(text):
+    return [data for data in yaml.safe_load_all(text.removeprefix("\ufeff")) if data]
+
+
+@pytest.mark.parametrize("seed", range(60))
+def test_a_file_is_reordered_however_it_is_saved(seed):
+    rng = random.Random(seed)
+    endings = {name: rng.choice(ENDINGS) for name in "abcdu"}
+    start, separator = rng.choice(["", "\ufeff", "---\n", "\n"]), rng.choice(SEPARATORS)
+    newline, end = rng.choice(["\n", "\r\n"]), rng.choice(["", "", "\n", "\n---\n"])
+
+    def file(names, edited=""):
+        documents = (document(n, "1" * (n == edited)) + endings[n] for n in names)
+        # A block scalar at the very end would lose its newline with the file's.
+        last = "\n" if "|" in endings[names[-1]] and not end else end
+        text = start + separator.join(documents).removesuffix("\n") + last
+        return {"a.yaml": text.replace("\n", newline)}
+
+    upstream = rng.sample("abcdu", rng.randint(3, 5))
+    edited = rng.choice([name for name in upstream if name != "u"])
+    local = file("abcd", edited)
+    merged = texts(local, merge(file("abcd"), file(upstream), local))["a.yaml"]
+    assert data_of(merged) == data_of(file(upstream, edited)["a.yaml"])
