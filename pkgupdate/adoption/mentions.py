@@ -4,10 +4,11 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
+from contextlib import suppress
 from typing import Final, NamedTuple
 
 from pkgupdate.adoption.scripts import Command
-from pkgupdate.errors import PkgUpdateError
+from pkgupdate.errors import PkgUpdateError, UpstreamError
 from pkgupdate.secrets.printable import redact
 from pkgupdate.sources.addresses import parse_source
 from pkgupdate.upstream.address import Address, from_web_url, parse_address
@@ -68,8 +69,13 @@ class Source(NamedTuple):
         """Return whether this is a Git address in one of some repositories, by any protocol."""
         if self.git is None:
             return False
-        own, *others = map(parse_remote, (self.git.repo, *repositories))
-        return (own.hostname, own.web_path) in ((r.hostname, r.web_path) for r in others)
+        own = parse_remote(self.git.repo)
+        for repository in repositories:
+            with suppress(UpstreamError):  # a remote helper, such as `codecommit::`
+                other = parse_remote(repository)
+                if (other.hostname, other.web_path) == (own.hostname, own.web_path):
+                    return True
+        return False
 
 
 def sources_in(command: Command, chart_repositories: Mapping[str, str]) -> Iterator[Source]:

@@ -119,15 +119,19 @@ def family_tag_of_chart(upstream: _Repository, directory: str) -> str | None:
         return all(word in name_words or mentions_chart(word) for word in words)
 
     own = list(filter(names_no_other_chart, of_charts))
-    tag = _tag_of_only_family(own)
-    if tag is None:
+    if not own:
         return None
     newest = max(own, key=cmp_to_key(compare_versions))
-    usual = package_versions(refs, directory, "")
-    # descheduler abandoned `descheduler-0.18.99` for `descheduler-helm-chart-0.19.0`.
-    if _has_prefix(usual) and compare_versions(usual[-1], newest) >= 0:
+    rivals = [version for version in own if version.family != newest.family]
+    names_this_chart = not name_words.isdisjoint(_WORD.findall(newest.family.lower()))
+    if rivals and not names_this_chart:
         return None
-    return None if precedes_chart_release(upstream, newest, directory) else tag
+    if _has_prefix(usual := package_versions(refs, directory, "")):
+        rivals += (version for version in usual if version.family != newest.family)
+    # descheduler abandoned `descheduler-0.18.99` and `chart-0.19.99` for `descheduler-helm-chart-`.
+    if any(compare_versions(rival, newest) >= 0 for rival in rivals):
+        return None
+    return None if precedes_chart_release(upstream, newest, directory) else newest.tag
 
 
 def precedes_chart_release(upstream: _Repository, version: Version, directory: str) -> bool:
@@ -162,12 +166,11 @@ def _chart_version(upstream: _Repository, commit: str, directory: str) -> str:
 
 
 def _family_tag_if_chart(upstream: _Repository, commit: str, directory: str) -> str | None:
-    tag = family_tag_of_chart(upstream, directory)
-    if tag is None:  # spares the fetch
+    if not any(map(mentions_chart, upstream.refs().tags)):  # spares the fetch
         return None
     upstream.fetch_trees([commit])
     is_chart = upstream.content_id(commit, f"{directory.rstrip('/')}/{CHART_FILE}")
-    return tag if is_chart else None
+    return family_tag_of_chart(upstream, directory) if is_chart else None
 
 
 def _has_prefix(family: Sequence[Version]) -> bool:

@@ -329,6 +329,7 @@ def test_wrong_arguments_are_explained(fork, words, code):
         ("git@github.com:acme/cluster.git", True),
         ("https://github.com/acme/cluster", True),
         ("git@github.com:acme/other.git", False),
+        ("codecommit::eu-west-1://cluster", False),
         ("git@example.org:acme/cluster.git", False),
     ],
 )

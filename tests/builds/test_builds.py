@@ -121,11 +121,13 @@ def test_an_overridden_edit_of_the_base_is_not_repeated_for_the_build(site):
     assert (name, "build" in message) == ("stale-override", False)
 
 
-def test_a_patch_may_add_a_value_of_a_repeatable_flag(site):
+@pytest.mark.parametrize(("new", "count"), [("--source=b", 1), ("--source=b, --source=c", 0)])
+def test_a_flag_that_both_sides_add_is_reported_unless_upstream_repeats_it(site, new, count):
     own_source = {"op": "add", "path": f"{POD}/containers/0/args/0", "value": "--source=a"}
-    upstream = {"web.yaml": WEB.replace("URL", "URL, --source=b")}
+    upstream = {"web.yaml": WEB.replace("URL", f"URL, {new}")}
     site.prepare(BASE, upstream, overlay(patch("Deployment", "web", own_source)))
-    assert site.warnings() == []
+    doubts = ["unless the program reads both" in message for *_, message in site.warnings()]
+    assert doubts == [True] * count
 
 
 def test_overlay_that_was_already_broken_does_not_warn(site):

@@ -134,6 +134,8 @@ def test_the_table_says_which_families_release_an_add_on():
         pytest.param("v2.0.0 db-chart-1.0.0", None, id="a different chart"),
         pytest.param("web-1.0.0 chart-1.0.0", None, id="the folder has its own tags"),
         pytest.param("web-0.1.0 chart-1.0.0", "chart-1.0.0", id="it has abandoned them"),
+        pytest.param("chart-0.1.0 web-chart-1.0.0", "web-chart-1.0.0", id="an earlier series"),
+        pytest.param("web-chart-0.1.0 chart-1.0.0", None, id="a later one may be for others"),
         pytest.param("helm-1.0.0 chart-1.0.0", None, id="unclear"),
     ],
 )

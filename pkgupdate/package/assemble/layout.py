@@ -33,7 +33,8 @@ from pkgupdate.merge.comments.gaps import (
     line_counts,
 )
 from pkgupdate.merge.comments.reconcile import drop_stale_decisions, line_merge_decisions
-from pkgupdate.merge.decisions import Decision, Place, Subject
+from pkgupdate.merge.decisions import Decision, Place, Rule, Subject
+from pkgupdate.merge.judge import Case, note_decision
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.record import Record
 from pkgupdate.merge.sides import Sides
@@ -41,6 +42,7 @@ from pkgupdate.package.assemble.reordering import (
     is_reordered,
     moves_comments_between_documents,
     upstream_order,
+    would_strand_header,
 )
 from pkgupdate.package.combine.resources import Merged
 from pkgupdate.package.load.document_text import has_local_margin_changes
@@ -62,6 +64,9 @@ def replace_documents(stream: Stream, texts: Mapping[int, str]) -> bytes:
 
 _LICENCE: Final = regex(r"(?i)copyright|licen[cs]e|SPDX")
 """Marks a comment that describes the file rather than its content."""
+_ORDER_STAYS: Final = (
+    "upstream reordered the documents; your order stays, since you changed the comment at the top"
+)
 
 
 class Joined(NamedTuple):
@@ -366,7 +371,8 @@ def _is_first_in_file(unit: Unit, path: str) -> bool:
 def _join_below_header(header: str, joined: Joined, decisions: list[Decision]) -> Joined:
     top, *documents = joined.documents or ("",)
     text = prepend_header(header, joined.text.removeprefix(BOM))
-    return Joined(text, (header.removeprefix(BOM) + top, *documents), decisions)
+    all_decisions = [*joined.decisions, *decisions]
+    return Joined(text, (header.removeprefix(BOM) + top, *documents), all_decisions)
 
 
 def _trailing_blank_lines(header: str) -> str:
@@ -392,6 +398,11 @@ def _render_changed_file(
     if not additions and _is_left_empty(path, stream, replacements, items, sources):
         return None
     order = upstream_order(path, items, len(stream.parts), policy)
+    if order and would_strand_header(path, items, sources):
+        joined = _render_documents(stream, replacements, additions, decided)
+        return joined._replace(
+            decisions=[note_decision(Case(Place(path)), Rule.ORDER, _ORDER_STAYS)]
+        )
     return _render_documents(stream, replacements, additions, decided, order)
 
 

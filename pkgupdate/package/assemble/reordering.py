@@ -11,6 +11,8 @@ from pkgupdate.merge.comments.gaps import full_line_comments, is_content_line
 from pkgupdate.merge.match.rows import LOCAL, UPSTREAM
 from pkgupdate.merge.policy import Policy
 from pkgupdate.package.combine.resources import Merged
+from pkgupdate.package.load.headers import comment_lines
+from pkgupdate.package.model.sources import PackageVersions
 from pkgupdate.util.lines import lines_of
 
 
@@ -49,6 +51,19 @@ def upstream_order(
     for index in range(count):
         ranks.append(upstream_indexes.get(index, ranks[-1]))
     return sorted(range(count), key=lambda index: ranks[index + 1])
+
+
+def would_strand_header(path: str, items: Sequence[Merged], sources: PackageVersions) -> bool:
+    """Return whether upstream moves the first document from below comments that were edited.
+
+    They stay at the top as the file's header, but may well describe that document.
+    """
+    if comment_lines(sources.local.header(path)) == comment_lines(sources.original.header(path)):
+        return False
+    for original, upstream, _ in (item.unit for item in items):
+        if original and upstream and original.path == path and original.index == 0:
+            return upstream.index != 0
+    return False
 
 
 def moves_comments_between_documents(merged: str, by_line: str) -> bool:

@@ -143,6 +143,9 @@ def _lost_edits(ctx: CheckContext, sides: Sides[Container], result: Container) -
             if now and (unknown := result.unknown_sources_after(now)):
                 doubt = f"unless {' or '.join(unknown)} sets it"
                 finding = finding._replace(message=f"{finding.message}, {doubt}")
+            if local and now and now.flag and now.place == local.place:
+                doubt = "unless the program reads both"
+                finding = finding._replace(message=f"{finding.message}, {doubt}")
             caveats = caveats_for(collisions, f"your edit of `{one_line(_label(edit))}`")
             is_in_workload = now is not None and not now.is_imported  # its path names the container
             container = "the container" if is_in_workload else _container_name(result)

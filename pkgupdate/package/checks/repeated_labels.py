@@ -2,11 +2,11 @@
 
 The entries of `labels` have no merge key, so the merge keeps those of both sides:
 
-    original    upstream                  local              result
-    -           [team: a]                 [team: b]          a warning: `a` wins
-    -           [team: a]                 commonLabels: b    a warning: `b` wins
-    -           [team: a]                 [tier: b]          nothing
-    [team: a]   [team: a, tier: c]        [team: a, team: b] nothing: `b` overrides `a` on purpose
+    original    upstream             local                 result
+    -           [team: a]            [team: b]             a warning: `a` wins
+    -           [team: a]            commonLabels: b       a warning: `b` wins
+    -           [team: a]            [tier: b]             nothing
+    [team: a]   [team: a, tier: c]   [team: a, team: b]    nothing: `b` overrides `a` on purpose
 """
 
 from __future__ import annotations

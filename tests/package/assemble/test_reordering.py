@@ -59,13 +59,13 @@ def test_no_document_loses_an_edit_or_a_comment(seed):
     header = rng.choice(["", "---\n", "# Copyright\n\n", "# Copyright\n---\n"])
     newline = rng.choice(["\n", "\r\n"])
 
-    def file(names, ours, theirs):
+    def file(names, ours, theirs, newline="\n"):
         documents = (document(n, ours.get(n, ""), theirs.get(n, "")) for n in names)
         return {"a.yaml": (header + "---\n".join(documents)).replace("\n", newline)}
 
-    local = file(names, ours, {})
+    local = file(names, ours, {}, newline)
     result = merge(file(names, {}, {}), file(shuffled, {}, theirs), local)
-    assert texts(local, result) == file(shuffled, ours, theirs)
+    assert texts(local, result) == file(shuffled, ours, theirs, newline)
 
 
 ENDINGS = ("", "  text: |\n    line\n", "  text: |+\n    line\n\n", "# the end\n", "\n")
@@ -95,3 +95,15 @@ def test_a_file_is_reordered_however_it_is_saved(seed):
     local = file("abcd", edited)
     merged = texts(local, merge(file("abcd"), file(upstream), local))["a.yaml"]
     assert data_of(merged) == data_of(file(upstream, edited)["a.yaml"])
+
+
+@pytest.mark.parametrize(("upstream", "expected"), [("bac", "abc"), ("acb", "acb")])
+def test_your_comment_at_the_top_stays_above_the_first_document(upstream, expected):
+    def file(names, header=""):
+        return {"a.yaml": header + "---\n".join(map(resource, names))}
+
+    local = file("abc", "# a needs this\n")
+    result = merge(file("abc"), file(upstream), local)
+    assert texts(local, result) == file(expected, "# a needs this\n")
+    has_note = any("your order stays" in decision.note for decision in result.decisions)
+    assert has_note is (expected != upstream)
