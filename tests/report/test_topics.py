@@ -141,3 +141,74 @@ def test_resources_of_one_kind_name_it_once():
     assert "Deployment a, b, StatefulSet db:" in one_line(
         short_text(report_of(package("--a"), package("--a, --b")))
     )
+
+
+@pytest.mark.parametrize(
+    ("field", "word"),
+    [("env: [{name: MODE, value: %s}]", "MODE"), ("hosts: [a, %s]", "fast")],
+)
+def test_a_change_that_has_its_own_words_is_not_counted(field, word):
+    old, new = (pools(field, *[mode] * 6) for mode in ("slow", "fast"))
+    texts = " ".join(texts_of(old, new))
+    assert word in texts
+    assert "6 ×" not in texts
+
+
+def test_the_same_change_to_different_fields_is_not_counted():
+    def thing(value):
+        fields = ", ".join(f"{name}: {value}" for name in "abcdef")
+        return {
+            "a.yaml": f"apiVersion: a.io/v1\nkind: T\nmetadata: {{name: a}}\nspec: {{{fields}}}\n"
+        }
+
+    assert texts_of(thing(1), thing(2)) == [f"{name} 1 → 2" for name in "abcdef"]
+
+
+def test_a_new_sample_that_grants_access_is_not_put_last():
+    pod = f"{deployment()}        securityContext: {{privileged: true}}\n"
+    entries = classify_changes(report_of({}, {"examples/a.yaml": pod}))
+    summary = summarize_by_topic(entries, PLAIN, "", side_files={"examples/a.yaml"})
+    assert list(summary.rows) == [Topic.ADDED, Topic.PERMISSIONS]
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "topic"),
+    [
+        pytest.param("--a=1, --b=1", "--b=1", Topic.REMOVED_SETTINGS, id="one goes"),
+        pytest.param("--a, x, --b, y, --c", "--c", Topic.REMOVED_SETTINGS, id="two go"),
+        pytest.param("--a, x, --c", "--c, --b, y", Topic.SETTINGS, id="one goes and one comes"),
+        pytest.param("--c", "--c, --b, y", Topic.SETTINGS, id="one comes"),
+    ],
+)
+def test_flags_are_removed_settings_only_if_all_of_them_go(old, new, topic):
+    assert list(phrases(*({"a.yaml": deployment(args=args)} for args in (old, new)))) == [topic]
+
+
+@pytest.mark.parametrize(
+    "metadata", ["annotations: {owner: %s}", "labels: {owner: %s}"], ids=["annotation", "label"]
+)
+def test_the_metadata_of_a_role_is_no_permission(metadata):
+    old, new = (
+        {"r.yaml": role("get").replace("name: r\n", f"name: r\n  {metadata % owner}\n")}
+        for owner in ("a", "b")
+    )
+    assert list(phrases(old, new)) == [Topic.OTHER]
+
+
+def test_a_label_that_aggregates_a_role_is_a_permission():
+    label = "name: r\n  labels: {a: b, rbac.authorization.k8s.io/aggregate-to-view: 'true'}\n"
+    old, new = (role("get").replace("name: r\n", x) for x in ("name: r\n  labels: {a: b}\n", label))
+    assert list(phrases({"r.yaml": old}, {"r.yaml": new})) == [Topic.PERMISSIONS]
+
+
+def test_a_new_privileged_container_is_a_gain():
+    def sidecar(is_privileged):
+        fields = f"name: side, image: 'a:1', securityContext: {{privileged: {is_privileged}}}"
+        return {"a.yaml": f"{deployment()}      - {{{fields}}}\n"}
+
+    old = {"a.yaml": deployment()}
+    found = [phrases(old, sidecar(value))[Topic.CONTAINERS][0] for value in ("true", "false")]
+    assert [(p.is_gain, p.text.endswith("(privileged)")) for p in found] == [
+        (True, True),
+        (False, False),
+    ]

@@ -122,3 +122,35 @@ def test_keys_share_a_prefix_only_if_it_ends_at_a_dot_and_three_have_it(keys, ex
     assert (
         field_phrase(entry_of(head, f"{head}data: {{{data}}}\n"), PLAIN).text == f"data {expected}"
     )
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "expected"),
+    [
+        pytest.param(
+            "", "env: [{name: A, value: b}, C=d]", "+ env [{name: A, value: b}, C=d]", id="mixed"
+        ),
+        pytest.param("", "env: [name]", "+ env [name]", id="the word name"),
+        pytest.param("", "env: 3", "+ env 3", id="a number"),
+        pytest.param(
+            "pools: [{name: a}, {name: b, size: 1}]", "pools: [{name: a}]", "pools b", id="an item"
+        ),
+        pytest.param("hosts: [a, b]", "hosts: [a]", "hosts b", id="a string of a list"),
+    ],
+)
+def test_an_unusual_value_keeps_its_content(old, new, expected):
+    assert words(old, new) == expected
+
+
+def test_the_name_of_a_variable_whose_value_is_secret_is_shown():
+    old = "env: [{name: A, value: b}]"
+    new = "env: [{name: A, value: b}, {name: DB_PASSWORD, value: hunter2x}]"
+    assert words(old, new) == "+ env DB_PASSWORD (hidden)"
+
+
+def test_a_new_container_has_its_values_only_where_there_is_room():
+    entry = entry_of(
+        deployment(), f"{deployment()}      - {{name: side, image: 'a:1', tty: true}}\n"
+    )
+    texts = [field_phrase(entry, notation).text for notation in (PLAIN, PLAIN_WITH_VALUES)]
+    assert ["tty" in text for text in texts] == [False, True]

@@ -117,3 +117,26 @@ def test_a_heading_in_the_config_text_of_a_secret_is_no_secret(line, is_hidden):
 def test_a_field_outside_the_data_of_a_secret_counts_only_as_a_password(key, is_hidden):
     stray = f"kind: Secret\nmetadata: {{name: login}}\n{key}: {PASSWORD}\n"
     assert (PASSWORD in masked_texts("", stray, pod(PASSWORD))) is is_hidden
+
+
+def test_a_password_that_looks_like_a_heading_is_hidden():
+    written = f"[{PASSWORD}]"
+    assert masked_texts(
+        "", secret("stringData", "password", f"'{written}'"), pod(f"a{written}")
+    ) == {written}
+
+
+def test_a_short_line_of_config_text_is_no_password():
+    config = secret("stringData", "password", "|\n    hunter2\n    other")
+    assert masked_texts("", config, pod("hunter2")) == set()
+
+
+def test_only_the_password_that_is_a_name_stays_visible():
+    values = f"a: {{password: postgres}}\nb: {{password: {PASSWORD}}}"
+    documents = pod("x", image="postgres:17"), pod(PASSWORD)
+    assert masked_texts(values, *documents) == {PASSWORD}
+
+
+def test_a_word_stays_visible_if_it_reveals_a_secret_in_one_of_several_documents():
+    revealing = f"{pod('1')}    command: [mysql, -p{PASSWORD}]\n"
+    assert masked_texts("password: mysql\n", revealing, pod("mysql")) == set()

@@ -7,6 +7,7 @@ import pytest
 from pkgupdate.field_paths import parse_pattern
 from pkgupdate.merge.decisions import Rule
 from pkgupdate.merge.policy import Policy, Target
+from pkgupdate.merge.policy_rules import PolicyRule, Then
 from tests.merge.helpers import merge
 
 OLD = """\
@@ -179,3 +180,10 @@ def test_kpt_compat_does_not_detect_key_renames() -> None:
     merged = merge(OLD, NAMED, EDITED, Policy(kpt_compat=True))
     assert "retry: 1\n" in merged.text
     assert "retry: 3" not in merged.text
+
+
+@pytest.mark.parametrize("reads_path", [False, True])
+def test_a_rename_waits_if_any_policy_rule_may_read_the_path(*, reads_path: bool) -> None:
+    never = PolicyRule("never", lambda _: False, Then.WITHHOLD, may_read_path=False)
+    rules = (never, never._replace(may_read_path=reads_path))
+    assert ("build:" in merge(OLD, NAMED, EDITED, Policy(rules=rules)).text) is reads_path
