@@ -44,6 +44,10 @@ CASES = {
         },
         ["s.yaml:4"],
     ),
+    "Secret in plain text": (
+        {"r.yaml": FROM_SECRET, "s.yaml": HEAD % "Secret" + "stringData: {own: 'a: {b: 1}'}"},
+        ["s.yaml:4"],
+    ),
     "encrypted Secret": (
         {"r.yaml": FROM_SECRET, "s.yaml": HEAD % "Secret" + "data:\n  own: ENC[AES256_GCM,data:]"},
         [],

@@ -147,6 +147,8 @@ def test_an_object_without_a_namespace_is_in_that_of_its_own_chart():
     assert {old.name: old.namespace for old in deletions} == {"a": "shop", "b": "data"}
     template = {"a.yaml": config_map("'{{ .Release.Name }}'", x=1)}
     assert list(find_deletions(package(kptfiles | template), package(kptfiles))) == []
+    conflicted = removed | {"a.yaml": f"<<<<<<< ours\n[\n=======\n{{ {removed['a.yaml']!r}\n"}
+    assert list(find_deletions(package(kptfiles | removed), package(kptfiles | conflicted))) == []
 
 
 @pytest.mark.parametrize("form", ["text", "markdown"])

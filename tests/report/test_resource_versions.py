@@ -3,7 +3,8 @@ from dataclasses import replace
 import pytest
 
 from pkgupdate.field_paths import Keyed
-from pkgupdate.report.resource_versions import ResourceVersions
+from pkgupdate.package.tree import FileKind, FileState
+from pkgupdate.report.resource_versions import ResourceVersions, manifests_of
 from pkgupdate.secrets.masks import Masks
 from tests.support.reports import deployment, report_of
 
@@ -53,3 +54,8 @@ def test_the_containers_of_a_private_file_are_not_named(is_secret, files, expect
     versions = ResourceVersions(replace(report, masks=Masks(files=frozenset(files))))
     changed = report.items[0].decision._replace(is_secret=is_secret)
     assert versions.privileged_containers(changed) == expected
+
+
+def test_an_example_in_a_text_file_is_no_resource():
+    file = FileState.whole(FileKind.FILE, deployment().encode())
+    assert [len([*manifests_of(path, file)]) for path in ("w.yaml", "notes.txt")] == [1, 0]

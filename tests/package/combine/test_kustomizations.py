@@ -268,3 +268,15 @@ def test_a_deleted_file_stays_unlisted_whatever_upstream_adds_to_other_files() -
     upstream = {"kustomization.yaml": listing("app.yaml", "web.yaml"), "web.yaml": OLD} | grown
     local = {"kustomization.yaml": listing("app.yaml"), "own.yaml": resource("own")} | app
     assert texts(local, merge(original, upstream, local)) == local | grown
+
+
+def test_a_deleted_file_is_left_out_of_the_resources_but_not_of_a_generator():
+    original = {"a.yaml": OLD, "kustomization.yaml": listing("a.yaml")}
+    upstream = {
+        "b.yaml": OLD,
+        "new/kustomization.yaml": listing("../b.yaml") + generator("../b.yaml"),
+    }
+    upstream["kustomization.yaml"] = listing("b.yaml")
+    local = {"kustomization.yaml": "kind: Kustomization\nresources: []\n"}
+    text = texts(local, merge(original, upstream, local))["new/kustomization.yaml"]
+    assert (text.count("../b.yaml"), text.endswith(generator("../b.yaml"))) == (1, True)
