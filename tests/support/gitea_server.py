@@ -41,6 +41,9 @@ DEFAULT_PUSH_CREATE_PRIVATE = false
 LEVEL = error
 [cron]
 ENABLED = false
+; Handled later, the deletion of a branch would close the next pull request from that name.
+[queue.push_update]
+TYPE = immediate
 """
 
 
