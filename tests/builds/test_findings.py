@@ -6,10 +6,10 @@ from pkgupdate.builds.findings import Findings
 from pkgupdate.builds.inputs import find_build_inputs
 from pkgupdate.builds.outcome import Build
 from pkgupdate.builds.targets import Target
-from pkgupdate.builds.usage import RepositoryFile
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.warnings import MergeWarning
 from tests.support.deployers import BASE, kustomization
+from tests.support.team_files import reader_of_files
 
 FILES = {f"base/{name}": text for name, text in BASE.items()} | {"base/eu.yaml": BASE["web.yaml"]}
 FILES |= kustomization("plain", resources=["../base"])
@@ -21,14 +21,10 @@ LEFT_BEHIND = LEFT_BEHIND._replace(related="ConfigMap/old/site")
 JOB = MergeWarning("immutable-field", "web.yaml", "batch/Job/web", (), "it cannot change")
 
 
-def read(path):
-    return RepositoryFile(FILES[path].encode()) if path in FILES else None
-
-
 def stays(warning, folders, *, confirmed_by=(), skipped=()):
     findings = Findings("base", Policy(), [warning])
     for folder in folders:
-        inputs = find_build_inputs(folder, read)
+        inputs = find_build_inputs(folder, reader_of_files(FILES))
         target = Target(inputs, inputs, is_outside=folder != "base")
         findings.add_review_reasons([], target)
         if folder in confirmed_by:

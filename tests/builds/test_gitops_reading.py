@@ -5,15 +5,13 @@ import pytest
 from pkgupdate.builds.gitops_deployer import Repository
 from pkgupdate.builds.gitops_reading import DeployerReader
 from pkgupdate.builds.kustomize import BuildOutput
-from pkgupdate.builds.usage import RepositoryFile
 from pkgupdate.package.model.manifests import split_manifests
 from tests.support.deployers import flux, kustomization
+from tests.support.team_files import reader_of_files
 
 
 def reader_of(files, builder=None):
-    def read(path):
-        return RepositoryFile(files[path].encode()) if path in files else None
-
+    read = reader_of_files(files)
     return DeployerReader(Repository(list(files), read), files, lambda _: True, builder)
 
 

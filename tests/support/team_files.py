@@ -17,12 +17,16 @@ def team_files(local, old=None, new=None, package=PACKAGE):
 
     def reader(upstream, own):
         files = {f"{package}/{name}": text for name, text in upstream.items()} | own
-        return reader_with_tree(lambda _: None, "", tree(files))
+        return reader_of_files(files)
 
     changed = [name for name in old | new if old.get(name) != new.get(name)]
     readers = reader(old, {}), reader(old, local), reader(new, local)
     update = RepositoryUpdate(Ownership(PackageSite(package)), *readers, tree(old), changed)
     return TeamFiles(update, [*local, *(f"{package}/{name}" for name in old | new)], lambda: [URL])
+
+
+def reader_of_files(files):
+    return reader_with_tree(lambda _: None, "", tree(files))
 
 
 def tree(files):

@@ -13,12 +13,12 @@ from pkgupdate.builds.held_images.package import MergedPackage, Neighbours, Pack
 from pkgupdate.builds.inputs import find_build_inputs
 from pkgupdate.builds.resources import Layers, source_resources
 from pkgupdate.builds.targets import RepositoryUpdate, Target
-from pkgupdate.builds.usage import RepositoryFile
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.model.manifests import split_manifests
 from tests.package.support import tree
 from tests.support.deployers import BASE, NEW_TAG, WEB
 from tests.support.held_images import COPY, UNTAGGED, overlay
+from tests.support.team_files import reader_of_files
 from tests.support.upstream_repo import config_map
 
 
@@ -32,10 +32,6 @@ def output_of(inputs):
         text = re.sub(r"com/web(:\d)?", f"com/web:{tags[0]}", source.text) if tags else source.text
         built += split_manifests(source.file, text)
     return BuildVersion(built, Layers([sources]), Layers([sources]))
-
-
-def reader(files):
-    return lambda path: RepositoryFile(files[path].encode()) if path in files else None
 
 
 @pytest.fixture
@@ -59,18 +55,27 @@ def outputs(others, deployed, original=BASE, release=NEW_TAG, edits=None, unbuil
         others | {f"base/{name}": text for name, text in files.items()} for files in (local, merged)
     )
     package = MergedPackage("", Sides(original, upstream, local).map(tree), Neighbours())
-    files = PackageFiles(package, "base", reader(before), reader(after), tree(merged))
+    files = PackageFiles(
+        package, "base", reader_of_files(before), reader_of_files(after), tree(merged)
+    )
     folders = [path.rpartition("/")[0] for path in after if path.endswith("kustomization.yaml")]
     targets = {}
     for folder in folders:
-        inputs = (find_build_inputs(folder, reader(side)) for side in (before, after))
+        inputs = (find_build_inputs(folder, reader_of_files(side)) for side in (before, after))
         targets[folder] = Target(*inputs, is_outside=not folder.startswith("base"))
     built = {
         target: (output_of(target.before), output_of(target.after))
         for folder, target in targets.items()
         if target.has_changed_inputs and folder not in unbuilt
     }
-    update = RepositoryUpdate(None, reader(before), reader(before), reader(after), tree(local), [])
+    update = RepositoryUpdate(
+        None,
+        reader_of_files(before),
+        reader_of_files(before),
+        reader_of_files(after),
+        tree(local),
+        [],
+    )
     used = [targets[folder] for folder in deployed]
     comparisons = Comparisons(update, list(targets.values()), used, built, None)
     return Outputs(Manifests(files), comparisons, {f"base/{name}" for name in release})

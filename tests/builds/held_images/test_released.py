@@ -3,9 +3,9 @@ import pytest
 from pkgupdate.builds.held_images.files import DeployedFiles
 from pkgupdate.builds.held_images.released import Released
 from pkgupdate.builds.inputs import find_build_inputs
-from pkgupdate.builds.usage import RepositoryFile
 from tests.support.deployers import WEB, kustomization
 from tests.support.held_images import IMAGE, UNTAGGED, held, overlay
+from tests.support.team_files import reader_of_files
 from tests.support.upstream_repo import config_map
 
 
@@ -34,9 +34,7 @@ def test_a_version_that_upstreams_component_sets_is_held(site, is_patch):
 
 
 def released(files):
-    def read(path):
-        return RepositoryFile(files[path].encode()) if path in files else None
-
+    read = reader_of_files(files)
     return Released(DeployedFiles(read), read, lambda path: path.startswith("base/"), None), read
 
 
