@@ -50,6 +50,17 @@ LAYERS = (
 )
 # Modules that are not listed form the data model, which every stage may import.
 STAGES = {
+    "builds": (
+        "deployers",
+        "search",
+        "charts",
+        "findings",
+        "chart_results",
+        "chart_check",
+        "check",
+        "deployed",
+        "held_images",
+    ),
     "merge": ("text", "match", "record", "comments", "rules", "walk"),
     "package": (
         "load",

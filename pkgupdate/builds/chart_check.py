@@ -17,24 +17,24 @@ from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace
 from typing import Final, NamedTuple
 
-from pkgupdate.builds import chart_notes
-from pkgupdate.builds.chart_copy import ChartCopy
-from pkgupdate.builds.chart_findings import comparison_of, render_reasons, render_warnings
-from pkgupdate.builds.chart_gaps import (
+from pkgupdate.builds.chart_results import ChartResults
+from pkgupdate.builds.charts import notes as chart_notes
+from pkgupdate.builds.charts.copy import ChartCopy
+from pkgupdate.builds.charts.findings import comparison_of, render_reasons, render_warnings
+from pkgupdate.builds.charts.gaps import (
     fully_rendered_templates,
     missing_parts,
     outdated_parts,
     skipped_checks,
 )
-from pkgupdate.builds.chart_paths import is_template_or_crd
-from pkgupdate.builds.chart_render import ChartUse, Render, Renderer, RenderFailure, Version
-from pkgupdate.builds.chart_results import ChartResults
-from pkgupdate.builds.chart_users import ChartUser, ChartUsers, default_user, find_chart_users
+from pkgupdate.builds.charts.paths import is_template_or_crd
+from pkgupdate.builds.charts.render import ChartUse, Render, Renderer, RenderFailure, Version
+from pkgupdate.builds.charts.rendered_chart import is_supporting_file
+from pkgupdate.builds.charts.users import ChartUser, ChartUsers, default_user, find_chart_users
 from pkgupdate.builds.findings import BuildReport
 from pkgupdate.builds.kustomize import SECONDS_IN_TOTAL
 from pkgupdate.builds.outcome import Build
-from pkgupdate.builds.rendered_chart import is_supporting_file
-from pkgupdate.builds.team_files import TeamFiles
+from pkgupdate.builds.search.team_files import TeamFiles
 from pkgupdate.builds.usage import FindPrivate, outermost_charts
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.merge.policy import Policy

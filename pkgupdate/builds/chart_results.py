@@ -6,10 +6,10 @@ from collections import defaultdict
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
 
-from pkgupdate.builds.chart_render import Render
+from pkgupdate.builds.charts.render import Render
 from pkgupdate.builds.comparison import RESOURCE_CHECKS
+from pkgupdate.builds.deployers.argo import NEEDS_HELM
 from pkgupdate.builds.findings import BuildReport
-from pkgupdate.builds.gitops_argo import NEEDS_HELM
 from pkgupdate.builds.outcome import Build
 from pkgupdate.builds.targets import RepositoryUpdate, Target
 from pkgupdate.merge.policy import Policy

@@ -10,9 +10,9 @@ from functools import cached_property, partial
 from typing import TYPE_CHECKING, Final, NamedTuple
 
 from pkgupdate.builds.comparison import BuildComparison, BuildVersion, ChangedCrds
-from pkgupdate.builds.deployments import Deployments, checked_with_deployers
+from pkgupdate.builds.deployers.deployments import Deployments, checked_with_deployers
+from pkgupdate.builds.deployers.search import Users
 from pkgupdate.builds.findings import BuildReport, BuiltOutput, Comparisons, Findings
-from pkgupdate.builds.gitops_search import Users
 from pkgupdate.builds.image_pins import unmatched_image_pins
 from pkgupdate.builds.inputs import REMOTE, BuildInputs, find_build_inputs
 from pkgupdate.builds.kustomize import Builder, BuildOutput, BuildSkipped
@@ -48,7 +48,7 @@ from pkgupdate.verdict.versions import VersionStep
 
 if TYPE_CHECKING:
     from pkgupdate.builds.chart_check import ChartCheck
-    from pkgupdate.builds.flux_rejections import Rejection
+    from pkgupdate.builds.deployers.flux_rejections import Rejection
 
 __all__ = ["MAX_BUILDS", "BuildReport", "RepositoryUpdate", "check_builds"]
 
@@ -294,13 +294,13 @@ class _BuildCheck:
     def _rejection(self, inputs: BuildInputs, built: Sequence[Manifest]) -> Rejection | None:
         if not inputs.deployer.post_build:
             return None
-        from pkgupdate.builds.flux_rejections import find_rejection
+        from pkgupdate.builds.deployers.flux_rejections import find_rejection
 
         return find_rejection(inputs, built, self._update.is_in_package)
 
     def note_rejections(self, deployed: Sequence[Target]) -> None:
         """Add a note for each build that Flux rejects, even if nothing in it changes."""
-        from pkgupdate.builds.flux_rejections import rejection_note
+        from pkgupdate.builds.deployers.flux_rejections import rejection_note
 
         for target in deployed:
             if note := rejection_note(target.after, self.builder, self._update.is_in_package):
@@ -366,7 +366,7 @@ class _BuildCheck:
             crds = self._changed_crds
             warnings += comparison.resource_warnings(base, crds, self._policy, deployers)
         if target.after.deployer.post_build:
-            from pkgupdate.builds.substitution import substitution_warnings
+            from pkgupdate.builds.deployers.substitution import substitution_warnings
 
             warnings += substitution_warnings(target, comparison, self._update.is_in_package)
         if comparison.changed_resource_count:
@@ -504,7 +504,7 @@ def _new_invalid_keys(
 ) -> Iterable[MergeWarning]:
     if users.post_builds is None:
         return ()
-    from pkgupdate.builds.flux_invalid_keys import invalid_key_warnings
+    from pkgupdate.builds.deployers.flux_invalid_keys import invalid_key_warnings
 
     return invalid_key_warnings(update, targets, users.post_builds)
 

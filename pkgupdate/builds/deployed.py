@@ -29,7 +29,7 @@ from functools import cached_property, lru_cache
 from itertools import chain, zip_longest
 from typing import TYPE_CHECKING, NamedTuple
 
-from pkgupdate.builds.gitops_search import Users
+from pkgupdate.builds.deployers.search import Users
 from pkgupdate.builds.inputs import BuildInputs, find_build_inputs
 from pkgupdate.builds.kustomize import Builder, BuildSkipped
 from pkgupdate.builds.resources import (
@@ -59,7 +59,7 @@ from pkgupdate.util.file_names import MANIFEST_SUFFIXES
 from pkgupdate.util.package_site import split_own_file
 
 if TYPE_CHECKING:
-    from pkgupdate.builds.gitops_deployer import Deployer
+    from pkgupdate.builds.deployers.deployer import Deployer
     from pkgupdate.settings.config import StageBuilds
 
 SourceName = tuple[str, str]

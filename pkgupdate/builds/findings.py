@@ -8,7 +8,7 @@ from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Final, NamedTuple
 
 from pkgupdate.builds.comparison import HIDDEN_CHANGE, BuildVersion
-from pkgupdate.builds.gitops_search import Users
+from pkgupdate.builds.deployers.search import Users
 from pkgupdate.builds.inputs import BuildInputs
 from pkgupdate.builds.kustomize import Builder
 from pkgupdate.builds.outcome import Build
@@ -35,7 +35,7 @@ from pkgupdate.verdict.notes import NamedNote, Note
 from pkgupdate.verdict.rules import VerdictRules
 
 if TYPE_CHECKING:
-    from pkgupdate.builds.chart_render import ChartUse, Render
+    from pkgupdate.builds.charts.render import ChartUse, Render
 
 _MAX_NAMED: Final = 3
 """How many builds or fields a note names."""

@@ -5,7 +5,7 @@ from __future__ import annotations
 from functools import cache
 from typing import TYPE_CHECKING
 
-from pkgupdate.builds.gitops_search import Users, may_have_gitops_resources, with_gitops_files
+from pkgupdate.builds.deployers.search import Users, may_have_gitops_resources, with_gitops_files
 from pkgupdate.builds.usage import RepositoryFile
 from pkgupdate.package.model.file_types import is_kustomization
 from pkgupdate.package.model.sources import is_below

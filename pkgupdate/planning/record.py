@@ -14,8 +14,8 @@ from enum import StrEnum
 from itertools import dropwhile
 from typing import Annotated, NamedTuple
 
+from pkgupdate.builds.charts.rendered_chart import RenderedChart, net_renders
 from pkgupdate.builds.outcome import Build, final_build_results
-from pkgupdate.builds.rendered_chart import RenderedChart, net_renders
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.merge.warnings import MergeWarning
 from pkgupdate.package.changes import FileChange

@@ -15,7 +15,7 @@ from dataclasses import replace
 from functools import lru_cache
 from typing import Final
 
-from pkgupdate.builds.rendered_chart import RenderedChart, is_supporting_file
+from pkgupdate.builds.charts.rendered_chart import RenderedChart, is_supporting_file
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.warnings import rules_enabling_only

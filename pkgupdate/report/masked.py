@@ -12,8 +12,8 @@ from dataclasses import replace
 from enum import Enum
 from typing import Any, Final, TypeVar, cast
 
+from pkgupdate.builds.charts.rendered_chart import RenderedChart, RenderedResource
 from pkgupdate.builds.outcome import Build
-from pkgupdate.builds.rendered_chart import RenderedChart, RenderedResource
 from pkgupdate.document.encoding import decode
 from pkgupdate.document.values import Typed
 from pkgupdate.merge.decisions import Decision

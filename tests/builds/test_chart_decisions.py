@@ -4,10 +4,10 @@ import pytest
 
 from pkgupdate.builds import chart_check
 from pkgupdate.builds.chart_check import ChartCheck
-from pkgupdate.builds.chart_render import KUBE_VERSION, Renderer, RenderFailure, Version
-from pkgupdate.builds.chart_users import Release
+from pkgupdate.builds.charts.render import KUBE_VERSION, Renderer, RenderFailure, Version
+from pkgupdate.builds.charts.users import Release
 from pkgupdate.builds.findings import BuildReport
-from pkgupdate.builds.team_files import TeamFiles
+from pkgupdate.builds.search.team_files import TeamFiles
 from pkgupdate.builds.usage import no_private_files
 from pkgupdate.merge.policy import Policy
 from tests.support.chart_renders import MAP, METADATA, chart_copy, scripted_helm  # noqa: F401

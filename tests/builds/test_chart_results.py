@@ -3,8 +3,8 @@
 import pytest
 
 from pkgupdate.builds.chart_results import ChartResults
+from pkgupdate.builds.deployers.argo import NEEDS_HELM
 from pkgupdate.builds.findings import BuildReport
-from pkgupdate.builds.gitops_argo import NEEDS_HELM
 from pkgupdate.builds.inputs import BuildInputs
 from pkgupdate.builds.outcome import Build
 from pkgupdate.builds.targets import Target

@@ -2,7 +2,7 @@
 
 import pytest
 
-from pkgupdate.builds.gitops import GitOpsOverlays
+from pkgupdate.builds.deployers.gitops import GitOpsOverlays
 from tests.support.deployers import BASE, NEW_TAG, RENAMED, WEB, argo, builds, flux
 from tests.support.upstream_repo import git
 

@@ -8,7 +8,7 @@ from typing import NamedTuple
 import pytest
 import yaml
 
-from pkgupdate.builds.gitops import GitOpsOverlays
+from pkgupdate.builds.deployers.gitops import GitOpsOverlays
 from pkgupdate.builds.kustomize import Builder
 from pkgupdate.builds.usage import disk_reader, kustomizations_using_package
 from pkgupdate.package.model.file_types import is_kustomization

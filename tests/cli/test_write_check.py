@@ -206,7 +206,7 @@ def test_reading_a_planned_file_that_fails_the_write_check_raises() -> None:
 WRITERS = {
     "planning/write_file.py": "asks check_write",
     "sources/helm.py": "input for helm, in a temporary folder",
-    "builds/chart_render.py": "input for Helm, in a temporary folder",
+    "builds/charts/render.py": "input for Helm, in a temporary folder",
     "builds/kustomize.py": "input for kustomize, in a temporary folder",
     "cli/help_page.py": "help text, to a formatter",
     "journal/system_calls.py": "for the journal and for `get`, which ask check_write",

@@ -4,7 +4,7 @@ from dataclasses import replace
 
 import pytest
 
-from pkgupdate.builds.rendered_chart import RenderedChart, RenderedResource
+from pkgupdate.builds.charts.rendered_chart import RenderedChart, RenderedResource
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.changes import FileChange

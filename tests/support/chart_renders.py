@@ -8,8 +8,8 @@ from tempfile import TemporaryDirectory
 
 import pytest
 
-from pkgupdate.builds import chart_render
-from pkgupdate.builds.chart_copy import ChartCopy
+from pkgupdate.builds.charts import render as chart_render
+from pkgupdate.builds.charts.copy import ChartCopy
 from pkgupdate.builds.usage import RepositoryFile
 from pkgupdate.errors import UpstreamError
 from tests.support import conda_programs

@@ -1,7 +1,7 @@
 """A repository in memory around the package `vendor/web`, for the searches without a build."""
 
+from pkgupdate.builds.search.team_files import TeamFiles
 from pkgupdate.builds.targets import RepositoryUpdate
-from pkgupdate.builds.team_files import TeamFiles
 from pkgupdate.builds.usage import reader_with_tree
 from pkgupdate.package.model.ownership import Ownership
 from pkgupdate.package.tree import MemoryTree

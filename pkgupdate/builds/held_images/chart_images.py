@@ -14,8 +14,8 @@ from collections.abc import Iterator
 from typing import Any, Final, NamedTuple
 
 from pkgupdate import profiles
+from pkgupdate.builds.charts.value_layers import merged_maps
 from pkgupdate.builds.held_images.versions import Raise, version_text
-from pkgupdate.builds.value_layers import merged_maps
 from pkgupdate.merge.versions import is_image_key
 from pkgupdate.references.fields import field_values
 from pkgupdate.references.image_ref import ImageRef, base_name, split_image

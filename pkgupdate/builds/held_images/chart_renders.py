@@ -11,8 +11,8 @@ from collections.abc import Collection, Iterable, Sequence
 from functools import cached_property
 from typing import Any
 
-from pkgupdate.builds.chart_copy import ChartCopy
-from pkgupdate.builds.chart_render import Render, Renderer, RenderFailure, Version
+from pkgupdate.builds.charts.copy import ChartCopy
+from pkgupdate.builds.charts.render import Render, Renderer, RenderFailure, Version
 from pkgupdate.builds.held_images.containers import Container, containers_of, kept_containers
 from pkgupdate.builds.held_images.package import PackageFiles
 from pkgupdate.builds.held_images.rule import Held, Releases

@@ -11,8 +11,8 @@ from collections.abc import Iterator
 from functools import cached_property
 from typing import TYPE_CHECKING, Any, Final
 
-from pkgupdate.builds.chart_render import ChartUse
-from pkgupdate.builds.chart_users import Release, default_user
+from pkgupdate.builds.charts.render import ChartUse
+from pkgupdate.builds.charts.users import Release, default_user
 from pkgupdate.builds.held_images.chart_images import (
     ChartImage,
     Keys,

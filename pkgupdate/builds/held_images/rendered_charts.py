@@ -9,6 +9,7 @@ from collections.abc import Iterator
 from functools import reduce
 from typing import Any
 
+from pkgupdate.builds.charts.value_layers import merged_maps
 from pkgupdate.builds.held_images.chart_images import (
     chart_images,
     comes_from,
@@ -21,7 +22,6 @@ from pkgupdate.builds.held_images.findings import HeldImage
 from pkgupdate.builds.held_images.package import PackageFiles
 from pkgupdate.builds.held_images.remedies import replace_value
 from pkgupdate.builds.held_images.versions import has_arrived
-from pkgupdate.builds.value_layers import merged_maps
 from pkgupdate.sources.helm_chart import load_values
 from pkgupdate.sources.source import ChartDefaults, Download
 

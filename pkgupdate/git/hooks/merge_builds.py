@@ -8,7 +8,7 @@ from itertools import chain
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-from pkgupdate.builds.gitops_search import (
+from pkgupdate.builds.deployers.search import (
     Users,
     may_have_gitops_resources,
     remote_urls,
@@ -41,8 +41,8 @@ from pkgupdate.util.package_site import site_among
 
 if TYPE_CHECKING:
     from pkgupdate.builds.check import BuildReport
+    from pkgupdate.builds.search.team_files import TeamFiles
     from pkgupdate.builds.targets import RepositoryUpdate
-    from pkgupdate.builds.team_files import TeamFiles
 
 
 def has_changed_overlay(root: Path, state: MergeState, package: str, paths: Set[str]) -> bool:
@@ -72,7 +72,7 @@ def _values_of_charts(root: Path, state: MergeState, users: Users, owner: Owners
     charts = outermost_charts(path_in(package, name) for name in files.entries)
     if not charts:
         return set()
-    from pkgupdate.builds.chart_users import find_chart_users
+    from pkgupdate.builds.charts.users import find_chart_users
     from pkgupdate.builds.targets import RepositoryUpdate
 
     original = reader_with_tree(users.before, package, state.base.subtree(package))
@@ -83,7 +83,7 @@ def _values_of_charts(root: Path, state: MergeState, users: Users, owner: Owners
 
 
 def _team_files(root: Path, state: MergeState, update: RepositoryUpdate) -> TeamFiles:
-    from pkgupdate.builds.team_files import TeamFiles
+    from pkgupdate.builds.search.team_files import TeamFiles
 
     remotes = partial(remote_urls, lambda *arguments: Git(root).run(*arguments).stdout)
     return TeamFiles(update, [*state.ours.git_entries, *state.index.git_entries], remotes)

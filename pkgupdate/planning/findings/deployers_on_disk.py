@@ -7,7 +7,7 @@ from functools import partial
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-from pkgupdate.builds.gitops_search import find_gitops_files, remote_urls
+from pkgupdate.builds.deployers.search import find_gitops_files, remote_urls
 from pkgupdate.builds.usage import (
     Reader,
     RepositoryFile,
@@ -20,7 +20,7 @@ from pkgupdate.package.model.ownership import ownership_on_disk
 from pkgupdate.planning.checkout import Checkout
 
 if TYPE_CHECKING:
-    from pkgupdate.builds.gitops import GitOpsOverlays
+    from pkgupdate.builds.deployers.gitops import GitOpsOverlays
 
 
 def has_deployers(top: Path) -> bool:
@@ -60,7 +60,7 @@ def _overlays(
     files = find_gitops_files(checkout.search_output) if checkout.repository else []
     if not files:
         return None, read
-    from pkgupdate.builds.gitops import GitOpsOverlays
+    from pkgupdate.builds.deployers.gitops import GitOpsOverlays
 
     folder, listing = checkout.site.folder, checkout.ls_files_output
     users = kustomizations_using_package(folder, parse_ls_files(listing), [read])

@@ -8,7 +8,12 @@ from functools import cache, partial
 from pathlib import Path
 from typing import TYPE_CHECKING, NamedTuple, TypeAlias
 
-from pkgupdate.builds.gitops_search import Users, find_gitops_files, remote_urls, with_gitops_users
+from pkgupdate.builds.deployers.search import (
+    Users,
+    find_gitops_files,
+    remote_urls,
+    with_gitops_users,
+)
 from pkgupdate.builds.usage import (
     FindPrivate,
     Reader,
@@ -39,8 +44,8 @@ from pkgupdate.verdict.versions import VersionStep
 if TYPE_CHECKING:
     from pkgupdate.builds.chart_check import ChartCheck
     from pkgupdate.builds.findings import BuildReport
+    from pkgupdate.builds.search.team_files import TeamFiles
     from pkgupdate.builds.targets import RepositoryUpdate
-    from pkgupdate.builds.team_files import TeamFiles
     from pkgupdate.merge.sides import Sides
     from pkgupdate.package.changes import FileChange
     from pkgupdate.package.tree import Tree
@@ -156,7 +161,7 @@ def check_in_repository(
 
     @cache
     def open_files() -> TeamFiles:
-        from pkgupdate.builds.team_files import TeamFiles
+        from pkgupdate.builds.search.team_files import TeamFiles
 
         # The update's new files are about to be tracked.
         tracked = [*files.tracked(), *(path_in(package, name) for name in changed)]
@@ -237,8 +242,8 @@ def notes_on_stopped_builds(written: Mapping[Path, Sequence[FileChange]]) -> lis
     deployer_files = [path for path in matches if path not in changes]
     if not deployer_files:
         return []
-    from pkgupdate.builds.gitops_deployer import Repository
-    from pkgupdate.builds.new_files import stopped_build_notes
+    from pkgupdate.builds.deployers.deployer import Repository
+    from pkgupdate.builds.deployers.new_files import stopped_build_notes
 
     repository = Repository(all_listed_paths(checkout.ls_files_output), disk_reader(checkout.top))
     remotes = cache(partial(remote_urls, checkout.search_output))

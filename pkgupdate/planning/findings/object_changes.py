@@ -17,7 +17,7 @@ from pkgupdate.planning.record import Caution, ClusterObject, ObjectChanges
 from pkgupdate.util.file_names import MANIFEST_SUFFIXES
 
 if TYPE_CHECKING:
-    from pkgupdate.builds.gitops_search import Users
+    from pkgupdate.builds.deployers.search import Users
 
 
 def object_changes(before: Tree, changes: Sequence[FileChange]) -> ObjectChanges:

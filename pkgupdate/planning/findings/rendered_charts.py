@@ -6,8 +6,8 @@ from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
-from pkgupdate.builds.chart_paths import is_resource_template
-from pkgupdate.builds.rendered_chart import RenderedChart, RenderedResource
+from pkgupdate.builds.charts.paths import is_resource_template
+from pkgupdate.builds.charts.rendered_chart import RenderedChart, RenderedResource
 from pkgupdate.merge.resource_id import CRD_KIND
 from pkgupdate.package.checks.privileges.comparison import is_word_in_template
 from pkgupdate.package.model.resource_changes import resource_changes
@@ -19,7 +19,7 @@ from pkgupdate.secrets.masks import Masks, combine_masks
 from pkgupdate.verdict.reasons import ReasonName
 
 if TYPE_CHECKING:
-    from pkgupdate.builds.chart_render import Render
+    from pkgupdate.builds.charts.render import Render
     from pkgupdate.builds.findings import BuildReport
     from pkgupdate.merge.warnings import MergeWarning
     from pkgupdate.planning.plan import Plan

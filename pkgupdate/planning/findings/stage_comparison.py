@@ -40,8 +40,8 @@ from enum import Enum, auto
 from typing import Final, NamedTuple
 
 from pkgupdate.builds.deployed import Deployed, Deployment, ResourceChange, Use, parsed_resource
+from pkgupdate.builds.deployers.search import Users
 from pkgupdate.builds.findings import BuildReport
-from pkgupdate.builds.gitops_search import Users
 from pkgupdate.builds.kustomize import Builder
 from pkgupdate.builds.usage import reader_of_tree
 from pkgupdate.document.values import MISSING, MaybeValue, Missing

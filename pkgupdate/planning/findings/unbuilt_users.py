@@ -25,7 +25,7 @@ from pkgupdate.util.listing import abbreviate_names
 from pkgupdate.verdict.notes import NamedNote, Note
 
 if TYPE_CHECKING:
-    from pkgupdate.builds.team_files import TeamFiles
+    from pkgupdate.builds.search.team_files import TeamFiles
     from pkgupdate.merge.sides import Sides
     from pkgupdate.package.changes import FileChange
     from pkgupdate.package.checks.helm_values import DroppedValues
@@ -63,7 +63,7 @@ def search_unbuilt_users(
     files = cache(open_files)
     warnings: list[MergeWarning] = []
     if any(map(_may_remove_path, change.files)):
-        from pkgupdate.builds.removed_paths import removed_path_warnings
+        from pkgupdate.builds.search.removed_paths import removed_path_warnings
 
         warnings += removed_path_warnings(files(), followed())
     notes: list[NamedNote] = []
@@ -107,7 +107,7 @@ def _unread_value_warnings(
     files: TeamFiles, chart: str, dropped: DroppedValues, known: Sequence[MergeWarning]
 ) -> Iterator[MergeWarning]:
     """A warning has only upstream's part of a key, since the team's part may be private."""
-    from pkgupdate.builds.chart_values import ChartValues
+    from pkgupdate.builds.charts.values import ChartValues
 
     package = files.update.package
     folder = _folder_of(files, chart)
@@ -135,7 +135,7 @@ def _unknown_user_notes(
     files: TeamFiles, chart: str, dropped: DroppedValues
 ) -> Iterator[NamedNote]:
     """The values may come from a tool such as helmfile, or from a different repository."""
-    from pkgupdate.builds.chart_values import ChartValues
+    from pkgupdate.builds.charts.values import ChartValues
 
     folder = _folder_of(files, chart)
     keys = [f"`{format_path(key)}`" for key in dropped.unread]

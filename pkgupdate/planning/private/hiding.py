@@ -7,7 +7,7 @@ from functools import cached_property
 from itertools import pairwise
 from typing import TYPE_CHECKING, Final
 
-from pkgupdate.builds.envsubst import find_uses
+from pkgupdate.builds.deployers.envsubst import find_uses
 from pkgupdate.merge.warnings import MergeWarning
 from pkgupdate.planning.private.inputs import PrivateInputs
 from pkgupdate.planning.private.masked_plan import hide_in_plan, hide_in_warning

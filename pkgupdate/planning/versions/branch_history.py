@@ -6,7 +6,7 @@ import threading
 from functools import cache, cached_property, lru_cache
 from typing import TYPE_CHECKING, Final, NamedTuple
 
-from pkgupdate.builds.gitops_search import Users, may_have_gitops_resources, with_gitops_files
+from pkgupdate.builds.deployers.search import Users, may_have_gitops_resources, with_gitops_files
 from pkgupdate.builds.usage import RepositoryFile, kustomizations_using_package
 from pkgupdate.kptfile import KPTFILE, is_kptfile
 from pkgupdate.package.model.file_types import is_kustomization

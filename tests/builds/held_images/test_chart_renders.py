@@ -3,8 +3,8 @@ from types import SimpleNamespace
 
 import pytest
 
-from pkgupdate.builds.chart_render import Render, RenderFailure
-from pkgupdate.builds.chart_users import ChartUser, Release
+from pkgupdate.builds.charts.render import Render, RenderFailure
+from pkgupdate.builds.charts.users import ChartUser, Release
 from pkgupdate.builds.held_images import chart_renders
 from pkgupdate.builds.held_images.chart_renders import RenderedImages
 from pkgupdate.builds.held_images.package import (

@@ -4,8 +4,8 @@ from types import SimpleNamespace
 
 import pytest
 
-from pkgupdate.builds.chart_render import ChartUse
-from pkgupdate.builds.chart_users import ChartUser, Release
+from pkgupdate.builds.charts.render import ChartUse
+from pkgupdate.builds.charts.users import ChartUser, Release
 from tests.support.forks import POLICY
 from tests.support.held_images import advice, held_in_memory
 from tests.support.pinned_charts import VALUES, chart, held, release_with

@@ -2,8 +2,8 @@
 
 import pytest
 
-from pkgupdate.builds.chart_render import Render
-from pkgupdate.builds.chart_users import default_user
+from pkgupdate.builds.charts.render import Render
+from pkgupdate.builds.charts.users import default_user
 from pkgupdate.builds.findings import BuildReport
 from pkgupdate.builds.resources import deployable_resources
 from pkgupdate.merge.warnings import MergeWarning

@@ -1,0 +1,1 @@
+"""Render a forked chart with the values of each release that uses it."""

@@ -1,0 +1,228 @@
+"""One version of a forked chart, as Helm may read it without a network.
+
+the chart has                                      its copy
+a symlink, which may lead out of the repository    lacks it
+a dependency that is not in `charts/`              does not list it
+a values schema that may refer to an address       is rendered without checking any schema
+"""
+
+from __future__ import annotations
+
+import json
+import posixpath
+import re
+from collections.abc import Iterable, Iterator, Mapping
+from contextlib import suppress
+from functools import cached_property
+from typing import Any, Final
+
+import yaml
+
+from pkgupdate.builds.charts.paths import is_template, is_template_or_crd
+from pkgupdate.builds.usage import Reader
+from pkgupdate.document.encoding import decode_lenient
+from pkgupdate.errors import PkgUpdateError
+from pkgupdate.package.checks.helm_values import DEPENDENCY_FILES
+from pkgupdate.package.model.sources import path_in
+from pkgupdate.references.fields import field_values, value_at_path
+from pkgupdate.sources.content import read_archive
+from pkgupdate.sources.helm_chart import load_values
+from pkgupdate.util.file_names import CHART_FILE, VALUES_FILE
+from pkgupdate.util.package_site import split_own_file
+from pkgupdate.util.regex import regex
+
+_SCHEMA: Final = "values.schema.json"
+_ARCHIVE: Final = ".tgz"
+_ARCHIVE_VERSION: Final = regex(r"-v?\d+\.\d.*\.tgz\Z")
+_REFERENCE_KEYS: Final = ("$ref", "$dynamicRef", "$recursiveRef")
+_BUILT_IN_DRAFT: Final = regex(
+    r"https?://json-schema\.org/(?:draft-0[467]/|draft/(?:2019-09|2020-12)/)?schema#?"
+)
+ASKS_CLUSTER: Final = regex(r'\.Capabilities\b|\blookup\s+["`$.(]')
+_DEFINITION: Final = regex(r'\{\{-?\s*define\s+"([^"]+)"')
+_INCLUSION: Final = regex(r'\b(?:include|template)\s+"([^"]+)"')
+
+
+class ChartCopy:
+    """The regular files of a chart, by their path in it. links: the symlinks that it lacks."""
+
+    def __init__(self, folder: str, names: Iterable[str], read: Reader) -> None:
+        self.folder = folder
+        self.files: dict[str, bytes] = {}
+        self.links: list[str] = []
+        for name in sorted(names):
+            file = None if split_own_file(name) else read(path_in(folder, name))
+            if file and file.is_link:
+                self.links.append(name)
+            elif file:
+                self.files[name] = file.content
+
+    @cached_property
+    def dependencies(self) -> list[Any]:
+        """The entries of the chart's own list."""
+        listings = [load_values(self.files.get(name, b"")) for name in DEPENDENCY_FILES]
+        return list(field_values(listings, "*.dependencies.*"))
+
+    @property
+    def absent_dependencies(self) -> list[str]:
+        """The names of those that Helm would have to download, also for a subchart."""
+        names = (name for absent in self._absent_by_listing.values() for name in absent)
+        return sorted(set(names))
+
+    @cached_property
+    def _absent_by_listing(self) -> dict[str, set[str]]:
+        absent = {}
+        for path, content in self.files.items():
+            folder, name = posixpath.split(path)
+            if name in DEPENDENCY_FILES and _is_chart_folder(folder):
+                wanted = field_values(load_values(content), "dependencies.*.name")
+                if missing := set(map(str, wanted)) - self._subcharts_of(folder):
+                    absent[path] = missing
+        return absent
+
+    def _subcharts_of(self, folder: str) -> set[str]:
+        names = set()
+        for path, content in self.files.items():
+            parent, name = posixpath.split(path)
+            if parent == path_in(folder, "charts") and name.endswith(_ARCHIVE):
+                names.add(_ARCHIVE_VERSION.sub("", name).removesuffix(_ARCHIVE))
+            elif posixpath.dirname(parent) == path_in(folder, "charts") and name == CHART_FILE:
+                names.add(str(value_at_path(load_values(content), "name")))
+        return names
+
+    @cached_property
+    def files_for_helm(self) -> dict[str, bytes]:
+        """The files, with lists that Helm accepts without `helm dependency build`."""
+        edited = {
+            path: _without_dependencies(self.files[path], absent)
+            for path, absent in self._absent_by_listing.items()
+        }
+        return self.files | edited
+
+    @cached_property
+    def _unpacked(self) -> dict[str, bytes]:
+        return dict(_with_archives_unpacked(self.files))
+
+    @cached_property
+    def templates(self) -> dict[str, str]:
+        """The text of each template and helper, also of those in an archive."""
+        files = self._unpacked.items()
+        return {path: decode_lenient(text) for path, text in files if is_template(path)}
+
+    @cached_property
+    def default_values(self) -> list[bytes]:
+        """The values files of the chart and of its subcharts."""
+        files = self._unpacked.items()
+        return [content for path, content in files if posixpath.basename(path) == VALUES_FILE]
+
+    @cached_property
+    def schema_obstacles(self) -> list[str]:
+        """Why Helm might open an address or a local file to check the values."""
+        obstacles = []
+        for path, content in self._unpacked.items():
+            if posixpath.basename(path) == _SCHEMA and (obstacle := _schema_obstacle(content)):
+                obstacles.append(f"`{path}` {obstacle}")
+        return obstacles
+
+    def mentions(self, *words: str) -> bool:
+        """Return whether a template has one of the words."""
+        return any(word in text for text in self.templates.values() for word in words)
+
+    @property
+    def inputs(self) -> list[str]:
+        """The files whose text may reach the output, from the top of the repository.
+
+        An archive is a download, which teams ignore without its being private.
+        """
+        reads_any = self.mentions(".Files")
+        paths = []
+        for name in self.files:
+            last = posixpath.basename(name)
+            is_read = last in (VALUES_FILE, *DEPENDENCY_FILES) or is_template_or_crd(name)
+            is_download = last.endswith((_ARCHIVE, ".lock"))
+            if is_read or (reads_any and not is_download and not last.startswith(".")):
+                paths.append(path_in(self.folder, name))
+        return paths
+
+    def defines(self, helper: str) -> bool:
+        """Return whether one of its templates has a `define` of that name."""
+        return helper in self._helpers
+
+    def depends_on_cluster(self, template: str) -> bool:
+        """Return whether a template, or a helper that it calls, may ask about the cluster."""
+        return self.may_execute(template, ASKS_CLUSTER)
+
+    def may_execute(self, template: str, code: re.Pattern[str]) -> bool:
+        """Return whether a template or its helpers have the code. An absent helper may."""
+        pending, seen = [self.templates.get(template, "")], set[str]()
+        while pending:
+            text = pending.pop()
+            names = set(_INCLUSION.findall(text)) - seen
+            if code.search(text) or not names <= self._helpers.keys():
+                return True
+            seen |= names
+            pending += (self._helpers[name] for name in names)
+        return False
+
+    @cached_property
+    def _helpers(self) -> dict[str, str]:
+        """The text of each `define`, up to the next one."""
+        helpers: dict[str, str] = {}
+        for text in self.templates.values():
+            _, *parts = _DEFINITION.split(text)
+            for name, body in zip(parts[::2], parts[1::2], strict=True):
+                helpers[name] = helpers.get(name, "") + body
+        return helpers
+
+
+def _schema_obstacle(schema: bytes) -> str:
+    fields: list[tuple[str, object]] = []
+    try:
+        # The hook gets the fields of every object, also those whose key is repeated.
+        json.loads(decode_lenient(schema), object_pairs_hook=fields.extend)
+    except (ValueError, RecursionError):  # Helm's parser may accept more
+        return "is not valid JSON"
+    if any(_is_outside_reference(key, value) for key, value in fields):
+        return "refers to another file or an address"
+    return ""
+
+
+def _is_outside_reference(key: str, value: object) -> bool:
+    if not isinstance(value, str):
+        return False
+    if key == "$schema":
+        return not _BUILT_IN_DRAFT.fullmatch(value)
+    return key in _REFERENCE_KEYS and not value.startswith("#")
+
+
+def _is_chart_folder(folder: str) -> bool:
+    return not folder or posixpath.basename(posixpath.dirname(folder)) == "charts"
+
+
+def _with_archives_unpacked(files: Mapping[str, bytes]) -> Iterator[tuple[str, bytes]]:
+    """`helm package` unpacks the archives of subcharts, so one level is all that there is."""
+    for path, content in files.items():
+        folder = posixpath.dirname(path)
+        if not (path.endswith(_ARCHIVE) and posixpath.basename(folder) == "charts"):
+            yield path, content
+            continue
+        with suppress(PkgUpdateError):  # Helm reports it
+            for name, state in read_archive(content, path).items():
+                yield path_in(folder, name), state.content
+
+
+def _without_dependencies(listing: bytes, names: set[str]) -> bytes:
+    """Edit nodes instead of data, so that `appVersion: 1.10` stays as it is written."""
+
+    def is_wanted(entry: yaml.Node) -> bool:
+        fields = entry.value if isinstance(entry, yaml.MappingNode) else ()
+        return not any(key.value == "name" and str(value.value) in names for key, value in fields)
+
+    roots = list(yaml.compose_all(listing, yaml.SafeLoader))
+    for root in roots:
+        if not isinstance(root, yaml.MappingNode):
+            continue
+        for key, value in root.value:
+            if key.value == "dependencies" and isinstance(value, yaml.SequenceNode):
+                value.value = list(filter(is_wanted, value.value))
+    return str(yaml.serialize_all(roots)).encode()

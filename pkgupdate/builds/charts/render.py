@@ -1,0 +1,293 @@
+"""Run `helm template` on temporary copies of a forked chart, before and after an update."""
+
+from __future__ import annotations
+
+import json
+import os
+import time
+from collections.abc import Mapping, Sequence
+from contextlib import suppress
+from functools import lru_cache
+from pathlib import Path
+from typing import Final, NamedTuple
+
+from pkgupdate.builds.charts.copy import ChartCopy
+from pkgupdate.builds.charts.random import TwoRenders, without_random_changes
+from pkgupdate.builds.charts.users import ChartUser, Release
+from pkgupdate.builds.kustomize import SECONDS_PER_BUILD, WITHOUT_HTTP
+from pkgupdate.builds.resources import deployable_resources
+from pkgupdate.document import nodes
+from pkgupdate.document.encoding import decode_lenient
+from pkgupdate.document.stream import Part
+from pkgupdate.errors import DocumentError, PkgUpdateError
+from pkgupdate.merge.resource_id import CRD_KIND
+from pkgupdate.package.model.identity import document_identity
+from pkgupdate.package.model.sources import path_in
+from pkgupdate.references.index import Manifest
+from pkgupdate.secrets.masks import Masks, combine_masks
+from pkgupdate.sources.helm import split_render
+from pkgupdate.sources.helm_chart import builtin_api_versions, calls_now
+from pkgupdate.sources.programs import run_program
+from pkgupdate.sources.render_masks import masks_of_render
+from pkgupdate.sources.source import Files
+from pkgupdate.util.file_names import VALUES_FILE
+from pkgupdate.util.regex import regex
+from pkgupdate.util.scratch import scratch_folder
+
+KUBE_VERSION: Final = "v1.34.0"
+"""Each release of Helm assumes a different one, which would give it different verdicts."""
+_ENVIRONMENT: Final = {"HELM_NO_PLUGINS": "1", "HELM_DEBUG": "false", "KUBECONFIG": os.devnull}
+_MAX_MESSAGE: Final = 400
+_ERROR: Final = regex(r"(?ms)^Error: (.*?)(?:^Use --debug.*)?\Z")
+_TEMPLATE: Final = regex(r"""[\w.-]+?/((?:charts/[\w.-]+/)*templates/[^\s:()"']+)""")
+_MISSING_HELPER: Final = regex(r'no template "([^"]+)" associated|template "([^"]+)" not defined')
+_EXECUTING: Final = regex(r'executing "[^"]*" ')
+_SOURCE_LINE: Final = regex(r"\A(?:---\n)?\s*(?:# Source: .*\n)*")
+ASKS_FOR_UPGRADE: Final = regex(r"\bIs(?:Upgrade|Install)\b")
+_REVISION: Final = regex(r"(?:\$\w*)?(?:\.\w+)*\.Release\.Revision\b")
+
+
+class RenderFailure(Exception):
+    """Helm gave no output. template: the one that its message names first, if any.
+
+    is_inconclusive: it may render with a cluster, or with more time.
+    is_refusal: the chart itself called `fail` or `required`.
+    missing_helper: the name that an `include` or `template` did not find, if any.
+    """
+
+    def __init__(self, message: str, *, is_inconclusive: bool = False) -> None:
+        super().__init__(_innermost_cause(message))
+        named = _TEMPLATE.search(message)
+        self.template = named[1] if named else ""
+        self.is_inconclusive = is_inconclusive
+        self.is_refusal = "execution error at" in message
+        self.is_syntax_error = "parse error at" in message
+        helper = _MISSING_HELPER.search(message)
+        self.missing_helper = (helper[1] or helper[2]) if helper else ""
+        self.is_earlier_version = False
+
+
+def _innermost_cause(message: str) -> str:
+    """Helm repeats the name of each template and helper on the way to a failure."""
+    cause = _EXECUTING.sub("", message.rpartition("error calling include: ")[2])
+    cause = cause.removeprefix("template: ")
+    return cause if len(cause) <= _MAX_MESSAGE else f"{cause[:150]} … {cause[-240:]}"
+
+
+class Version(NamedTuple):
+    """A chart with the release that is made of it."""
+
+    chart: ChartCopy
+    release: Release
+
+
+class Render(NamedTuple):
+    """A chart that renders before and after an update.
+
+    name: that of its build. chart: its folder, from the top of the repository.
+    users: those that have these values, after the update.
+    before, after: the resources. The `file` of each is its template, from the top too.
+    is_private: Git ignores or encrypts an input, so no output may show a rendered value.
+    masks: the secrets and random values that the resources have in ordinary fields.
+    package: the folder of the package that has the chart.
+    """
+
+    name: str
+    chart: str
+    users: Sequence[ChartUser]
+    before: Sequence[Manifest]
+    after: Sequence[Manifest]
+    is_private: bool
+    masks: Masks
+    package: str
+
+    @property
+    def user(self) -> ChartUser:
+        """The first of its users."""
+        return self.users[0]
+
+
+class ChartUse(NamedTuple):
+    """A user of a chart. render: None without Helm, or if a version fails."""
+
+    user: ChartUser
+    render: Render | None = None
+    is_private: bool = False
+
+
+class Renderer:
+    """Renders the two versions of one release with the same flags.
+
+    lacks_upgrade: the release is upgraded, but `compare` had to render an install.
+    """
+
+    def __init__(self, old: Version, new: Version) -> None:
+        self._old, self._new = old, new
+        self.lacks_upgrade = False
+
+    def compare(self) -> tuple[list[Manifest], list[Manifest], Masks]:
+        """Return the resources before and after, and their masks. Raises RenderFailure."""
+        try:
+            old, new = self._both_versions()
+        except RenderFailure as failure:
+            # A chart that looks up its passwords refuses an upgrade without a cluster.
+            # If only the new version refuses, it may well do so in the cluster too.
+            if not (failure.is_earlier_version and self._may_refuse_only_upgrades):
+                raise
+            self.lacks_upgrade = True
+            old, new = self._both_versions()
+        random_words: set[str] = set()
+        if new != old:
+            new, random_words = self._without_random_changes(old, new)
+        values = [text for side in (self._old, self._new) for text in values_files(side)]
+        masks = combine_masks([masks_of_render(values, [old, new]), Masks(frozenset(random_words))])
+        return _resources(old, self._old), _resources(new, self._new), masks
+
+    def with_defaults(self, original: ChartCopy) -> list[Manifest] | None:
+        """Return what upstream's own chart renders under the same name; None if it does not."""
+        release = self._old.release._replace(values={}, defaults=None)
+        return self._resources_or_none(Version(original, release))
+
+    def without_edits(self, original: ChartCopy) -> list[Manifest] | None:
+        """Like `with_defaults`, but with the values that the release had."""
+        return self._resources_or_none(Version(original, self._old.release))
+
+    def _resources_or_none(self, version: Version) -> list[Manifest] | None:
+        with suppress(RenderFailure):
+            return _resources(self._render(version), version)
+        return None
+
+    def of_next_revision(self) -> list[Manifest] | None:
+        """Return the new resources as a later deployment names them, with other random values."""
+        edited = {}
+        # `helm template` has no flag for the revision. Under Argo CD, it is always 1.
+        for path, content in self._new.chart.files_for_helm.items():
+            if self._new.release.is_upgrade and b".Release.Revision" in content:
+                edited[path] = _REVISION.sub("2", decode_lenient(content)).encode(errors="replace")
+        with suppress(RenderFailure):
+            return _resources(self._render(self._new, edited, attempt=2), self._new)
+        return None
+
+    @property
+    def _may_refuse_only_upgrades(self) -> bool:
+        templates = self._old.chart.templates.values()
+        return self._old.release.is_upgrade and any(map(ASKS_FOR_UPGRADE.search, templates))
+
+    def _both_versions(self) -> tuple[Files, Files]:
+        try:
+            old = self._render(self._old)
+        except RenderFailure as failure:
+            failure.is_earlier_version = True
+            raise
+        return old, self._render(self._new)
+
+    def _without_random_changes(self, old: Files, new: Files) -> tuple[Files, set[str]]:
+        """Give generated values their earlier content, and also return those that have none."""
+        values = map(decode_lenient, values_files(self._new))
+        if any(map(calls_now, (*self._new.chart.templates.values(), *values))):
+            # A timestamp is recognised as generated only if the two renders differ in it.
+            time.sleep(1 - time.time() % 1)
+        second = self._render(self._new, attempt=2)
+        if second == new:
+            return new, set()
+        earlier = TwoRenders(old, self._render(self._old, attempt=2))
+        return without_random_changes(earlier, TwoRenders(new, second))
+
+    def _render(
+        self, version: Version, edited: Mapping[str, bytes] | None = None, attempt: int = 1
+    ) -> Files:
+        release = version.release
+        files = {**version.chart.files_for_helm, **(edited or {})}
+        if release.defaults is not None:
+            files[VALUES_FILE] = _as_json(release.defaults)
+        kube_version = release.kube_version or KUBE_VERSION
+        apis = [*builtin_api_versions(kube_version), *release.api_versions]
+        flags = [
+            f"--namespace={release.namespace}",
+            f"--kube-version={kube_version}",
+            f"--api-versions={','.join(apis)}",
+        ]
+        if release.has_crds:
+            flags.append("--include-crds")
+        if release.is_upgrade and not self.lacks_upgrade:
+            flags.append("--is-upgrade")
+        if version.chart.schema_obstacles or not release.checks_schema:
+            flags.append("--skip-schema-validation")
+        words, values = (*flags, "--", release.name), _as_json(release.values)
+        return _run_helm(words, tuple(files.items()), values, attempt)
+
+
+@lru_cache(maxsize=16)  # prompts, reviews and hooks plan the same files repeatedly
+def _run_helm(
+    words: Sequence[str], files: Sequence[tuple[str, bytes]], values: bytes, _attempt: int
+) -> Files:
+    with scratch_folder() as scratch:
+        chart, values_file = Path(scratch, "chart"), Path(scratch, "values.json")
+        inputs = [values, *(content for path, content in files if path.endswith(VALUES_FILE))]
+        try:
+            values_file.write_bytes(values)
+            for path, content in files:
+                (chart / path).parent.mkdir(parents=True, exist_ok=True)
+                (chart / path).write_bytes(content)
+            output = run_program(
+                *("helm", "template", f"--values={values_file}", *words, str(chart)),
+                timeout=SECONDS_PER_BUILD,
+                inputs=inputs,
+                environment=_ENVIRONMENT | WITHOUT_HTTP,
+            )
+            return split_render(output, folder=".", keeps_hooks=True)[0]
+        except OSError as error:
+            message = f"it cannot be copied: {error.strerror}"
+            raise RenderFailure(message, is_inconclusive=True) from None
+        except PkgUpdateError as error:
+            cause = _ERROR.search(error.why.replace(f"{chart}/", "").replace(str(chart), "."))
+            message = " ".join(cause[1].split()) if cause else error.what
+            is_inconclusive = not cause or "requires kubeVersion" in message
+            raise RenderFailure(message, is_inconclusive=is_inconclusive) from None
+
+
+def _as_json(values: object) -> bytes:
+    """Helm reads it as YAML, which refuses the surrogate pairs of JSON's escapes."""
+    return json.dumps(values, default=str, ensure_ascii=False, indent=1).encode(errors="replace")
+
+
+def values_files(version: Version) -> list[bytes]:
+    """Return all values that Helm reads for a release."""
+    given = filter(None, (version.release.values, version.release.defaults))
+    return [*version.chart.default_values, *map(_as_json, given)]
+
+
+def _resources(files: Files, version: Version) -> list[Manifest]:
+    resources = []
+    for path, file in files.items():
+        without_suffix = path.removesuffix(".yaml")  # which `split_render` adds to any other
+        template = without_suffix if without_suffix in version.chart.templates else path
+        for resource in deployable_resources(path_in(version.chart.folder, template), file.content):
+            resources.append(_as_installed(resource, version.release.namespace))
+    return resources
+
+
+def _as_installed(resource: Manifest, namespace: str) -> Manifest:
+    """Add the release's namespace, so that a template which starts to write it moves nothing."""
+    text = _SOURCE_LINE.sub("", resource.text).rstrip("\n") + "\n"
+    if not (resource.namespace or resource.is_cluster_scoped or resource.kind == CRD_KIND):
+        with suppress(DocumentError):
+            text = _with_namespace(Part(text, resource.file, 1), namespace)
+    part = Part(text, resource.file, 1)
+    return Manifest(part, document_identity(part) or resource.key)
+
+
+def _with_namespace(part: Part, namespace: str) -> str:
+    text, root = part.document.text, part.document.root
+    metadata = root.get("metadata") if isinstance(root, nodes.Mapping) else None
+    if not (isinstance(metadata, nodes.Mapping) and metadata.entries):
+        return text
+    field = f"namespace: {json.dumps(namespace)}"
+    is_empty = metadata.get("namespace") is not None
+    entry = metadata.entries[metadata.index("namespace") if is_empty else 0]
+    start = (entry.key or entry.value).start
+    if is_empty:
+        return text[:start] + field + text[entry.value.end :]
+    indent = text[text.rfind("\n", 0, start) + 1 : start]
+    separator = ", " if metadata.flow else f"\n{indent}"
+    return text[:start] + field + separator + text[start:]

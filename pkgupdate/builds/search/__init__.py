@@ -1,0 +1,1 @@
+"""Find the local files that reference a path of a package."""

@@ -1,0 +1,85 @@
+"""The team's tracked YAML around a package, for the searches that need no build."""
+
+from __future__ import annotations
+
+import os
+import posixpath
+from collections.abc import Callable, Iterable, Iterator
+from functools import cache, cached_property
+from typing import Any
+
+from pkgupdate.builds.deployers.deployer import known_url
+from pkgupdate.builds.deployers.flux_sources import FluxSources
+from pkgupdate.builds.deployers.gitops import is_own_url
+from pkgupdate.builds.search.located_data import located_documents
+from pkgupdate.builds.targets import RepositoryUpdate
+from pkgupdate.document.encoding import file_text
+from pkgupdate.package.model.file_types import is_kustomization
+from pkgupdate.package.model.manifests import split_manifests
+from pkgupdate.references.files import join_path
+from pkgupdate.util.file_names import MANIFEST_SUFFIXES, YAML_SUFFIXES
+from pkgupdate.util.package_site import split_own_file
+
+
+class TeamFiles:
+    """The files as they are after an update. remotes: the addresses of the repository."""
+
+    def __init__(
+        self, update: RepositoryUpdate, tracked: Iterable[str], remotes: Callable[[], list[str]]
+    ) -> None:
+        self.update, self.paths = update, sorted(set(tracked))
+        self._tracked, self._remotes = set(self.paths), cache(remotes)
+        self.documents = cache(self._read_documents)
+
+    def is_from_upstream(self, path: str) -> bool:
+        """Return whether upstream ships a file. It may then be only an example."""
+        return self.update.is_in_package(path) and self.update.original(path) is not None
+
+    def text(self, path: str) -> str:
+        """Return a file's text; empty if it is missing."""
+        return file_text(self.update.after(path))
+
+    def yaml_texts(self, *, with_json: bool = False) -> Iterator[tuple[str, str]]:
+        """Yield each YAML file with its text. A symlink is found under its target's name."""
+        suffixes = MANIFEST_SUFFIXES if with_json else YAML_SUFFIXES
+        for path in self.paths:
+            is_yaml = path.endswith(suffixes) or is_kustomization(path)
+            file = self.update.after(path) if is_yaml and not split_own_file(path) else None
+            if file and not file.is_link:
+                yield path, file_text(file)
+
+    def documents_with(self, *words: str) -> Iterator[tuple[str, Any]]:
+        """Yield the documents of the team's own files that have all of some words."""
+        for path, text in self.yaml_texts():
+            if all(word in text for word in words) and not self.is_from_upstream(path):
+                yield from ((path, data) for data in self.documents(path))
+
+    def followed(self, path: str) -> str:
+        """Return a tracked file's path, or that of its target if it is a symlink; else nothing."""
+        file = self.update.after(path) if path in self._tracked else None
+        if file and file.is_link:
+            path = join_path(posixpath.dirname(path), os.fsdecode(file.content))
+            file = self.update.after(path) if path in self._tracked else None
+        return path if file else ""
+
+    def before_update(self) -> TeamFiles:
+        """Return the files as they were."""
+        return TeamFiles(self.update._replace(after=self.update.before), self.paths, self._remotes)
+
+    def _read_documents(self, path: str) -> list[Any]:
+        path = self.followed(path)
+        return located_documents(path, self.text(path)) if path else []
+
+    def is_own_url(self, url: object) -> bool:
+        """Return whether an address may mean this repository, as a missing one does."""
+        return is_own_url(known_url(url), self._remotes)
+
+    def is_own_flux_source(self, user: str, reference: Any) -> bool:
+        """Return whether a `sourceRef` in the file `user` may mean this repository."""
+        source = self._flux_sources.in_git(user, reference, "")
+        return source is not None and self.is_own_url(source.url)
+
+    @cached_property
+    def _flux_sources(self) -> FluxSources:
+        texts = ((path, text) for path, text in self.yaml_texts() if "GitRepository" in text)
+        return FluxSources([m for path, text in texts for m in split_manifests(path, text)])
