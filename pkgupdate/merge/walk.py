@@ -81,6 +81,7 @@ from pkgupdate.merge.slots import (
     slot_value,
 )
 from pkgupdate.merge.three_way import Outcome, decide_three_way, forced_collision
+from pkgupdate.references.patch_entries import PATCH_LISTS
 from pkgupdate.schema import Schema, SchemaSet
 from pkgupdate.schema.stated import IN_COMMENT
 
@@ -492,9 +493,15 @@ class DocumentMerge:
             outcome = outcome._replace(rule=Rule.ORDER)
         case = self.record.make_case(path, orders.map(matching.format_row_names), Subject.ORDER)
         verdict = self.record.pick_winner(outcome, case)
-        if verdict.winner == "upstream":
-            return compared.entries_in_upstream_order(), verdict
-        return orders.local, verdict
+        if verdict.winner != "upstream":
+            return orders.local, verdict
+        if self._is_patch_list(path):
+            return compared.entries_after_their_predecessors(), verdict
+        return compared.entries_in_upstream_order(), verdict
+
+    def _is_patch_list(self, path: Path) -> bool:
+        is_at_top = self._options.is_kustomization and len(path) == 1
+        return is_at_top and path[0] in PATCH_LISTS
 
 
 def _with_moved_values(sides: SlotSides, moved: Sides[dict[int, Slot]]) -> SlotSides:

@@ -155,6 +155,17 @@ map() {
   shift
   printf '  %s\n' "$@"
 }
+# object API_VERSION KIND NAME: print the start of a resource.
+object() { printf 'apiVersion: %s\nkind: %s\nmetadata:\n  name: %s\n' "$1" "$2" "$3"; }
+# spec_of KIND NAME: print the start of a workload or of its patch, up to `spec:`.
+spec_of() { object apps/v1 "$1" "$2"; echo spec:; }
+# workload KIND NAME [IMAGE]: print a workload in block style. Its container comes last.
+workload() {
+  spec_of "$1" "$2"
+  printf '  selector:\n    matchLabels:\n      app: %s\n' "$2"
+  printf '  template:\n    metadata:\n      labels:\n        app: %s\n' "$2"
+  printf '    spec:\n      containers:\n      - name: main\n        image: example.org/%s\n' "${3:-$2:1.0.0}"
+}
 # deployment NAME IMAGE: print a Deployment, after a document separator.
 deployment() {
   printf -- '---\napiVersion: apps/v1\nkind: Deployment\nmetadata:\n  name: %s\nspec:\n' "$1"

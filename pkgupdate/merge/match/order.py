@@ -37,6 +37,23 @@ class EntryOrders(NamedTuple, Generic[K]):
             merged += [key, *at[place]]
         return [*merged, *last]
 
+    def entries_after_their_predecessors(self) -> list[K]:
+        """Like `entries_in_upstream_order`, for a list in which the later entry wins.
+
+        A local addition stays after every entry that preceded it:
+
+        >>> common = Sides([*"abc"], [*"bca"], [*"abc"])
+        >>> "".join(EntryOrders(common, "axbc").entries_after_their_predecessors())
+        'bcax'
+        """
+        places = {key: place for place, key in enumerate(self.common.upstream)}
+        ranks: dict[K, int] = {}
+        latest = -1
+        for key in self.local:
+            latest = max(latest, places.get(key, -1))
+            ranks[key] = places.get(key, latest)
+        return sorted(self.local, key=ranks.__getitem__)
+
     def _local_only_groups(self) -> list[list[K]]:
         """Return the local-only entries before, between and after the common ones."""
         common = set(self.common.local)

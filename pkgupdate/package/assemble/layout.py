@@ -1,8 +1,7 @@
 """Put merged documents back into files.
 
-A local file keeps every byte around the changed documents, and its order unless only upstream
-changed that. A new document follows its upstream predecessor and any local-only documents after
-that. A new file gets upstream's layout.
+A local file keeps every byte around the changed documents, and a new file gets upstream's layout.
+`document_order.py` decides their order.
 
 The comments at the top belong to the file, not to its first document (but see `load/headers.py`).
 """
@@ -33,16 +32,20 @@ from pkgupdate.merge.comments.gaps import (
     line_counts,
 )
 from pkgupdate.merge.comments.reconcile import drop_stale_decisions, line_merge_decisions
-from pkgupdate.merge.decisions import Decision, Place, Rule, Subject
-from pkgupdate.merge.judge import Case, note_decision
+from pkgupdate.merge.decisions import Decision, Place, Subject
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.record import Record
 from pkgupdate.merge.sides import Sides
+from pkgupdate.package.assemble.document_order import (
+    Arrangement,
+    arrange_local_file,
+    arrange_new_file,
+    is_reordered_locally,
+)
 from pkgupdate.package.assemble.reordering import (
+    has_same_order,
     is_reordered,
     moves_comments_between_documents,
-    upstream_order,
-    would_strand_header,
 )
 from pkgupdate.package.combine.resources import Merged
 from pkgupdate.package.load.document_text import has_local_margin_changes
@@ -64,9 +67,6 @@ def replace_documents(stream: Stream, texts: Mapping[int, str]) -> bytes:
 
 _LICENCE: Final = regex(r"(?i)copyright|licen[cs]e|SPDX")
 """Marks a comment that describes the file rather than its content."""
-_ORDER_STAYS: Final = (
-    "upstream reordered the documents; your order stays, since you changed the comment at the top"
-)
 
 
 class Joined(NamedTuple):
@@ -78,15 +78,23 @@ class Joined(NamedTuple):
 
 
 def assemble_files(
-    merged: Sequence[Merged], sources: PackageVersions, policy: Policy, *, writes: bool
+    merged: Sequence[Merged],
+    sources: PackageVersions,
+    policy: Policy,
+    renamed: Sequence[Sides[str]],
+    *,
+    writes: bool,
 ) -> dict[str, Joined | None]:
     """Build every file that gains or loses documents. None marks a deleted file.
 
+    renamed: each version's path of the files that a side renamed. They take their headers along.
     writes: the text is used. Otherwise, only steps that can change a decision run.
     """
     by_path: dict[str, list[Merged]] = defaultdict(list)
     occupied = {item.path for item in merged if item.text is not None}
-    for item in (_with_local_header(item, occupied, sources) for item in merged):
+    former_paths = _former_paths(renamed, occupied, sources)
+    has_own_header = occupied | {paths.local for paths in former_paths.values()}
+    for item in (_with_local_header(item, has_own_header, sources) for item in merged):
         places = {r.path for r in (item.unit.upstream, item.unit.local) if r}
         if item.text is not None:
             places.add(item.path)
@@ -99,14 +107,29 @@ def assemble_files(
         if local is not None:
             joined = _render_changed_file(path, local, items, sources, policy)
         elif upstream := sources.upstream.documents_without_header(path):
-            joined = _render_new_file(path, _with_local_line_endings(path, upstream, items), items)
+            arrangement = arrange_new_file(path, items, len(upstream.parts), sources, policy)
+            upstream = _with_local_line_endings(path, upstream, items)
+            joined = _render_new_file(path, upstream, items, arrangement)
         if joined:
-            joined = _prepend_header(path, joined, items, sources, policy)
+            joined = _prepend_header(path, joined, items, sources, policy, former_paths.get(path))
         if joined and (writes or not _has_same_comment_lines(path, sources)):
             joined = _prefer_upstream_layout(path, joined, items, sources)
             joined = _place_comments(path, joined, items, sources, policy)
         files[path] = joined
     return files
+
+
+def _former_paths(
+    renamed: Sequence[Sides[str]], occupied: set[str], sources: PackageVersions
+) -> dict[str, Sides[str]]:
+    """Return the paths of each renamed file by its merged path, unless both names remain."""
+    former_paths = {}
+    for paths in renamed:
+        merged_paths = occupied & {paths.upstream, paths.local}
+        is_in_all = all(path in source.paths for source, path in zip(sources, paths, strict=True))
+        if is_in_all and len(merged_paths) == 1:
+            former_paths[merged_paths.pop()] = paths
+    return former_paths
 
 
 def _with_local_header(item: Merged, occupied: set[str], sources: PackageVersions) -> Merged:
@@ -133,6 +156,8 @@ def _prefer_upstream_layout(
         sources.upstream.header(path),
     )
     if upstream is None or sources.original.entry(path) != sources.local.entry(path):
+        return joined
+    if is_reordered_locally([item for item in items if item.path == path]):  # under a former name
         return joined
     in_file = [item.unit for item in items if item.path == path]
     if any(o and n and has_local_margin_changes(o.part.text, n.part.text) for o, _, n in in_file):
@@ -178,6 +203,8 @@ def _place_comments(
     if by_line and is_usable and is_reordered(path, items):
         is_usable = not moves_comments_between_documents(merged, "".join(by_line))
     documents = settled.restore(by_line, joined.text) if by_line and is_usable else None
+    if documents and not has_same_order(joined.text, "".join(documents)):
+        documents = None
     placed = "".join(by_line) if by_line and documents else merged
     reported = line_merge_decisions(Place(path), texts, merged, placed, decisions, policy)
     if documents is None or reported is None:
@@ -264,10 +291,16 @@ def correct_comment_decisions(
 
 
 def _prepend_header(
-    path: str, joined: Joined, items: list[Merged], sources: PackageVersions, policy: Policy
+    path: str,
+    joined: Joined,
+    items: list[Merged],
+    sources: PackageVersions,
+    policy: Policy,
+    former_paths: Sides[str] | None,
 ) -> Joined:
     """Prepend the merged header to a file."""
     first, places = _header_paths(path, items, sources)
+    places = [*(former_paths or places)]
     headers = Sides(*(source.header(at) for source, at in zip(sources, places, strict=True)))
     if _header_lost_its_document(path, items, sources):
         headers = headers.map(_without_first_document_comments)
@@ -394,26 +427,20 @@ def _render_changed_file(
                 replacements[local.index] = text
             if item.may_differ_from_local:
                 decided[local.index] = text
-    additions = _documents_to_insert(path, items)
-    if not additions and _is_left_empty(path, stream, replacements, items, sources):
+    arrangement = arrange_local_file(path, items, len(stream.parts), sources, policy)
+    if not arrangement.additions and _is_left_empty(path, stream, replacements, items, sources):
         return None
-    order = upstream_order(path, items, len(stream.parts), policy)
-    if order and would_strand_header(path, items, sources):
-        joined = _render_documents(stream, replacements, additions, decided)
-        return joined._replace(
-            decisions=[note_decision(Case(Place(path)), Rule.ORDER, _ORDER_STAYS)]
-        )
-    return _render_documents(stream, replacements, additions, decided, order)
+    return _render_documents(stream, replacements, decided, arrangement)
 
 
 def _render_documents(
     stream: Stream,
     replacements: Mapping[int, str | None],
-    additions: Sequence[tuple[int, str]],
     decided: Mapping[int, str | None],
-    order: Sequence[int] | None = None,
+    arrangement: Arrangement,
 ) -> Joined:
     documents = [part.text for part in stream.parts]
+    additions, order = arrangement.added_texts, arrangement.order
     after = expected_documents(
         documents, decided, additions, has_header=stream.has_header, order=order
     )
@@ -440,36 +467,6 @@ def _is_left_empty(
     )
 
 
-def _documents_to_insert(path: str, items: list[Merged]) -> list[tuple[int, str]]:
-    """List the documents to insert, each with the index of its local predecessor."""
-    new = [item for item in items if item.path == path and item.text and not item.stays_in_file]
-    if not new:
-        return []
-    local_only = {
-        item.unit.local.index
-        for item in items
-        if item.unit.local and item.unit.original is None and item.unit.upstream is None
-    }
-    upstream_files = {item.unit.upstream.path for item in new if item.unit.upstream}
-    additions = []
-    after = dict.fromkeys(upstream_files, -1)  # several, if local joined files
-    for item in sorted(items, key=_upstream_index):
-        upstream, local = item.unit.upstream, item.unit.local
-        if not upstream or upstream.path not in upstream_files:
-            continue
-        if item.stays_in_file and local and local.path == path:
-            after[upstream.path] = local.index
-            while after[upstream.path] + 1 in local_only:
-                after[upstream.path] += 1
-        elif item.text is not None and item.path == path:
-            additions.append((after[upstream.path], item.text))
-    return additions
-
-
-def _upstream_index(item: Merged) -> int:
-    return item.unit.upstream.index if item.unit.upstream else -1
-
-
 def _with_local_line_endings(path: str, stream: Stream, items: list[Merged]) -> Stream:
     """Give a new file the line endings that local chose for documents that move into it."""
     moved = (item.unit for item in items if item.path == path and item.text)
@@ -484,7 +481,9 @@ def _with_local_line_endings(path: str, stream: Stream, items: list[Merged]) -> 
     return stream
 
 
-def _render_new_file(path: str, stream: Stream, items: list[Merged]) -> Joined | None:
+def _render_new_file(
+    path: str, stream: Stream, items: list[Merged], arrangement: Arrangement
+) -> Joined | None:
     replacements: dict[int, str | None] = {}
     decided: dict[int, str | None] = {}
     kept_content = False
@@ -500,20 +499,6 @@ def _render_new_file(path: str, stream: Stream, items: list[Merged]) -> Joined |
         text = decided[upstream.index] = match_line_endings(upstream_text, item.text)
         if text != upstream_text:
             replacements[upstream.index] = text
-    followers = _moved_local_documents(path, items)
-    if replacements and not kept_content and not followers:
+    if replacements and not kept_content and not arrangement.additions:
         return None
-    return _render_documents(stream, replacements, followers, decided)
-
-
-def _moved_local_documents(path: str, items: list[Merged]) -> list[tuple[int, str]]:
-    """List the local documents that move to a new file, each with its predecessor's index."""
-    in_file = [item for item in items if item.path == path and item.text and item.unit.local]
-    followers = []
-    after = -1
-    for item in sorted(in_file, key=lambda i: i.unit.local.index if i.unit.local else -1):
-        if item.unit.upstream and item.unit.upstream.path == path:
-            after = item.unit.upstream.index
-        elif item.text:
-            followers.append((after, item.text))
-    return followers
+    return _render_documents(stream, replacements, decided, arrangement)

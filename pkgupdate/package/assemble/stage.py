@@ -45,6 +45,7 @@ def assemble_package(loaded: Loaded, matched: Matched, draft: Draft) -> Draft:
         _follow_directory_renames(loaded, matched, draft)
         if writes:
             _update_file_references(loaded, matched, draft)
+            _keep_bound_patches(loaded, matched, draft)
     for path, model in loaded.new_lists.items():
         _restore_list(path, model, draft)
     kptfiles = {path_in(folder, KPTFILE) for folder in parent_folders(loaded.changed)}
@@ -106,6 +107,19 @@ def _update_file_references(loaded: Loaded, matched: Matched, draft: Draft) -> N
         keep_function_configs(pipelines, loaded, draft)
 
 
+def _keep_bound_patches(loaded: Loaded, matched: Matched, draft: Draft) -> None:
+    """Most packages have no kustomization in the old spelling, and need not load this step."""
+    original, _, local = loaded.sources
+    kustomizations = filter(is_kustomization, local.paths)
+    paths = {path for path in kustomizations if local.entry(path) != original.entry(path)}
+    paths.update(filter(is_kustomization, draft.files))
+    texts = (source.text(path) or "" for source in loaded.sources[1:] for path in paths)
+    if draft.files and any("patchesStrategicMerge" in text for text in texts):
+        from pkgupdate.package.assemble.bound_patches import keep_bound_patches
+
+        keep_bound_patches(paths, loaded, matched, draft)
+
+
 def _kptfiles_missing_a_config(sources: PackageVersions, draft: Draft) -> list[str]:
     """Return the Kptfiles that use `configPath` and enclose a file that the result lacks."""
     _, upstream, local = sources
@@ -125,7 +139,9 @@ def _lay_out_resources(loaded: Loaded, matched: Matched, draft: Draft) -> None:
     assert matched.successors
     sources, policy = loaded.sources, loaded.policy
     merged = follow_file_renames(draft.resources, matched.successors, loaded)
-    files = assemble_files(merged, sources, policy, writes=loaded.options.writes)
+    files = assemble_files(
+        merged, sources, policy, matched.renamed_files, writes=loaded.options.writes
+    )
     draft.resources[:] = correct_comment_decisions(merged, files, sources)
     draft.decisions.extend(decision for item in draft.resources for decision in item.decisions)
     for path, file in files.items():

@@ -14,17 +14,19 @@ from pkgupdate.package.model.sources import PackageVersions
 from pkgupdate.util.lines import lines_of
 
 
-def align_headers(sources: PackageVersions, paths: Iterable[str]) -> None:
-    """Align the header boundaries of files that both sides changed."""
-    for path in paths:
-        if len({source.entry(path) for source in sources} - {None}) < len(sources):
+def align_headers(sources: PackageVersions, files: Iterable[Sides[str]]) -> None:
+    """Align the header boundaries of files that both sides changed. files: each version's path."""
+    for paths in files:
+        versions = list(zip(sources, paths, strict=True))
+        entries = {(source.entry(path), path) for source, path in versions if path in source.paths}
+        if len(entries) < len(sources):
             continue
-        texts = [source.text(path) or "" for source in sources]
+        texts = [source.text(path) or "" for source, path in versions]
         tops = [split_header(text) for text in texts]
         if not any("#" in header for header, _ in tops):
             continue
         if (is_first := _header_describes_document(texts)) or _is_header_below_marker(tops):
-            for source, (header, rest) in zip(sources, tops, strict=True):
+            for (source, path), (header, rest) in zip(versions, tops, strict=True):
                 comments = strip_start_marker(header.removeprefix(BOM))
                 if is_first or not has_start_marker(rest):
                     source.set_header_end(path, len(header) - len(comments))
@@ -36,7 +38,7 @@ def align_headers(sources: PackageVersions, paths: Iterable[str]) -> None:
         with suppress(DocumentError):
             documents = (Stream(text).parts[0].document for text in texts)
             cut = align_header_boundaries(Sides(*documents))
-            for source, document in zip(sources, cut, strict=True):
+            for (source, path), document in zip(versions, cut, strict=True):
                 if document and 0 in document.geometry.heads:
                     source.set_header_end(
                         path, document.geometry.heads[0] + len(BOM) * document.bom

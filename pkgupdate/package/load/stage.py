@@ -204,9 +204,8 @@ def load_package(trees: Sides[Tree], policy: Policy, options: MergeOptions) -> L
 
         has_targets = bool(policy.protected or policy.scope)
         loaded.new_lists = align_lists(sources, converted, has_targets=has_targets)
-    align_headers(
-        sources, (p for p in loaded.changed if sources.local.file_type(p) is Route.RESOURCES)
-    )
+    manifests = (p for p in loaded.changed if sources.local.file_type(p) is Route.RESOURCES)
+    align_headers(sources, (Sides(path, path, path) for path in manifests))
     loaded.merge_as_text(
         {path: why for path in loaded.changed if (why := _reasons_to_treat_as_text(path, loaded))}
     )

@@ -2,13 +2,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from typing import TYPE_CHECKING, NamedTuple
 
 from pkgupdate.merge.decisions import Decision, Kind, MatchedBy, Subject
 from pkgupdate.merge.match.rows import LOCAL, UPSTREAM
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
+from pkgupdate.package.load.headers import align_headers
 from pkgupdate.package.load.resource import Resource
 from pkgupdate.package.load.resource_index import file_documents, unnamed_kinds
 from pkgupdate.package.load.stage import Loaded, load_package
@@ -46,6 +47,7 @@ class Matched(NamedTuple):
     pairings: has the same with guesses, which exact matching reports instead of following them.
     unit_guesses, file_guesses: the heuristic matches that carry changes, by index and by path.
     successors: which files of the two sides belong together; None if there are no units.
+    renamed_files: each version's path of those files with units that a side renamed.
     """
 
     files: list[str]
@@ -58,6 +60,7 @@ class Matched(NamedTuple):
     unit_guesses: dict[int, MatchedBy]
     file_guesses: dict[str, MatchedBy]
     successors: FileSuccessors | None = None
+    renamed_files: Sequence[Sides[str]] = ()
 
 
 def match_files_and_resources(pairings: Pairings) -> Matched:
@@ -108,6 +111,8 @@ def _with_matched_resources(loaded: Loaded, matched: Matched, pool: list[str]) -
     pool = _with_other_names(pool, renamed)
     if policy.refinements.follows_files:
         pool += (path for path in _files_with_unnamed_documents(loaded, pool) if path not in pool)
+    renamed_files = _paths_of_renamed_files(pool, renamed)
+    align_headers(sources, renamed_files)
     resources = sources.map(lambda source: [r for p in pool for r in file_documents(source, p)])
     loaded.finder.exclude_files({*pool, *loaded.as_text})
     matching = match_resource_versions(
@@ -135,7 +140,14 @@ def _with_matched_resources(loaded: Loaded, matched: Matched, pool: list[str]) -
         notes=[*matched.notes, *matching.notes, *successors.refused_renames()],
         unit_guesses=unit_guesses,
         successors=successors,
+        renamed_files=renamed_files,
     )
+
+
+def _paths_of_renamed_files(pool: list[str], renamed: Sides[RenamedFiles]) -> list[Sides[str]]:
+    upstream, local = renamed.upstream.paths, renamed.local.paths
+    originals = (path for path in pool if path in upstream or path in local)
+    return [Sides(path, upstream.get(path, path), local.get(path, path)) for path in originals]
 
 
 def _unless_config_path_differs(

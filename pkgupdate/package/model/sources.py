@@ -168,6 +168,7 @@ class PackageVersion:
     def set_header_end(self, path: str, end: int) -> None:
         """End a file's header at an offset; later comments belong to the first entry."""
         self._header_ends[path] = end
+        self._bodies.pop(path, None)
 
     def _split_header(self, path: str) -> tuple[str, Stream | None]:
         if path not in self._bodies:

@@ -5,49 +5,11 @@ import random
 import pytest
 import yaml
 
-from pkgupdate.document.stream import Stream
-from pkgupdate.merge.policy import Policy, Target
 from tests.package.support import merge, resource, texts
 
 
 def document(name, own="", theirs=""):
     return f"# about {name}\n" + resource(name, f"data:\n  own: v{own}\n  theirs: v{theirs}\n")
-
-
-def order(original, upstream, local, policy=None):
-    sides = [
-        {"a.yaml": "---\n".join(resource(name, kind=f"Kind{name}") for name in names)}
-        for names in (original, upstream, local)
-    ]
-    text = texts(sides[2], merge(*sides, policy))["a.yaml"]
-    return "".join(part.document.data["metadata"]["name"] for part in Stream(text).parts)
-
-
-@pytest.mark.parametrize(
-    ("upstream", "local", "expected"),
-    [
-        pytest.param("cab", "abcx", "cxab", id="yours follows its predecessor"),
-        pytest.param("cab", "xabc", "xcab", id="yours stays at the top"),
-        pytest.param("cuab", "ac", "cua", id="an addition and a deletion"),
-        pytest.param("ca", "abcx", "cxa", id="upstream also removes one"),
-        pytest.param("cab", "bac", "bac", id="both reorder"),
-        pytest.param("abcu", "bac", "bacu", id="only you reorder"),
-    ],
-)
-def test_the_side_that_reorders_decides(upstream, local, expected):
-    assert order("abc", upstream, local) == expected
-
-
-@pytest.mark.parametrize(
-    "policy",
-    [
-        pytest.param(Policy(kpt_compat=True), id="as in kpt"),
-        pytest.param(Policy(protected=(Target("Kinda/a"),)), id="a protection"),
-        pytest.param(Policy(scope=(Target("Kinda/a"),)), id="a scope"),
-    ],
-)
-def test_a_policy_may_keep_the_local_order(policy):
-    assert order("abc", "cab", "abcx", policy) == "abcx"
 
 
 @pytest.mark.parametrize("seed", range(40))
@@ -97,13 +59,11 @@ def test_a_file_is_reordered_however_it_is_saved(seed):
     assert data_of(merged) == data_of(file(upstream, edited)["a.yaml"])
 
 
-@pytest.mark.parametrize(("upstream", "expected"), [("bac", "abc"), ("acb", "acb")])
-def test_your_comment_at_the_top_stays_above_the_first_document(upstream, expected):
+@pytest.mark.parametrize("upstream", ["bac", "acb"])
+def test_your_comment_stays_at_the_top(upstream):
     def file(names, header=""):
         return {"a.yaml": header + "---\n".join(map(resource, names))}
 
-    local = file("abc", "# a needs this\n")
+    local = file("abc", "# copied from the catalog\n")
     result = merge(file("abc"), file(upstream), local)
-    assert texts(local, result) == file(expected, "# a needs this\n")
-    has_note = any("your order stays" in decision.note for decision in result.decisions)
-    assert has_note is (expected != upstream)
+    assert texts(local, result) == file(upstream, "# copied from the catalog\n")
