@@ -9,26 +9,19 @@ import os
 import posixpath
 from collections.abc import Callable, Collection, Iterable, Sequence
 from functools import cache
-from pathlib import Path
 from typing import TYPE_CHECKING, Final, NamedTuple
 
-from pkgupdate.errors import PkgUpdateError
 from pkgupdate.package.model.file_types import is_kustomization
 from pkgupdate.package.model.sources import is_below, path_in
-from pkgupdate.package.tree import DiskTree, FileKind, Tree
+from pkgupdate.package.tree import FileKind, Tree
 from pkgupdate.references.files import join_path
 from pkgupdate.util.file_names import CHART_FILE
 from pkgupdate.util.regex import regex
-from pkgupdate.util.repository import listed_paths_with
 
 if TYPE_CHECKING:
     from pkgupdate.builds.flux_artifact import Artifact
     from pkgupdate.builds.post_build import PostBuild
 
-_LINK: Final = regex(r"\x00. 120000 \w+ \d\t([^\x00]+)")
-_KUSTOMIZATION: Final = regex(r"ustomization(?:\.ya?ml)?\x00")
-_PATH: Final = regex(r"\x00(?:\? |[^\t\x00]*\t)([^\x00]+)")
-_UNTRACKED: Final = regex(r"\x00\? ([^\x00]+)")
 _ENDS_AT_PARENT: Final = regex(r"\.\.[/.]*(?![\w/.-])")
 """The end of a path such as `../..`, which leads to a folder without its name."""
 
@@ -79,20 +72,6 @@ def no_private_files(_: Collection[str]) -> Collection[str]:
     return ()
 
 
-def disk_reader(top: Path) -> Reader:
-    """Read a work tree, including ignored files such as the input of a `secretGenerator`."""
-    disk = DiskTree(top)
-
-    @cache
-    def read_from_disk(path: str) -> RepositoryFile | None:
-        try:
-            return RepositoryFile(disk.read(path), Path(disk.full_path(path)).is_symlink())
-        except (OSError, ValueError, PkgUpdateError):
-            return None
-
-    return read_from_disk
-
-
 def reader_of_tree(tree: Tree, folder: str = "") -> Reader:
     """Read a repository that has only this tree, in a folder."""
     return reader_with_tree(lambda path: None, folder, tree)
@@ -112,27 +91,6 @@ def reader_with_tree(outer: Reader, directory: str, tree: Tree) -> Reader:
         return RepositoryFile(tree.read(inner), entry.kind is FileKind.LINK)
 
     return read_from_tree
-
-
-def parse_ls_files(listing: str) -> list[str]:
-    """Return the kustomizations and symlinks in `Checkout.ls_files_output`."""
-    paths = listed_paths_with(listing, _KUSTOMIZATION)
-    return [*filter(is_kustomization, paths), *_LINK.findall(listing)]
-
-
-def untracked_links(listing: str, top: Path) -> list[str]:
-    """Return the symlinks that Git does not know yet, and so lists without their mode."""
-    return [path for path in _UNTRACKED.findall(listing) if (top / path).is_symlink()]
-
-
-def all_listed_paths(listing: str) -> list[str]:
-    """Return every path in `Checkout.ls_files_output`."""
-    return _PATH.findall(listing)
-
-
-def tracked_paths(listing: str) -> set[str]:
-    """Return the paths of the index in `Checkout.ls_files_output`."""
-    return {*all_listed_paths(listing)} - {*_UNTRACKED.findall(listing)}
 
 
 def outermost_charts(paths: Iterable[str]) -> list[str]:

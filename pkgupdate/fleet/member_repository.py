@@ -9,8 +9,15 @@ from functools import cached_property, partial
 from pkgupdate.kptfile import ATTRIBUTES_FILE
 from pkgupdate.package.model.ownership import IGNORE_ATTRIBUTE
 from pkgupdate.package.model.sources import parent_folders, path_in
+from pkgupdate.package.tree import FileKind
 from pkgupdate.planning.tracking.definitions import may_define_resources
-from pkgupdate.planning.tracking.team_repository import NOW, TeamRepository
+from pkgupdate.planning.tracking.team_repository import (
+    FILE_MODE,
+    LINK_MODE,
+    NOW,
+    Entry,
+    TeamRepository,
+)
 from pkgupdate.planning.update_options import SourceInput
 from pkgupdate.upstream.downstream import Downstream
 from pkgupdate.util.file_names import YAML_SUFFIXES
@@ -30,9 +37,19 @@ class MemberRepository(TeamRepository):
         return self._tip
 
     @cached_property
+    def entries(self) -> Mapping[str, Entry]:
+        """The files of that commit."""
+        entries = {}
+        for path, entry in self._repository.tree(self._tip, "/").items():
+            if entry.kind != FileKind.SUBMODULE.value:
+                is_link = entry.kind == FileKind.LINK.value
+                entries[path] = (LINK_MODE if is_link else FILE_MODE), entry.oid
+        return entries
+
+    @cached_property
     def paths(self) -> Set[str]:
         """A name with a control character is no address, so such a file cannot be fetched."""
-        return set(filter(str.isprintable, self._repository.tree(self._tip, "/")))
+        return set(filter(str.isprintable, self.entries))
 
     def read(self, path: str, revision: str = NOW) -> bytes | None:
         """Fetch a regular file."""
@@ -52,8 +69,10 @@ class MemberRepository(TeamRepository):
         """That of the inventory."""
         return [self._repository.repo]
 
-    def search(self, words: Collection[str]) -> Iterable[str]:
+    def search(self, words: Collection[str], *, only_yaml: bool = False) -> Iterable[str]:
         """Fetch all manifests and kustomizations at once. A server cannot search them."""
+        if only_yaml:  # reading one of them fetches all
+            return self.entries.keys()
         paths = [p for p in self.paths if may_define_resources(p) or p.endswith(YAML_SUFFIXES)]
         self._fetch(paths)
         return paths

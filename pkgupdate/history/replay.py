@@ -36,7 +36,7 @@ from pkgupdate.planning.packages import own_view
 from pkgupdate.planning.refusals import check_package
 from pkgupdate.planning.tracking.own_view import view_without_upstream
 from pkgupdate.planning.tracking.package import Package
-from pkgupdate.planning.tracking.team_repository import PastCommit
+from pkgupdate.planning.tracking.team_repository import PastCommit, WorkTree
 from pkgupdate.planning.trees import Workspace, changed_paths
 from pkgupdate.planning.upstream_directory import has_same_upstream
 from pkgupdate.secrets.printable import printable
@@ -215,7 +215,7 @@ def _own_files(tree: GitTree, commit: str, fork: str) -> Tree:
     if repository is None or find_kptfile(folder) is None:
         return folder
     site = site_among(fork, tree.entries)
-    package = Package(site, lambda: folder, lambda: PastCommit(*repository, commit))
+    package = Package(site, lambda: folder, lambda: PastCommit(WorkTree(*repository), commit))
     return view_without_upstream(package).tree
 
 

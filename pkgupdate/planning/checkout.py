@@ -45,6 +45,8 @@ from pkgupdate.util.lines import has_bare_lf, to_crlf, to_lf
 from pkgupdate.util.package_site import site_on_disk
 from pkgupdate.util.regex import regex
 from pkgupdate.util.repository import (
+    LIST_FILES,
+    WITH_UNTRACKED,
     common_git_directory,
     find_repository,
     user_git_config_directory,
@@ -133,14 +135,8 @@ class Checkout:
         """
         if self.repository is None:
             return ""
-        scope = (
-            ("--others", "--exclude-standard")
-            if self._lists_all
-            else ("--", self._prefix_and_pathspec()[1])
-        )
-        return "\0" + os.fsdecode(
-            self._run_git("ls-files", "-z", "--full-name", "-v", "-s", *scope)
-        )
+        scope = WITH_UNTRACKED if self._lists_all else ("--", self._prefix_and_pathspec()[1])
+        return "\0" + os.fsdecode(self._run_git(*LIST_FILES, *scope))
 
     def search_output(self, *arguments: str, stdin: bytes = b"") -> bytes:
         """Run a Git command that fails if it finds nothing, and return what it found."""

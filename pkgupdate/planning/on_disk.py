@@ -179,7 +179,9 @@ def check_builds_in_checkout(
     """Build what uses a package in a work tree."""
     from pkgupdate.planning.findings.deployment import check_deployment
 
-    return check_deployment(checkout, planned, settings, request.planned, request.pending)
+    assert request.package is not None
+    around = request.package.repository
+    return check_deployment(checkout, around, planned, settings, request.planned, request.pending)
 
 
 def is_single_resource_merge(plan: Plan) -> bool:

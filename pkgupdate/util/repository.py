@@ -3,14 +3,18 @@
 from __future__ import annotations
 
 import os
-import re
 from pathlib import Path
+from typing import Final
 
 from pkgupdate.util.package_site import PackageSite, package_folder, site_on_disk
 from pkgupdate.util.regex import regex
 
 SQUASHED_COMMIT = regex(r"(?m)^commit ([0-9a-f]{40,64})$")
 """`git merge --squash` records the commits only in its message, the newest first."""
+
+LIST_FILES: Final = ("ls-files", "-z", "--full-name", "-v", "-s")
+WITH_UNTRACKED: Final = ("--others", "--exclude-standard")
+"""The Git command whose output a checkout and the reader of its repository share."""
 
 
 def find_repository(root: Path) -> tuple[Path, Path] | None:
@@ -55,14 +59,3 @@ def _git_directory(top: Path) -> Path | None:
             return None
         link = top / text.removeprefix("gitdir:").strip()
     return link.resolve() if (link / "HEAD").is_file() else None
-
-
-def listed_paths_with(listing: str, ending: re.Pattern[str]) -> list[str]:
-    """Return the paths in `Checkout.ls_files_output` with an ending, which includes the NUL."""
-    paths = []
-    for name in ending.finditer(listing):  # faster than splitting a large listing
-        end = name.end() - 1
-        record = listing[listing.rfind("\0", 0, end) + 1 : end]
-        is_untracked = record.startswith("?")
-        paths.append(record[2:] if is_untracked else record.partition("\t")[2])
-    return paths

@@ -121,6 +121,7 @@ class Note(Enum):
     VALIDATOR_SKIPPED = "validator-skipped", ReasonName.NOT_CHECKED
     OLD_OUTPUT_UNKNOWN = "old-output-unknown", ReasonName.NOT_CHECKED
     NOTHING_BUILT = "nothing-built", ReasonName.NOT_CHECKED
+    REPOSITORY_UNREADABLE = "repository-unreadable", ReasonName.NOT_CHECKED
     BUILDS_SKIPPED = "builds-skipped", _INFORMATION  # each of those builds gives its own reason
     CRD_USERS = "crd-users", _INFORMATION  # a removal is judged whether or not a file uses it
     UNUSED_BUILDS = "unused-builds", _INFORMATION

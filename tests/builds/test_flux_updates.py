@@ -10,8 +10,9 @@ import yaml
 
 from pkgupdate.builds.deployers.gitops import GitOpsOverlays
 from pkgupdate.builds.kustomize import Builder
-from pkgupdate.builds.usage import disk_reader, kustomizations_using_package
+from pkgupdate.builds.usage import kustomizations_using_package, reader_of_tree
 from pkgupdate.package.model.file_types import is_kustomization
+from pkgupdate.package.tree import DiskTree
 from tests.support.flux_judge import judge
 from tests.support.flux_repositories import (
     CLUSTER,
@@ -320,7 +321,7 @@ def test_flux_does_what_a_case_states(judge, tmp_path, name):
 def our_build(folder):
     """Return what we build for `web`; None if that fails."""
     paths = [str(p.relative_to(folder)) for p in folder.rglob("*") if not p.is_dir()]
-    read = disk_reader(folder)
+    read = reader_of_tree(DiskTree(folder))
     users = kustomizations_using_package(PACKAGE, filter(is_kustomization, paths), [read])
     files = [path for path in paths if b"fluxcd.io/v1" in read(path).content]
     overlays = GitOpsOverlays(PACKAGE, files, paths, list, users=users, may_build=True)

@@ -85,10 +85,11 @@ def test_a_warning_is_waived_by_its_file(site):
     assert [warning[:2] for warning in site.warnings()] == [("dangling-reference", "../b.yaml")]
 
 
-def test_an_untracked_file_is_not_searched(site):
-    site.prepare(WITH_PROD, MOVES_PROD, {"a.yaml": "path: base/prod\n"})
-    Path("scratch.yaml").write_text("path: base/prod\n")
-    assert [warning[1] for warning in site.warnings()] == ["../a.yaml"]
+def test_an_untracked_file_is_searched_unless_git_ignores_it(site):
+    site.prepare(WITH_PROD, MOVES_PROD, {".gitignore": "scratch.yaml\n"})
+    for name in ("new.yaml", "scratch.yaml"):
+        Path(name).write_text("path: base/prod\n")
+    assert [warning[1] for warning in site.warnings()] == ["../new.yaml"]
 
 
 @pytest.mark.parametrize(

@@ -80,7 +80,7 @@ NOTES_FOR_REVIEW = {
     "not-checked": """release-age-unknown filter-bypassed generated-values-mixed
         secret-values-changed values-not-checked rule-has-no-effect policy-has-no-effect
         protection-displaced protection-not-followed function-skipped nothing-built
-        unknown-image-tag other-helm-version""",
+        unknown-image-tag other-helm-version repository-unreadable""",
 }
 
 

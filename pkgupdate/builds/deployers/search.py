@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import os
 from collections.abc import Callable, Iterable, Sequence
 from functools import cache, partial
 from typing import TYPE_CHECKING, Final, NamedTuple
@@ -10,8 +9,7 @@ from typing import TYPE_CHECKING, Final, NamedTuple
 from pkgupdate.builds.usage import Reader, RepositoryFile
 from pkgupdate.package.model.ownership import Ownership
 from pkgupdate.references.files import join_path
-from pkgupdate.util.file_names import MANIFEST_SUFFIXES, YAML_SUFFIXES
-from pkgupdate.util.lines import plain_lines
+from pkgupdate.util.file_names import MANIFEST_SUFFIXES
 
 if TYPE_CHECKING:
     from pkgupdate.builds.deployers.deployer import Deployer
@@ -20,18 +18,12 @@ if TYPE_CHECKING:
     from pkgupdate.builds.post_build import FindPostBuilds
     from pkgupdate.merge.warnings import MergeWarning
 
-_APIS: Final = (
+GITOPS_APIS: Final = (
     "kustomize.toolkit.fluxcd.io/v",
     "source.toolkit.fluxcd.io/v",
     "source.extensions.fluxcd.io/v",
     "argoproj.io/v1alpha1",
 )
-_SEARCH: Final = (
-    *("grep", "--files-with-matches", "--null", "--full-name", "--no-color", "--untracked"),
-    *("--no-recurse-submodules", "--fixed-strings", *(f"-e{api}" for api in _APIS)),
-    *("--", *(f":(top)*{suffix}" for suffix in YAML_SUFFIXES)),
-)
-"""The Git command that finds them. It exits 1 if there are none."""
 _DEPLOYER_WORDS: Final = (
     *(b"argocd.argoproj.io/", b"fluxcd.io/force", b"ttlSecondsAfterFinished"),
     b"config.kubernetes.io/local-config",
@@ -90,40 +82,9 @@ def _has_deployer_word(file: RepositoryFile | None) -> bool:
     return file is not None and any(word in file.content for word in _DEPLOYER_WORDS)
 
 
-def with_gitops_users(
-    users: Users,
-    owner: Ownership,
-    paths: Iterable[str],
-    run_git: Callable[..., bytes],
-    *,
-    may_build: bool,
-) -> Users:
-    """Add the Flux and Argo CD resources that may deploy the package.
-
-    paths: all files of both versions. run_git: returns the output of a command, even if it fails.
-    may_build: see `GitOpsOverlays`.
-    """
-    paths = list(paths)
-    if not any(path.endswith(YAML_SUFFIXES) and not owner.owns_path(path) for path in paths):
-        return users
-    matches, remotes = find_gitops_files(run_git), partial(remote_urls, run_git)
-    return with_gitops_files(users, owner, paths, matches, remotes, may_build=may_build)
-
-
-def find_gitops_files(run_git: Callable[..., bytes]) -> list[str]:
-    """Return the files of a work tree that may have Flux or Argo CD resources."""
-    return list(filter(None, os.fsdecode(run_git(*_SEARCH)).split("\0")))
-
-
-def remote_urls(run_git: Callable[..., bytes]) -> list[str]:
-    """Return the addresses of a repository's remotes."""
-    settings = os.fsdecode(run_git("config", "--get-regexp", r"^remote\..*\.url$"))
-    return [line.partition(" ")[2] for line in plain_lines(settings)]
-
-
 def may_have_gitops_resources(content: bytes) -> bool:
-    """Apply the test of `_SEARCH` to one file."""
-    return any(api.encode() in content for api in _APIS)
+    """Return whether a file mentions an API of Flux or Argo CD."""
+    return any(api.encode() in content for api in GITOPS_APIS)
 
 
 def with_gitops_files(
@@ -135,7 +96,11 @@ def with_gitops_files(
     *,
     may_build: bool,
 ) -> Users:
-    """Like `with_gitops_users`, given the files that may have such resources."""
+    """Add the Flux and Argo CD resources that may deploy the package.
+
+    paths: all files of both versions. matches: those that may have such resources.
+    may_build: see `GitOpsOverlays`.
+    """
     all_files = tuple(matches)
     if not all_files:
         return users

@@ -1,4 +1,4 @@
-"""The team's tracked YAML around a package, for the searches that need no build."""
+"""The team's YAML around a package, for the searches that need no build."""
 
 from __future__ import annotations
 
@@ -22,13 +22,16 @@ from pkgupdate.util.package_site import split_own_file
 
 
 class TeamFiles:
-    """The files as they are after an update. remotes: the addresses of the repository."""
+    """The files as they are after an update. remotes: the addresses of the repository.
+
+    paths: all files, except the untracked ones that Git ignores.
+    """
 
     def __init__(
-        self, update: RepositoryUpdate, tracked: Iterable[str], remotes: Callable[[], list[str]]
+        self, update: RepositoryUpdate, paths: Iterable[str], remotes: Callable[[], list[str]]
     ) -> None:
-        self.update, self.paths = update, sorted(set(tracked))
-        self._tracked, self._remotes = set(self.paths), cache(remotes)
+        self.update, self.paths = update, sorted(set(paths))
+        self._listed, self._remotes = set(self.paths), cache(remotes)
         self.documents = cache(self._read_documents)
 
     def is_from_upstream(self, path: str) -> bool:
@@ -55,11 +58,11 @@ class TeamFiles:
                 yield from ((path, data) for data in self.documents(path))
 
     def followed(self, path: str) -> str:
-        """Return a tracked file's path, or that of its target if it is a symlink; else nothing."""
-        file = self.update.after(path) if path in self._tracked else None
+        """Return a listed file's path, or that of its target if it is a symlink; else nothing."""
+        file = self.update.after(path) if path in self._listed else None
         if file and file.is_link:
             path = join_path(posixpath.dirname(path), os.fsdecode(file.content))
-            file = self.update.after(path) if path in self._tracked else None
+            file = self.update.after(path) if path in self._listed else None
         return path if file else ""
 
     def before_update(self) -> TeamFiles:

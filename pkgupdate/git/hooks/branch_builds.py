@@ -35,6 +35,7 @@ _TARGET_VARIABLES: Final = (
 _USUAL_TARGETS: Final = ("origin/HEAD", "origin/main", "origin/master", "main", "master")
 _SHOWN_NOTES: Final = (
     Note.NOTHING_BUILT,
+    Note.REPOSITORY_UNREADABLE,
     Note.STOPS_BUILD,
     Note.CHART_NOT_RENDERED,
     Note.CHART_NO_LONGER_RENDERS,

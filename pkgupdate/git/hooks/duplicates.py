@@ -8,7 +8,6 @@ from collections.abc import Iterator, Sequence, Set
 from pathlib import Path
 
 from pkgupdate import profiles
-from pkgupdate.builds.usage import disk_reader, parse_ls_files
 from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.document.stream import Part
 from pkgupdate.git.hooks.findings import Code, PackageProblem
@@ -21,17 +20,18 @@ from pkgupdate.package.model.manifests import split_manifests
 from pkgupdate.package.model.resource_changes import is_deployed
 from pkgupdate.package.model.sources import is_below, path_in
 from pkgupdate.planning.checkout import Checkout
+from pkgupdate.planning.findings.repository_files import files_of_work_tree
 from pkgupdate.references.fields import evaluate_condition
 from pkgupdate.references.index import Manifest
 
 
 def users_on_disk(root: Path) -> Users:
     """Find the kustomizations of a repository that pick single files out of a package."""
-    checkout = Checkout(root, lists_all=True)
-    folder, read = checkout.site.folder, disk_reader(checkout.top)
+    checkout = Checkout(root)
+    folder, around = checkout.site.folder, files_of_work_tree(checkout.top)
     kustomizations = {}
-    for path in filter(is_kustomization, parse_ls_files(checkout.ls_files_output)):
-        if (file := read(path)) and not is_below(path, folder):
+    for path in filter(is_kustomization, around.kustomizations):
+        if not is_below(path, folder) and (file := around.read(path)):
             for document in split_manifests(path, decode_lenient(file.content)):
                 kustomizations[path] = Kustomization(path, document.data)
     users, prefix = {}, path_in(folder, "")

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Set
-from functools import cache, partial
 from itertools import chain
 from pathlib import Path
 from typing import TYPE_CHECKING
@@ -11,33 +10,26 @@ from typing import TYPE_CHECKING
 from pkgupdate.builds.deployers.search import (
     Users,
     may_have_gitops_resources,
-    remote_urls,
-    with_gitops_users,
 )
 from pkgupdate.builds.usage import (
-    Reader,
-    RepositoryFile,
-    disk_reader,
-    kustomizations_using_package,
     no_private_files,
     outermost_charts,
     reader_with_tree,
 )
 from pkgupdate.document.encoding import decode_lenient
+from pkgupdate.git.hooks.merged_repository import MergedRepository
 from pkgupdate.git.repository.merge_state import MergeState
-from pkgupdate.git.repository.process import Git
-from pkgupdate.git.repository.trees import GitTree
 from pkgupdate.merge.warnings import MergeWarning
-from pkgupdate.package.model.file_types import is_kustomization
 from pkgupdate.package.model.kustomization import kustomization_paths
 from pkgupdate.package.model.ownership import Ownership
 from pkgupdate.package.model.sources import path_in
 from pkgupdate.package.model.subpackages import find_kptfile
-from pkgupdate.package.tree import FileKind, blob_id
+from pkgupdate.planning.findings.repository_files import RepositoryFiles, repository_files
 from pkgupdate.references.files import referenced_files
 from pkgupdate.settings.config import Config
 from pkgupdate.util.file_names import YAML_SUFFIXES
 from pkgupdate.util.package_site import site_among
+from pkgupdate.util.repository import find_repository
 
 if TYPE_CHECKING:
     from pkgupdate.builds.check import BuildReport
@@ -47,8 +39,8 @@ if TYPE_CHECKING:
 
 def has_changed_overlay(root: Path, state: MergeState, package: str, paths: Set[str]) -> bool:
     """Return whether one of these files belongs to a kustomization or release of the package."""
-    users, owner = _find_users(root, state, package, may_build=False)
-    if not paths.isdisjoint(_values_of_charts(root, state, users, owner)):
+    around, users, owner = _find_users(root, state, package, may_build=False)
+    if not paths.isdisjoint(_values_of_charts(around, state, users, owner)):
         return True
     inputs: set[str] = set()
     pending = list(users.folders)
@@ -65,7 +57,9 @@ def has_changed_overlay(root: Path, state: MergeState, package: str, paths: Set[
     return not inputs.isdisjoint(paths) or (bool(users.folders) and has_deployer)
 
 
-def _values_of_charts(root: Path, state: MergeState, users: Users, owner: Ownership) -> set[str]:
+def _values_of_charts(
+    around: RepositoryFiles, state: MergeState, users: Users, owner: Ownership
+) -> set[str]:
     """Return the files that give values to the package's charts."""
     package = owner.site.folder
     files = state.index.subtree(package)
@@ -77,55 +71,31 @@ def _values_of_charts(root: Path, state: MergeState, users: Users, owner: Owners
 
     original = reader_with_tree(users.before, package, state.base.subtree(package))
     update = RepositoryUpdate(owner, original, users.before, users.after, files, ())
-    team_files = _team_files(root, state, update)
+    team_files = _team_files(around, update)
     releases = (find_chart_users(team_files, chart, may_build=False).known for chart in charts)
     return {path for user in chain.from_iterable(releases) for path in user.inputs}
 
 
-def _team_files(root: Path, state: MergeState, update: RepositoryUpdate) -> TeamFiles:
+def _team_files(around: RepositoryFiles, update: RepositoryUpdate) -> TeamFiles:
     from pkgupdate.builds.search.team_files import TeamFiles
 
-    remotes = partial(remote_urls, lambda *arguments: Git(root).run(*arguments).stdout)
-    return TeamFiles(update, [*state.ours.git_entries, *state.index.git_entries], remotes)
+    return TeamFiles(update, around.paths, around.remotes)
 
 
 def _find_users(
     root: Path, state: MergeState, package: str, *, may_build: bool
-) -> tuple[Users, Ownership]:
-    disk = disk_reader(root)
-    entries = {**state.ours.git_entries, **state.index.git_entries}
-    site = site_among(package, entries)
+) -> tuple[RepositoryFiles, Users, Ownership]:
+    """The first result lists the files of ours and of the index."""
+    repository = find_repository(root.resolve())
+    assert repository is not None
+    before = repository_files(MergedRepository(*repository, state.ours, state.index))
+    after = repository_files(MergedRepository(*repository, state.index, state.ours))
+    paths = {*before.paths, *after.paths}
+    kustomizations = {*before.kustomizations, *after.kustomizations}
+    around = after._replace(paths=paths, kustomizations=kustomizations)
+    site = site_among(package, paths)
     owner = Ownership.of(find_kptfile(state.index.subtree(package)), site)
-    package = site.folder
-
-    def make_reader(tree: GitTree) -> Reader:
-        """Prefer the work tree, since every blob costs a process. Only it has ignored files."""
-
-        @cache
-        def read_merged_file(path: str) -> RepositoryFile | None:
-            entry, file = tree.git_entries.get(path), disk(path)
-            if entry is None or entry.kind is FileKind.SUBMODULE:
-                return None if path in entries else file
-            if file and blob_id(file.content, len(entry.oid)) == entry.oid:
-                return file
-            content = tree.only([path]).read(path)  # a repaired file exists only in memory
-            return RepositoryFile(content, entry.kind is FileKind.LINK)
-
-        return read_merged_file
-
-    before, after = make_reader(state.ours), make_reader(state.index)
-    paths = (
-        p for p, entry in entries.items() if is_kustomization(p) or entry.kind is FileKind.LINK
-    )
-    users = Users(kustomizations_using_package(package, paths, (before, after)), before, after)
-    users = with_gitops_users(
-        users,
-        owner,
-        entries,
-        lambda *arguments: Git(root).run(*arguments).stdout,
-        may_build=may_build,
-    )
-    return users, owner
+    return around, around.users(owner, before.read, after.read, may_build=may_build), owner
 
 
 def check_merged_builds(
@@ -138,7 +108,7 @@ def check_merged_builds(
     notes_all_rejections: bool = False,
 ) -> BuildReport | None:
     """Compare the builds of ours and of the index. Return None if nothing uses the package."""
-    users, owner = _find_users(root, state, package, may_build=config["build"])
+    around, users, owner = _find_users(root, state, package, may_build=config["build"])
     site = owner.site
     package = site.folder
     files = state.ours.subtree(package)
@@ -146,7 +116,7 @@ def check_merged_builds(
     changed = [path for path, entry in merged.items() if files.entries.get(path) != entry]
     has_charts = bool(outermost_charts(merged))
     if not (has_charts or users.need_checking(package, changed, known)):
-        return None
+        return _with_unread_files(None, around, known)
     from pkgupdate.builds.check import RepositoryUpdate, check_builds
 
     original = reader_with_tree(users.before, package, state.base.subtree(package))
@@ -157,12 +127,12 @@ def check_merged_builds(
     if has_charts:
         from pkgupdate.builds.chart_check import ChartCheck
 
-        team_files = _team_files(root, state, update)
+        team_files = _team_files(around, update)
         # The readers give what Git stores, which is no plain text of an encrypted file.
         charts = ChartCheck(
             team_files, no_private_files, config.policy(), is_enabled=config["build"]
         )
-    return check_builds(
+    report = check_builds(
         update,
         users,
         config.policy(),
@@ -172,3 +142,16 @@ def check_merged_builds(
         notes_all_rejections=notes_all_rejections,
         charts=charts,
     )
+    return _with_unread_files(report, around, known)
+
+
+def _with_unread_files(
+    report: BuildReport | None, around: RepositoryFiles, known: list[MergeWarning]
+) -> BuildReport | None:
+    if not around.unreadable:
+        return report
+    from pkgupdate.builds.findings import BuildReport
+
+    report = report or BuildReport(known)
+    report.notes += around.notes()
+    return report

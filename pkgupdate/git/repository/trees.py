@@ -55,7 +55,7 @@ class GitTree:
     ) -> None:
         self._git = git
         self._entries = entries
-        self._new_blobs = new_blobs or {}
+        self.new_blobs = new_blobs or {}
         self._blobs: dict[str, bytes] | None = None
 
     @cached_property
@@ -96,22 +96,22 @@ class GitTree:
 
     def read(self, path: str) -> bytes:
         """The content of a file, or the target of a link."""
-        if (content := self._new_blobs.get(self._entries[path].oid)) is not None:
+        if (content := self.new_blobs.get(self._entries[path].oid)) is not None:
             return content
         if self._blobs is None:
             wanted = {e.oid for e in self._entries.values() if e.kind is not FileKind.SUBMODULE}
-            wanted -= self._new_blobs.keys()
+            wanted -= self.new_blobs.keys()
             self._blobs = _read_blobs(self._git, wanted)
         return self._blobs[self._entries[path].oid]
 
     def only(self, paths: Iterable[str]) -> GitTree:
         """Return a tree of those of the files that exist, so that no others are read."""
         entries = {path: self._entries[path] for path in paths if path in self._entries}
-        return GitTree(self._git, entries, self._new_blobs)
+        return GitTree(self._git, entries, self.new_blobs)
 
     def with_files(self, files: Mapping[str, FileState | None]) -> GitTree:
         """Return the tree with these files replaced. None deletes one."""
-        entries, blobs = dict(self._entries), dict(self._new_blobs)
+        entries, blobs = dict(self._entries), dict(self.new_blobs)
         for path, state in files.items():
             if state is None:
                 entries.pop(path, None)
@@ -128,7 +128,7 @@ class GitTree:
     def with_paths(self, new_paths: Mapping[str, str]) -> GitTree:
         """Return the tree with these files renamed."""
         entries = {new_paths.get(path, path): entry for path, entry in self._entries.items()}
-        return GitTree(self._git, entries, self._new_blobs)
+        return GitTree(self._git, entries, self.new_blobs)
 
     def sharing_packages_with(self, paths: set[str]) -> list[PackageSite]:
         """Return the packages with a file as their address that have one of these files."""
@@ -151,7 +151,7 @@ class GitTree:
                 for path, entry in self._entries.items()
                 if path.startswith(start) and not path.startswith(left_out)
             },
-            self._new_blobs,
+            self.new_blobs,
         )
 
 

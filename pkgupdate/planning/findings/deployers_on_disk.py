@@ -3,21 +3,17 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from functools import partial
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-from pkgupdate.builds.deployers.search import find_gitops_files, remote_urls
 from pkgupdate.builds.usage import (
     Reader,
     RepositoryFile,
-    all_listed_paths,
-    disk_reader,
     kustomizations_using_package,
-    parse_ls_files,
 )
 from pkgupdate.package.model.ownership import ownership_on_disk
 from pkgupdate.planning.checkout import Checkout
+from pkgupdate.planning.findings.repository_files import files_of_work_tree
 
 if TYPE_CHECKING:
     from pkgupdate.builds.deployers.gitops import GitOpsOverlays
@@ -25,13 +21,13 @@ if TYPE_CHECKING:
 
 def has_deployers(top: Path) -> bool:
     """Return whether Flux or Argo CD deploys any folder of a repository."""
-    overlays, read = _overlays(Checkout(top, lists_all=True), {})
+    overlays, read = _overlays(Checkout(top), {})
     return overlays is not None and overlays.has_deployers(read)
 
 
 def is_deployed_by_gitops(root: Path) -> bool:
     """Return whether Flux or Argo CD is known to read a file of a package."""
-    checkout = Checkout(root, lists_all=True)
+    checkout = Checkout(root)
     overlays, read = _overlays(checkout, {})
     if overlays is None:
         return False
@@ -41,7 +37,7 @@ def is_deployed_by_gitops(root: Path) -> bool:
 
 def argo_would_apply(root: Path, name: str, content: bytes) -> bool:
     """Return whether an Argo CD `directory` source would read such a file of a package."""
-    checkout = Checkout(root, lists_all=True)
+    checkout = Checkout(root)
     path = checkout.site.path(name)
     overlays, read = _overlays(checkout, {path: RepositoryFile(content)})
     deployers = overlays.deployers(read) if overlays else []
@@ -52,18 +48,15 @@ def _overlays(
     checkout: Checkout, added: Mapping[str, RepositoryFile]
 ) -> tuple[GitOpsOverlays | None, Reader]:
     """Return the deployers of a checkout's folder, and the work tree with some added files."""
-    disk = disk_reader(checkout.top)
+    files = files_of_work_tree(checkout.top)
 
     def read(path: str) -> RepositoryFile | None:
-        return added.get(path) or disk(path)
+        return added.get(path) or files.read(path)
 
-    files = find_gitops_files(checkout.search_output) if checkout.repository else []
-    if not files:
+    if not files.deployer_files():
         return None, read
     from pkgupdate.builds.deployers.gitops import GitOpsOverlays
 
-    folder, listing = checkout.site.folder, checkout.ls_files_output
-    users = kustomizations_using_package(folder, parse_ls_files(listing), [read])
-    paths = [*all_listed_paths(listing), *added]
-    remotes = partial(remote_urls, checkout.search_output)
-    return GitOpsOverlays(folder, files, paths, remotes, users=users), read
+    folder, paths = checkout.site.folder, [*files.paths, *added]
+    users = kustomizations_using_package(folder, files.kustomizations, [read])
+    return GitOpsOverlays(folder, files.deployer_files(), paths, files.remotes, users=users), read

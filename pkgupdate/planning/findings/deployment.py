@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
+from collections.abc import Callable, Collection, Mapping, Sequence
 from dataclasses import replace
 from functools import cache, partial
 from pathlib import Path
@@ -10,30 +10,24 @@ from typing import TYPE_CHECKING, NamedTuple, TypeAlias
 
 from pkgupdate.builds.deployers.search import (
     Users,
-    find_gitops_files,
-    remote_urls,
-    with_gitops_users,
 )
 from pkgupdate.builds.usage import (
     FindPrivate,
-    Reader,
-    all_listed_paths,
-    disk_reader,
-    kustomizations_using_package,
     no_private_files,
     outermost_charts,
-    parse_ls_files,
     reader_with_tree,
-    tracked_paths,
-    untracked_links,
 )
 from pkgupdate.merge.warnings import MergeWarning, apply_warning_rules
-from pkgupdate.package.model.file_types import is_kustomization
 from pkgupdate.package.model.ownership import Ownership
 from pkgupdate.package.model.sources import path_in
 from pkgupdate.package.model.subpackages import find_kptfile
 from pkgupdate.package.tree import DiskTree, translated_tree
 from pkgupdate.planning.checkout import Checkout
+from pkgupdate.planning.findings.repository_files import (
+    RepositoryFiles,
+    files_of_work_tree,
+    repository_files,
+)
 from pkgupdate.planning.findings.unbuilt_users import PackageChange, search_unbuilt_users
 from pkgupdate.planning.trees import changed_tree
 from pkgupdate.util.file_names import MANIFEST_SUFFIXES
@@ -49,6 +43,7 @@ if TYPE_CHECKING:
     from pkgupdate.merge.sides import Sides
     from pkgupdate.package.changes import FileChange
     from pkgupdate.package.tree import Tree
+    from pkgupdate.planning.tracking.team_repository import TeamRepository
     from pkgupdate.planning.update_options import PackageSettings
 
 
@@ -76,26 +71,9 @@ CheckBuilds: TypeAlias = Callable[[PlannedFiles], "BuildReport | None"]
 """Builds and searches what uses a package, and returns None if nothing does."""
 
 
-class RepositoryFiles(NamedTuple):
-    """The repository around a package, on disk or in a commit.
-
-    kustomizations: its kustomizations and symlinks.
-    add_gitops_users: adds Flux and Argo CD resources, given the paths in the package.
-    tracked, remotes: list the files that Git tracks, and the repository's addresses.
-    pending: see `check_builds`. find_private: answers for any file, also for the package's.
-    """
-
-    read: Reader
-    kustomizations: Iterable[str]
-    add_gitops_users: Callable[[Users, list[str]], Users]
-    tracked: Callable[[], Iterable[str]]
-    remotes: Callable[[], list[str]]
-    pending: Sequence[str] = ()
-    find_private: FindPrivate = no_private_files
-
-
 def check_deployment(
     checkout: Checkout,
+    around: TeamRepository | None,
     planned: PlannedFiles,
     settings: PackageSettings,
     others: Mapping[Path, Sequence[FileChange]],
@@ -103,29 +81,20 @@ def check_deployment(
 ) -> BuildReport | None:
     """Build and search what uses the package. Return None if nothing does.
 
-    others: the unwritten changes to other packages, by folder. pending: see `UpdateRequest`.
+    around: the checkout's repository. pending: see `UpdateRequest`.
+    others: the unwritten changes to other packages, by folder.
     """
-    owner, repository, top = planned.ownership(checkout.site), checkout.repository, checkout.top
-    listing = checkout.ls_files_output
-    paths = [*parse_ls_files(listing), *untracked_links(listing, top)]
-    disk = disk_reader(top)
+    repository, files = checkout.repository, repository_files(around)
+    disk = files.read
     for other, changes in others.items():
         if repository and find_repository(other) == repository:
             other_site = site_in_repository(other)
             tree = translated_tree(changed_tree(DiskTree(other), changes), other_site)
             disk = reader_with_tree(disk, other_site.folder, tree)
-
-    def add_gitops_users(users: Users, in_package: list[str]) -> Users:
-        all_paths = (*all_listed_paths(listing), *in_package)
-        return with_gitops_users(
-            users, owner, all_paths, checkout.search_output, may_build=bool(settings.build)
-        )
-
     addresses = [site_in_repository(other).address for other in pending]
-    tracked, remotes = partial(tracked_paths, listing), partial(remote_urls, checkout.search_output)
-    files = RepositoryFiles(disk, paths, add_gitops_users, tracked, remotes, addresses)
-    files = files._replace(find_private=partial(_private_files, checkout))
-    return check_in_repository(owner, files, planned, settings)
+    find_private = partial(_private_files, checkout)
+    files = files._replace(read=disk)
+    return check_in_repository(checkout.site, files, settings, planned, addresses, find_private)
 
 
 def _private_files(checkout: Checkout, paths: Collection[str]) -> list[str]:
@@ -138,59 +107,62 @@ def _private_files(checkout: Checkout, paths: Collection[str]) -> list[str]:
 
 
 def check_in_repository(
-    owner: Ownership, files: RepositoryFiles, planned: PlannedFiles, settings: PackageSettings
+    site: PackageSite,
+    files: RepositoryFiles,
+    settings: PackageSettings,
+    planned: PlannedFiles,
+    pending: Sequence[str] = (),
+    find_private: FindPrivate = no_private_files,
 ) -> BuildReport | None:
-    """Like `check_deployment`, for the package in a folder of any repository."""
-    site, package = owner.site, owner.site.folder
+    """Like `check_deployment`, for the package in a folder of any repository.
+
+    pending: see `check_builds`. find_private: answers for any file, also for the package's.
+    """
+    owner, package = planned.ownership(site), site.folder
     planned = planned._replace(
         before=translated_tree(planned.before, site),
         changes=[c._replace(path=site.stored_name(c.path)) for c in planned.changes],
     )
     changed = [change.path for change in planned.changes]
     in_package = [path_in(package, path) for path in (*planned.before.entries, *changed)]
-    paths = {*files.kustomizations, *filter(is_kustomization, in_package)}
     before = reader_with_tree(files.read, package, planned.before)
     result = changed_tree(planned.before, planned.changes)
     after = reader_with_tree(files.read, package, result)
-    users = Users(kustomizations_using_package(package, paths, (before, after)), before, after)
-    users = files.add_gitops_users(users, in_package)
+    users = files.users(owner, before, after, in_package, may_build=bool(settings.build))
 
     def find_private_outside(paths: Collection[str]) -> Collection[str]:
         """The package's own private values are hidden in the whole report, with more knowledge."""
-        return files.find_private([path for path in paths if not owner.owns_path(path)])
+        return find_private([path for path in paths if not owner.owns_path(path)])
 
     @cache
     def open_files() -> TeamFiles:
         from pkgupdate.builds.search.team_files import TeamFiles
 
-        # The update's new files are about to be tracked.
-        tracked = [*files.tracked(), *(path_in(package, name) for name in changed)]
-        return TeamFiles(_repository_update(owner, users, planned), tracked, files.remotes)
+        paths = [*files.paths, *(path_in(package, name) for name in changed)]
+        return TeamFiles(_repository_update(owner, users, planned), paths, files.remotes)
 
     report = charts = None
     if outermost_charts(result.entries):
         from pkgupdate.builds.chart_check import ChartCheck
 
         is_enabled = bool(settings.build)
-        charts = ChartCheck(
-            open_files(), files.find_private, settings.policy, is_enabled=is_enabled
-        )
+        charts = ChartCheck(open_files(), find_private, settings.policy, is_enabled=is_enabled)
     if charts or users.need_checking(package, changed, planned.warnings):
         update = _repository_update(owner, users, planned)
         update = update._replace(find_private=find_private_outside)
-        report = _build(update, users, files, planned, settings, charts)
+        report = _build(update, users, pending, planned, settings, charts)
 
     followed = report.followed_paths if report else set
     change = PackageChange(planned.before, result, planned.changes, planned.sides)
     searched = search_unbuilt_users(change, planned.warnings, open_files, followed)
     warnings = apply_warning_rules(searched.warnings, settings.policy)
-    if not (warnings or searched.notes):
+    notes = [*searched.notes, *files.notes()]
+    if not (warnings or notes):
         return report
     from pkgupdate.builds.findings import BuildReport
 
     report = report or BuildReport(planned.warnings)
-    notes = [*report.notes, *searched.notes]
-    return replace(report, warnings=[*report.warnings, *warnings], notes=notes)
+    return replace(report, warnings=[*report.warnings, *warnings], notes=[*report.notes, *notes])
 
 
 def _repository_update(owner: Ownership, users: Users, planned: PlannedFiles) -> RepositoryUpdate:
@@ -207,7 +179,7 @@ def _repository_update(owner: Ownership, users: Users, planned: PlannedFiles) ->
 def _build(
     update: RepositoryUpdate,
     users: Users,
-    files: RepositoryFiles,
+    pending: Sequence[str],
     planned: PlannedFiles,
     settings: PackageSettings,
     charts: ChartCheck | None,
@@ -223,7 +195,7 @@ def _build(
         builds_all=settings.build_all,
         is_strict=settings.is_strict,
         steps=planned.steps,
-        pending=files.pending,
+        pending=pending,
         progress=planned.progress,
         charts=charts,
     )
@@ -237,14 +209,12 @@ def notes_on_stopped_builds(written: Mapping[Path, Sequence[FileChange]]) -> lis
         changes |= {path_in(site.folder, site.stored_name(c.path)): c for c in in_package}
     if not any(path.endswith(MANIFEST_SUFFIXES) for path in changes):
         return []
-    checkout = Checkout(next(iter(written)), lists_all=True)
-    matches = find_gitops_files(checkout.search_output) if checkout.repository else []
-    deployer_files = [path for path in matches if path not in changes]
+    files = files_of_work_tree(Checkout(next(iter(written))).top)
+    deployer_files = [path for path in files.deployer_files() if path not in changes]
     if not deployer_files:
         return []
     from pkgupdate.builds.deployers.deployer import Repository
     from pkgupdate.builds.deployers.new_files import stopped_build_notes
 
-    repository = Repository(all_listed_paths(checkout.ls_files_output), disk_reader(checkout.top))
-    remotes = cache(partial(remote_urls, checkout.search_output))
-    return list(stopped_build_notes(repository, changes, deployer_files, remotes))
+    repository = Repository(list(files.paths), files.read)
+    return list(stopped_build_notes(repository, changes, deployer_files, files.remotes))

@@ -6,7 +6,7 @@ import os
 from collections.abc import Callable, Iterable, Set
 from functools import cache, cached_property
 from pathlib import Path
-from typing import TYPE_CHECKING, Final
+from typing import TYPE_CHECKING
 
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.kptfile import Kptfile, LockSection, read_kptfile, read_package_kptfile
@@ -20,14 +20,10 @@ from pkgupdate.planning.upstream_directory import located_kptfile
 from pkgupdate.settings.policy_file import POLICY_FILES
 from pkgupdate.util.file_names import YAML_SUFFIXES
 from pkgupdate.util.package_site import PackageSite, split_own_file
-from pkgupdate.util.regex import regex
-from pkgupdate.util.repository import listed_paths_with
 
 if TYPE_CHECKING:
     from pkgupdate.planning.tracking.team_repository import TeamRepository
     from pkgupdate.upstream.repository import Upstream
-
-_POLICY_NAME: Final = regex(r"pkgupdate\.[^/\x00]+\x00")
 
 
 class Package:
@@ -45,7 +41,6 @@ class Package:
         top: Path | None = None,
     ) -> None:
         self.site, self.top = site, top
-        self._list_policies: Callable[[], Iterable[str]] = self._repository_paths
         self._read_folder, self._open_repository = read_folder, cache(open_repository)
 
     @staticmethod
@@ -97,7 +92,8 @@ class Package:
     @property
     def has_other_policies(self) -> bool:
         """Whether the repository has a policy that does not apply to the package."""
-        for site, name in filter(None, map(split_own_file, self._list_policies())):
+        own_files = (path for path in self._repository_paths() if "pkgupdate." in path)
+        for site, name in filter(None, map(split_own_file, own_files)):
             is_inherited = not site.file and is_below(f"{self.site.folder}/", site.folder)
             if name in POLICY_FILES and not (site == self.site or is_inherited):
                 return True
@@ -120,9 +116,7 @@ class Package:
     def with_files(self, folder: Tree, directory: str = "") -> Package:
         """Return this package with planned files, or its subpackage in a directory."""
         site = PackageSite(path_in(self.site.folder, directory)) if directory else self.site
-        package = Package(site, lambda: folder, self._open_repository, self.top)
-        package._list_policies = self._list_policies
-        return package
+        return Package(site, lambda: folder, self._open_repository, self.top)
 
     def path_for_command(self, path: str) -> str:
         """Return a path of the repository as the user would type it."""
@@ -148,11 +142,12 @@ class LocalPackage(Package):
         def open_repository() -> TeamRepository | None:
             from pkgupdate.planning.tracking.team_repository import WorkTree
 
-            return WorkTree(*checkout.repository, fetch_history) if checkout.repository else None
+            if checkout.repository is None:
+                return None
+            listing = (lambda: checkout.ls_files_output) if lists_all else None
+            return WorkTree(*checkout.repository, fetch_history, listing)
 
         super().__init__(checkout.site, lambda: checkout.files, open_repository, checkout.top)
-        if lists_all:  # this spares every update a process
-            self._list_policies = self._listed_policies
 
     @cached_property
     def kptfile(self) -> Kptfile:
@@ -162,9 +157,7 @@ class LocalPackage(Package):
     @property
     def may_have_neighbours(self) -> bool:
         """The checkout has listed the repository already, so this spares a search."""
-        from pkgupdate.builds.usage import all_listed_paths
-
-        owner, paths = self.ownership, all_listed_paths(self.checkout.ls_files_output)
+        owner, paths = self.ownership, self._repository_paths()
         manifests = (path for path in paths if path.endswith(YAML_SUFFIXES))
         return not all(map(owner.owns_path, manifests))
 
@@ -172,9 +165,6 @@ class LocalPackage(Package):
     def files_outside_git(self) -> Set[str]:
         """Raises as `Checkout.git_status_codes`."""
         return self.checkout.ignored_files
-
-    def _listed_policies(self) -> list[str]:
-        return listed_paths_with(self.checkout.ls_files_output, _POLICY_NAME)
 
     @property
     def name(self) -> str:

@@ -12,16 +12,20 @@ from io import BytesIO
 from pathlib import Path
 from typing import Final, NamedTuple
 
+from pkgupdate.builds.usage import RepositoryFile
 from pkgupdate.errors import PackageError, PkgUpdateError
-from pkgupdate.kptfile import ATTRIBUTES_FILE
+from pkgupdate.kptfile import ATTRIBUTES_FILE, is_kptfile
+from pkgupdate.package.model.file_types import is_kustomization
 from pkgupdate.package.model.ownership import IGNORE_ATTRIBUTE, ignored_paths
 from pkgupdate.package.model.sources import parent_folders, path_in
 from pkgupdate.package.tree import DiskTree
 from pkgupdate.secrets.printable import printable, sanitize_program_output
 from pkgupdate.upstream.gateway import Gateway, GitFailure
-from pkgupdate.util.file_names import MANIFEST_SUFFIXES
+from pkgupdate.util.file_names import MANIFEST_SUFFIXES, YAML_SUFFIXES
 from pkgupdate.util.lines import plain_lines
 from pkgupdate.util.locks import locked_file
+from pkgupdate.util.regex import regex
+from pkgupdate.util.repository import LIST_FILES, WITH_UNTRACKED
 
 NOW: Final = ""
 """The revision of the files as they are, with uncommitted edits."""
@@ -31,6 +35,15 @@ FETCH_FLAGS: Final = ("--quiet", "--no-tags", "--no-recurse-submodules", "--no-a
 """A repack in the background would make the next `--deepen` fail."""
 _HISTORY_SECONDS: Final = 1800
 _STATUSES: Final = ("-z", "--raw", "--no-abbrev", "--no-renames")
+LINK_MODE: Final = "120000"
+FILE_MODE: Final = "100644"
+_INDEXED: Final = regex(r"\x00. (\d+) (\w+) \d\t([^\x00]+)")
+_SKIP_WORKTREE: Final = regex(r"\x00[Ss] 1[02]\d+ \w+ \d\t([^\x00]+)")
+_UNTRACKED: Final = regex(r"\x00\? ([^\x00]+)")
+_SEARCHED_NAMES: Final = (*MANIFEST_SUFFIXES, "kustomization")
+
+Entry = tuple[str, str]
+"""A file's mode and its blob id. An untracked file has no id."""
 
 
 class Revision(NamedTuple):
@@ -61,6 +74,8 @@ class TeamRepository(ABC):
 
     def __init__(self) -> None:
         self._query = cache(self._run_query)
+        self._blobs: dict[str, bytes] = {}
+        self._read_error: PkgUpdateError | None = None
 
     @property
     @abstractmethod
@@ -69,8 +84,53 @@ class TeamRepository(ABC):
 
     @property
     @abstractmethod
+    def entries(self) -> Mapping[str, Entry]:
+        """The present files, except the untracked ones that Git ignores."""
+
+    @property
     def paths(self) -> Set[str]:
-        """The present files, except those that Git ignores."""
+        """The paths of the `entries`."""
+        return self.entries.keys()
+
+    def read_file(self, path: str) -> RepositoryFile | None:
+        """Return a present file or symlink; None if there is none. Also raises OSError."""
+        if path not in self.entries:
+            return None
+        mode, blob = self.entries[path]
+        if blob not in self._blobs:
+            self._load_with_similar_files(path)
+        return RepositoryFile(self._blobs[blob], mode == LINK_MODE)
+
+    def _load_with_similar_files(self, path: str) -> None:
+        """Whoever reads one manifest reads most of them, and each batch costs a process."""
+        if self._read_error:  # a server that is gone would be asked again for each file
+            raise self._read_error
+        paths = [path]
+        if self._may_deploy(path):
+            paths += filter(self._may_deploy, self._stored_paths)
+        elif path.endswith(MANIFEST_SUFFIXES):
+            paths += (other for other in self._stored_paths if other.endswith(MANIFEST_SUFFIXES))
+        try:
+            self.contents(self.head, {self.entries[wanted][1]: wanted for wanted in paths})
+        except PkgUpdateError as error:
+            self._read_error = error
+            raise
+
+    def _may_deploy(self, path: str) -> bool:
+        """Any YAML file may belong to Flux or Argo CD, and any symlink may lead to a package."""
+        is_named_so = path.endswith(YAML_SUFFIXES) or is_kustomization(path) or is_kptfile(path)
+        return is_named_so or self.entries[path][0] == LINK_MODE
+
+    @property
+    def _stored_paths(self) -> Collection[str]:
+        """The files that only Git has."""
+        return self.entries.keys()
+
+    def contents(self, commit: str, paths: Mapping[str, str]) -> list[bytes]:
+        """Like `read_blobs`, but read each blob only once in a run."""
+        if missing := {blob: path for blob, path in paths.items() if blob not in self._blobs}:
+            self._blobs.update(zip(missing, self.read_blobs(commit, missing), strict=True))
+        return [self._blobs[blob] for blob in paths]
 
     @abstractmethod
     def read(self, path: str, revision: str = NOW) -> bytes | None:
@@ -85,8 +145,11 @@ class TeamRepository(ABC):
         """Return the addresses by which a deployer may know this repository."""
 
     @abstractmethod
-    def search(self, words: Collection[str]) -> Iterable[str]:
-        """Return at least the manifests and kustomizations that contain one of the words."""
+    def search(self, words: Collection[str], *, only_yaml: bool = False) -> Iterable[str]:
+        """Return at least the manifests and kustomizations that contain one of the words.
+
+        only_yaml: files with other suffixes may be left out.
+        """
 
     @abstractmethod
     def _run_query(self, *arguments: str) -> str:
@@ -100,7 +163,12 @@ class TeamRepository(ABC):
         return []
 
     def _attribute_files(self, paths: Collection[str]) -> Iterable[bytes | None]:
-        return (self.read(path_in(folder, ATTRIBUTES_FILE)) for folder in parent_folders(paths))
+        for folder in parent_folders(paths):
+            yield self.read(path_in(folder, ATTRIBUTES_FILE))
+        yield self._attributes_of_clone()
+
+    def _attributes_of_clone(self) -> bytes | None:
+        return None
 
     def ignored(self, paths: Collection[str]) -> set[str]:
         """Return the paths that have the `IGNORE_ATTRIBUTE`."""
@@ -133,7 +201,7 @@ class TeamRepository(ABC):
         """Return each file that differs between two commits."""
         return _by_path(_split(self._run_query("diff-tree", "-r", *_STATUSES, old, new)))
 
-    def list_files(self, commit: str) -> dict[str, tuple[str, str]]:
+    def list_files(self, commit: str) -> dict[str, Entry]:
         """Return the mode and the blob id of each file of a commit."""
         files = {}
         for record in _split(self._run_query("ls-tree", "-r", "-z", "--full-tree", commit)):
@@ -172,17 +240,25 @@ class TeamRepository(ABC):
 
 
 class WorkTree(TeamRepository):
-    """A repository on disk. fetch_history: see `RunOptions`."""
+    """A repository on disk. fetch_history: see `RunOptions`.
+
+    listing: returns `Checkout.ls_files_output` for the whole repository, which spares a process.
+    """
 
     def __init__(
-        self, top: Path, git_directory: Path, fetch_history: Callable[[], object] | None
+        self,
+        top: Path,
+        git_directory: Path,
+        fetch_history: Callable[[], object] | None = None,
+        listing: Callable[[], str] | None = None,
     ) -> None:
         super().__init__()
         self._top, self._disk = top, DiskTree(top)
         self._git = Gateway(git_directory, work_tree=top)
         self._fetch_history = fetch_history
         self._fetched_depth = 5
-        self._is_sparse = (git_directory / "info/sparse-checkout").exists()
+        self._listing = listing or (lambda: "\0" + self._query(*LIST_FILES, *WITH_UNTRACKED))
+        self._fetch_searched_files = cache(self._fetch_hidden_manifests)
 
     @cached_property
     def head(self) -> str:
@@ -190,22 +266,58 @@ class WorkTree(TeamRepository):
         return self._query("rev-parse", "--verify", "--quiet", "HEAD").strip()
 
     @cached_property
-    def paths(self) -> Set[str]:
+    def entries(self) -> Mapping[str, Entry]:
         """The files of the index, and the untracked ones."""
-        return set(_split(self._query("ls-files", "-z", "-c", "-o", "--exclude-standard")))
+        entries = {path: (mode, blob) for mode, blob, path in _INDEXED.findall(self._listing())}
+        for path in self._untracked_paths:
+            entries[path] = (LINK_MODE if self._is_link_on_disk(path) else FILE_MODE), ""
+        return entries
 
     @cached_property
-    def _hidden_paths(self) -> Set[str]:
-        records = _split(self._query("ls-files", "-z", "-t")) if self._is_sparse else ()
-        return {record[2:] for record in records if record.startswith("S")}
+    def _untracked_paths(self) -> list[str]:
+        return _UNTRACKED.findall(self._listing())
+
+    @cached_property
+    def _stored_paths(self) -> Collection[str]:
+        """Those that a sparse checkout hides. Some may be on the disk nevertheless."""
+        return self._hidden_paths()
+
+    def _hidden_paths(self) -> set[str]:
+        return set(_SKIP_WORKTREE.findall(self._listing()))
+
+    def read_file(self, path: str) -> RepositoryFile | None:
+        """Read from the disk, also an ignored file such as the input of a `secretGenerator`.
+
+        A hidden file is read as Git stores it: a filter might decrypt what no mask knows.
+        """
+        if file := self._read_from_disk(path):
+            return file
+        return self._read_stored(path) if path in self._stored_paths else None
+
+    def _read_stored(self, path: str) -> RepositoryFile | None:
+        self._fetch_searched_files()
+        return super().read_file(path)
+
+    def _read_from_disk(self, path: str) -> RepositoryFile | None:
+        with suppress(FileNotFoundError, NotADirectoryError, IsADirectoryError):
+            return RepositoryFile(self._disk.read(path), self._is_link_on_disk(path))
+        return None
+
+    def _is_link_on_disk(self, path: str) -> bool:
+        return os.path.islink(self._disk.full_path(path))  # noqa: PTH114
+
+    def _fetch_hidden_manifests(self) -> None:
+        """Ask the server of a partial clone once, for all that a search may read."""
+        paths = [p for p in self._stored_paths if _is_searched(p) or self._may_deploy(p)]
+        if paths and self._promisor and self.head:
+            self._fetch_missing_blobs(self.head, {self.entries[path][1] for path in paths})
 
     def read(self, path: str, revision: str = NOW) -> bytes | None:
         """A file that a sparse checkout hides is read from the index."""
-        if revision == NOW and path not in self._hidden_paths:
-            with suppress(FileNotFoundError, NotADirectoryError, IsADirectoryError):
-                return self._disk.read(path)
-            return None
-        name = f"{revision or ':0'}:{path}"
+        if revision == NOW:
+            file = self.read_file(path)
+            return file.content if file else None
+        name = f"{revision}:{path}"
         try:
             return self._run("cat-file", "blob", name)
         except PackageError:
@@ -248,15 +360,22 @@ class WorkTree(TeamRepository):
         settings = self._query("config", "--get-regexp", r"^remote\..*\.url$")
         return [line.partition(" ")[2] for line in plain_lines(settings)]
 
-    def search(self, words: Collection[str]) -> Iterable[str]:
+    def search(self, words: Collection[str], *, only_yaml: bool = False) -> Iterable[str]:
         """Git cannot search UTF-16, so all such files are returned."""
-        patterns = b"\n".join((*map(os.fsencode, words), BOM_UTF16_LE, BOM_UTF16_BE))
-        manifests = [f":(icase)*{suffix}*" for suffix in (*MANIFEST_SUFFIXES, "Kustomization")]
-        scopes = ("--no-cached", "--cached") if self._is_sparse else ("--no-cached",)
-        outputs = (self._run(*_GREP, scope, "--", *manifests, stdin=patterns) for scope in scopes)
         # `grep --untracked` would skip the committed files that match a `.gitignore`.
-        untracked = self._query("ls-files", "-z", "-o", "--exclude-standard")
-        return set(_split(os.fsdecode(b"".join(outputs)) + untracked))
+        paths = {*self._grep("--no-cached", words, only_yaml=only_yaml), *self._untracked_paths}
+        if self._stored_paths:
+            paths.update(self._search_index(words, only_yaml=only_yaml))
+        return paths
+
+    def _search_index(self, words: Collection[str], *, only_yaml: bool) -> list[str]:
+        self._fetch_searched_files()
+        return self._grep("--cached", words, only_yaml=only_yaml)
+
+    def _grep(self, scope: str, words: Collection[str], *, only_yaml: bool) -> list[str]:
+        patterns = b"\n".join((*map(os.fsencode, words), BOM_UTF16_LE, BOM_UTF16_BE))
+        names = [f":(icase)*{name}*" for name in (YAML_SUFFIXES if only_yaml else _SEARCHED_NAMES)]
+        return _split(os.fsdecode(self._run(*_GREP, scope, "--", *names, stdin=patterns)))
 
     def deepen(self) -> bool:
         """Only one attempt is made."""
@@ -287,10 +406,10 @@ class WorkTree(TeamRepository):
     def _uncommitted_paths(self) -> list[str]:
         return _split(self._query("diff-index", "-z", "--name-only", "--no-renames", self.head))
 
-    def _attribute_files(self, paths: Collection[str]) -> Iterable[bytes | None]:
-        yield from super()._attribute_files(paths)
+    def _attributes_of_clone(self) -> bytes | None:
         with suppress(OSError):
-            yield (self._git.git_dir / "info/attributes").read_bytes()
+            return (self._git.git_dir / "info/attributes").read_bytes()
+        return None
 
     def _check_attribute(self, paths: Collection[str]) -> str:
         listed = b"".join(os.fsencode(f"{path}\0") for path in paths)
@@ -313,24 +432,53 @@ class WorkTree(TeamRepository):
             ) from failure
 
 
-class PastCommit(WorkTree):
-    """A repository on disk, as it was at a commit."""
+class PastCommit(TeamRepository):
+    """A repository as it was at a commit."""
 
-    def __init__(self, top: Path, git_directory: Path, commit: str) -> None:
-        super().__init__(top, git_directory, None)
-        self.head = commit
-        self.paths = set(_split(self._query("ls-tree", "-r", "-z", "--name-only", commit)))
+    def __init__(self, repository: TeamRepository, commit: str) -> None:
+        super().__init__()
+        self._repository, self._commit = repository, commit
+        self._blobs = repository._blobs  # most files are the same in many commits
+
+    @property
+    def head(self) -> str:
+        """That commit."""
+        return self._commit
+
+    @cached_property
+    def entries(self) -> Mapping[str, Entry]:
+        """Its files."""
+        return self._repository.list_files(self._commit)
 
     def read(self, path: str, revision: str = NOW) -> bytes | None:
         """Read from that commit, unless another is given."""
-        return super().read(path, revision or self.head)
+        return self._repository.read(path, revision or self._commit)
 
-    def search(self, words: Collection[str]) -> Iterable[str]:
+    def read_blobs(self, commit: str, paths: Mapping[str, str]) -> Iterator[bytes]:
+        """As the repository does."""
+        return self._repository.read_blobs(commit, paths)
+
+    def remote_urls(self) -> list[str]:
+        """Those of today."""
+        return self._repository.remote_urls()
+
+    def search(self, words: Collection[str], *, only_yaml: bool = False) -> Iterable[str]:
         """Leave the search to the caller."""
         return self.paths
 
-    def _uncommitted_paths(self) -> list[str]:
-        return []
+    def _run_query(self, *arguments: str) -> str:
+        return self._repository._run_query(*arguments)
+
+    def _check_attribute(self, paths: Collection[str]) -> str:
+        return self._repository._check_attribute(paths)
+
+    def _attributes_of_clone(self) -> bytes | None:
+        return self._repository._attributes_of_clone()
+
+
+def _is_searched(path: str) -> bool:
+    """Apply the pathspecs of `WorkTree._grep`."""
+    return any(name in path.lower() for name in _SEARCHED_NAMES)
 
 
 def history_lock(git_directory: Path) -> AbstractContextManager[object]:

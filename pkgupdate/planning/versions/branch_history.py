@@ -3,18 +3,18 @@
 from __future__ import annotations
 
 import threading
-from functools import cache, cached_property, lru_cache
+from functools import cache, lru_cache
 from typing import TYPE_CHECKING, Final, NamedTuple
 
-from pkgupdate.builds.deployers.search import Users, may_have_gitops_resources, with_gitops_files
-from pkgupdate.builds.usage import RepositoryFile, kustomizations_using_package
-from pkgupdate.kptfile import KPTFILE, is_kptfile
+from pkgupdate.builds.deployers.search import may_have_gitops_resources
+from pkgupdate.kptfile import KPTFILE
 from pkgupdate.package.model.file_types import is_kustomization
 from pkgupdate.package.model.ownership import Ownership
 from pkgupdate.package.model.sources import is_below, path_in
 from pkgupdate.package.model.subpackages import find_kptfile
 from pkgupdate.package.tree import MemoryTree
-from pkgupdate.planning.tracking.team_repository import Change, TeamRepository
+from pkgupdate.planning.findings.repository_files import repository_files
+from pkgupdate.planning.tracking.team_repository import Change, PastCommit, TeamRepository
 from pkgupdate.planning.update_options import RunOptions
 from pkgupdate.util.file_names import YAML_SUFFIXES
 from pkgupdate.util.package_site import PackageSite, site_of_kptfile
@@ -24,7 +24,6 @@ if TYPE_CHECKING:
     from pkgupdate.builds.deployed import Deployment
 
 _FIRST_PAGE: Final = 64
-_LINK_MODE: Final = "120000"
 _PULL: Final = regex(
     r"Merge (?:branch '(?P<pulled>.+)' of \S+|remote-tracking branch '[^/]+/(?P<fetched>.+)')"
     r"(?: into (?P<target>\S+))?"
@@ -50,8 +49,7 @@ class BranchHistory:
         self._commits: list[Commit] = []
         self._next, self._page_size = repository.head, _FIRST_PAGE
         self._reading = threading.Lock()
-        self._blobs: dict[str, bytes] = {}
-        self.files = lru_cache(maxsize=16)(lambda id: CommitFiles(repository, id, self._blobs))
+        self.files = lru_cache(maxsize=16)(lambda id: CommitFiles(repository, id))
 
     def commit(self, position: int) -> Commit | None:
         """Count back from the tip. Return None where a shallow clone ends."""
@@ -66,10 +64,7 @@ class BranchHistory:
         if any(map(is_kustomization, added)):
             return True
         manifests = {blob: path for path, blob in added.items() if path.endswith(YAML_SUFFIXES)}
-        if missing := {blob: path for blob, path in manifests.items() if blob not in self._blobs}:
-            contents = self.repository.read_blobs(commit.id, missing)
-            self._blobs.update(zip(missing, contents, strict=True))
-        return any(may_have_gitops_resources(self._blobs[blob]) for blob in manifests)
+        return any(map(may_have_gitops_resources, self.repository.contents(commit.id, manifests)))
 
     def _read_page(self) -> None:
         repository, start = self.repository, self._next
@@ -106,44 +101,18 @@ def _is_pull(subject: str) -> bool:
 
 
 class CommitFiles:
-    """The files of a commit. blobs: the contents that were read so far, by id."""
+    """A package and its users in a commit."""
 
-    def __init__(self, repository: TeamRepository, commit: str, blobs: dict[str, bytes]) -> None:
-        self._repository, self._commit, self._blobs = repository, commit, blobs
-        self._entries = repository.list_files(commit)
-        links = {path for path, (mode, _) in self._entries.items() if mode == _LINK_MODE}
-        self._links, self._kustomizations = (
-            links,
-            {*filter(is_kustomization, self._entries), *links},
-        )
-        # Any YAML file may belong to Flux or Argo CD.
-        self._manifests = [path for path in self._entries if path.endswith(YAML_SUFFIXES)]
-        self._load([*self._kustomizations, *self._manifests, *filter(is_kptfile, self._entries)])
-
-    def _load(self, paths: list[str]) -> None:
-        ids = {self._entries[path][1]: path for path in paths}
-        if missing := {id: path for id, path in ids.items() if id not in self._blobs}:
-            contents = self._repository.read_blobs(self._commit, missing)
-            self._blobs.update(zip(missing, contents, strict=True))
-
-    def _content(self, path: str) -> bytes:
-        self._load([path])
-        return self._blobs[self._entries[path][1]]
-
-    def _read(self, path: str) -> RepositoryFile | None:
-        if path not in self._entries:
-            return None
-        return RepositoryFile(self._content(path), path in self._links)
-
-    @cached_property
-    def _deployer_files(self) -> list[str]:
-        return [path for path in self._manifests if may_have_gitops_resources(self._content(path))]
+    def __init__(self, repository: TeamRepository, commit: str) -> None:
+        self._files = repository_files(PastCommit(repository, commit), goes_on=False)
 
     def ownership(self, site: PackageSite) -> Ownership:
         """Return the files that a package has in this commit."""
-        kptfiles = (p for p in self._entries if is_below(p, site.folder) and site_of_kptfile(p))
-        start = path_in(site.folder, "")
-        names = {site.stored_name(p.removeprefix(start)): self._content(p) for p in kptfiles}
+        start, names = path_in(site.folder, ""), {}
+        for path in self._files.paths:
+            is_own_kptfile = is_below(path, site.folder) and site_of_kptfile(path)
+            if is_own_kptfile and (file := self._files.read(path)):
+                names[site.stored_name(path.removeprefix(start))] = file.content
         tree = MemoryTree(names)
         return Ownership.of(find_kptfile(tree) if KPTFILE in names else None, site, tree)
 
@@ -151,10 +120,6 @@ class CommitFiles:
         """Find what uses a package. may_build: a deployer's parent may be built for that."""
         from pkgupdate.builds.deployed import Deployment
 
-        read, paths = self._read, list(self._entries)
-        folders = kustomizations_using_package(owner.site.folder, self._kustomizations, [read])
-        users = Users(folders, read, read)
-        remotes = self._repository.remote_urls
-        files = self._deployer_files
-        users = with_gitops_files(users, owner, paths, files, remotes, may_build=may_build)
-        return Deployment(owner, paths, users)
+        files = self._files
+        users = files.users(owner, files.read, files.read, may_build=may_build)
+        return Deployment(owner, list(files.paths), users)

@@ -10,7 +10,8 @@ import pytest
 from pkgupdate.builds.deployers.gitops import GitOpsOverlays
 from pkgupdate.builds.inputs import find_build_inputs
 from pkgupdate.builds.kustomize import Builder
-from pkgupdate.builds.usage import disk_reader
+from pkgupdate.builds.usage import reader_of_tree
+from pkgupdate.package.tree import DiskTree
 from tests.support.conda_programs import program
 from tests.support.deployers import (
     BASE,
@@ -236,7 +237,9 @@ def test_argo_build_is_that_of_kustomize_edit(tmp_path, options, command):
     for path, text in files.items():
         (tmp_path / path).parent.mkdir(exist_ok=True)
         (tmp_path / path).write_text(text)
-    read = GitOpsOverlays("base", ["prod/app.yaml"], files, list).reader(disk_reader(tmp_path))
+    read = GitOpsOverlays("base", ["prod/app.yaml"], files, list).reader(
+        reader_of_tree(DiskTree(tmp_path))
+    )
     builder = Builder()
     builder.command = (program("kustomize"), "build")
     ours = builder.build(find_build_inputs("prod/app.yaml#app", read), is_unrestricted=False)
