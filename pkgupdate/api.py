@@ -216,6 +216,7 @@ def adopt(
     original: use this ref instead of searching. chart, whole_folder, options: as for
     `pkgupdate adopt`. Raises PkgUpdateError, such as `base-not-found`.
     """
+    from pkgupdate.operations.adopt.copy import RuleStore
     from pkgupdate.operations.adopt.package import adopt_package
     from pkgupdate.operations.keyword_frontend import KeywordFrontend
     from pkgupdate.operations.source_input import source_address
@@ -229,6 +230,7 @@ def adopt(
         ui.request,
         dry_run=dry_run,
         whole_folder=whole_folder,
+        rule_store=RuleStore.NOWHERE if options.get("remember") is False else RuleStore.KPTFILE,
     )
 
 

@@ -9,10 +9,11 @@ from typing import Final, NamedTuple
 from pkgupdate.adoption.revisions import Revision
 from pkgupdate.adoption.scoring import Documents, LineDifferences, Scorer
 from pkgupdate.upstream.address import Address
+from pkgupdate.upstream.chart_tags import chart_family_tag
 from pkgupdate.upstream.refs import package_versions
 from pkgupdate.upstream.release_images import ReleaseImages, images_in_release, scan_images
 from pkgupdate.upstream.repository import Upstream
-from pkgupdate.upstream.tag_families import family_tag_of_chart, family_tag_of_images
+from pkgupdate.upstream.tag_families import family_tag_of_images
 from pkgupdate.upstream.versions import Version, compare_versions, parse_version
 from pkgupdate.util.file_names import CHART_FILE
 
@@ -53,7 +54,7 @@ class Releases:
         has_release_ref = address.ref in refs.tags and parse_version(address.ref)
         family_tag = address.ref if has_release_ref else None
         if not family_tag and CHART_FILE in revisions[-1].blobs:
-            family_tag = family_tag_of_chart(upstream, path)
+            family_tag = chart_family_tag(upstream, path)
         family_tag = family_tag or family_tag_of_images(refs, path, in_copy, read)
         self.versions = package_versions(refs, path, family_tag or "")
         images = ReleaseImages(self.versions, read)

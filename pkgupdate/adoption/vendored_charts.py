@@ -15,7 +15,7 @@ from pkgupdate.package.model.sources import ancestors
 from pkgupdate.references.fields import field_values
 from pkgupdate.references.importance import is_workload
 from pkgupdate.references.index import Manifest
-from pkgupdate.upstream.tag_families import mentions_chart
+from pkgupdate.upstream.chart_tags import mentions_chart
 from pkgupdate.util.regex import regex
 
 _CLONE_URL: Final = regex(r"https://\w[\w.-]*(?::\d{1,4})?(?:/\w[\w.-]*)+\.git")

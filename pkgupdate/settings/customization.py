@@ -18,6 +18,8 @@ REGISTRY_PLACEHOLDER: Final = "{registry}"
 DROP: Final = "drop"
 EDITION: Final = 2
 """Counts the changes to what a rule does. It is the version of the Kptfile's record."""
+_WITH_INFERRED: Final = 3
+"""The version of a record that also says which rules are in no policy, since `adopt` found them."""
 _SECTIONS: Final = ("namespaces", "registries", "labels", "annotations", "digests")
 _NAMESPACE: Final = regex(r"[a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?")
 _LABEL_VALUE: Final = regex(r"[A-Za-z0-9](?:[A-Za-z0-9_.-]{0,61}[A-Za-z0-9])?")
@@ -58,6 +60,17 @@ class Customization(NamedTuple):
             others = getattr(other, name)
             sections[name] = {key: value for key, value in own.items() if others.get(key) != value}
         return _with_sections(sections)
+
+    def left_open_by(self, policy: Customization) -> Customization:
+        """Return the rules about whose subject a policy says nothing."""
+
+        def is_open(section: str, key: str, _value: str) -> bool:
+            keys = getattr(policy, section)
+            if section not in ("registries", "digests"):
+                return key not in keys
+            return not any(k == ANY_REGISTRY or f"{key}/".startswith(f"{k}/") for k in keys)
+
+        return self.where(is_open)
 
     def where(self, is_wanted: Callable[[str, str, str], bool]) -> Customization:
         """Select rules by their section, key and value."""
@@ -180,27 +193,45 @@ def _is_image_prefix(prefix: str) -> bool:
     return has_registry(name) and parse_image(name) is not None
 
 
-def format_record(rules: Customization) -> str:
-    """Return the Kptfile annotation for the rules that the files follow; empty without rules."""
+def format_record(rules: Customization, inferred: Customization = NO_CUSTOMIZATION) -> str:
+    """Return the Kptfile annotation for the rules that the files follow; empty without rules.
+
+    inferred: those of them that no policy has.
+    """
     if not rules:
         return ""
+    if inferred:
+        declared = rules.without(inferred).sections
+        record = {"version": _WITH_INFERRED, **declared, "inferred": inferred.sections}
+        return json.dumps(record, sort_keys=True)
     # Earlier releases can go on reading a record that has only labels and annotations.
     version = rules.edition if rules.namespaces or rules.registries or rules.digests else 1
     return json.dumps({"version": version, **rules.sections}, sort_keys=True)
 
 
-def parse_record(text: str, file: str) -> Customization:
+class RuleRecord(NamedTuple):
+    """The rules that a package's files follow. inferred: those of them that no policy has."""
+
+    applied: Customization = NO_CUSTOMIZATION
+    inferred: Customization = NO_CUSTOMIZATION
+
+
+def parse_record(text: str, file: str) -> RuleRecord:
     """Read that annotation. Raises PackageError `kptfile-broken`."""
     if not text:
-        return NO_CUSTOMIZATION
+        return RuleRecord()
     try:
         sections = json.loads(text)
     except (ValueError, RecursionError):
         sections = None
     version = sections.pop("version", None) if isinstance(sections, dict) else None
-    is_known = version in range(1, EDITION + 1)
-    if is_known and all(_is_valid_section(name, rules) for name, rules in sections.items()):
-        return _with_sections(sections, int(version or EDITION))
+    if version in range(1, EDITION + 1) and _are_valid_sections(sections):
+        return RuleRecord(_with_sections(sections, int(version or EDITION)))
+    if version == _WITH_INFERRED:
+        inferred = sections.pop("inferred", None)
+        if _are_valid_sections(sections) and _are_valid_sections(inferred):
+            own = _with_sections(inferred)
+            return RuleRecord(_with_sections(sections).overridden_by(own), own)
     raise PackageError(
         "kptfile-broken",
         "the record of the applied customize rules cannot be read",
@@ -208,6 +239,12 @@ def parse_record(text: str, file: str) -> Customization:
         why="the annotation pkgupdate.dev/customized was edited, or a newer release wrote it",
         hint="restore it from Git, or upgrade pkgupdate",
     )
+
+
+def _are_valid_sections(sections: object) -> bool:
+    if not isinstance(sections, dict):
+        return False
+    return all(_is_valid_section(name, rules) for name, rules in sections.items())
 
 
 def _is_valid_section(name: str, rules: object) -> bool:

@@ -26,6 +26,7 @@ from functools import cmp_to_key, partial
 from typing import Any, Final, Protocol
 
 from pkgupdate import profiles
+from pkgupdate.upstream.chart_tags import chart_family_tag, mentions_chart
 from pkgupdate.upstream.objects import TreeEntry
 from pkgupdate.upstream.refs import Refs, package_versions, tag_prefixes
 from pkgupdate.upstream.release_images import (
@@ -41,11 +42,9 @@ from pkgupdate.upstream.versions import (
     parse_version,
     versions_with_tag_prefix,
 )
-from pkgupdate.util.file_names import CHART_FILE
 from pkgupdate.util.regex import regex
 
 _WORD: Final = regex(r"[a-z0-9]+")
-_CHART: Final = regex(r"chart|helm")
 _MAX_CANDIDATES: Final = 5
 """How many tags of other families are fetched. The highest nearly always decides."""
 
@@ -104,75 +103,6 @@ def tag_named_by_images(refs: Refs, directory: str, numbers: Set[str]) -> str | 
     return _tag_of_only_family(named)
 
 
-def family_tag_of_chart(upstream: _Repository, directory: str) -> str | None:
-    """Return a tag of the family that releases a chart apart from its program, if there is one.
-
-    Between two releases of the chart, the program's tags have whatever was on the branch.
-    """
-    refs = upstream.refs()
-    versions = filter(None, map(parse_version, refs.tags))
-    of_charts = [version for version in versions if mentions_chart(version.family)]
-    name_words = set(_WORD.findall(directory.rpartition("/")[2].lower()))
-
-    def names_no_other_chart(version: Version) -> bool:
-        words = _WORD.findall(version.family.lower())
-        return all(word in name_words or mentions_chart(word) for word in words)
-
-    own = list(filter(names_no_other_chart, of_charts))
-    if not own:
-        return None
-    newest = max(own, key=cmp_to_key(compare_versions))
-    rivals = [version for version in own if version.family != newest.family]
-    names_this_chart = not name_words.isdisjoint(_WORD.findall(newest.family.lower()))
-    if rivals and not names_this_chart:
-        return None
-    if _has_prefix(usual := package_versions(refs, directory, "")):
-        rivals += (version for version in usual if version.family != newest.family)
-    # descheduler abandoned `descheduler-0.18.99` and `chart-0.19.99` for `descheduler-helm-chart-`.
-    if any(compare_versions(rival, newest) >= 0 for rival in rivals):
-        return None
-    return None if precedes_chart_release(upstream, newest, directory) else newest.tag
-
-
-def precedes_chart_release(upstream: _Repository, version: Version, directory: str) -> bool:
-    """Return whether a chart's tag has a placeholder, which only the plain tag fills in.
-
-    MetalLB's `metallb-chart-0.16.0` has `version: 0.0.0`, and its `v0.16.0` has the real chart.
-    """
-    refs = upstream.refs()
-    plain = [v for v in package_versions(refs, directory, "") if v.number == version.number]
-    if not plain:
-        return False
-    commits = [refs.tags[version.tag], refs.tags[plain[0].tag]]
-    in_chart_tag, in_plain_tag = (_chart_version(upstream, c, directory) for c in commits)
-    return in_chart_tag != version.number and in_plain_tag == version.number
-
-
-def _chart_version(upstream: _Repository, commit: str, directory: str) -> str:
-    """Return the `version` of a folder's chart; empty if it has none."""
-    import yaml
-
-    path = f"{directory.rstrip('/')}/{CHART_FILE}"
-    upstream.fetch_trees([commit])
-    blob = upstream.content_id(commit, path)
-    if not blob:
-        return ""
-    upstream.ensure_all([(commit, path)])
-    try:
-        metadata = yaml.load(upstream.read_one(blob), yaml.BaseLoader)
-    except (yaml.YAMLError, RecursionError):
-        return ""
-    return str(metadata.get("version", "")) if isinstance(metadata, dict) else ""
-
-
-def _family_tag_if_chart(upstream: _Repository, commit: str, directory: str) -> str | None:
-    if not any(map(mentions_chart, upstream.refs().tags)):  # spares the fetch
-        return None
-    upstream.fetch_trees([commit])
-    is_chart = upstream.content_id(commit, f"{directory.rstrip('/')}/{CHART_FILE}")
-    return family_tag_of_chart(upstream, directory) if is_chart else None
-
-
 def _has_prefix(family: Sequence[Version]) -> bool:
     return bool(family and family[0].family)
 
@@ -186,12 +116,12 @@ def family_tag_of_commit(upstream: _Repository, commit: str, directory: str) -> 
     refs = upstream.refs()
     usual, others = package_versions(refs, directory, ""), _prefixed_versions(refs)
     if _has_prefix(usual):
-        return _family_tag_if_chart(upstream, commit, directory)
+        return chart_family_tag(upstream, directory, commit)
     known = _known_families(upstream.repo, directory) - {""}
     versions = filter(None, map(parse_version, refs.tags))
     if tag := _tag_of_only_family([version for version in versions if version.family in known]):
         return tag
-    if tag := _family_tag_if_chart(upstream, commit, directory):
+    if tag := chart_family_tag(upstream, directory, commit):
         return tag
     if not others:  # spares the fetch
         return None
@@ -215,7 +145,7 @@ def tags_with_content(upstream: _Repository, commit: str, paths: Sequence[str]) 
         return []  # the path has its own family
     families = {version.family for version in filter(None, map(parse_version, refs.tags))}
     known = _known_families(upstream.repo, path)
-    if chart_version := parse_version(_family_tag_if_chart(upstream, commit, path) or ""):
+    if chart_version := parse_version(chart_family_tag(upstream, path, commit) or ""):
         known = {chart_version.family}
     other_folders = _folder_names(upstream, commit) - set(path.split("/"))
 
@@ -238,11 +168,6 @@ def tags_with_content(upstream: _Repository, commit: str, paths: Sequence[str]) 
                 tags.append(version.tag)
                 break
     return tags
-
-
-def mentions_chart(name: str) -> bool:
-    """Return whether a tag, path or address is probably that of a Helm chart."""
-    return bool(_CHART.search(name))
 
 
 def _folder_names(upstream: _Repository, commit: str) -> set[str]:
@@ -375,7 +300,8 @@ def _only_family_in_history(
 def _prefixed_versions(refs: Refs) -> list[Version]:
     """List the tags such as `server-v1.2.0`. Those of a directory or a chart are about that."""
     versions = filter(None, map(parse_version, refs.tags))
-    return [v for v in versions if v.family and "/" not in v.family and not _CHART.search(v.family)]
+    prefixed = (version for version in versions if version.family and "/" not in version.family)
+    return [version for version in prefixed if not mentions_chart(version.family)]
 
 
 def _tag_of_only_family(versions: list[Version]) -> str | None:

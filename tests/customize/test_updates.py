@@ -8,6 +8,7 @@ import pytest
 import yaml
 
 from pkgupdate.krm.function import run_function
+from pkgupdate.settings.customization import Customization
 from tests.support.customized_copy import (
     LABEL_RULE,
     MIRROR,
@@ -199,18 +200,53 @@ def test_choose_repeats_an_update_that_remembered(copy: Copy) -> None:
     assert copy.namespaces() == {"platform"}
 
 
-@pytest.mark.parametrize("remembers", [True, False])
-def test_adopt_remembers_or_prints_the_command(copy: Copy, remembers: bool) -> None:
-    copy.publish("v1", release(1))
-    copy.publish("v2", release(2))
+def adopt_moved_copy(copy: Copy, *flags: str) -> str:
+    for number in (1, 2, 3):
+        copy.publish(f"v{number}", release(number))
     copy.local.commit({f"p/{name}": text for name, text in release(1, "platform").items()})
-    done = copy.run("adopt", "p", copy.address, "--original", "v1", *["--remember"] * remembers)
+    done = copy.run("adopt", "p", copy.address, "--original", "v1", *flags)
     assert "namespace lb → platform" in done.out
-    assert ("Local changes: none" in done.out) == remembers
-    assert ("p@latest --remember" in done.out) != remembers
     copy.local.commit({})
-    assert stops(copy.update("v2", *["--remember"] * (not remembers))) == []
+    return done.out
+
+
+@pytest.mark.parametrize("flags", [[], ["--remember"]], ids=["Kptfile", "policy"])
+def test_the_rules_that_adopt_finds_last(copy: Copy, flags: list[str]) -> None:
+    assert "Local changes: none" in adopt_moved_copy(copy, *flags)
+    assert Path("p/pkgupdate.policy").exists() == bool(flags)
+    for version in ("v2", "v3"):
+        assert stops(copy.update(version)) == []
+        assert copy.namespaces() == {"platform"}
+
+
+def test_adopting_again_can_decline_the_rules(copy: Copy) -> None:
+    adopt_moved_copy(copy)
+    done = copy.run("adopt", "p", "--original", "v1", "--no-remember")
+    assert "Rules that --remember would store" in done.out
+    assert "customized" not in copy.read("Kptfile")
+
+
+def test_remember_moves_the_rules_of_adopt_to_the_policy(copy: Copy) -> None:
+    adopt_moved_copy(copy)
+    assert stops(copy.update("v2", "--remember")) == []
     assert "lb: platform" in copy.read("pkgupdate.policy")
+    assert "inferred" not in copy.read("Kptfile")
+
+
+def test_a_policy_overrides_the_rules_of_adopt(copy: Copy) -> None:
+    adopt_moved_copy(copy)
+    copy.local.commit({"pkgupdate.policy": policy("namespaces: {lb: edge}")})
+    copy.update("v2")
+    assert copy.namespaces() == {"edge"}
+    assert "inferred" not in copy.read("Kptfile")
+
+
+def test_a_policys_mirror_for_all_registries_overrides_an_inferred_one() -> None:
+    inferred = Customization({"lb": "edge"}, {"quay.io/lb": "old.example.com"})
+    for prefix in ("*", "quay.io"):
+        declared = Customization(registries={prefix: MIRROR})
+        assert inferred.left_open_by(declared) == Customization({"lb": "edge"})
+    assert inferred.left_open_by(Customization(registries={"quay.io/l": MIRROR})) == inferred
 
 
 def test_a_new_base_keeps_the_exceptions_to_a_rule(copy: Copy) -> None:

@@ -6,7 +6,6 @@ import pytest
 
 from pkgupdate.upstream.refs import Refs
 from pkgupdate.upstream.tag_families import (
-    family_tag_of_chart,
     family_tag_of_commit,
     later_tag_with_changes,
     successor_tag,
@@ -124,39 +123,6 @@ def test_the_table_says_which_families_release_an_add_on():
     assert successor_tag(History(tags, repo=repo), "controller-v0.30.0", "/deploy") is None
     history = History(tags, same=["head", *tags.split()], repo=repo)
     assert tags_with_content(history, "head", ["/deploy"]) == ["controller-v0.30.0"]
-
-
-@pytest.mark.parametrize(
-    ("tags", "tag"),
-    [
-        pytest.param("v2.0.0 helm-chart-1.0.0", "helm-chart-1.0.0", id="the only chart"),
-        pytest.param("db-chart-1.0.0 web-chart-1.0.0", "web-chart-1.0.0", id="one of two"),
-        pytest.param("v2.0.0 db-chart-1.0.0", None, id="a different chart"),
-        pytest.param("web-1.0.0 chart-1.0.0", None, id="the folder has its own tags"),
-        pytest.param("web-0.1.0 chart-1.0.0", "chart-1.0.0", id="it has abandoned them"),
-        pytest.param("chart-0.1.0 web-chart-1.0.0", "web-chart-1.0.0", id="an earlier series"),
-        pytest.param("web-chart-0.1.0 chart-1.0.0", None, id="a later one may be for others"),
-        pytest.param("helm-1.0.0 chart-1.0.0", None, id="unclear"),
-    ],
-)
-def test_a_chart_follows_the_tags_that_are_named_for_it(tags, tag):
-    assert family_tag_of_chart(History(tags), "/charts/web") == tag
-
-
-@pytest.mark.parametrize(
-    ("in_chart_tag", "in_plain_tag", "tag"),
-    [
-        pytest.param("version: 0.0.0", "version: 1.0.0", None, id="only the plain tag has it"),
-        pytest.param("version: 1.0.0", "version: 1.0.0", "chart-1.0.0", id="both have it"),
-        pytest.param("version: 0.0.0", "version: 0.0.0", "chart-1.0.0", id="a job fills it in"),
-        pytest.param("version: 1.0.0", "version: [", "chart-1.0.0", id="invalid YAML"),
-        pytest.param("version: 1.0.0", "", "chart-1.0.0", id="an empty file"),
-    ],
-)
-def test_a_charts_tags_give_way_to_those_that_have_its_number(in_chart_tag, in_plain_tag, tag):
-    history = History("chart-1.0.0 v1.0.0")
-    history.read_one = {"chart-1.0.0": in_chart_tag, "v1.0.0": in_plain_tag}.get
-    assert family_tag_of_chart(history, "/charts/web") == tag
 
 
 def test_a_chart_at_a_commit_does_not_follow_the_programs_tags():

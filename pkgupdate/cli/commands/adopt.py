@@ -14,7 +14,7 @@ import typer
 from pkgupdate.adoption.base import Candidate
 from pkgupdate.advice import command, git_prefix_and_paths, shell_line
 from pkgupdate.cli import console
-from pkgupdate.cli.options import RememberOption, package_settings, run_options
+from pkgupdate.cli.options import package_settings, run_options
 from pkgupdate.cli.source_options import ChartOption, source_input
 from pkgupdate.errors import UsageError
 from pkgupdate.inspect.differences import (
@@ -24,7 +24,7 @@ from pkgupdate.inspect.differences import (
     summarize_differences,
 )
 from pkgupdate.journal.journal import apply_changes
-from pkgupdate.operations.adopt.copy import Adoption
+from pkgupdate.operations.adopt.copy import Adoption, RuleStore
 from pkgupdate.operations.adopt.package import adopt_package
 from pkgupdate.operations.adopt.repeated import plan_each_copy
 from pkgupdate.operations.source_input import source_address
@@ -36,6 +36,10 @@ from pkgupdate.util.letter_case import spelled_as_on_disk
 from pkgupdate.util.package_site import package_folder, site_on_disk
 
 _MAX_LINES = 30
+_RULE_HEADINGS = {
+    RuleStore.KPTFILE: "Rules that updates will apply (--no-remember declines)",
+    RuleStore.POLICY: "Remembered rules",
+}
 _LEGEND = """\
 The base is the version that you copied. Percentages count your lines that a version contains,
 ignoring images and version numbers. If a local change is not yours, rerun with --original REF."""
@@ -79,7 +83,15 @@ def adopt(
             "--whole-folder", help="Follow the folder even if you copied few of its files."
         ),
     ] = False,
-    remember: RememberOption = False,
+    remember: Annotated[
+        bool | None,
+        typer.Option(
+            "--remember/--no-remember",
+            help="Keep your namespace, mirror and label rules in the policy instead of the "
+            "Kptfile, or nowhere.",
+            show_default=False,
+        ),
+    ] = None,
     scan: Annotated[
         bool,
         typer.Option("--scan", help="List untracked copies in DIR with their likely upstream."),
@@ -93,6 +105,8 @@ def adopt(
     Your manifests are not changed. Upstream needs no Kptfile.
     """
     given = source_input(context)
+    rule_store = RuleStore.NOWHERE if remember is False else RuleStore.KPTFILE
+    remember = bool(remember)
     path = path and spelled_as_on_disk(path)
     if scan:
         if address or chart or original or whole_folder:
@@ -120,18 +134,19 @@ def adopt(
         request=UpdateRequest(original=original, source=given, remember=remember),
         dry_run=True,
         whole_folder=whole_folder,
+        rule_store=rule_store,
     )
     adoptions = plan_each_copy(path, plan)
     if not dry_run:
         for adoption in adoptions:
             apply_changes(adoption.root, adoption.changes)
     if form is AdoptFormat.JSON:
-        first, *others = (_report_json(adoption, dry_run, remember) for adoption in adoptions)
+        first, *others = (_report_json(adoption, dry_run) for adoption in adoptions)
         console.print_result(json.dumps(first | {"others": others}, indent=2) + "\n")
     elif console.is_quiet():
         console.print_result("".join(f"{adoption.base}\n" for adoption in adoptions))
     else:
-        reports = ("\n".join(_report_lines(adoption, dry_run, remember)) for adoption in adoptions)
+        reports = ("\n".join(_report_lines(adoption, dry_run)) for adoption in adoptions)
         console.print_result("\n\n".join(reports) + "\n")
 
 
@@ -156,7 +171,7 @@ def _print_scan(
     apply = (lambda _root, _changes: None) if dry_run else apply_changes
     adopted, report = adopt_sure_copies(report, plan_adoption, apply) if adopts else ([], report)
     if form is AdoptFormat.JSON:
-        reports = [_report_json(adoption, dry_run, remember) for _, adoption in adopted]
+        reports = [_report_json(adoption, dry_run) for _, adoption in adopted]
         console.print_result(json.dumps(scan_json(report) | {"adopted": reports}, indent=2) + "\n")
     else:
         lines = [
@@ -166,7 +181,7 @@ def _print_scan(
         console.print_result("".join(f"{line}\n" for line in lines))
 
 
-def _report_lines(found: Adoption, dry_run: bool, remember: bool) -> Iterator[str]:
+def _report_lines(found: Adoption, dry_run: bool) -> Iterator[str]:
     title = f"{'Would adopt' if dry_run else 'Adopt'} {found.root} from {found.source}"
     yield console.style(printable(title), "title")
     yield f"\n  base       {found.base}"
@@ -184,7 +199,7 @@ def _report_lines(found: Adoption, dry_run: bool, remember: bool) -> Iterator[st
     if explains_choice:
         yield console.wrap_for_terminal(f"\n{_LEGEND}")
     if found.rules:
-        heading = "Remembered rules" if remember else "Rules that --remember would store"
+        heading = _RULE_HEADINGS.get(found.rule_store, "Rules that --remember would store")
         yield "\n" + console.style(f"{heading}:", "title")
         yield from (f"  {printable(redact(rule))}" for rule in found.rules.describe())
     size = summarize_differences(found.local_changes) if found.local_changes else "none"
@@ -204,8 +219,7 @@ def _report_lines(found: Adoption, dry_run: bool, remember: bool) -> Iterator[st
         paths = _paths_to_add(found)
         names = shell_line(*dict.fromkeys(Path(places[folder], site.stored_name(p)) for p in paths))
         yield f"next: {git} add -- {names} && {git} commit --message 'Track upstream'"
-    option = " --remember" if found.rules and not remember else ""
-    yield f"next: {found.update_command}{option}"
+    yield f"next: {found.update_command}"
 
 
 def _paths_to_add(adoption: Adoption) -> list[str]:
@@ -225,7 +239,7 @@ def _shown_changes(adoption: Adoption) -> list[Difference]:
     return masked_differences(adoption.local_changes, adoption.masks.of_secrets)
 
 
-def _report_json(found: Adoption, dry_run: bool, remember: bool) -> dict[str, Any]:
+def _report_json(found: Adoption, dry_run: bool) -> dict[str, Any]:
     def candidate_json(each: Candidate) -> dict[str, Any]:
         return {
             "commit": each.commit,
@@ -249,6 +263,6 @@ def _report_json(found: Adoption, dry_run: bool, remember: bool) -> dict[str, An
         "upstreamPaths": found.upstream_paths,
         "notes": found.notes,
         "customize": found.rules.sections,
-        "remembered": remember and bool(found.rules) and not dry_run,
+        "remembered": found.keeps_rules and not dry_run,
         "localChanges": [difference_as_json(difference) for difference in _shown_changes(found)],
     }

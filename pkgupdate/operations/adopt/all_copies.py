@@ -9,7 +9,7 @@ from typing import Any, Final
 
 from pkgupdate.adoption.mentions import UNKNOWN_VERSION
 from pkgupdate.errors import PkgUpdateError
-from pkgupdate.operations.adopt.copy import Adoption
+from pkgupdate.operations.adopt.copy import Adoption, RuleStore
 from pkgupdate.operations.adopt.package import adopt_package
 from pkgupdate.operations.adopt.repeated import base_resources
 from pkgupdate.operations.adopt.scan import ScanReport, Suggestion, adopt_command
@@ -95,7 +95,15 @@ def plan_suggestion(
     request = UpdateRequest(original=suggestion.original, source=given, remember=remember)
     path, sharing, siblings = Path(suggestion.path), suggestion.sharing, suggestion.siblings
     return adopt_package(
-        path, address, run, settings, request, dry_run=True, sharing=sharing, siblings=siblings
+        path,
+        address,
+        run,
+        settings,
+        request,
+        dry_run=True,
+        sharing=sharing,
+        siblings=siblings,
+        rule_store=RuleStore.UNCHANGED,
     )
 
 

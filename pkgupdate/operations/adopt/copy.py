@@ -15,6 +15,7 @@ import math
 import os
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field
+from enum import Enum, auto
 from pathlib import Path
 from typing import Final
 
@@ -37,7 +38,12 @@ from pkgupdate.package.model.ownership import files_of_neighbours
 from pkgupdate.package.model.sources import FilteredTree
 from pkgupdate.package.tree import EMPTY_TREE, FileKind, FileState, MemoryTree, Tree
 from pkgupdate.planning.checkout import Checkout
-from pkgupdate.planning.customizing.package_rules import PackageRules, applied_rules, record_rules
+from pkgupdate.planning.customizing.package_rules import (
+    PackageRules,
+    applied_rules,
+    record_rules,
+    recorded_rules,
+)
 from pkgupdate.planning.customizing.public_rules import InferredRules, infer_public_rules
 from pkgupdate.planning.customizing.remembering import store_rules
 from pkgupdate.planning.packages import fetched_files, own_files
@@ -68,6 +74,18 @@ MIN_EXPLAINED: Final = 0.85
 _SAMPLED_COMMITS: Final = 5
 
 
+class RuleStore(Enum):
+    """Where an adoption keeps the `customize` rules that it finds.
+
+    All but UNCHANGED replace those that an earlier adoption put into the Kptfile.
+    """
+
+    KPTFILE = auto()
+    POLICY = auto()
+    NOWHERE = auto()
+    UNCHANGED = auto()
+
+
 @dataclass(slots=True)
 class Adoption:
     """The result of `adopt`.
@@ -85,7 +103,8 @@ class Adoption:
     update_command: str
     notes: list[str] = field(default_factory=list)
     rules: Customization = field(default=NO_CUSTOMIZATION, kw_only=True)
-    """The rules that the copy follows and no policy has yet, or that were just remembered."""
+    """The rules that the copy follows, and that no policy had."""
+    rule_store: RuleStore = field(default=RuleStore.NOWHERE, kw_only=True)
     upstream_paths: dict[str, str] = field(default_factory=dict, kw_only=True)
     """The path in a Git upstream of each of `files`, or of the whole folder under `.`."""
     doubts: list[str] = field(default_factory=list, kw_only=True)
@@ -109,6 +128,11 @@ class Adoption:
     """The same before the new `rules`."""
 
     @property
+    def keeps_rules(self) -> bool:
+        """Whether there are `rules`, and updates will apply them."""
+        return bool(self.rules) and self.rule_store in (RuleStore.KPTFILE, RuleStore.POLICY)
+
+    @property
     def is_in_doubt(self) -> bool:
         """Whether a person should check the base."""
         return bool(self.doubts) or (self.base.explained < MIN_EXPLAINED and not self.is_extended)
@@ -117,7 +141,6 @@ class Adoption:
 class LocalCopy:
     """The local files. `path` is a folder, or one file in the folder that gets the Kptfile.
 
-    remembers: store the `customize` rules that the files follow.
     root: the package's address, if it shares its folder.
     siblings: the names of further files beside that one file, which belong to the copy.
     """
@@ -126,11 +149,11 @@ class LocalCopy:
         self,
         path: Path,
         *,
-        remembers: bool = False,
+        rule_store: RuleStore = RuleStore.UNCHANGED,
         root: Path | None = None,
         siblings: Sequence[str] = (),
     ) -> None:
-        self.remembers, self.siblings = remembers, siblings
+        self.rule_store, self.siblings = rule_store, siblings
         self.value_reader = FeatureReader(parses=True)  # releases have most documents in common
         self.path, self.is_file, self.is_addition = path, path.is_file(), False
         self.root = root or (path.parent if self.is_file else path)
@@ -146,6 +169,7 @@ class LocalCopy:
             named = set_name(read_kptfile(NEW_KPTFILE), self._new_name(has_own_address=bool(root)))
             self.workspace.set_file(KPTFILE, FileState.whole(FileKind.FILE, named))
         self.kptfile = read_kptfile(self.workspace.read(KPTFILE), str(kptfile_path))
+        self._forget_inferred_rules()
         listed = self.kptfile.tracking.get("files") or self.kptfile.tracking.get("file")
         self.tracked = listed.split("\n") if listed else []
         self.contents = {name: self.tree.read(name) for name in self._copied_names()}
@@ -155,6 +179,13 @@ class LocalCopy:
                 f"{path} has no files to adopt",
                 hint=f"fetch a new copy with: {command('get', None, 'REPO.git/PATH@VERSION')}",
             )
+
+    def _forget_inferred_rules(self) -> None:
+        """They may come from a wrong base, or not hold for files that join the package."""
+        applied, inferred = recorded_rules(self.kptfile)
+        if inferred and self.rule_store is not RuleStore.UNCHANGED:
+            record_rules(self.workspace, "", applied.without(inferred))
+            self.kptfile = read_kptfile(self.workspace.read(KPTFILE), self.kptfile.file)
 
     def _new_name(self, *, has_own_address: bool) -> str:
         # The folder of a clone has any name, and pull requests show this one.
@@ -180,6 +211,7 @@ class LocalCopy:
     def continue_with_planned_package(self) -> None:
         """Let the next search add files to the package that the last one planned."""
         self.kptfile = read_kptfile(self.workspace.read(KPTFILE))
+        self._forget_inferred_rules()
         self.tracked, self.is_addition = self.kptfile.listed_files, True
 
     def tracking_annotations(self, files: Sequence[str]) -> dict[str, str]:
@@ -235,17 +267,16 @@ class LocalCopy:
         local = self.planned_files(original)
         inferred = self._new_rules(kptfile, original, local)
         rules = inferred.public
-        stores_rules, as_fetched = self.remembers and rules, original
-        if stores_rules:  # what a stored rule explains is no local change
+        keeps_rules = self.rule_store in (RuleStore.KPTFILE, RuleStore.POLICY)
+        as_fetched = original
+        if keeps_rules and rules:  # what a stored rule explains is no local change
             original = customized_tree(original, rules)
         local_changes = diff_trees(original, local)
         notes = [f"{name} now follows the package's customize rules" for name in customized]
-        if self.remembers:
+        if keeps_rules:
             notes += inferred.notes
-        if stores_rules:
-            notes += (note.message for note in declare_if_needed(self.workspace, "", self.root))
-            record_rules(self.workspace, "", applied_rules(kptfile).overridden_by(rules))
-            store_rules(self.workspace, "", rules, site_on_disk(self.root))
+        if keeps_rules and rules:
+            notes += self._store_rules(applied_rules(kptfile), rules)
         root = self._final_root(files)
         package = root if self.shares_folder else self.path
         if not (kptfile.source_type or self.shares_folder):  # kpt finds the upstream
@@ -261,9 +292,20 @@ class LocalCopy:
             _update_command(package, kptfile, source, candidates[0]),
             notes=notes,
             rules=rules,
+            rule_store=self.rule_store,
             original=original,
             fetched=as_fetched,
         )
+
+    def _store_rules(self, applied: Customization, rules: Customization) -> list[str]:
+        """Returns notes for the user."""
+        if self.rule_store is RuleStore.KPTFILE:
+            record_rules(self.workspace, "", applied.overridden_by(rules), inferred=rules)
+            return []
+        notes = [note.message for note in declare_if_needed(self.workspace, "", self.root)]
+        record_rules(self.workspace, "", applied.overridden_by(rules))
+        store_rules(self.workspace, "", rules, site_on_disk(self.root))
+        return notes
 
     def _final_root(self, files: Sequence[str]) -> Path:
         """A new package that shares its folder is named after its main file."""
@@ -313,9 +355,13 @@ class LocalCopy:
         """Infer the rules that the copy follows, except those that a policy has already."""
         declared = inherited_rules(policy.customize for policy in read_policy_files(self.root))
         known = applied_rules(kptfile).overridden_by(declared)
-        return infer_public_rules(
+        rules = infer_public_rules(
             original, local, known, self.checkout, is_rendered=kptfile.stores_base
         )
+        if self.rule_store is RuleStore.KPTFILE:
+            # The policy would override such a rule, and so revert what stays as a local change.
+            return rules._replace(public=rules.public.left_open_by(declared))
+        return rules
 
 
 def _update_command(package: Path, kptfile: Kptfile, source: str, base: Candidate) -> str:

@@ -10,11 +10,11 @@ from math import inf
 from typing import Final
 
 from pkgupdate.adoption.base import BaseFinder, Candidate, Coverage, FileBase, FoundBase
+from pkgupdate.adoption.chart_release import earlier_chart_release
 from pkgupdate.adoption.features import FeatureReader
 from pkgupdate.adoption.locate import MIN_LEAD, NEARLY, PathMatch, PathSearch
 from pkgupdate.adoption.revisions import read_revision
 from pkgupdate.adoption.scoring import Scorer
-from pkgupdate.adoption.vendored_charts import chart_field
 from pkgupdate.adoption.well_known import Recognition
 from pkgupdate.advice import command
 from pkgupdate.document.encoding import decode_lenient
@@ -67,8 +67,6 @@ from pkgupdate.upstream.address import (
 from pkgupdate.upstream.refs import ResolvedRef
 from pkgupdate.upstream.repository import Upstream
 from pkgupdate.upstream.tag_families import (
-    mentions_chart,
-    precedes_chart_release,
     tags_with_content,
 )
 from pkgupdate.upstream.versioned_paths import path_for_release
@@ -243,7 +241,7 @@ def _search_at(
     asks_for_branch = address.ref in upstream.refs().branches and not is_pasted
     if not (original or asks_for_branch or copy.is_addition):
         _name_base_by_other_tags(copy, upstream, address, found)
-        if release := _earlier_chart_release(copy, upstream, found.candidates[0]):
+        if release := earlier_chart_release(upstream, copy.contents, found.candidates[0]):
             at_release = BaseFinder(upstream, address, copy.contents, release, None, own_folder)
             found = at_release.find_base(inf, coverage)
     base, source = found.candidates[0], address._replace(ref="").redacted()
@@ -339,25 +337,6 @@ def _name_base_by_other_tags(
         release = base._replace(commit=commit.commit, date=commit.date, tag=tag, nearest_tag=tag)
         found.candidates[0] = release
         found.parts = [p._replace(base=release) if p.base == base else p for p in found.parts]
-
-
-def _earlier_chart_release(
-    copy: LocalCopy, upstream: Upstream, base: Candidate
-) -> ResolvedRef | None:
-    """Return the release that `Chart.yaml` names, in place of a later base.
-
-    An older base hides no change. A later release does not count: teams raise that version too.
-    """
-    name, number = (chart_field(copy.contents, key) for key in ("name", "version"))
-    versions = filter(None, map(parse_version, upstream.refs().tags if number else ()))
-    named = [version for version in versions if version.number == number]
-    of_chart = [v for v in named if mentions_chart(v.family) or v.family == f"{name}-"]
-    tags = [v.tag for v in of_chart if not precedes_chart_release(upstream, v, base.path)]
-    if len(tags) != 1 or base.tag in tags:
-        return None
-    release = upstream.resolve(tags[0], "/")
-    is_earlier = upstream.commit_time(release.commit) <= upstream.commit_time(base.commit)
-    return release if is_earlier and upstream.content_id(release.commit, base.path) else None
 
 
 def _without_versions(path: str) -> str:

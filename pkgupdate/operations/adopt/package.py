@@ -16,7 +16,7 @@ from pkgupdate.journal.journal import apply_changes
 from pkgupdate.kptfile.kptfile import GIT_FILES, GIT_JOINED, GIT_TYPES, format_upstream
 from pkgupdate.merge.resource_id import parse_resource_id
 from pkgupdate.merge.sides import Sides
-from pkgupdate.operations.adopt.copy import Adoption, LocalCopy
+from pkgupdate.operations.adopt.copy import Adoption, LocalCopy, RuleStore
 from pkgupdate.operations.adopt.from_git import adopt_from_git, git_address
 from pkgupdate.operations.adopt.from_snapshot import adopt_snapshot
 from pkgupdate.operations.adopt.known import known_addresses
@@ -54,21 +54,25 @@ def adopt_package(
     whole_folder: bool = False,
     sharing: Sharing = Sharing.DETECT,
     siblings: Sequence[str] = (),
+    rule_store: RuleStore = RuleStore.KPTFILE,
 ) -> Adoption:
     """Find the base of a copy and record it. Without an address, the Kptfile supplies one,
     or else the table of well-known add-ons.
 
     whole_folder: follow the upstream folder even if few of its files were copied.
     siblings: see `LocalCopy`. The address is then that of their upstream folder.
+    rule_store: applies unless the request has `remember`.
     Raises PackageError `base-not-found` or `already-tracked`, and UpstreamError.
     """
     path = spelled_as_on_disk(path)
+    if request.remember:
+        rule_store = RuleStore.POLICY
     if isinstance(address, str):
         address = parse_source(address) or address
     plan = partial(_plan_adoption, address=address, run=run, settings=settings, request=request)
     with convert_read_errors(path):
         owner = possible_owner(path, address, sharing)
-        copy = LocalCopy(path, remembers=request.remember, root=owner, siblings=siblings)
+        copy = LocalCopy(path, rule_store=rule_store, root=owner, siblings=siblings)
         try:
             adoption = plan(copy, whole_folder=whole_folder, sharing=sharing)
         except PackageError as error:
@@ -76,7 +80,7 @@ def adopt_package(
             is_second_copy = error.code == "already-tracked" and copy.is_addition and copy.is_file
             if not (is_second_copy and (own_address := new_address(path))):
                 raise
-            copy = LocalCopy(path, remembers=request.remember, root=own_address)
+            copy = LocalCopy(path, rule_store=rule_store, root=own_address)
             adoption = plan(copy, whole_folder=whole_folder, sharing=sharing)
     if not dry_run:
         apply_changes(adoption.root, adoption.changes)
@@ -111,9 +115,12 @@ def _plan_adoption(
             adoption = adopt_from_git(copy, address, repositories, request.original, coverage)
             note_siblings(copy, adoption, repositories)
         if request.original is None:
-            if not isinstance(address, SourceAddress):
+            # A chart's plain resources, such as CRDs and fixtures, say nothing of its templates.
+            is_chart = CHART_FILE in copy.contents and CHART_FILE in adoption.original.entries
+            if not (is_chart or isinstance(address, SourceAddress)):
                 _require_same_folder(copy, adoption)
-            _require_same_names(copy, adoption)
+            if not is_chart:
+                _require_same_names(copy, adoption)
             doubts = list(_unmatched_workloads(adoption))
             adoption.doubts += doubts
             adoption.notes += doubts
@@ -171,6 +178,7 @@ def _adopt_known_copy(
                     dry_run=True,
                     whole_folder=whole_folder,
                     sharing=sharing,
+                    rule_store=copy.rule_store,
                 )
             )
         except (PackageError, UpstreamError) as error:  # not every release has every variant
@@ -227,10 +235,7 @@ def _require_same_folder(copy: LocalCopy, adoption: Adoption) -> None:
     """Refuse a parent of the copied folder, whose other files every update would add.
 
     Heuristic: all resources moved out of one subfolder, and files outside it were not copied.
-    Of a chart, only the CRDs are resources, so their move says nothing about the templates.
     """
-    if CHART_FILE in copy.contents and CHART_FILE in adoption.original.entries:
-        return
     changes = adoption.local_changes
     moved = [d.place.file for d in changes if d.change_type == "moved" and d.place.resource]
     if not moved or len(moved) < _count_matched_resources(copy, adoption):

@@ -20,6 +20,7 @@ from pkgupdate.planning.trees import Workspace
 from pkgupdate.settings.customization import (
     NO_CUSTOMIZATION,
     Customization,
+    RuleRecord,
     format_record,
     inherited_rules,
     parse_record,
@@ -31,22 +32,28 @@ class PackageRules(NamedTuple):
     """applied: the rules that the files follow. wanted: those that they are to follow.
 
     remembered: the rules that this update adds to the policy file. Both others include them.
+    inferred: the wanted rules that only the Kptfile has, since `adopt` found them.
     """
 
     applied: Customization
     wanted: Customization
     remembered: Customization = NO_CUSTOMIZATION
+    inferred: Customization = NO_CUSTOMIZATION
 
     def remembering(self, rules: Customization) -> PackageRules:
         """Add rules that the files follow already."""
-        return PackageRules(
-            rules.overridden_by(self.applied), rules.overridden_by(self.wanted), rules
-        )
+        applied, wanted = rules.overridden_by(self.applied), rules.overridden_by(self.wanted)
+        return PackageRules(applied, wanted, rules, self.inferred.without(rules))
+
+
+def recorded_rules(kptfile: Kptfile) -> RuleRecord:
+    """Read a Kptfile's record of rules. Raises PackageError `kptfile-broken`."""
+    return parse_record(kptfile.tracking.get(CUSTOMIZED, ""), kptfile.file)
 
 
 def applied_rules(kptfile: Kptfile) -> Customization:
     """Return the rules that a Kptfile records. Raises PackageError `kptfile-broken`."""
-    return parse_record(kptfile.tracking.get(CUSTOMIZED, ""), kptfile.file)
+    return recorded_rules(kptfile).applied
 
 
 def package_rules(
@@ -60,7 +67,7 @@ def package_rules(
 
     inherited: see `PackageSettings.rules_for`. recorded: see `UpdateRequest`.
     """
-    applied = applied_rules(kptfile)
+    applied, inferred = recorded_rules(kptfile)
     # Policy files are read as they were before the update, so that upstream cannot add rules.
     _, *parents = dict.fromkeys((directory, *ancestors(directory), ""))
     own = [own_rules(workspace, directory)]
@@ -69,9 +76,11 @@ def package_rules(
     if recorded and path_in(directory, KPTFILE) in recorded.entries:
         return _rules_of_finished_update(recorded, directory, applied, own[0])
     if inherited is None:
-        return PackageRules(applied, inherited_rules([*own, applied]))
+        inherited = applied.without(inferred) if inferred else applied
     # The settings are older than the package's own policy if a walk's first step remembered rules.
-    return PackageRules(applied, inherited_rules([*own, inherited]))
+    declared = inherited_rules([*own, inherited])
+    inferred = inferred.left_open_by(declared)
+    return PackageRules(applied, inferred.overridden_by(declared), inferred=inferred)
 
 
 def own_rules(workspace: Workspace, directory: str) -> Customization:
@@ -84,11 +93,11 @@ def _rules_of_finished_update(
 ) -> PackageRules:
     """Return the rules with which an update ran, whatever the policy says now."""
     path = path_in(directory, KPTFILE)
-    wanted = applied_rules(read_kptfile(after.read(path), path))
+    wanted, inferred = recorded_rules(read_kptfile(after.read(path), path))
     policy = _policy_in_folder(lambda p: after.read(p) if p in after.entries else None, directory)
     added = policy.customize.without(own_before)
     added_later = added.without(wanted)
-    return PackageRules(applied, wanted).remembering(added.without(added_later))
+    return PackageRules(applied, wanted, inferred=inferred).remembering(added.without(added_later))
 
 
 def _policy_in_folder(read: Callable[[str], bytes | None], folder: str) -> SettingsFile:
@@ -110,10 +119,15 @@ def has_rule_steps(package: Tree) -> bool:
     return False
 
 
-def record_rules(workspace: Workspace, directory: str, rules: Customization) -> None:
-    """Record in a package's Kptfile that its files follow these rules."""
+def record_rules(
+    workspace: Workspace,
+    directory: str,
+    rules: Customization,
+    inferred: Customization = NO_CUSTOMIZATION,
+) -> None:
+    """Record in a package's Kptfile that its files follow these rules. See `RuleRecord`."""
     path = path_in(directory, KPTFILE)
     kptfile = read_kptfile(workspace.read(path), path)
-    if applied_rules(kptfile) != rules:
-        tracking = kptfile.tracking | {CUSTOMIZED: format_record(rules)}
+    if recorded_rules(kptfile) != (rules, inferred):
+        tracking = kptfile.tracking | {CUSTOMIZED: format_record(rules, inferred)}
         workspace.rewrite_file(path, set_tracking(kptfile, tracking))

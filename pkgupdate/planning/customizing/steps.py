@@ -64,10 +64,10 @@ class CustomizingSteps:
                 directory=plan.directory,
                 is_rendered=kptfile.stores_base,
             )
-            rules = rules.remembering(inferred.public)
+            rules = rules.remembering(rules.inferred.overridden_by(inferred.public))
             for text in inferred.notes:
                 self._note(plan, NamedNote(Note.RULES_REMEMBERED, text))
-            if not (inferred.public or inferred.private):
+            if not (rules.remembered or inferred.private):
                 text = "the local changes follow no further rule to remember"
                 self._note(plan, NamedNote(Note.RULES_REMEMBERED, text))
         plan.remembered = rules.remembered

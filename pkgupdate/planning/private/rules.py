@@ -56,7 +56,7 @@ def _recorded_sections(name: str, content: bytes) -> Mapping[str, Mapping[str, s
     if CUSTOMIZED.encode() in content:  # spares the parse
         with suppress(PkgUpdateError):  # no rule of a broken Kptfile is applied
             record = read_kptfile(content, name).tracking.get(CUSTOMIZED, "")
-            return parse_record(record, name).sections
+            return parse_record(record, name).applied.sections
     return {}
 
 

@@ -6,6 +6,7 @@ from typing import TYPE_CHECKING, Final
 
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.secrets.printable import printable
+from pkgupdate.upstream.chart_tags import precedes
 from pkgupdate.upstream.refs import ResolvedRef, package_versions
 from pkgupdate.upstream.versions import (
     LATEST,
@@ -86,7 +87,11 @@ def versions_up_to(
     for version in reversed(package_versions(refs, "/", highest.ref)):
         is_after_lock = compare_versions(version, first) > 0
         if is_after_lock and compare_versions(version, last) < 0 and allowed.allows(version):
-            versions.append(ResolvedRef(refs.tags[version.tag], version.tag, "tag"))
+            commit = refs.tags[version.tag]
+            # The numbers of a different family do not show which tags came after the lock.
+            if first.family != last.family and not precedes(upstream, lock.commit, commit):
+                break
+            versions.append(ResolvedRef(commit, version.tag, "tag"))
     return versions
 
 
