@@ -9,7 +9,7 @@ from tests.support.upstream_repo import Repo
 
 
 def chart(version, name="relay", settings=0):
-    values = "".join(f"setting{number}: {number}\n" for number in range(20 + settings))
+    values = "".join(f"setting{number}: {number}\n" for number in range(100 + settings))
     return {
         "relay/Chart.yaml": f"apiVersion: v2\nname: {name}\nversion: {version}\n",
         "relay/values.yaml": values,
