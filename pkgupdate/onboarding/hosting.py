@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import os
 import uuid
 from collections.abc import Mapping
 from contextlib import suppress
@@ -14,6 +13,7 @@ from pkgupdate.bot.hosts.rate_limit import RateLimit
 from pkgupdate.errors import PkgUpdateError, UpstreamError, UsageError
 from pkgupdate.git.repository.process import Git
 from pkgupdate.onboarding.jobs import CheckName
+from pkgupdate.sources.host_tokens import token_in
 from pkgupdate.upstream.hosts import ASSUMED_MET, HOSTS, Prerequisite, host_named
 from pkgupdate.upstream.remote import parse_remote
 
@@ -89,7 +89,7 @@ def remaining_steps(
     is_done: Mapping[Prerequisite, bool] = {}
     again = f"pkgupdate setup --host {host}"
     remark = f"To have these steps checked, set {token_variables[0]} and run: {again}"
-    has_token = any(os.environ.get(variable) for variable in token_variables)
+    has_token = bool(token_in(*token_variables))
     if has_token and origin and not is_offline:
         try:
             limit = RateLimit(parse_remote(origin).host, uuid.uuid4().hex, max_wait=0)

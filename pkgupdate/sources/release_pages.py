@@ -15,11 +15,10 @@ from datetime import datetime
 from http.client import HTTPException
 from typing import Any, Final, NamedTuple
 from urllib.error import HTTPError
-from urllib.parse import quote, urljoin
-from urllib.request import Request
+from urllib.parse import quote
 
 from pkgupdate.sources.host_tokens import token_for
-from pkgupdate.sources.url import API_REDIRECTS, is_same_origin, opener_without_redirects
+from pkgupdate.sources.web_client import BadRedirect, TooManyRedirects, WebClient, origin_of
 from pkgupdate.upstream.hosts import HOSTS, PUBLIC_SERVERS, HostKind, host_named
 from pkgupdate.upstream.remote import parse_remote
 from pkgupdate.upstream.web_pages import HostedRepository, hosted_repository
@@ -28,7 +27,6 @@ MAX_REQUESTS: Final = 1000
 """For each repository in one run. Only an upstream that floods us with tags should reach it."""
 MAX_BYTES: Final = 2 << 20
 MAX_SECONDS: Final = 10.0
-_MAX_REDIRECTS: Final = 3
 
 
 class ReleasePage(NamedTuple):
@@ -219,28 +217,21 @@ def _download_in_time(url: str, token: str, seconds: float) -> bytes:
     return result.result(seconds)
 
 
-def _download(first: str, token: str, seconds: float) -> bytes:
-    """Follow redirects only within the server, as GitHub sends them for a renamed repository."""
-    headers = {"User-Agent": "pkgupdate", "Accept": "application/json"}
-    if token:
-        headers["Authorization"] = f"Bearer {token}"
-    url, opener = first, opener_without_redirects()
-    for _ in range(_MAX_REDIRECTS + 1):
-        try:
-            with opener.open(Request(url, headers=headers), timeout=seconds) as response:
-                content: bytes = response.read(MAX_BYTES + 1)
-        except HTTPError as error:
-            error.close()
-            if error.code not in API_REDIRECTS:
-                raise
-            url = urljoin(url, error.headers.get("Location", ""))
-            if not is_same_origin(url, first):
-                raise PagesUnavailable("the host redirects to a different one") from None
-        else:
-            if len(content) > MAX_BYTES:
-                raise PagesUnavailable(f"the answer is larger than {MAX_BYTES >> 20} MiB")
-            return content
-    raise PagesUnavailable("the host redirects too often")
+def _download(url: str, token: str, seconds: float) -> bytes:
+    credentials = {origin_of(url): {"Authorization": f"Bearer {token}"}} if token else {}
+    try:
+        with WebClient(credentials).open(url, {"Accept": "application/json"}, seconds) as response:
+            content = response.read(MAX_BYTES + 1)
+    except HTTPError as error:
+        error.close()
+        raise
+    except TooManyRedirects:
+        raise PagesUnavailable("the host redirects too often") from None
+    except BadRedirect:
+        raise PagesUnavailable("the host redirects to a different one") from None
+    if len(content) > MAX_BYTES:
+        raise PagesUnavailable(f"the answer is larger than {MAX_BYTES >> 20} MiB")
+    return content
 
 
 def _unix_time(value: object) -> int:

@@ -7,7 +7,6 @@ import math
 import os
 import re
 import ssl
-import string
 import sys
 import time
 from base64 import b64encode
@@ -17,27 +16,24 @@ from dataclasses import dataclass
 from http.client import HTTPException
 from netrc import NetrcParseError, netrc
 from pathlib import Path
-from typing import Any, Final
 from urllib.error import HTTPError
-from urllib.parse import quote, unquote, urljoin, urlsplit
-from urllib.request import HTTPRedirectHandler, HTTPSHandler, OpenerDirector, Request, build_opener
+from urllib.parse import quote, unquote, urlsplit
 
 from pkgupdate.errors import UpstreamError
 from pkgupdate.releases.project import Release
 from pkgupdate.secrets.printable import printable, redact, sanitize_lines
 from pkgupdate.sources.addresses import VERSION, SourceAddress, release_repository, split_folder
 from pkgupdate.sources.content import unpack_download
+from pkgupdate.sources.host_tokens import github_com_variable, token_for
 from pkgupdate.sources.source import (
     Download,
     is_loopback,
     oci_digest,
     require_secure_url,
 )
+from pkgupdate.sources.web_client import Credentials, WebClient, origin_of
 from pkgupdate.util.limits import LIMITS, check_size_limit
 
-MAX_REDIRECTS: Final = 10
-API_REDIRECTS: Final = (301, 302, 307, 308)
-"""The statuses with which a Git host's API points to a renamed repository."""
 GITHUB_API = "https://api.github.com"
 _TAG_PREFIX = re.compile(r"/(?:download|archive(?:/refs/tags)?)/(.*?)\{version\}")
 _ASSET = re.compile(r"https://github\.com/([^/]+/[^/]+)/releases/download/(.+)/([^/?]+)")
@@ -84,7 +80,10 @@ class UrlSource:
         try:
             content = self._download_asset(url, name)
         except (OSError, HTTPException, ValueError) as error:
-            status = error.code if isinstance(error, HTTPError) else 0
+            status = 0
+            if isinstance(error, HTTPError):
+                status = error.code
+                error.close()
             cause = getattr(error, "reason", error)
             raise (MissingDownload if status == 404 else UpstreamError)(
                 "source-failed",
@@ -104,26 +103,30 @@ class UrlSource:
     def _download_asset(self, url: str, name: str) -> bytes:
         """Download a URL. GitHub serves the assets of a private repository only by its API."""
         try:
-            return self._download(url, name)
+            return self._download(url, name, {origin_of(url): self._authorization_header(url)})
         except HTTPError as error:
-            token = os.environ.get("GH_TOKEN") or os.environ.get("GITHUB_TOKEN")
-            if error.code != 404 or not token or not (asset := _ASSET.fullmatch(url)):
+            error.close()
+            if error.code != 404 or not (asset := _ASSET.fullmatch(url)):
+                raise
+            if not (token := token_for("github.com")):
                 raise
             releases = f"{GITHUB_API}/repos/{asset[1]}/releases"
-            headers = {"Authorization": f"Bearer {token}"}
-            release = json.loads(self._download(f"{releases}/tags/{asset[2]}", name, headers))
+            bearer = {origin_of(GITHUB_API): {"Authorization": f"Bearer {token}"}}
+            release = json.loads(self._download(f"{releases}/tags/{asset[2]}", name, bearer))
             for entry in release.get("assets", ()):
                 if entry["name"] == unquote(asset[3]):
-                    headers["Accept"] = "application/octet-stream"
-                    return self._download(f"{releases}/assets/{entry['id']}", name, headers)
+                    as_file = {"Accept": "application/octet-stream"}
+                    return self._download(f"{releases}/assets/{entry['id']}", name, bearer, as_file)
             raise
 
-    def _download(self, url: str, name: str, headers: Mapping[str, str] | None = None) -> bytes:
+    def _download(
+        self, url: str, name: str, credentials: Credentials, headers: Mapping[str, str] = {}
+    ) -> bytes:
         deadline = time.monotonic() + (self.timeout or math.inf)
         content = bytearray()
-        with self._open_following_redirects(
-            url, headers or self._authorization_header(url)
-        ) as response:
+        _check_address(url, url)
+        seconds = min(LIMITS.stall_timeout, self.timeout or math.inf)
+        with WebClient(credentials, _check_address).open(url, headers, seconds) as response:
             while chunk := response.read1(1 << 16):
                 content += chunk
                 check_size_limit(len(content) + (response.length or 0), name)
@@ -134,30 +137,6 @@ class UrlSource:
             if response.length:
                 raise HTTPException(f"truncated: {response.length:,} bytes are missing")
         return bytes(content)
-
-    def _open_following_redirects(self, first: str, private: Mapping[str, str]) -> Any:
-        """Follow redirects, sending credentials only to the original scheme, host and port."""
-        url, opener = first, opener_without_redirects()
-        for _ in range(MAX_REDIRECTS + 1):
-            require_secure_url(url)
-            if is_loopback(url) and not is_loopback(first):
-                raise HTTPException("the server redirects to this machine")
-            if urlsplit(url).username:
-                raise HTTPException("a stored or redirected URL must not contain credentials")
-            headers = {"User-Agent": "pkgupdate"}
-            if urlsplit(url)[:2] == urlsplit(first)[:2]:
-                headers |= private
-            request = Request(quote(url, safe=string.punctuation), headers=headers)
-            try:
-                return opener.open(
-                    request, timeout=min(LIMITS.stall_timeout, self.timeout or math.inf)
-                )
-            except HTTPError as error:
-                error.close()
-                if error.code not in (301, 302, 303, 307, 308):
-                    raise
-                url = urljoin(url, error.headers.get("Location", ""))
-        raise HTTPException(f"more than {MAX_REDIRECTS} redirects")
 
     def _authorization_header(self, url: str) -> dict[str, str]:
         login = self._find_login(url)
@@ -173,17 +152,13 @@ class UrlSource:
         return ""
 
 
-def opener_without_redirects() -> OpenerDirector:
-    """Return an HTTP client that raises HTTPError for a redirect, so that callers can check it."""
-    context = ssl.create_default_context()
-    # Python 3.13 added this flag. It refuses private CAs that curl, helm and Git accept.
-    context.verify_flags &= ~ssl.VERIFY_X509_STRICT
-    return build_opener(_NoRedirects, HTTPSHandler(context=context))
-
-
-def is_same_origin(one: str, other: str) -> bool:
-    """Return whether a token for one URL may go to the other: scheme, host and port are equal."""
-    return urlsplit(one)[:2] == urlsplit(other)[:2]
+def _check_address(first: str, url: str) -> None:
+    """A download may be redirected to any host, as GitHub's are to its storage."""
+    require_secure_url(url)
+    if is_loopback(url) and not is_loopback(first):
+        raise HTTPException("the server redirects to this machine")
+    if urlsplit(url).username:
+        raise HTTPException("a stored or redirected URL must not contain credentials")
 
 
 def _read_netrc() -> netrc:
@@ -199,7 +174,10 @@ def _download_hint(url: str, status: int, cause: object) -> str:
                 f"the asset's name has the fixed version {number[0]}; in the Kptfile's "
                 "pkgupdate.dev/source, write download/v{version}/NAME-{version}.yaml"
             )
-        return "check the version and the asset's name; for a private repository, set GH_TOKEN"
+        return (
+            "check the version and the asset's name; "
+            f"for a private repository, set {github_com_variable()}"
+        )
     if status in (401, 403):
         try:
             _read_netrc()
@@ -214,8 +192,3 @@ def _download_hint(url: str, status: int, cause: object) -> str:
             hint += "\nPython from python.org trusts no CA until you run its Install Certificates"
         return hint
     return "check the address, the version and the connection"
-
-
-class _NoRedirects(HTTPRedirectHandler):
-    def redirect_request(self, *_: Any, **__: Any) -> None:
-        return None

@@ -331,7 +331,7 @@ def test_release_assets_take_versions_from_tags(fork, monkeypatch):
     fork.release({}, "v1.1.0", "v2.0.0-rc.1")
     monkeypatch.setattr("pkgupdate.sources.url.release_repository", lambda _: str(fork.upstream))
     monkeypatch.setattr(
-        "pkgupdate.sources.url.UrlSource._download", lambda _, url, name: manifests(url).encode()
+        "pkgupdate.sources.url.UrlSource._download", lambda _, url, *rest: manifests(url).encode()
     )
     fork.ok("get", "https://github.com/o/r/releases/download/v1.0.0/a.yaml", "p")
     assert "v1.0.0 → v1.1.0 (1 version)" in fork.ok("outdated", "p")

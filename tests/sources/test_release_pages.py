@@ -110,7 +110,7 @@ def test_a_server_without_https_is_not_asked(hosts, repo):
         ((200, {}, b" " * (release_pages.MAX_BYTES + 1)), "larger than 2 MiB", 2),
         ((302, {"Location": "https://gitlab.com/x"}, b""), "a different one", 2),
         ((302, {"Location": "http://api.github.com/x"}, b""), "a different one", 2),
-        ((302, {"Location": "/again"}, b""), "too often", 8),
+        ((302, {"Location": "/again"}, b""), "too often", 22),
     ],
     ids=lambda value: value if isinstance(value, str) else "",
 )

@@ -15,6 +15,7 @@ from pkgupdate.bot.hosts.gitlab import GitLab
 from pkgupdate.bot.hosts.host import Host, host_error
 from pkgupdate.bot.hosts.rate_limit import RateLimit
 from pkgupdate.errors import UsageError
+from pkgupdate.sources.host_tokens import GH_TOKEN, GITLAB_JOB_TOKEN, enterprise_variables, token_in
 from pkgupdate.upstream.hosts import GITEA, GITHUB, GITLAB, Api
 from pkgupdate.upstream.remote import parse_remote
 
@@ -34,27 +35,18 @@ class Connector(NamedTuple):
     for_repository: Callable[[Repository], Host]
 
 
-def _required(variable: str) -> str:
-    if not os.environ.get(variable):
+def _required(variable: str, read: Callable[[str], str | None] = os.getenv) -> str:
+    if not (value := read(variable)):
         raise UsageError(
             "usage", f"pull requests need the variable {variable}", hint="set it for this job"
         )
-    return os.environ[variable]
+    return value
 
 
 def _github_for_job() -> Host:
     server = urlsplit(os.environ.get("GITHUB_SERVER_URL", "")).netloc or GITHUB.public_server
     limit = RateLimit(server, uuid.uuid4().hex)
-    return GitHub(run=partial(limit.run_when_allowed, env=_enterprise_variables(server)))
-
-
-def _enterprise_variables(server: str) -> dict[str, str]:
-    """`gh` ignores a remote on a server that it was not given, and sends it no `GH_TOKEN`."""
-    if server == GITHUB.public_server or os.environ.get("GH_HOST", "") not in ("", server):
-        return {}
-    names = ("GH_ENTERPRISE_TOKEN", "GITHUB_ENTERPRISE_TOKEN", "GH_TOKEN", "GITHUB_TOKEN")
-    token = next(filter(None, map(os.environ.get, names)), "")
-    return {"GH_HOST": server, "GH_ENTERPRISE_TOKEN": token}
+    return GitHub(run=partial(limit.run_when_allowed, env=enterprise_variables(server)))
 
 
 def _github_for_repository(repository: Repository) -> Host:
@@ -63,13 +55,14 @@ def _github_for_repository(repository: Repository) -> Host:
 
 
 def _gitlab_for_job() -> Host:
-    return GitLab(*map(_required, ("CI_API_V4_URL", "CI_PROJECT_ID", "PUSH_TOKEN")))
+    api_url, project = _required("CI_API_V4_URL"), _required("CI_PROJECT_ID")
+    return GitLab(api_url, project, _required(GITLAB_JOB_TOKEN, token_in))
 
 
 def gitea_for_job() -> Gitea:
     """Return the Gitea that runs this job. Raises UsageError if a variable is missing."""
     api_url = f"{_required('GITHUB_SERVER_URL').rstrip('/')}{GITEA.api.path}"
-    return Gitea(api_url, _required("GITHUB_REPOSITORY"), _required("GH_TOKEN"))
+    return Gitea(api_url, _required("GITHUB_REPOSITORY"), _required(GH_TOKEN, token_in))
 
 
 def _through_rest_api(
@@ -77,14 +70,14 @@ def _through_rest_api(
 ) -> Host:
     """connect: takes the API's address, the repository's path and the token."""
     variable = api.token_variables[0]
-    if not os.environ.get(variable):
+    if not (token := token_in(variable)):
         raise host_error("open the pull request", f"the variable {variable} is not set")
     remote = parse_remote(repository.url)
     api_url = repository.api_url or f"{remote.web_origin}{api.path}"
     # A server below a path, such as /git, has that path in its repositories' addresses too.
     prefix = parse_remote(api_url).path.removesuffix(api.path).strip("/")
     path = remote.web_path.removeprefix(f"{prefix}/") if remote.is_web else remote.web_path
-    return connect(api_url, path, os.environ[variable])
+    return connect(api_url, path, token)
 
 
 CONNECTORS: Final = {

@@ -5,7 +5,6 @@ from __future__ import annotations
 import json
 import time
 import urllib.error
-import urllib.request
 from collections.abc import Collection, Iterator, Mapping
 from contextlib import suppress
 from email.utils import parsedate_to_datetime
@@ -14,16 +13,10 @@ from http import HTTPStatus
 from http.client import HTTPException
 from itertools import count
 from typing import Any, Final
-from urllib.parse import urljoin, urlsplit
 
 from pkgupdate.bot.hosts.host import host_error
 from pkgupdate.secrets.printable import environment_secrets, sanitize_lines
-from pkgupdate.sources.url import (
-    API_REDIRECTS,
-    MAX_REDIRECTS,
-    is_same_origin,
-    opener_without_redirects,
-)
+from pkgupdate.sources.web_client import BadRedirect, WebClient, origin_of
 
 _TIMEOUT: Final = 60
 RETRY_DELAYS: Final = (0.5, 1, 2, 4, 8, 15)
@@ -37,10 +30,6 @@ REFUSED: Final = object()
 """The answer to a refusal that the caller has accepted. A success may have no content, too."""
 
 
-class _BadRedirect(Exception):
-    """The message says why it is not followed."""
-
-
 class Api:
     """url: the address of one repository's API. header: carries the token."""
 
@@ -48,9 +37,9 @@ class Api:
         self._url, self._header, self._token = url, header, token
 
     @cached_property
-    def _opener(self) -> urllib.request.OpenerDirector:
+    def _client(self) -> WebClient:
         """Loading the system's certificates is slow, so that waits for the first request."""
-        return opener_without_redirects()
+        return WebClient({origin_of(self._url): {self._header: self._token.strip()}})
 
     def call(
         self,
@@ -82,7 +71,7 @@ class Api:
                     shown = sanitize_lines(message, environment_secrets()).strip()[:_MAX_MESSAGE]
                     raise host_error(action, f"HTTP {error.code}: {shown}") from error
                 time.sleep(max(delay, asked or 0))
-            except _BadRedirect as error:
+            except BadRedirect as error:
                 raise host_error(action, sanitize_lines(str(error)), _MOVED_HINT) from error
             except (OSError, HTTPException) as error:
                 raise host_error(action, sanitize_lines(str(error))) from error
@@ -103,39 +92,18 @@ class Api:
                 return
 
     def _send(self, method: str, path: str, data: Mapping[str, Any] | None) -> Any:
-        """Repeat the whole request at a renamed repository; urllib would turn it into a GET."""
         content = None if data is None else json.dumps(data).encode()
-        headers = {"Content-Type": "application/json", self._header: self._token.strip()}
-        url = self._url + path
-        for _ in range(MAX_REDIRECTS + 1):
-            request = urllib.request.Request(url, content, headers, method=method)
-            try:
-                with self._opener.open(request, timeout=_TIMEOUT) as answer:
-                    result = json.loads(answer.read() or "null")
-            except urllib.error.HTTPError as error:
-                if error.code not in API_REDIRECTS:
-                    raise
-                error.close()
-                url = _redirect_target(url, error.headers.get("Location", ""))
-            else:
-                self._remember_address(url, path)
-                return result
-        raise _BadRedirect("the host redirects too often")
+        url, headers = self._url + path, {"Content-Type": "application/json"}
+        with self._client.open(url, headers, _TIMEOUT, method=method, content=content) as answer:
+            result = json.loads(answer.read() or "null")
+        self._remember_address(answer.url, path)
+        return result
 
     def _remember_address(self, answered: str, path: str) -> None:
         """GitLab redirects only a GET, and refuses to write at a project's old address."""
         address, below = answered.partition("?")[0], path.partition("?")[0]
         if address.endswith(below):
             self._url = address.removesuffix(below)
-
-
-def _redirect_target(url: str, location: str) -> str:
-    target = urljoin(url, location)
-    if not is_same_origin(url, target):
-        scheme, server = urlsplit(target)[:2]
-        origin = f"{scheme}://{server.rpartition('@')[2]}"
-        raise _BadRedirect(f"the host redirects to {origin}, where the token is not sent")
-    return target
 
 
 def _seconds_to_wait(retry_after: str) -> float | None:
