@@ -18,6 +18,7 @@ LAYERS = (
     ("field_paths",),
     ("profiles",),
     # Every layer redacts plain text. Finding a Secret's values needs the YAML parser.
+    ("secrets.clients",),
     ("secrets.credentials",),
     ("secrets.printable",),
     ("advice",),

@@ -212,6 +212,8 @@ def _no_match_error(root: Path, target: Target, lines: Iterable[Line]) -> Packag
 
 
 def _without_private_values(line: Line, masks: Masks) -> Line:
+    if line.file in masks.secret_files:
+        line = _mask_secret(line._replace(is_secret=True))
     resource, path, value = masked_copy((line.resource, line.path, line.value), masks)
     return line._replace(resource=resource, path=path, value=value)
 

@@ -70,7 +70,13 @@ def dropped_upstream_changes(sides: Sides[Tree]) -> list[Difference]:
 
 def masked_differences(found: Iterable[Difference], masks: Masks) -> list[Difference]:
     """Return the differences without these private values, for a renderer."""
-    return [Difference(*masked_copy((d.place, d.before, d.after), masks)) for d in found]
+    masked = []
+    for difference in found:
+        place, values = difference.place, (difference.before, difference.after)
+        if place.file in masks.secret_files:
+            place = place.as_secret
+        masked.append(Difference(*masked_copy((place, *values), masks)))
+    return masked
 
 
 def attach_commit_origins(root: Path, found: Sequence[Difference]) -> list[Difference]:

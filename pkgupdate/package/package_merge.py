@@ -30,6 +30,7 @@ from pkgupdate.package.match.stage import (
 from pkgupdate.package.match.subpackages import add_subpackage_moves
 from pkgupdate.package.model.file_types import NotMergeable, is_kustomization
 from pkgupdate.package.model.identity import AS_MERGED, FetchedNames
+from pkgupdate.package.model.secret_files import kustomizations_of, secret_files
 from pkgupdate.package.model.subpackages import without_directories
 from pkgupdate.package.tree import FileState, Tree, read_file_state
 from pkgupdate.package.upstream_paths import check_upstream_paths
@@ -86,7 +87,15 @@ def merge_trees(
     if renamed.local:
         result = add_subpackage_moves(result, trees.local, renamed.local)
     of_stages = without_comments_lost_by_kpt(result.decisions, aligned)
-    return replace(result, decisions=[*decisions, *of_stages])
+    return replace(result, decisions=_with_secret_files_marked([*decisions, *of_stages], trees))
+
+
+def _with_secret_files_marked(decisions: list[Decision], trees: Sides[Tree]) -> list[Decision]:
+    if not decisions:
+        return decisions
+    changed_upstream = kustomizations_of(trees.upstream, known=trees.original)
+    secret = secret_files([*kustomizations_of(trees.local), *changed_upstream])
+    return [d.as_secret if d.file in secret or d.new_path in secret else d for d in decisions]
 
 
 def _changed_package_contexts(trees: Sides[Tree]) -> list[str]:

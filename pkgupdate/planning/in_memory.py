@@ -12,6 +12,7 @@ from pkgupdate.advice import PKG, command
 from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.kptfile import BASE_FILE
 from pkgupdate.package.tree import Tree
+from pkgupdate.planning.generator_masks import masks_of_generators
 from pkgupdate.planning.plan import Plan
 from pkgupdate.planning.policy.policies import add_subpackage_protections
 from pkgupdate.planning.policy.policy_changes import settle_policy_files
@@ -146,6 +147,11 @@ def draft_plan(
         from pkgupdate.planning.private.masked_plan import hide_in_plan
 
         hide_in_plan(plan, masks_of_snapshot(planner.snapshot, request.root))
+    package = planner.package("")
+    if masks := masks_of_generators(tree, plan.changes, package.top, package.site.folder):
+        from pkgupdate.planning.private.masked_plan import hide_in_plan
+
+        hide_in_plan(plan, masks)
     log = planner.merger.log
     return Draft(plan, tree, log.sides, planner.snapshot, repeat, log.fetched)
 

@@ -14,7 +14,8 @@ from pkgupdate.package.changes import FileChange
 from pkgupdate.package.model.subpackages import find_kptfile
 from pkgupdate.package.tree import EMPTY_TREE, Tree
 from pkgupdate.planning.checkout import Checkout
-from pkgupdate.secrets.masks import NO_MASKS, Masks, combine_masks
+from pkgupdate.planning.generator_masks import masks_of_generators
+from pkgupdate.secrets.masks import Masks, combine_masks
 
 if TYPE_CHECKING:
     from pkgupdate.functions.kpt_render import RenderSettings
@@ -37,13 +38,14 @@ def local_masks(
     """
     may_have_private_input = checkout.may_have_private_files or bool(snapshot and snapshot.private)
     snapshot = snapshot or stored_snapshot(checkout.files)
-    copied = NO_MASKS
+    masks = masks_of_generators(checkout.files, changes, checkout.top, checkout.site.folder)
     if snapshot and snapshot.is_generating:
         from pkgupdate.planning.private.copied_secrets import masks_of_snapshot
 
         copied = masks_of_snapshot(snapshot, checkout.top / checkout.site.folder)
+        masks = combine_masks([masks, copied])
     if not may_have_private_input:
-        return copied
+        return masks
     from pkgupdate.planning.private.hiding import Hiding
     from pkgupdate.planning.private.inputs import PrivateInputs, Work
     from pkgupdate.planning.private.storage import WorkTree
@@ -52,7 +54,7 @@ def local_masks(
     sides = {"": Sides(original, upstream or original, files)}
     work = Work(files, changes, sides, snapshot, added=added)
     inputs = PrivateInputs(WorkTree(checkout), work)
-    return combine_masks([copied, Hiding(inputs, (), inputs.files_to_hide).masks])
+    return combine_masks([masks, Hiding(inputs, (), inputs.files_to_hide).masks])
 
 
 def with_masked_errors(settings: RenderSettings, checkout: Checkout) -> RenderSettings:

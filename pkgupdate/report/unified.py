@@ -35,6 +35,7 @@ _MODES = {
     FileKind.SUBMODULE: "160000",
 }
 _HUNK = regex(r"(@@ -\S+ \+\d+)(?:,(\d+))? @@\n")
+_CONTENT_OF_LINE = regex(r"\S(?:.*\S)?")
 _NOT_TO_APPLY = "with hidden values or escapes: git apply refuses it"
 REFUSED: Final = (
     "note: the diff hides secrets, or characters that act on a terminal, "
@@ -70,8 +71,12 @@ def render_diff(
     placeholders: texts in the files that stand for an unknown value, and must never be written.
     """
     site = PackageSite(directory, file)
-    placed = (change.as_stored._replace(path=site.path(change.path)) for change in changes)
-    return "".join(chain(*(_file_diff(c, is_update, masks, placeholders) for c in placed)))
+    lines: list[str] = []
+    for change in changes:
+        is_secret = masks is not None and change.path in masks.secret_files
+        placed = change.as_stored._replace(path=site.path(change.path))
+        lines += _file_diff(placed, masks, placeholders, is_update=is_update, is_secret=is_secret)
+    return "".join(lines)
 
 
 def has_masked_hunks(diff: str) -> bool:
@@ -92,7 +97,12 @@ def _color_line(line: str, style: Style) -> str:
 
 
 def _file_diff(
-    change: FileChange, is_update: bool, masks: Masks | None, placeholders: Set[str]
+    change: FileChange,
+    masks: Masks | None,
+    placeholders: Set[str],
+    *,
+    is_update: bool,
+    is_secret: bool,
 ) -> Iterator[str]:
     old_name, new_name = (_quote_path(f"{side}/{change.path}") for side in "ab")
     before, after = change.before, change.after
@@ -101,13 +111,13 @@ def _file_diff(
     if (before.content if before else b"") == (after.content if after else b""):
         return
     mask = Mask()
-    old, new = (_masked_lines(state, mask, masks) for state in (before, after))
+    old, new = (_masked_lines(state, mask, masks, is_secret=is_secret) for state in (before, after))
     old_name = old_name if before else "/dev/null"
     new_name = new_name if after else "/dev/null"
     if old is None or new is None:
         # By the ids, Git finds the content if it has it: the local file may hold a secret.
         yield f"index {_blob_id_or_zeros(before)}..{_blob_id_or_zeros(after)}\n"
-        if is_update and after and not _may_have_secret(after.content, masks):
+        if is_update and after and not is_secret and not _may_have_secret(after.content, masks):
             yield from _binary_patch(after.content)
         else:
             yield f"Binary files {old_name} and {new_name} differ\n"
@@ -181,14 +191,18 @@ def _mode_lines(before: FileState | None, after: FileState | None) -> Iterator[s
         yield f"new mode {_MODES[after.kind]}\n"
 
 
-def _masked_lines(state: FileState | None, mask: Mask, masks: Masks | None) -> list[str] | None:
+def _masked_lines(
+    state: FileState | None, mask: Mask, masks: Masks | None, *, is_secret: bool
+) -> list[str] | None:
     """Return the masked lines; None for a binary file."""
     if state is None:
         return []
     text = decode_utf8(state.content)
     if text is None:
         return None
-    if masks is not None:
+    if is_secret:
+        text = _CONTENT_OF_LINE.sub(lambda content: mask.label(content[0]), text)
+    elif masks is not None:
         text = masks.of_secrets.mask_file(text, mask)
     return [_escape_invisible(line) for line in lines_of(text)]
 

@@ -12,6 +12,7 @@ from functools import cache, lru_cache
 from typing import Final, NamedTuple
 
 from pkgupdate.profiles import Row, rows
+from pkgupdate.secrets.clients import command_patterns, may_have_client_password
 from pkgupdate.util.regex import regex
 from pkgupdate.util.text_cache import once_per_text
 
@@ -22,12 +23,13 @@ REFERENCE: Final = rf"\$\(\w+\)|\$\{{[^}}]*\}}|\{{\{{|\(hidden|{BOOLEAN}"
 # Without spaces, quotes and escapes, a value has the same source in every scalar style.
 WORD: Final = r"""[^\s'"\\]{8,}"""
 
+_DEFAULT_TEXT: Final = r"""(?!\(hidden|(?i:true|false|yes|no)\b)([^'"`\\\n$}][^'"`\\\n}]*+)"""
+_DEFAULT: Final = rf"""(?:\bdefault[ \t(]{{1,9}}(?:\\*['"`]){{1,2}}|(?<=\w):[-=]){_DEFAULT_TEXT}"""
+"""The literal in `| default "x"`, `default('x')` or `${NAME:=x}`. A field's path escapes quotes."""
+_EXPRESSION_WITH_DEFAULT: Final = regex(rf"\{{[^{{}}\n]{{0,200}}?{_DEFAULT}")
+
 _SHORTEST: Final = len("u:p@h")
 _LONG_TEXT: Final = 4096
-_EARLIER_ARGUMENTS: Final = (
-    r"""(?=\s)(?:[^\n|;&'"\\]|\\\r?\n|\\.|'[^'\n]{0,500}'|"[^"\n]{0,500}"){0,300}?(?<=\s)['"]?"""
-)
-"""What a shell command has between its program and one of its arguments."""
 
 
 class Credential(NamedTuple):
@@ -98,6 +100,12 @@ def is_credential(name: str, value: str, siblings: Container[object] = ()) -> bo
     )
 
 
+def default_in(expression: str) -> str:
+    """Return the literal to which a template expression or a variable falls back, if any."""
+    match = _EXPRESSION_WITH_DEFAULT.search(expression)
+    return match[1] if match else ""
+
+
 def is_flag_credential(flag: object, value: object) -> bool:
     """Return whether a list item is a credential because of the flag before it."""
     return (
@@ -110,26 +118,9 @@ def is_flag_credential(flag: object, value: object) -> bool:
     )
 
 
-def names_client(text: str) -> bool:
-    """Return whether a text has a program that takes a password as in `mysql -pSECRET`."""
-    return any(keyword in text and re.search(name, text) for keyword, name in _client_names())
-
-
-@cache
-def _client_names() -> list[tuple[str, str]]:
-    clients = rows("credentials", "client")
-    return [(keyword, row["name"]) for row in clients for keyword in row["keywords"]]
-
-
-def has_joined_password(arguments: str) -> bool:
-    """Return whether the arguments of such a program have a password."""
-    patterns = (rf"""(?<![^\s'"\[,]){row["argument"]}""" for row in rows("credentials", "client"))
-    return "-p" in arguments and any(re.search(pattern, arguments) for pattern in patterns)
-
-
 def may_have_password_flag(text: str) -> bool:
     """Check cheaply whether YAML or JSON text may have a list item such as `--password`."""
-    if names_client(text) and has_joined_password(text):
+    if may_have_client_password(text):
         return True
     lower = _lowercase_keeping_length(text)
     pattern = _password_flag_item()
@@ -204,14 +195,13 @@ def _detectors_by_keyword() -> dict[str, list[_Detector]]:
             table.setdefault(keyword, []).append(detector)
     names = [row for row in rows("credentials", "name") if "value" not in row]
     for row in rows("credentials", "pattern"):
-        source = row["regex"].replace("NAME", password_name_pattern())
+        source = row["regex"].replace("NAME", password_name_pattern()).replace("DEFAULT", _DEFAULT)
         pattern = regex(source.replace("LITERAL", rf"(?!['\"]?(?:{REFERENCE}))"))
         detector = _Detector(pattern, row.get("multiline", False), row.get("userinfo", False))
         for keyword in row.get("keywords", {word for name in names for word in name["keywords"]}):
             table.setdefault(keyword, []).append(detector)
-    for row in rows("credentials", "client"):
-        command = regex(row["name"] + _EARLIER_ARGUMENTS + row["argument"])
-        for keyword in row["keywords"]:
+    for keywords, command in command_patterns():
+        for keyword in keywords:
             table.setdefault(keyword, []).append(_Detector(command, is_multiline=True))
     return table
 

@@ -17,7 +17,7 @@ from bisect import bisect_right
 from collections.abc import Callable, Container, Iterable, Iterator, Mapping
 from enum import Enum, auto
 from itertools import accumulate, pairwise
-from typing import Any, Final, TypeAlias
+from typing import Any, Final, NamedTuple, TypeAlias
 
 from pkgupdate.document.document import BOM, Document
 from pkgupdate.document.nodes import Alias, Collection, Entry, Node, Scalar, key_data
@@ -28,14 +28,14 @@ from pkgupdate.document.values import NULL, Missing, Typed, Value
 from pkgupdate.errors import DocumentError
 from pkgupdate.field_paths import Keyed, Path
 from pkgupdate.profiles.kpt_writes import RENDER_STATUS, RENDER_STATUS_STRUCTURE, RENDERED
+from pkgupdate.secrets.clients import names_client, password_positions
 from pkgupdate.secrets.credentials import (
+    default_in,
     find_credentials,
-    has_joined_password,
     is_credential,
     is_flag_credential,
     may_have_password_flag,
     may_name_credential,
-    names_client,
 )
 from pkgupdate.secrets.lines import (
     GENERATOR,
@@ -79,18 +79,24 @@ class _Context(Enum):
     """A resource that generates a Secret from a template."""
     SHOWN = auto()
     """A field of a Secret that may be shown."""
-    CLIENT_ARGUMENTS = auto()
-    """The `args` of a container whose `command` takes a password as in `mysql -pSECRET`."""
     RENDER_STATUS = auto()
     HIDDEN = auto()
 
+
+class _Arguments(NamedTuple):
+    """The context of a container's `args`, if its `command` may take a password after a flag."""
+
+    command: tuple[str, ...]
+
+
+_Part: TypeAlias = _Context | _Arguments
 
 _LABEL = r"(?:# )?\(hidden\)"
 _HIDDEN_LINE = r"""(?m)^[ \t#'"]*+(?![|>][\d+-]{0,2}\s*$)(\S(?:.*[^\s'"])?)"""
 """One line of a hidden range, without its indentation, `#`, quotes or block scalar header."""
 
 _Steps: TypeAlias = "tuple[object, ...]"
-Places: TypeAlias = "Mapping[_Steps, _Context]"
+Places: TypeAlias = "Mapping[_Steps, _Part]"
 """The paths of the Secrets in a resource; a None segment means any list item.
 
 A password that follows its flag in a list is recorded by value, because its index can change.
@@ -144,21 +150,29 @@ def _unwrap_typed_value(value: Any) -> Any:
     return value.value if isinstance(value, Typed) else value
 
 
-def _list_item_contexts(part: _Context, items: Iterable[Any]) -> Iterator[_Context]:
+def _list_item_contexts(part: _Part, items: Iterable[Any]) -> Iterator[_Part]:
     """Yield the context of each list item, which is hidden after a flag such as `--password`."""
-    follows_client = part is _Context.CLIENT_ARGUMENTS
-    for before, item in pairwise([None, *map(_unwrap_typed_value, items)]):
-        word = item if isinstance(item, str) else ""
-        is_joined = follows_client and word.startswith("-") and has_joined_password(word)
-        is_secret = is_joined or is_flag_credential(before, item)
+    values = [*map(_unwrap_typed_value, items)]
+    command = part.command if isinstance(part, _Arguments) else ()
+    words = [*command, *map(_as_word, values)]
+    has_flag = any(word.startswith("-") for word in words)
+    passwords = password_positions(words) if has_flag else ()
+    for position, (before, item) in enumerate(pairwise([None, *values]), len(command)):
+        is_secret = position in passwords or is_flag_credential(before, item)
         yield _Context.HIDDEN if is_secret else _child_context(part, None)
-        follows_client = follows_client or names_client(word)
 
 
-def _arguments_context(key: Any, data: Mapping[Any, Any]) -> _Context:
+def _as_word(item: Any) -> str:
+    plain = _unwrap_typed_value(item)
+    return str(plain) if type(plain) in (str, int, float) else ""
+
+
+def _arguments_context(key: Any, data: Mapping[Any, Any]) -> _Part:
     """Return the context of a value in an ordinary map, which may be a container."""
-    is_of_client = key == "args" and names_client(str(data.get("command")))
-    return _Context.CLIENT_ARGUMENTS if is_of_client else _Context.ORDINARY
+    command = _unwrap_typed_value(data.get("command"))
+    if key != "args" or not names_client(str(command)):
+        return _Context.ORDINARY
+    return _Arguments(tuple(map(_as_word, command if isinstance(command, list) else [command])))
 
 
 def secret_locations(versions: Iterable[Any]) -> Places:
@@ -166,7 +180,7 @@ def secret_locations(versions: Iterable[Any]) -> Places:
 
     versions: canonical or plain data.
     """
-    found: dict[_Steps, _Context] = {}
+    found: dict[_Steps, _Part] = {}
     for version in versions:
         _collect_secret_locations(version, (), found)
     return found
@@ -291,7 +305,7 @@ class _Redactor:
         self._is_example = is_example
         self._depth = 0
 
-    def redact_value(self, value: Any, part: _Context, steps: _Steps, places: Places) -> Any:
+    def redact_value(self, value: Any, part: _Part, steps: _Steps, places: Places) -> Any:
         """Return the value with its secrets replaced by labels."""
         if isinstance(value, Typed) and isinstance(value.value, dict | list):
             shown = self.redact_value(value.value, part, steps, places)
@@ -411,9 +425,9 @@ class _SecretSpans:
         self._without_credentials = without_credentials
         self._labels: dict[tuple[int, int], str] = {}
         self._closed: list[tuple[int, int, int]] = []
-        self._entered: set[tuple[int, _Context]] = set()
+        self._entered: set[tuple[int, _Part]] = set()
 
-    def visit(self, node: Node, part: _Context, end: int) -> None:
+    def visit(self, node: Node, part: _Part, end: int) -> None:
         """Record the secrets in a node, whose comments extend to `end`."""
         if isinstance(node, Alias):
             if part is not _Context.ORDINARY and (id(node.target), part) not in self._entered:
@@ -431,7 +445,7 @@ class _SecretSpans:
         else:
             self._visit_scalar(node)
 
-    def _visit_map(self, node: Map, part: _Context, end: int) -> None:
+    def _visit_map(self, node: Map, part: _Part, end: int) -> None:
         pairs = [(key_data(entry), entry.value.data) for entry in node.entries]
         part = _map_context(part, _declared_kinds(pairs)) if _may_nest_secret(part) else part
         before, is_closed = node.start, part is _Context.HIDDEN
@@ -506,7 +520,7 @@ def _entries_with_ends(collection: Collection, end: int) -> Iterator[tuple[Entry
 
 
 def _collect_secret_locations(
-    value: Any, steps: _Steps, found: dict[_Steps, _Context], context: _Context = _Context.ORDINARY
+    value: Any, steps: _Steps, found: dict[_Steps, _Part], context: _Part = _Context.ORDINARY
 ) -> None:
     value = _unwrap_typed_value(value)
     if isinstance(value, dict):
@@ -530,7 +544,7 @@ def _collect_secret_locations(
             _collect_secret_locations(item, (*steps, None), found)
 
 
-def _collect_hidden_values(value: Any, steps: _Steps, found: dict[_Steps, _Context]) -> None:
+def _collect_hidden_values(value: Any, steps: _Steps, found: dict[_Steps, _Part]) -> None:
     """Record scalars by value, because other items of the list have the same steps."""
     value = _unwrap_typed_value(value)
     if isinstance(value, dict):
@@ -540,8 +554,8 @@ def _collect_hidden_values(value: Any, steps: _Steps, found: dict[_Steps, _Conte
         found[_flag_location(steps, value)] = _Context.HIDDEN
 
 
-def _context_at_path(path: Path, places: Places) -> tuple[_Context, _Steps]:
-    part = _Context.ORDINARY
+def _context_at_path(path: Path, places: Places) -> tuple[_Part, _Steps]:
+    part: _Part = _Context.ORDINARY
     steps: _Steps = ()
     kind = None
     for segment in path:
@@ -562,12 +576,12 @@ def _segment_key(segment: object) -> object:
     return segment if isinstance(segment, str) and not segment.isdecimal() else None
 
 
-def _may_nest_secret(part: _Context) -> bool:
+def _may_nest_secret(part: _Part) -> bool:
     """Return whether a Secret can be nested in this context."""
     return part in (_Context.ORDINARY, _Context.SHOWN, _Context.GENERATOR)
 
 
-def _map_context(part: _Context, kinds: Iterable[str]) -> _Context:
+def _map_context(part: _Part, kinds: Iterable[str]) -> _Part:
     """Return the context of a map, given the enclosing context and the map's `kind`."""
     for kind in kinds:
         if kind == "Secret":
@@ -579,7 +593,7 @@ def _map_context(part: _Context, kinds: Iterable[str]) -> _Context:
     return part
 
 
-def _child_context(part: _Context, step: object) -> _Context:
+def _child_context(part: _Part, step: object) -> _Part:
     """Return the context of the value at a key, or of a list item (None)."""
     if part is _Context.SECRET:
         return _Context.SHOWN if step in _SHOWN_FIELDS else _Context.HIDDEN
@@ -597,10 +611,10 @@ def _child_context(part: _Context, step: object) -> _Context:
         return _Context.SECRETS
     if part is _Context.SHOWN and isinstance(step, str) and _COPY in step:
         return _Context.HIDDEN
-    return _Context.ORDINARY if part is _Context.CLIENT_ARGUMENTS else part
+    return _Context.ORDINARY if isinstance(part, _Arguments) else part
 
 
-def _map_value_context(part: _Context, key: Any, data: Mapping[Any, Any]) -> _Context:
+def _map_value_context(part: _Part, key: Any, data: Mapping[Any, Any]) -> _Part:
     """Return the context of a map's value, also considering password-like names."""
     is_password = _is_password(_value_name(key, data), data[key], data)
     if is_password or _patches_secret(key, data) or _is_render_message(key, data):
@@ -634,7 +648,17 @@ def _value_name(key: Any, others: Mapping[Any, Any]) -> Any:
 def _is_password(name: Any, value: Any, siblings: Container[object] = ()) -> bool:
     plain = _unwrap_typed_value(value)
     is_scalar = isinstance(plain, str | int | float) and not isinstance(plain, bool)
-    return is_scalar and isinstance(name, str) and is_credential(name, str(plain), siblings)
+    if not isinstance(name, str) or not (is_scalar or _is_unquoted_template(plain)):
+        return False
+    text = str(plain)
+    if is_scalar and is_credential(name, text, siblings):
+        return True
+    return "{" in text and is_credential(name, default_in(text), siblings)
+
+
+def _is_unquoted_template(value: Any) -> bool:
+    """YAML reads `{{ .Values.db | default "x" }}` as a map whose only key is a map."""
+    return isinstance(value, dict) and len(value) == 1 and next(iter(value.values())) in _NULLS
 
 
 def _declared_kinds(entries: Iterable[tuple[Any, Any]]) -> Iterator[str]:

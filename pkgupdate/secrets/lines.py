@@ -9,12 +9,11 @@ import re
 from collections.abc import Callable, Iterator
 from typing import Final, TypeAlias
 
+from pkgupdate.secrets.clients import UnparsedCommands
 from pkgupdate.secrets.credentials import (
     REFERENCE,
-    has_joined_password,
     is_credential,
     is_flag_credential,
-    names_client,
     password_name_pattern,
 )
 from pkgupdate.util.regex import regex
@@ -72,8 +71,7 @@ def secret_lines(
     for section in _SECTION.finditer(text):
         has_secret = is_example and (looks_secret(section[0]) or GENERATOR in section[0])
         depth, previous, generator = None, "", ""
-        # `args` may come before `command`, so a client anywhere in the section counts.
-        has_client = not is_crd and names_client(section[0])
+        commands = UnparsedCommands("" if is_crd else section[0])
         for line in _LINE.finditer(text, *section.span()):
             indent, key, value = len(line["indent"]), line["key"] or "", line["value"]
             is_statement = not key and value.startswith(("{{", "{%", "#"))
@@ -85,7 +83,7 @@ def secret_lines(
                 (has_secret and key in _SECRET_DATA)
                 or (generator == GENERATOR and key == "literals")
                 or (not is_crd and key == "encryptedData")
-                or (has_client and value.startswith(("-", "[")) and has_joined_password(value))
+                or commands.has_password("" if key else previous, value)
             )
             if depth is None and (
                 is_data or _is_secret_value(previous, key, value, flow_has_secret)

@@ -19,12 +19,14 @@ class Masks:
     texts: the values, and those parts of them that a message may show alone.
     secrets: those of the values that no format shows.
     files: those that have private values. public_names: see `ListedTexts`.
+    secret_files: those of the files of which no format shows a line.
     """
 
     texts: frozenset[str] = field(default=frozenset(), repr=False)
     secrets: frozenset[str] = field(default=frozenset(), repr=False)
     files: frozenset[str] = frozenset()
     public_names: frozenset[str] = frozenset()
+    secret_files: frozenset[str] = frozenset()
 
     def __bool__(self) -> bool:
         """Return whether anything is private."""
@@ -65,5 +67,6 @@ def combine_masks(parts: Iterable[Masks]) -> Masks:
             combined.secrets | masks.secrets,
             combined.files | masks.files,
             combined.public_names | masks.public_names,
+            combined.secret_files | masks.secret_files,
         )
     return combined

@@ -21,7 +21,8 @@ from pkgupdate.document.encoding import decode
 from pkgupdate.document.stream import Part
 from pkgupdate.errors import DocumentError
 from pkgupdate.kptfile import BASE_FILE
-from pkgupdate.package.tree import FileState, Tree, read_file_state
+from pkgupdate.package.model.secret_files import kustomizations_of, secret_files
+from pkgupdate.package.tree import FileState, MemoryTree, Tree, read_file_state
 from pkgupdate.secrets.credentials import BOOLEAN, find_passwords, password_name_pattern
 from pkgupdate.secrets.documents import (
     credential_spans,
@@ -75,8 +76,10 @@ class Masker:
         self._secrets: set[str] = set()
         self._restored: set[str] = set()
         self._found: set[str] = set()
+        self._found_parts: set[str] = set()
         self._other_extents: set[str] = set()
         self._documents: list[Part] = []
+        self._secret_files: set[str] = set()
 
     def mask_secrets(
         self, files: Files, inputs: Iterable[str] = (), private: Iterable[PrivateText] = ()
@@ -87,6 +90,7 @@ class Masker:
         private: the fragments that depend on a private input, whatever they look like. Of two
             with the same text, the later one counts.
         """
+        self._note_secret_files(files)
         masked, secrets = self._mask_values(files)
         secrets.update(*map(plain_and_base64_forms, inputs))
         texts = _decode_files(masked) if secrets or self._restored else {}
@@ -108,6 +112,9 @@ class Masker:
             }
         return masked
 
+    def _note_secret_files(self, files: Files) -> None:
+        self._secret_files |= secret_files(kustomizations_of(MemoryTree(files)))
+
     def _mask_derived_fragment(self, derived: Mapping[str, PrivateText], fragment: Fragment) -> str:
         """Mask an entire fragment. Fixed text around a masked generated word stays mergeable."""
         original = self._with_known_values(fragment.text)
@@ -126,9 +133,12 @@ class Masker:
 
     def _mask_values(self, files: Files) -> tuple[Files, set[str]]:
         """Mask entire values and files; also return the secrets to look for in the rest."""
-        masked, self._found = dict(files), set()
+        masked, self._found, self._found_parts = dict(files), set(), set()
         for path, state in files.items():
             parts = split_into_documents(state)
+            if parts and path in self._secret_files and not path.endswith(".env"):
+                masked[path] = replace_fragments(path, state, self._mask_secret_fragment)
+                continue
             if path.endswith((*MANIFEST_SUFFIXES, INSTALL_SUFFIX)):
                 texts = [self._mask_document(part) for part in parts]
             elif path.endswith(".md"):
@@ -137,14 +147,24 @@ class Masker:
                 texts = [self._mask_text(part.text, path.endswith(".env")) for part in parts]
             if texts != [part.text for part in parts]:
                 masked[path] = with_document_texts(state, texts)
-        found = {value for value in self._found if not PLACEHOLDER.search(value)}
-        return masked, {form for value in found for form in plain_and_base64_forms(value)}
+        secrets: set[str] = set()
+        for value in self._found | self._found_parts:
+            if not PLACEHOLDER.search(value):
+                secrets |= plain_and_base64_forms(value, is_whole=value in self._found)
+        return masked, secrets
+
+    def _mask_secret_fragment(self, fragment: Fragment) -> str:
+        """Mask each value or line on its own, so that the file still merges by field or line."""
+        if not fragment.is_comment:
+            self._found.add(fragment.text)
+        return self._raw_text_placeholder(fragment.text)
 
     def restore_secrets(self, files: Files, *trees: Tree, likely: Iterable[str] = ()) -> Files:
         """Replace placeholders by remembered values, searching `trees` for the missing ones.
 
         likely: fragments that are tried before any other.
         """
+        self._note_secret_files(files)
         texts = _decode_files(files)
         wanted = {path: set(PLACEHOLDER.findall(text)) for path, text in texts.items()}
         needed = set().union(*wanted.values())
@@ -227,6 +247,8 @@ class Masker:
             if set(PLACEHOLDER.findall(line)) - self._known.keys():
                 yield from candidates_for_masked_gaps(PLACEHOLDER.split(line.strip()), local)
         yield from sorted(self._secrets)
+        if copies := secret_copy_regex(self._secrets, local):  # a phrase may be folded there
+            yield from sorted(set(copies.findall(local)))
 
     def _mask_document(self, part: Part) -> str:
         text = part.text
@@ -295,7 +317,7 @@ class Masker:
         unmasked = [
             (start, end) for start, end in spans if not PLACEHOLDER.search(text, start, end)
         ]
-        self._found.update(text[start:end] for start, end in unmasked)
+        self._found_parts.update(text[start:end] for start, end in unmasked)
         self._remember_parts(text, unmasked)
         return replace_spans(text, unmasked, self._raw_text_placeholder)
 

@@ -89,7 +89,8 @@ def _secrets_in_fragment(fragment: Fragment) -> set[str]:
     # Reports also hide the unknown fields of a Secret, but only its maps have data.
     if len(fragment.steps) == 1 and not is_password and not is_config_text:
         return set()
-    secrets = plain_and_base64_forms(value)
+    is_whole = not (is_config_text or fragment.is_comment)
+    secrets = plain_and_base64_forms(value, is_whole=is_whole)
     if is_password:
         is_encoded = fragment.steps[0] == "data"
         decoded = decode_base64_text(value).strip() if is_encoded else ""

@@ -64,8 +64,10 @@ def hide_in_warning(warning: MergeWarning, masks: Masks) -> MergeWarning:
 def _hide_in_decision(
     masks: Masks, directory: str, decision: Decision, *, may_be_rendered: bool
 ) -> Decision:
-    names = filter(None, (decision.file, decision.new_path))
-    is_in_private_file = any(path_in(directory, name) in masks.files for name in names)
+    paths = [path_in(directory, name) for name in (decision.file, decision.new_path) if name]
+    if not masks.secret_files.isdisjoint(paths):
+        decision = decision.as_secret
+    is_in_private_file = not masks.files.isdisjoint(paths)
     # What is written was compared with the run with stand-ins; upstream's side was not.
     is_written = decision.kind is Kind.APPLIED and decision.result == decision.upstream
     if is_in_private_file and may_be_rendered and not is_written:

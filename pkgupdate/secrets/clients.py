@@ -1,0 +1,130 @@
+"""Find the passwords that programs take after a short flag, as in `redis-cli -a SECRET`.
+
+The flag means something else to most programs, so `profiles/credentials.toml` lists it by program.
+
+    >>> sorted(password_positions(["redis-cli", "-p", "6379", "-a", "Blue-Kettle"]))
+    [4]
+    >>> sorted(password_positions(["sshpass", "-e", "ssh", "-p", "22"]))
+    []
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Sequence
+from functools import cache
+from typing import Final, NamedTuple
+
+from pkgupdate.profiles import rows
+from pkgupdate.util.regex import regex
+
+_EARLIER_ARGUMENTS: Final = (
+    r"""(?=\s)(?:[^\n|;&'"\\]|\\\r?\n|\\.|'[^'\n]{0,500}'|"[^"\n]{0,500}"){0,300}?(?<=\s)['"]?"""
+)
+"""What a shell command has between its program and one of its arguments."""
+_SPACE: Final = r"(?:[ \t]|\\\r?\n){1,99}+"
+_EARLIER_OPTIONS: Final = rf"{_SPACE}(?:-\S{{1,99}}{_SPACE}){{0,9}}?"
+"""The same for a program that runs the rest of its arguments as another command."""
+_NO_PASSWORD: Final = r"""['"]?(?:[$<{(`]|\d+:\d|-)|[|;&>\\]"""
+"""A variable, a template, a published port, the next flag or the end of the command."""
+_PASSWORD: Final = rf"""(?!{_NO_PASSWORD})(\\?'[^'\n]+'|\\?"[^"\n]+"|[^\s'"]+)"""
+
+
+class _Client(NamedTuple):
+    """flags: a pattern for those that the password follows. joined: one for `-pSECRET`."""
+
+    keywords: tuple[str, ...]
+    name: str
+    flags: str
+    joined: str
+    wraps: bool
+
+    def is_in(self, text: str) -> bool:
+        """Return whether a text names the program."""
+        has_keyword = any(keyword in text for keyword in self.keywords)
+        return has_keyword and re.search(self.name, text) is not None
+
+    def is_flag(self, word: str) -> bool:
+        """Return whether a password follows this argument."""
+        return bool(self.flags and re.fullmatch(self.flags, word))
+
+    def has_joined_password(self, arguments: str) -> bool:
+        """Return whether some arguments have a password as in `-pSECRET`."""
+        return bool(self.joined and re.search(rf"""(?<![^\s'"\[,]){self.joined}""", arguments))
+
+
+@cache
+def _clients() -> list[_Client]:
+    return [
+        _Client(
+            tuple(row["keywords"]),
+            row["name"],
+            "|".join(row.get("flags", ())),
+            row.get("joined", ""),
+            row.get("wraps", False),
+        )
+        for row in rows("credentials", "client")
+    ]
+
+
+def command_patterns() -> Iterator[tuple[Sequence[str], re.Pattern[str]]]:
+    """Yield the keywords and the pattern of each form of a shell command with a password."""
+    for client in _clients():
+        start = client.name + (_EARLIER_OPTIONS if client.wraps else _EARLIER_ARGUMENTS)
+        if client.joined:
+            yield client.keywords, regex(start + client.joined)
+        if client.flags:
+            yield client.keywords, regex(rf"""{start}(?:{client.flags})['"]?{_SPACE}{_PASSWORD}""")
+
+
+def names_client(text: str) -> bool:
+    """Return whether a text has one of the programs."""
+    return any(client.is_in(text) for client in _clients())
+
+
+def password_positions(words: Sequence[str]) -> set[int]:
+    """Return which words of a command are passwords, or have one joined to their flag."""
+    positions = set()
+    running: set[_Client] = set()
+    for position, word in enumerate(words):
+        if word.startswith("-"):
+            if any(client.has_joined_password(word) for client in running):
+                positions.add(position)
+        elif any(client.is_flag(words[position - 1]) for client in running):
+            if _may_be_password(word):
+                positions.add(position)
+        else:  # the further flags belong to the command that a wrapper runs
+            running = {client for client in running if not client.wraps}
+        if position not in positions:
+            running.update(client for client in _clients() if client.is_in(word))
+    return positions
+
+
+def may_have_client_password(text: str) -> bool:
+    """Check cheaply whether YAML or JSON text may have a list with such a password."""
+    for client in _clients():
+        if client.is_in(text):
+            flag_item = rf"""[\s'"\[,](?:{client.flags})['"]?[ \t\r]*(?:[,#\]]|(?m:$))"""
+            if client.has_joined_password(text) or (client.flags and re.search(flag_item, text)):
+                return True
+    return False
+
+
+class UnparsedCommands:
+    """The programs that a template names anywhere, since its `args` may precede its `command`."""
+
+    def __init__(self, text: str) -> None:
+        self._clients = [client for client in _clients() if client.is_in(text)]
+
+    def has_password(self, previous: str, item: str) -> bool:
+        """Return whether a list item, or a flow list, has a password. previous: the item before."""
+        if item.startswith(("-", "[")):
+            return any(client.has_joined_password(item) for client in self._clients)
+        follows_flag = any(client.is_flag(previous) for client in self._clients)
+        # It is not known whose flag that is, and `-p` usually gives a port.
+        is_port = item.isdecimal() and len(item) <= len("65535")
+        return follows_flag and _may_be_password(item) and not is_port
+
+
+def _may_be_password(word: str) -> bool:
+    return bool(word) and not re.match(_NO_PASSWORD, word)

@@ -1,0 +1,65 @@
+"""A password after a short flag is hidden by program, in every way to write a command."""
+
+import json
+import shlex
+
+import pytest
+
+from pkgupdate.secrets.documents import Mask, hide_secrets
+
+SECRET = "Rk4vNp82XqLs"
+COMMANDS = [
+    f"redis-cli -h cache -p 6379 -a {SECRET} ping",
+    f"/usr/bin/valkey-cli --pass {SECRET} -p 6379",
+    f"sshpass -p {SECRET} ssh -p 6379 host",
+    f"sshpass -v -p{SECRET} ssh -p 6379 host",
+    f"mongosh --port 6379 -u root -p {SECRET}",
+    f"mysql -P 6379 -p{SECRET}",
+    f"ldapsearch -p 6379 -w {SECRET}",
+    f"mosquitto_pub -p 6379 -P {SECRET}",
+]
+HARMLESS = [
+    "server -p 8080",
+    "redis-cli -p 8080 ping",
+    "redis-cli -a $(PASSWORD) -p 8080",
+    "sshpass -e ssh -p 8080 host",
+    "sshpass -f /run/login ssh -p 8080 host",
+    "mongosh -p --port 8080",
+    "docker run mongo -p 8080:27017",
+    "cp -a 8080 /data",
+]
+
+
+def items(words):
+    return "".join(f"- {json.dumps(word)}\n" for word in words)
+
+
+FORMS = {
+    "shell": lambda words: f"script: {shlex.join(words)}\n".replace("'", ""),
+    "continued": lambda words: "script: |\n  " + " \\\n    ".join(words) + "\n",
+    "flow list": lambda words: f"command: {json.dumps(words)}\n",
+    "block list": lambda words: f"command:\n{items(words)}",
+    "args": lambda words: f"args:\n{items(words[1:])}command: [{words[0]}]\n",
+    "template": lambda words: "{{- if .on }}\n" + f"command:\n{items(words)}" + "{{- end }}\n",
+}
+
+
+@pytest.mark.parametrize("form", FORMS)
+@pytest.mark.parametrize("command", COMMANDS)
+def test_the_password_is_hidden_and_the_port_is_not(command, form):
+    shown = Mask().mask_text(FORMS[form](command.split()))
+    assert SECRET not in shown
+    # A line that starts with a joined password may be any list's item, so its script is hidden.
+    assert "6379" in shown or (form == "continued" and f"-p{SECRET}" in command)
+
+
+@pytest.mark.parametrize("form", FORMS)
+@pytest.mark.parametrize("command", HARMLESS)
+def test_other_arguments_stay_visible(command, form):
+    text = FORMS[form](command.split())
+    assert Mask().mask_text(text) == text
+
+
+def test_a_quoted_password_is_hidden_whole():
+    command = 'echo start && docker login -u me -p "amber fjord" example.org'
+    assert hide_secrets(command) == "echo start && docker login -u me -p (hidden) example.org"
