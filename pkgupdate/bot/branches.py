@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 import posixpath
 import re
 from collections.abc import Iterable, Iterator, Sequence
@@ -23,6 +24,7 @@ from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.kptfile import read_kptfile
 from pkgupdate.planning.tracking.team_repository import FETCH_FLAGS, history_lock
 from pkgupdate.secrets.printable import printable
+from pkgupdate.sources.host_tokens import token_variables
 from pkgupdate.upstream.refs import parse_head
 from pkgupdate.util.lines import plain_lines
 from pkgupdate.util.package_site import site_of_kptfile, site_on_disk
@@ -55,12 +57,20 @@ def _git_or_empty(*words: str) -> str:
 
 
 def _ask_origin(*words: str) -> str:
-    failed, output = run_command(["git", *words])
+    # A push or a fetch runs hooks too. A credential helper may need the variables, but then a hook
+    # could get the token from that helper anyway.
+    hidden = [] if _has_credential_helper() else token_variables()
+    failed, output = run_command(["git", *words], without=hidden)
     if failed:
         code = "push-refused" if words[0] == "push" else "git-failed"
         why = last_lines(output)
         raise PkgUpdateError(code, f"git {words[0]} failed", why=why, hint=_hint(words[0], why))
     return output.strip()
+
+
+def _has_credential_helper() -> bool:
+    helpers = _git_or_empty("config", "--get-regexp", r"^(credential\..*helper|core\.askpass)$")
+    return bool(helpers) or "GIT_ASKPASS" in os.environ
 
 
 def _hint(command: str, output: str) -> str:

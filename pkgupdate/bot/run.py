@@ -18,9 +18,11 @@ from pkgupdate.bot.runner import write_results
 from pkgupdate.bot.states import UpdateState
 from pkgupdate.bot.summary import render_summary
 from pkgupdate.errors import PkgUpdateError, UsageError
+from pkgupdate.git.repository.process import hiding_from_hooks
 from pkgupdate.report.markdown import render_markdown
 from pkgupdate.secrets.printable import escape_ci_commands, printable, sanitize_lines
 from pkgupdate.settings.table import validate_flag
+from pkgupdate.sources.host_tokens import token_variables
 from pkgupdate.util.lines import plain_lines
 
 _GIT_SETTINGS: Final = "GIT_CONFIG_PARAMETERS"
@@ -36,7 +38,8 @@ def is_in_actions() -> bool:
 def run_job(options: JobOptions) -> int:
     """Run the job, and print its reports. Return 1 if anything failed."""
     quoting = without_workflow_commands() if is_in_actions() else nullcontext()
-    with quoting, _without_git_maintenance():
+    # A hook may run a generator over upstream's files.
+    with quoting, _without_git_maintenance(), hiding_from_hooks(token_variables()):
         try:
             return _run_and_report(options)
         except PkgUpdateError as error:

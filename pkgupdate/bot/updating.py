@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, Any
 
 from pkgupdate.bot.grouping import group_updates
 from pkgupdate.git.repository.commit import read_changelog
+from pkgupdate.git.repository.commit_gate import CommitGate
 from pkgupdate.operations.batch import PlanInputs, plan_in_parallel, shares_a_build
 from pkgupdate.operations.keyword_frontend import KeywordFrontend
 from pkgupdate.operations.target import PackageTarget, Targets
@@ -35,6 +36,10 @@ class _JobFrontend(KeywordFrontend):
         self.request = self.request._replace(choice=choice)
         self.run = run
         del self.flags["walk"]  # a policy may ask for one commit per step
+
+    def commit_gate(self, config: Config) -> CommitGate:
+        # The commit goes to the bot's own branch, where a person can repair it.
+        return CommitGate(accepts_broken=True)
 
     def add_upstream_data(self, report: Report, plan: Plan) -> Report:
         # The commit's id differs in every run, and would rewrite the description each time.

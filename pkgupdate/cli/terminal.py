@@ -26,6 +26,7 @@ from pkgupdate.util.package_site import package_path
 
 if TYPE_CHECKING:
     from pkgupdate.cli.ask import Outcome
+    from pkgupdate.git.repository.commit_gate import CommitGate
 
 
 class Terminal:
@@ -60,7 +61,7 @@ class Terminal:
         )
         self.show_partial_results = partial(print_reports, form=Format.TEXT)
         self.merge_with_prompts = merge_with_answers
-        self.confirm_private_values = confirm_private_values
+        self.commit_gate = commit_gate
         self.show_task, self.show_note = console.show_task, console.print_note
 
     def package_settings(self, config: Config, choices: Choices | None = None) -> PackageSettings:
@@ -113,10 +114,15 @@ def merge_with_answers(
     return outcome
 
 
-def confirm_private_values(findings: Sequence[str]) -> bool:
-    """Ask whether private values may enter Git; return True without a terminal."""
-    if not console.is_interactive():
-        return True
+def commit_gate(config: Config) -> CommitGate:
+    """Return the gate before a commit. It asks about private values if there is a terminal."""
+    from pkgupdate.git.repository.commit_gate import CommitGate
+
+    confirm = _confirm_private_values if console.is_interactive() else None
+    return CommitGate(confirm, accepts_broken=config.accepts_warnings)
+
+
+def _confirm_private_values(findings: Sequence[str]) -> bool:
     for finding in findings:
         console.print_message(console.wrap_for_terminal(finding, sys.stderr))
     try:

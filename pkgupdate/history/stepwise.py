@@ -243,8 +243,6 @@ class Walk:
             self._record_step(step, outcome, plan)
             self.state = self.state._replace(base="")
             return
-        if error := plan.staging.error:
-            raise error
         write_update(result, is_step=True)
         trailers = self._replay.trailers(path_in_repository(self.root))
         report = report_plan("update", plan)
@@ -453,25 +451,28 @@ def _save_dangling_commit(git: Git, head: str, paths: Iterable[str], message: st
     return git.run_checked("commit-tree", "-p", head, "-m", message, tree).text
 
 
-def differences_from_squash(
-    root: Path,
-    walk: StoppedWalk,
-    settings: PackageSettings,
-    request: UpdateRequest,
-    repositories: Repositories,
-) -> Iterator[str]:
+def files_before_walk(root: Path) -> Tree:
+    """Return the package without the steps of its last walk."""
+    return changed_tree(DiskTree(root), _reverting_changes(root))
+
+
+def plan_squashed(walk: Walk) -> Plan:
+    """Plan what a finished walk did as one update."""
+    request = walk.request._replace(root=walk.root)
+    settings = masking_function_errors(walk.settings, Checkout(walk.root))
+    return plan_tree(files_before_walk(walk.root), settings, request, walk.repositories)
+
+
+def differences_from_squash(root: Path, walk: StoppedWalk, squash: Plan) -> Iterator[str]:
     """Yield the locations where the walk's result differs from a squashed update.
 
     This happens if upstream changed and then reverted a locally edited value, or if a function was
     replayed. Edits committed while the walk was stopped are ignored.
     """
-    now = DiskTree(root)
-    request = request._replace(root=root)
-    settings = masking_function_errors(settings, Checkout(root))
-    before = changed_tree(now, _reverting_changes(root))
-    squashed = changed_tree(before, plan_tree(before, settings, request, repositories).changes)
+    squashed = changed_tree(files_before_walk(root), squash.changes)
     edited = set(_user_edits_during_walk(root, walk))
-    return (place for place in differing_locations(squashed, now) if place not in edited)
+    differing = differing_locations(squashed, DiskTree(root))
+    return (place for place in differing if place not in edited)
 
 
 def _user_edits_during_walk(root: Path, walk: StoppedWalk) -> Iterator[str]:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 from pathlib import Path
-from typing import Any, Protocol
+from typing import TYPE_CHECKING, Any, Protocol
 
 from pkgupdate.merge.decisions import Choices
 from pkgupdate.merge.policy import Target
@@ -13,6 +13,9 @@ from pkgupdate.planning.update import Merge
 from pkgupdate.planning.update_options import PackageSettings, RunOptions, UpdateRequest
 from pkgupdate.report.report import PackageReport, Report
 from pkgupdate.settings.config import Config
+
+if TYPE_CHECKING:
+    from pkgupdate.git.repository.commit_gate import CommitGate
 
 
 class Frontend(Protocol):
@@ -38,8 +41,8 @@ class Frontend(Protocol):
     ) -> Plan:
         """Merge, prompting for collisions if the settings say so."""
 
-    def confirm_private_values(self, findings: Sequence[str]) -> bool:
-        """Ask whether private values may enter Git; return True if nobody can be asked."""
+    def commit_gate(self, config: Config) -> CommitGate:
+        """Return what decides whether the result of a package may be committed."""
 
     def add_upstream_data(self, report: Report, plan: Plan) -> Report:
         """Add the upstream data that the output format shows."""

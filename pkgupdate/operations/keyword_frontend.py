@@ -5,7 +5,7 @@ from __future__ import annotations
 import os
 from collections.abc import Mapping, Sequence
 from pathlib import Path
-from typing import Any, Final
+from typing import TYPE_CHECKING, Any, Final
 
 from pkgupdate.errors import Location
 from pkgupdate.merge.decisions import Choices
@@ -18,6 +18,9 @@ from pkgupdate.report.report import PackageReport, Report
 from pkgupdate.settings.config import Config, load_config
 from pkgupdate.settings.table import SETTINGS, validate_setting
 from pkgupdate.upstream.address import parse_moves
+
+if TYPE_CHECKING:
+    from pkgupdate.git.repository.commit_gate import CommitGate
 
 _SETTINGS: Final = {setting.name: setting for setting in SETTINGS if setting.name != "walk"}
 _FILTERS: Final = ("protect", "scope", "where", "keep_local")
@@ -92,9 +95,11 @@ class KeywordFrontend:
         """Merge without prompting."""
         return merge({})
 
-    def confirm_private_values(self, findings: Sequence[str]) -> bool:
-        """Allow the commit. Its verdict still asks for a review."""
-        return True
+    def commit_gate(self, config: Config) -> CommitGate:
+        """Return a gate that has nobody to ask."""
+        from pkgupdate.git.repository.commit_gate import CommitGate
+
+        return CommitGate(accepts_broken=config.accepts_warnings)
 
     def add_upstream_data(self, report: Report, plan: Plan) -> Report:
         """Return the report as it is, since the caller receives the plan."""

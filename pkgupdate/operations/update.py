@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Iterable, Sequence
+from contextlib import AbstractContextManager, nullcontext
 from dataclasses import dataclass, field, replace
 from functools import partial
 from pathlib import Path
@@ -59,10 +60,22 @@ class PackageUpdates:
                 "--one-commit cannot span several repositories",
                 hint="use --commit",
             )
-        done = for_each_package(self.ui, self.targets, self.update_package, self.single_step_inputs)
-        if self.one_commit and self.targets.are_many and self._written:
-            return self._commit_together(done)
-        return done
+        with self._turn_to_commit(target.root for target in self.targets.packages):
+            done = for_each_package(
+                self.ui, self.targets, self.update_package, self.single_step_inputs
+            )
+            return self._commit_together(done) if self._shares_commit else done
+
+    @property
+    def _shares_commit(self) -> bool:
+        return self.one_commit and self.targets.are_many
+
+    def _turn_to_commit(self, roots: Iterable[Path]) -> AbstractContextManager[None]:
+        if self.dry_run or not self.commit:
+            return nullcontext()
+        from pkgupdate.git.repository.commit_lock import turn_to_commit
+
+        return turn_to_commit(roots)
 
     def next_steps(self, *, everywhere: bool = False) -> tuple[str, ...]:
         """Suggest commands for the packages updated so far."""
@@ -129,10 +142,10 @@ class PackageUpdates:
             nonlocal items
             plan = result.plan
             save_walk_progress(root, None)
-            if self.commit and plan.changes and not (self.one_commit and self.targets.are_many):
+            if self.commit and plan.changes and not self._shares_commit:
                 committed = report_plan("update", plan)
                 items = committed.items
-                plan.notes.append(self._commit_if_allowed([plan], [committed]))
+                plan.notes.append(self._commit_if_allowed([plan], [committed], config))
 
         if self.commit:
             _check_commit(root, settings)
@@ -144,8 +157,7 @@ class PackageUpdates:
             ask=ask,
             commit=commit_result,
             dry_run=self.dry_run,
-            is_staged=self.commit,
-            gate=_review_gate(config),
+            gate=partial(self._refusal, config),
         )
         self.plans[root] = plan
         if plan.is_empty and plan.packages[0].newer:
@@ -168,15 +180,35 @@ class PackageUpdates:
             only_counts=ui.only_counts,
             items=items,
         )
+        if error and self.commit:
+            from pkgupdate.git.repository.commit_gate import report_to_show
+
+            report = report_to_show(report, error)
         return PackageReport(str(root), ui.add_upstream_data(report, plan), error, config.policy())
 
-    def _commit_if_allowed(self, plans: Sequence[Plan], reports: Sequence[Report]) -> NamedNote:
+    def _refusal(self, config: Config, plan: Plan) -> PkgUpdateError | None:
+        """Return why a plan that nothing else refuses must not be written."""
+        gate = self.ui.commit_gate(config) if self.commit else None
+        if gate and (error := gate.private_refusal(plan)):
+            return error
+        if config["fail_on_review"]:
+            from pkgupdate.report.verdict import needs_review_error
+
+            report = report_plan("update", plan)
+            if error := needs_review_error(report, "pass --no-fail-on-review"):
+                return error
+        # A commit of several packages is judged when all are written.
+        return gate.refusal(plan) if gate and not self._shares_commit else None
+
+    def _commit_if_allowed(
+        self, plans: Sequence[Plan], reports: Sequence[Report], config: Config
+    ) -> NamedNote:
         """Commit written updates together, and say what became of them."""
         from pkgupdate.git.repository.commit import commit_message, commit_updates, read_changelog
-        from pkgupdate.operations.review_gate import NOT_COMMITTED, may_commit
+        from pkgupdate.git.repository.commit_gate import NOT_COMMITTED
         from pkgupdate.planning.written import Written
 
-        if not may_commit(reports, self.ui.confirm_private_values):
+        if not self.ui.commit_gate(config).is_confirmed(reports):
             self._declined.update(plan.root for plan in plans)
             return NOT_COMMITTED
         changelogs = [read_changelog(plan.packages, self.ui.run) for plan in plans]
@@ -185,23 +217,38 @@ class PackageUpdates:
         return NamedNote(Note.COMMITTED, f"committed as {commit[:12]}")
 
     def _commit_together(self, done: Sequence[PackageReport]) -> Sequence[PackageReport]:
-        """Commit all written updates. On failure they are reverted, and the reports say so."""
-        written = self._written
-        items = {package.folder: package.report.items for package in done if package.report}
+        """Commit all accepted updates. On failure they are reverted, and the reports say so."""
+        from pkgupdate.git.repository.commit_gate import Checked
+        from pkgupdate.journal.journal import undo
+
+        reports = {p.folder: p.report for p in done if p.report and not p.error}
+        accepted = {
+            str(root): plan
+            for root, plan in self.plans.items()
+            if not plan.is_empty and str(root) in reports
+        }
+        if not accepted:
+            return done
+        plans, config = list(accepted.values()), self.ui.load_config(None)
         try:
-            reports = [
-                report_plan("update", plan, items=items.get(folder, ()))
-                for folder, plan in written.items()
-            ]
-            self.ui.show_note(self._commit_if_allowed(list(written.values()), reports))
+            if error := self.ui.commit_gate(config).broken_refusal([*map(Checked.of, plans)]):
+                for plan in reversed(self._written.values()):  # none in a dry run
+                    undo(plan.root, edited_too=True)
+                raise error
+            if not self.dry_run:
+                committed = [
+                    report_plan("update", plan, items=reports[folder].items)
+                    for folder, plan in accepted.items()
+                ]
+                self.ui.show_note(self._commit_if_allowed(plans, committed, config))
             return done
         except PkgUpdateError as error:
             undone = {
                 p.folder: PackageReport(p.folder, replace(p.report, dry_run=True), error, p.policy)
                 for p in done
-                if p.report and p.folder in written
+                if p.report and p.folder in accepted
             }
-            written.clear()
+            self._written.clear()
             return [undone.get(package.folder, package) for package in done]
 
 
@@ -217,14 +264,6 @@ def _check_commit(root: Path, settings: PackageSettings) -> None:
             "--commit could commit conflict markers",
             hint="use either --commit or --conflict-markers",
         )
-
-
-def _review_gate(config: Config) -> Callable[[Plan], PkgUpdateError | None] | None:
-    if not config["fail_on_review"]:
-        return None
-    from pkgupdate.operations.review_gate import review_error
-
-    return review_error
 
 
 def _steps_after(plans: Sequence[Plan], *, commits: int) -> tuple[str, ...]:

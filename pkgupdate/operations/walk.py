@@ -11,6 +11,14 @@ from typing import NamedTuple
 from pkgupdate.advice import command, shell_line
 from pkgupdate.errors import ApplyError, PkgUpdateError, UsageError
 from pkgupdate.git.repository.commit import check_commit
+from pkgupdate.git.repository.commit_gate import (
+    BUILD_FAILED,
+    INVALID_COMBINATION,
+    PRIVATE_REFUSALS,
+    CommitGate,
+    report_to_show,
+)
+from pkgupdate.git.repository.commit_lock import turn_to_commit
 from pkgupdate.history.function_replay import ReplayOutcome
 from pkgupdate.history.stepwise import (
     AbortResult,
@@ -18,7 +26,9 @@ from pkgupdate.history.stepwise import (
     Walk,
     abort_walk,
     differences_from_squash,
+    files_before_walk,
     new_walk_state,
+    plan_squashed,
     recover_walk,
     require_stopped_walk,
 )
@@ -29,8 +39,8 @@ from pkgupdate.merge.decisions import Choices, Kind
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.warnings import fatal_warning_error
 from pkgupdate.operations.frontend import Frontend
-from pkgupdate.operations.review_gate import has_private_values, may_commit, review_error
 from pkgupdate.operations.target import PackageTarget, Targets
+from pkgupdate.package.tree import DiskTree
 from pkgupdate.planning.checkout import Checkout
 from pkgupdate.planning.clean_work_tree import require_clean_work_tree
 from pkgupdate.planning.on_disk import lock_and_recover, plan_update
@@ -47,6 +57,7 @@ from pkgupdate.planning.versions.choice import Followed, VersionRequest
 from pkgupdate.planning.versions.copy_notes import describe_copy
 from pkgupdate.report.display import count
 from pkgupdate.report.report import PackageReport, report_plan
+from pkgupdate.report.verdict import needs_review_error
 from pkgupdate.secrets.printable import printable
 from pkgupdate.settings.config import Config
 from pkgupdate.upstream.refs import ResolvedRef
@@ -134,6 +145,20 @@ def update_stepwise(
     dry_run: bool,
 ) -> PackageReport:
     """Update a package one upstream commit at a time, making at most `most` commits."""
+    with turn_to_commit([] if dry_run else [target.root]):
+        return _walk(ui, target, shared, most, resume=resume, skips=skips, dry_run=dry_run)
+
+
+def _walk(
+    ui: Frontend,
+    target: PackageTarget,
+    shared: Repositories,
+    most: int | None,
+    *,
+    resume: bool,
+    skips: bool,
+    dry_run: bool,
+) -> PackageReport:
     # A resumed walk keeps the target and the flags that it began with.
     configs, state = _start_or_resume_walk(ui, target, resume=resume)
     root, config = target.root, configs.later
@@ -175,8 +200,11 @@ def update_stepwise(
         walk.most, walk.skips, walk.dry_run = most, skips, dry_run
         try:
             is_finished = walk.merge_all_steps()
-            if is_finished and walk.has_commits and not dry_run:
-                notes += (NamedNote(Note.DIFFERS_FROM_SQUASH, text) for text in _squash_notes(walk))
+            if is_finished and walk.state.made and not dry_run:
+                squash = plan_squashed(walk)
+                differences = _squash_notes(walk, squash)
+                notes += (NamedNote(Note.DIFFERS_FROM_SQUASH, text) for text in differences)
+                error = _broken_end_error(walk, squash, ui.commit_gate(config), resume=resume)
         except PkgUpdateError as failure:
             if not walk.reports:
                 raise
@@ -186,7 +214,8 @@ def update_stepwise(
     if walk.steps[-1].outcome == StepOutcome.COLLIDED:
         error = _walk_stopped_error(root, walk)
     next_steps = () if dry_run else _next_steps(root, walk, is_finished=is_finished)
-    return PackageReport(str(root), walk.report(notes, next_steps), error, config.policy())
+    report = report_to_show(walk.report(notes, next_steps), error)
+    return PackageReport(str(root), report, error, config.policy())
 
 
 def _refuse_conflict_markers(settings: PackageSettings) -> None:
@@ -271,13 +300,28 @@ def _reopen_repositories(run: RunOptions, state: StoppedWalk) -> Repositories:
     return Repositories(began._replace(log=run.log, progress=run.progress, note=run.note))
 
 
-def _squash_notes(walk: Walk) -> list[str]:
+def _broken_end_error(
+    walk: Walk, squash: Plan, gate: CommitGate, *, resume: bool
+) -> PkgUpdateError | None:
+    """Judge only the last commit: upstream's commits on the way may well be broken."""
+    reported = [warning for report in walk.reports for warning in report.warnings]
+    has_broken_step = any(w.check in (BUILD_FAILED, INVALID_COMBINATION) for w in reported)
+    # The steps of an earlier run left no reports.
+    if gate.accepts_broken or not (has_broken_step or resume):
+        return None
+    from pkgupdate.history.walk_result import check_walked_files
+
+    root, warnings = walk.root, dict.fromkeys([*reported, *squash.warnings])
+    end = check_walked_files(root, files_before_walk(root), DiskTree(root), warnings, walk.settings)
+    if error := gate.broken_refusal([end]):
+        error.what = "the last commit of the walk could not be deployed; its commits were kept"
+        error.hint = f"repair it in a further commit, or revert all: {command('undo --walk', root)}"
+    return error
+
+
+def _squash_notes(walk: Walk, squash: Plan) -> list[str]:
     """List the differences from a squashed update. After a replay many are expected: count them."""
-    found = list(
-        differences_from_squash(
-            walk.root, walk.state, walk.settings, walk.request, walk.repositories
-        )
-    )
+    found = list(differences_from_squash(walk.root, walk.state, squash))
     if found and any(s.replay and s.replay.outcome == ReplayOutcome.REPLAYED for s in walk.steps):
         number = count(len(found), "location")
         return [f"a squashed update replays no functions, and would differ in {number}"]
@@ -293,7 +337,11 @@ def _walk_stopped_error(root: Path, walk: Walk) -> PkgUpdateError:
         error.what = f"the walk stopped before {step.name}, which needs a review"
         error.hint = f"accept it: {again} --continue --no-fail-on-review\n{other_ways}"
         return error
-    if walk.refusal and walk.refusal.code == "walk-stopped":
+    if error and error.code in (*PRIVATE_REFUSALS, "moved-to-ignored-file"):
+        error.what = f"the walk stopped before {step.name}: {error.what}"
+        error.hint = f"{error.hint}\nthen resume: {again} --continue\n{other_ways}"
+        return error
+    if error and error.code == "walk-stopped":
         return PkgUpdateError(
             "walk-stopped",
             f"the walk stopped before {step.name}, which would commit a private value",
@@ -336,13 +384,9 @@ def _make_step_resolver(
             return plan(config.policy(choices))
 
         result = _settle_collisions(ui, config, root, plan_with_choices)
-        if config["fail_on_review"] and not result.error:
-            result = result._replace(error=review_error(result.plan))
-        if not (result.error or dry_run or _may_commit_step(ui, result.plan)):
-            result = result._replace(
-                error=PkgUpdateError("walk-stopped", "the commit was declined")
-            )
-        return result
+        if result.error:
+            return result
+        return result._replace(error=_step_refusal(ui, config, result.plan, dry_run=dry_run))
 
     return decide_step
 
@@ -358,7 +402,16 @@ def _settle_collisions(ui: Frontend, config: Config, root: Path, merge: Merge) -
         return UpdateResult(merge({}), error)
 
 
-def _may_commit_step(ui: Frontend, plan: Plan) -> bool:
-    if plan.staging.error or not has_private_values(plan.notes):  # the first stops it anyway
-        return True
-    return may_commit([report_plan("update", plan)], ui.confirm_private_values)
+def _step_refusal(
+    ui: Frontend, config: Config, plan: Plan, *, dry_run: bool
+) -> PkgUpdateError | None:
+    gate = ui.commit_gate(config)
+    if not dry_run and (error := gate.private_refusal(plan)):
+        return error
+    if config["fail_on_review"]:
+        report = report_plan("update", plan)
+        if error := needs_review_error(report, "pass --no-fail-on-review"):
+            return error
+    if dry_run or gate.is_confirmed([plan]):
+        return None
+    return PkgUpdateError("walk-stopped", "the commit was declined")

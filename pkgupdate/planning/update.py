@@ -51,12 +51,10 @@ def run_update(
     on_collisions: CollisionRule | None = None,
     commit: Callable[[UpdateResult], None] | None = None,
     dry_run: bool = False,
-    is_staged: bool = False,
     gate: Callable[[Plan], PkgUpdateError | None] | None = None,
 ) -> UpdateResult:
     """Update one package atomically. A refusal or a failed commit is returned, not raised.
 
-    is_staged: the caller stages or commits the result, so it must not expose a secret.
     gate: may refuse a plan that nothing else refuses.
     """
     with nullcontext(list[NamedNote]()) if dry_run else lock_and_recover(root) as notes:
@@ -64,8 +62,6 @@ def run_update(
         result.plan.notes[:0] = notes
         if result.plan.changes:
             result.plan.notes += new_policy_file_notes(root)
-        if is_staged and not result.error:
-            result = result._replace(error=result.plan.staging.error)
         if gate and not result.error:
             result = result._replace(error=gate(result.plan))
         if dry_run or result.error:

@@ -107,10 +107,15 @@ class Config:
         """Return what `onConflict` means for a front end that can or cannot ask the user."""
         return collision_handling(self["on_conflict"], can_prompt=can_prompt)
 
+    @property
+    def accepts_warnings(self) -> bool:
+        """Whether this run was given `--no-fail-on-warning`, which overrules every policy."""
+        return self.values["fail_on_warning"] == (False, "flag")
+
     def policy(self, choices: Choices | None = None, *, in_detail: bool = False) -> Policy:
         """Build the merge policy."""
         rules = [rule for file in self.policies for rule in file.warning_rules]
-        if self.values["fail_on_warning"] == (False, "flag"):
+        if self.accepts_warnings:
             rules = [rule._replace(then="warn") if rule.then == "fail" else rule for rule in rules]
         return Policy(
             on_conflict=self.on_collision(can_prompt=False).winner,

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import os
 import subprocess
-from collections.abc import Mapping, Sequence
+from collections.abc import Container, Mapping, Sequence
 from typing import Final
 
 from pkgupdate.secrets.printable import sanitize_program_output
@@ -16,14 +16,19 @@ _ERROR_LINES: Final = 5
 
 
 def run_command(
-    command: Sequence[str], stdin: str = "", env: Mapping[str, str] | None = None
+    command: Sequence[str],
+    stdin: str = "",
+    env: Mapping[str, str] | None = None,
+    *,
+    without: Container[str] = (),
 ) -> tuple[bool, str]:
-    """Return whether a command failed, and its output. env: variables to add."""
+    """Return whether a command failed, and its output. env, without: variables to add or drop."""
+    inherited = {name: value for name, value in os.environ.items() if name not in without}
     try:
         done = subprocess.run(
             command,
             input=stdin.encode("utf-8", "replace"),
-            env={**os.environ, **env} if env else None,
+            env={**inherited, **(env or {})},
             capture_output=True,
             check=False,
             timeout=TIMEOUT,

@@ -22,13 +22,13 @@ from pkgupdate.cli.options import (
 )
 from pkgupdate.cli.output import print_outcome
 from pkgupdate.cli.plan_place import PLAN_FILE, PlanArgument
-from pkgupdate.cli.terminal import confirm_private_values
+from pkgupdate.cli.terminal import commit_gate
 from pkgupdate.errors import PkgUpdateError
+from pkgupdate.git.repository.commit_gate import NOT_COMMITTED, report_to_show
 from pkgupdate.merge.warnings import apply_warning_rules, fatal_warning_error
 from pkgupdate.operations.next_steps import next_steps
-from pkgupdate.operations.plan import apply_stored_plan
+from pkgupdate.operations.plan import apply_stored_plan, commit_stored_plan
 from pkgupdate.operations.plan_file import read_plans
-from pkgupdate.operations.review_gate import NOT_COMMITTED
 from pkgupdate.operations.target import apply_plan_command
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.model.ownership import package_address
@@ -71,15 +71,17 @@ def apply(
     steps = proposal
     clean = f"{shell_line('rm', plan)}   # deletes the plan, which was applied"
     for folder, report in ((each.folder, each.report) for each in stored):
-        policy = load_settings(context, folder).policy()  # the plan may change the settings
+        config = load_settings(context, folder)  # the plan may change the settings
+        policy = config.policy()
         error = fatal_warning_error(apply_warning_rules(report.warnings, policy))
         if not (dry_run or error):
             try:
-                made = apply_stored_plan(
-                    folder, report, run if commit else None, confirm_private_values
-                )
-                report = replace(report, notes=(*report.notes, *made))
-                has_committed_all &= NOT_COMMITTED not in made
+                if commit:
+                    made = commit_stored_plan(folder, report, config, run, commit_gate(config))
+                    report = replace(report, notes=(*report.notes, *made))
+                    has_committed_all &= NOT_COMMITTED not in made
+                else:
+                    apply_stored_plan(folder, report)
                 if report.changes:
                     written[folder] = report.changes
                     if report.has_choice:
@@ -89,7 +91,7 @@ def apply(
             except PkgUpdateError as failure:
                 if not are_many:
                     raise
-                error = failure
+                report, error = report_to_show(report, failure), failure
         is_open = dry_run or error is not None
         commits = len(written) if has_committed_all else 0
         steps = (

@@ -10,8 +10,8 @@ import typer
 from pkgupdate.cli import output
 from pkgupdate.cli.completion import complete_package
 from pkgupdate.cli.options import Format, FormatOption, load_settings
+from pkgupdate.cli.terminal import commit_gate
 from pkgupdate.functions.invocation import Invocation, selector_flags
-from pkgupdate.functions.kpt_render import RenderSettings
 from pkgupdate.operations.evaluate import evaluate_function
 from pkgupdate.package.model.ownership import package_address
 
@@ -72,6 +72,6 @@ def eval_function(
     package = package_address(package)
     config = load_settings(context, package)
     invocation = Invocation(image, tuple(selector_flags(context.params)), tuple(arguments or ()))
-    settings = RenderSettings.from_config(config, best_effort=False)
-    report = evaluate_function(package, invocation, settings, commit=commit, dry_run=dry_run)
+    gate = commit_gate(config) if commit else None
+    report = evaluate_function(package, invocation, config, commit=gate, dry_run=dry_run)
     output.print_report(report, form, config.policy())

@@ -92,11 +92,11 @@ def run_hook(*, fix: bool = False, directory: Path | None = None) -> HookOutcome
         and not commits.may_include_staged_changes
     ):
         # An invalid policy must stop the hook before it has staged an update.
-        selected = list(_packages_to_update(root, MergeState.read(git, commits)))
-        for package, config in selected:
+        selected = dict(_packages_to_update(root, MergeState.read(git, commits)))
+        if selected:
             from pkgupdate.git.hooks.update_on_merge import update_and_stage
 
-            outcome.updates.append(update_and_stage(root, package, config))
+            outcome.updates += update_and_stage(root, selected)
     return outcome
 
 

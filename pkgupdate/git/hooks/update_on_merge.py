@@ -2,13 +2,18 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
+from copy import copy
 from pathlib import Path
+from typing import Final
 
 from pkgupdate.advice import command, fill_in
 from pkgupdate.errors import Location, PkgUpdateError
 from pkgupdate.git.hooks.checks import path_for_user
+from pkgupdate.git.repository.commit_gate import Checked, CommitGate, report_to_show
 from pkgupdate.git.repository.own_work import unstaged_among
 from pkgupdate.git.repository.process import Git
+from pkgupdate.journal.journal import undo
 from pkgupdate.merge.decisions import Decision
 from pkgupdate.merge.policy import OnConflict
 from pkgupdate.planning.on_disk import plan_update
@@ -22,20 +27,55 @@ from pkgupdate.report.verdict import needs_review_error
 from pkgupdate.settings.config import Config
 from pkgupdate.util.repository import site_in_repository
 
+_GATE: Final = CommitGate()
+"""Git gives a hook no terminal to ask at."""
 
-def update_and_stage(root: Path, package: str, config: Config) -> PackageReport:
-    """Return an error instead of raising it, so that it hides no other package's report."""
-    shown, report = path_for_user(root / package), None
+
+def update_and_stage(root: Path, packages: Mapping[str, Config]) -> list[PackageReport]:
+    """Return errors instead of raising them, so that none hides another package's report."""
+    plans: dict[str, Plan] = {}
+    errors: dict[str, PkgUpdateError] = {}
+    for package, config in packages.items():
+        try:
+            plans[package], error, _ = _update(root, package, config)
+        except PkgUpdateError as failure:
+            error = failure
+        if error:
+            errors[package] = error
+    written = {p: plan for p, plan in plans.items() if plan.changes and p not in errors}
+    errors |= _stage_together(root, written)
+
+    reports = []
+    for package, config in packages.items():
+        shown, error, report = path_for_user(root / package), errors.get(package), None
+        if package in plans:
+            report = report_plan("update", plans[package], dry_run=bool(error)).readdressed(shown)
+            report = report_to_show(report, error)
+        if error:
+            fill_in(error, shown)
+        reports.append(PackageReport(package, report, error, config.policy()))
+    return reports
+
+
+def _stage_together(root: Path, written: Mapping[str, Plan]) -> dict[str, PkgUpdateError]:
+    """Stage the updates, or revert them all: they share the merge commit. Return their errors."""
+    if error := _GATE.broken_refusal([*map(Checked.of, written.values())]):
+        for plan in reversed([*written.values()]):
+            undo(plan.root, edited_too=True)
+        errors = {package: copy(error) for package in written}
+        for package, own in errors.items():
+            own.hint = f"{_update_later(root / package)}, repair the result, and commit both"
+        return errors
     try:
-        plan, error, _ = _update(root, package, config)
-        if not error:
-            Git(root).stage(_paths_to_stage(plan))
-        report = report_plan("update", plan, dry_run=bool(error)).readdressed(shown)
+        Git(root).stage(path for plan in written.values() for path in _paths_to_stage(plan))
     except PkgUpdateError as failure:
-        error = failure
-    if error:
-        fill_in(error, shown)
-    return PackageReport(package, report, error, config.policy())
+        return dict.fromkeys(written, failure)
+    return {}
+
+
+def _update_later(folder: Path, *options: str) -> str:
+    update = command("update", path_for_user(folder), *options)
+    return f"commit the merge with --no-verify, then run `{update}`"
 
 
 def _update(root: Path, package: str, config: Config) -> UpdateResult:
@@ -45,10 +85,6 @@ def _update(root: Path, package: str, config: Config) -> UpdateResult:
     # A collision needs a review too, so the advised update would be refused without this.
     accept_review = ["--no-fail-on-review"] if config["fail_on_review"] else []
 
-    def update_later(*options: str) -> str:
-        update = command("update", path_for_user(folder), *options)
-        return f"commit the merge with --no-verify, then run `{update}`"
-
     def collisions_error(collisions: list[Decision]) -> PkgUpdateError | None:
         if config.on_collision(can_prompt=False).winner is not OnConflict.RULES:
             return None
@@ -56,11 +92,16 @@ def _update(root: Path, package: str, config: Config) -> UpdateResult:
             "collisions",
             f"{updating} collides with local changes",
             where=Location(collisions[0].file),
-            hint=update_later(*accept_review),
+            hint=_update_later(folder, *accept_review),
         )
 
-    def review_error(plan: Plan) -> PkgUpdateError | None:
-        return needs_review_error(report_plan("update", plan), update_later(*accept_review))
+    def refusal(plan: Plan) -> PkgUpdateError | None:
+        way_out = _update_later(folder, *accept_review)
+        if error := _GATE.private_refusal(plan):
+            error.hint = f"{way_out}; or {error.hint}"
+        elif config["fail_on_review"]:
+            error = needs_review_error(report_plan("update", plan), way_out)
+        return error
 
     def plan(repositories: Repositories) -> Plan:
         planned = plan_update(folder, settings, UpdateRequest(), repositories)
@@ -69,7 +110,7 @@ def _update(root: Path, package: str, config: Config) -> UpdateResult:
                 "uncommitted-work",
                 f"{updating} would stage your changes",
                 where=Location(edited[0]),
-                hint=update_later(),
+                hint=_update_later(folder),
             )
         return planned
 
@@ -79,8 +120,7 @@ def _update(root: Path, package: str, config: Config) -> UpdateResult:
             config,
             lambda _: plan(repositories),
             on_collisions=collisions_error,
-            is_staged=True,
-            gate=review_error if config["fail_on_review"] else None,
+            gate=refusal,
         )
 
 

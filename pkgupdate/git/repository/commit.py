@@ -11,6 +11,7 @@ from tempfile import TemporaryDirectory
 from typing import TYPE_CHECKING
 
 from pkgupdate.errors import ApplyError, PackageError, PkgUpdateError
+from pkgupdate.git.repository.failed_commit import Attempt
 from pkgupdate.git.repository.git_state import resolve_ref
 from pkgupdate.git.repository.host_markup import (
     acts_on_host,
@@ -129,12 +130,10 @@ def commit_updates(packages: Sequence[Written], message: str, *, date: str = "")
     date: the author date; by default, now.
 
     Helm values and the schema that a new policy file references are included.
-    On failure, the files and index are restored and ApplyError `commit-failed` is raised.
+    On failure, the files and their index entries are restored. Raises ApplyError `commit-failed`.
     """
     written = {package.root: package.changes for package in packages}
     git = Git(work_tree_root(packages[0].root))
-    index = _git_paths(git)["index"]
-    before = index.read_bytes() if index.exists() else None
     results = {
         package_path(package.root.resolve(), change.path): change.after
         for package in packages
@@ -144,6 +143,8 @@ def commit_updates(packages: Sequence[Written], message: str, *, date: str = "")
     paths = list(results)
     paths += (path.resolve() for path in new_schema_files(written))
     paths += [path for package in packages for path in uncommitted_values_files(package)]
+    hooks = _commit_hooks(git)
+    attempt = Attempt(git, _git_paths(git)["index"], packages, paths, has_hooks=bool(hooks))
     # Prefer a full commit: after `--only`, the index lacks changes that a hook staged.
     staged = ("diff", "--cached", "--quiet", "--no-ext-diff", "--ignore-submodules=none")
     is_whole = git.run(*staged).status == 0
@@ -175,19 +176,18 @@ def commit_updates(packages: Sequence[Written], message: str, *, date: str = "")
                 listed = b"\0".join(b":(literal)" + os.fsencode(path) for path in paths)
                 git.run_checked(*commit, "--only", *PATHS_FROM_STDIN, stdin=listed, seconds=None)
     except BaseException as error:
-        _restore_index(index, before)
-        for root in written:
-            undo(root, edited_too=True)  # a hook may have reformatted the files
+        # It is not tried again: what a hook has changed is in no report, and passed no check.
+        outcome = attempt.revert()
         if not isinstance(error, PkgUpdateError):
             raise
-        hooks = ", ".join(map(str, _commit_hooks(git)))
+        hint = f"{outcome}\nfix the cause, or update without --commit"
+        if hooks:
+            hint += f"\nhooks that can refuse a commit here: {', '.join(map(str, hooks))}"
         raise ApplyError(
             "commit-failed",
             "the update could not be committed",
             why=error.why,
-            hint="the files and the index were restored; "
-            "fix the cause, or update without --commit"
-            + (f"\nhooks that can refuse a commit here: {hooks}" if hooks else ""),
+            hint=hint,
         ) from error
     return git.run_checked("rev-parse", "HEAD").text
 
@@ -327,15 +327,6 @@ def _git_paths(git: Git) -> dict[str, Path]:
         lines = [git.run_checked("rev-parse", "--git-path", name).text for name in names]
     paths = (Path(os.path.realpath(Path(git.directory or "", line))) for line in lines)
     return dict(zip(names, paths, strict=True))
-
-
-def _restore_index(index: Path, content: bytes | None) -> None:
-    if content is None:
-        index.unlink(missing_ok=True)
-        return
-    new = index.with_name(f"{index.name}.pkgupdate")
-    new.write_bytes(content)
-    new.replace(index)
 
 
 def _cannot_commit_error(why: str, hint: str) -> PkgUpdateError:

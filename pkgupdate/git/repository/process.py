@@ -9,7 +9,8 @@ from __future__ import annotations
 
 import os
 import subprocess
-from collections.abc import Container, Iterable, Mapping
+from collections.abc import Container, Iterable, Iterator, Mapping
+from contextlib import contextmanager
 from dataclasses import dataclass
 from functools import cached_property
 from pathlib import Path
@@ -34,6 +35,18 @@ _REPOSITORY_VARIABLES = (
     "GIT_WORK_TREE",
 )
 PATHS_FROM_STDIN: Final = ("--pathspec-from-file=-", "--pathspec-file-nul")
+_RUNS_HOOKS: Final = {"add", "checkout-index", "commit", "reset", "switch", "update-index"}
+_hidden_from_hooks: list[str] = []
+
+
+@contextmanager
+def hiding_from_hooks(variables: Iterable[str]) -> Iterator[None]:
+    """Meanwhile, the commands that run the repository's hooks do not get these variables."""
+    _hidden_from_hooks[:] = variables
+    try:
+        yield
+    finally:
+        _hidden_from_hooks.clear()
 
 
 @dataclass(frozen=True, slots=True)
@@ -83,12 +96,15 @@ class Git:
         seconds: None for commands that may prompt or run hooks.
         Raises PackageError `git-missing`, or `git-failed` on a timeout.
         """
+        env = self._env
+        if _hidden_from_hooks and not _RUNS_HOOKS.isdisjoint(args):
+            env = {name: value for name, value in env.items() if name not in _hidden_from_hooks}
 
         def start() -> subprocess.CompletedProcess[bytes]:
             return subprocess.run(
                 ["git", *args],
                 cwd=self.directory,
-                env=self._env,
+                env=env,
                 input=stdin,
                 capture_output=True,
                 check=False,

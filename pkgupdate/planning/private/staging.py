@@ -6,7 +6,7 @@
     is a Kptfile, the base or the policy file, and ignored  yes, since every clone needs it
     has private values only where a Git filter hides them   yes
     has a secret, or was decrypted                          no, and nothing commits for the user
-    has another value of a private file                     yes, and the update needs a review
+    has another private value, which HEAD has nowhere       yes, if a person agrees
     loses content to a file that is not staged              no, and nothing commits for the user
 
 Once Git tracked an ignored file, a pull would overwrite the copy in another clone.
@@ -187,7 +187,23 @@ class StagingDecision:
 
     @cached_property
     def _to_review(self) -> Dependencies:
-        """The files that are staged with private values which are no secrets."""
+        """The files that are staged with values which are no secrets, but are new to Git."""
+        files = self._with_private_values
+        if not files:
+            return {}
+        # Only now is the rest of the repository worth a search.
+        texts = [text for text in self._inputs.texts if not text.is_secret]
+        values = {value for text in texts for value in (text.text, *text.origins)}
+        public = self._storage.anywhere_in_head(values)
+        if not public:
+            return files
+        earlier = [*self._work.earlier, *(value.encode(errors="replace") for value in public)]
+        informed = StagingDecision(self._storage, self._work._replace(earlier=earlier))
+        return {n: texts for n, texts in informed._with_private_values.items() if n in files}
+
+    @cached_property
+    def _with_private_values(self) -> Dependencies:
+        """The staged files with private values, no secrets, that the package has not committed."""
         held_back = {*self._with_secrets, *self._ignored_new}
         files = {name: texts for name, texts in self._dependencies.items() if name not in held_back}
         snapshot = self._work.snapshot

@@ -34,6 +34,11 @@ _Rules = Mapping[str, FileState | None]
 """The content that `.gitignore` and `.gitattributes` files are assumed to have."""
 
 _PUBLIC_COMMITS: Final = ("HEAD", "MERGE_HEAD", "CHERRY_PICK_HEAD", "REBASE_HEAD", "REVERT_HEAD^")
+_FILES_WITH_TEXT: Final = (
+    *("grep", "-l", "-z", "-F", "-f", "-"),
+    *("--full-name", "--no-color", "--no-recurse-submodules"),
+)
+_PARTIAL_CLONE_SETTINGS: Final = r"^(remote\..*\.promisor|extensions\.partialclone)$"
 
 
 class Storage:
@@ -80,6 +85,10 @@ class Storage:
     def parent_policies(self) -> KnownText:
         """Return what HEAD has of the policy files that the package inherits."""
         return KnownText(())
+
+    def anywhere_in_head(self, values: Collection[str]) -> set[str]:
+        """Return those of the values that any file of HEAD has in plain text."""
+        return set()
 
 
 class WorkTree(Storage):
@@ -185,6 +194,22 @@ class WorkTree(Storage):
         names = (f"HEAD:{path_in(folder, name)}" for folder in folders for name in POLICY_FILES)
         blobs = self._checkout.read_blobs(names)
         return KnownText(decode_lenient(blob) for blob in blobs.values() if b"customize" in blob)
+
+    def anywhere_in_head(self, values: Collection[str]) -> set[str]:
+        """Return those of the values that any file of HEAD has in plain text."""
+        lines = {line.strip() for value in values for line in plain_lines(value)} - {""}
+        if not (lines and self.is_repository):
+            return set()
+        # A partial clone would fetch each blob for a search of HEAD, so only the checked-out files
+        # are searched there. The work tree has decrypted files too, so the blobs decide.
+        checkout, patterns = self._checkout, os.fsencode("\n".join(lines))
+        is_partial = checkout.search_output("config", "--get-regexp", _PARTIAL_CLONE_SETTINGS)
+        scope = ("--", ":/") if is_partial else ("HEAD", "--", ":/")
+        listing = checkout.search_output(*_FILES_WITH_TEXT, *scope, stdin=patterns)
+        names = filter(None, os.fsdecode(listing).split("\0"))
+        blobs = checkout.read_blobs(f"HEAD:{name}" if is_partial else name for name in names)
+        in_head = KnownText(map(decode_lenient, blobs.values()), decodes=False)
+        return {value for value in values if value in in_head}
 
     def _public_commits(self) -> list[str]:
         """A stash is none of them: it holds work that nobody has decided to commit."""
