@@ -247,7 +247,7 @@ class Resolver:
         findings = self._findings(self.readings.ours, package, inner)
         broken = {site.path(f.file) for f in findings if f.code is not Code.DUPLICATE_RESOURCE}
         before, self.readings = self.readings, merge.result(self._resolved, broken)
-        for warning in merge.conflicts_over_moves:
+        for warning in merge.doubts:
             self._warn(package, f"{warning.file}: {warning.text}. {warning.hint}")
         for text in stash_warnings(self._git, self.state, site, merge):
             self._warn(package, text)

@@ -11,7 +11,7 @@ from collections.abc import Iterable, Mapping, Set
 from dataclasses import replace
 from functools import cached_property
 from pathlib import Path
-from typing import NamedTuple, TypeAlias
+from typing import Final, NamedTuple, TypeAlias
 
 from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.errors import DocumentError
@@ -39,6 +39,9 @@ from pkgupdate.planning.tracking.definitions import definitions_in_tree, may_def
 from pkgupdate.util.package_site import site_among
 
 Files: TypeAlias = Mapping[str, FileState | None]
+_GUESS: Final = "heuristic-match"
+_SUCCESSORS: Final = ("deleted-returns", "possible-rename")
+_DECIDE_GUESS: Final = "If they are not the same, do not take that change along."
 
 
 class WholeMerge:
@@ -69,7 +72,7 @@ class WholeMerge:
         self._root, self._package, self._inner = root, package, inner
         self._sides, self._current, self._policy, self._winner = sides, current, policy, winner
         self._site = site_among(package, sides.local.entries)
-        self.conflicts_over_moves: list[MergeWarning] = []  # those that `result` leaves open
+        self.doubts: list[MergeWarning] = []  # why `result` leaves some conflicts of Git open
 
     @cached_property
     def updates(self) -> TwoUpdates | None:
@@ -134,7 +137,8 @@ class WholeMerge:
         paths = self._with_linked_files(wanted) - self._with_linked_files(resolved)
         if self._paths_of_moved_resources:  # Git may have merged the file, but not its entry
             paths |= set(filter(is_kustomization, self._changed_paths)) - resolved
-        readings = self._merge_files(self._bases, branches, paths, self._current)
+        if_settled = self._open_yaml_paths - self._with_linked_files(resolved) - paths
+        readings = self._merge_files(self._bases, branches, paths, self._current, if_settled)
         if self._former_folder:  # Git leaves a file there if it does not recognize its move
             moved = dict.fromkeys({*map(self._former_path, paths)} - resolved)
             readings = Readings(*(tree.with_files(moved) for tree in readings))
@@ -191,9 +195,15 @@ class WholeMerge:
         added = self.base.entries.keys() - original.entries.keys() - theirs.entries.keys()
         return added & ours.entries.keys()
 
-    def _files_with(self, resource_id: str) -> set[str]:
-        by_file = self._resources_by_file
-        return {path for path in by_file if resource_id in map(str, by_file[path])}
+    def _files_of_doubt(self, warning: MergeWarning) -> set[str]:
+        """Return the files of the resource that was guessed, or that a value moved from."""
+        by_file, own_file = self._resources_by_file, self._site.path(warning.file)
+        if warning.check == _GUESS:
+            return self._with_linked_files({own_file})
+        if warning.related:
+            return {path for path in by_file if warning.related in map(str, by_file[path])}
+        # The warning is at the old location, or the value came from a file without resources.
+        return {own_file, *(path for path in self._changed_paths if not by_file.get(path))}
 
     def _former_path(self, path: str) -> str:
         return self._former_folder + path.removeprefix(self._site.folder)
@@ -221,6 +231,12 @@ class WholeMerge:
             for path in base | theirs | ours
         }
         return with_resources | (paths & self._paths_of_moved_resources) | deleted_and_moved
+
+    @property
+    def _open_yaml_paths(self) -> set[str]:
+        """The conflicts that the driver may have left, because it sees only one file."""
+        paths = filter(is_yaml, self._current.open_paths & self._changed_paths)
+        return {path for path in paths if all(_has_fields(tree, path) for tree in self._sides)}
 
     @cached_property
     def _changed_paths(self) -> set[str]:
@@ -279,20 +295,30 @@ class WholeMerge:
         return with_linked(paths, links)
 
     def _merge_files(
-        self, bases: Readings, branches: Readings, paths: Set[str], current: Readings
+        self,
+        bases: Readings,
+        branches: Readings,
+        paths: Set[str],
+        current: Readings,
+        if_settled: Set[str] = frozenset(),
     ) -> Readings:
-        """Merge the package, and take these files from the result."""
-        if not paths:
+        """Merge the package, and take these files from the result.
+
+        if_settled: further files to take, unless they have a collision.
+        """
+        if not (paths or if_settled):
             return current
-        theirs, ours, lost_moves = self._merge_from_each(bases, branches)
+        theirs, ours, doubts = self._merge_from_each(bases, branches)
+        settled = {self._site.path(name) for name in ours if theirs[name] == ours[name]}
+        paths |= if_settled & settled
         if self.preferred_side:
             theirs = ours = theirs if self.preferred_side == "theirs" else ours
-        elif lost_moves and not self._needs_all_files:
-            # Git's conflict is all that is left of a change which this merge would lose.
-            settled = {self._site.path(name) for name in ours if theirs[name] == ours[name]}
-            for warning in lost_moves:
-                if conflicts := self._files_with(warning.related) & current.open_paths:
-                    self.conflicts_over_moves.append(warning)
+        elif doubts and not self._needs_all_files:
+            # Git's conflict is all that is left of a change which this merge may lose or misplace.
+            for warning in doubts:
+                if conflicts := self._files_of_doubt(warning) & current.open_paths:
+                    hint = _DECIDE_GUESS if warning.check == _GUESS else warning.hint
+                    self.doubts.append(warning._replace(hint=hint))
                     paths -= self._with_linked_files(conflicts & settled)
         before = [tree.only(paths) for tree in current]
         names = [
@@ -355,22 +381,30 @@ def _comments(text: str) -> Counter[str]:
 
 
 class _BothWays(NamedTuple):
-    """Every file of any side, with their side winning collisions, and with ours."""
+    """Every file of any side, with their side winning collisions, and with ours.
+
+    doubts: the warnings about lost moves, guesses and successors.
+    """
 
     theirs: Files
     ours: Files
-    lost_moves: list[MergeWarning]
+    doubts: list[MergeWarning]
 
 
 def _merge_both_ways(sides: Sides[Tree], policy: Policy) -> _BothWays:
-    lost_moves: list[MergeWarning] = []
+    doubts: list[MergeWarning] = []
     locks = (KPTFILE, BASE_FILE)
     rest: Sides[Tree] = sides.map(lambda tree: FilteredTree(tree, lambda path: path not in locks))
 
     def merge_rest(policy: Policy) -> tuple[Files, list[Decision]]:
-        policy = replace(policy, warning_rules=rules_enabling_only(MOVED_VALUE))
+        policy = replace(
+            policy, warning_rules=rules_enabling_only(MOVED_VALUE, _GUESS, *_SUCCESSORS)
+        )
         merged = merge_trees(rest, policy=policy, is_root=False)
-        lost_moves.extend(warning for warning in merged.warnings if warning not in lost_moves)
+        for warning in merged.warnings:
+            has_source = warning.related or warning.check not in _SUCCESSORS
+            if has_source and warning not in doubts:
+                doubts.append(warning)
         return {change.path: change.after for change in merged.changes}, merged.decisions
 
     their_changes, our_changes, _ = merge_with_each_winner(merge_rest, policy)
@@ -380,7 +414,7 @@ def _merge_both_ways(sides: Sides[Tree], policy: Policy) -> _BothWays:
     for name in locks:
         states = Sides(*(read_file_state(tree, name) for tree in sides))
         theirs[name], ours[name] = _merge_lock_file(name, states, policy)
-    return _BothWays(theirs, ours, lost_moves)
+    return _BothWays(theirs, ours, doubts)
 
 
 def _file_names(trees: Iterable[Tree]) -> set[str]:
