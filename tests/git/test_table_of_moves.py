@@ -35,18 +35,18 @@ map-key-renamed            rr  rr  rr  rr  rr    rr  rr  rr  rr  rr
 own-key-renamed            rr  rr  rr  rr  rr    rr  rr  rr  rr  rr
 labels-to-annotations      rr  rr  oo  rr  rr    rr  rr  cc  cc  rr
 sidecar-to-init            rr  rr  rr  rr  rr    cc  cc  cc  cc  rr
-lone-container-renamed     cc  cc  cc  cc  ..    cc  cc  cc  cc  ..
-sidecar-renamed            cc  cc  cc  cc  rc    cc  cc  cc  cc  rr
+lone-container-renamed     cc  cc  cc  cc  ..    cc  rr  cc  cc  ..
+sidecar-renamed            cc  cc  cc  cc  rc    cc  rr  cc  cc  rr
 sidecar-to-daemonset-file  rr  rr  rr  rr  rr    rr  rr  rr  rr  --
 env-to-configmap           rr  rr  oo  rr  rr    rr  rr  oo  rr  rr
-env-to-configmap-file      rr  rr  oo  rr  rr    rr  rr  oo  --  --
+env-to-configmap-file      rr  rr  oo  rr  rr    rr  rr  oo  rr  rr
 chart-to-source            rr  rr  rr  rr  rr    rr  rr  rr  rr  rr
-chart-to-source-file       rr  rr  rr  rr  rr    rr  rr  rr  rr  --
+chart-to-source-file       rr  rr  rr  rr  rr    rr  rr  rr  rr  rr
 keys-to-configmap          rr  rr  oo  rr  rr    rr  rr  cc  cc  rr
-keys-to-configmap-file     rr  rr  oo  rr  rr    rr  rr  oo  --  --
-values-to-text-file        rr  rr  rr  rr  rr    rr  rr  rr  rr  --
+keys-to-configmap-file     rr  rr  oo  rr  rr    rr  rr  oo  rr  --
+values-to-text-file        rr  rr  rr  rr  rr    rr  rr  rr  rr  rr
 deployment-to-statefulset  rr  rr  rr  rr  rr    cc  cc  cc  cc  rr
-configmap-to-secret        rr  rr  -r  rr  rr    rr  cc  cc  cc  rr
+configmap-to-secret        rr  rr  rr  rr  rr    rr  cc  cc  cc  rr
 resource-renamed           cc  cc  cc  cc  rc    cc  cc  cc  cc  rr
 """
 CELLS = {move: "".join(cells) for move, *cells in map(str.split, TABLE.splitlines()[3:])}

@@ -202,14 +202,21 @@ def note_refused_match(decisions: Iterable[Decision], match: MatchedBy) -> list[
     """Name a refused match in the decisions about a file or resource.
 
     An upstream change that is withheld from a seemingly deleted one becomes a collision.
+    So does a protected one that would stay beside its seeming successor.
     """
     note = f"the {match.side} {match.new} may be the original {match.old}, but matching is exact"
     return [
-        d._replace(kind=Kind.COLLISION, note=note)
-        if d.kind is Kind.COLLISION or d.rule is Rule.EDIT_DELETE
-        else d
+        d._replace(kind=Kind.COLLISION, note=note) if _depends_on_refused_match(d) else d
         for d in decisions
     ]
+
+
+def _depends_on_refused_match(decision: Decision) -> bool:
+    is_protected_from_deletion = (
+        decision.rule is Rule.PROTECTED and decision.is_whole and decision.upstream is MISSING
+    )
+    is_withheld = decision.rule is Rule.EDIT_DELETE or is_protected_from_deletion
+    return decision.kind is Kind.COLLISION or is_withheld
 
 
 def describe_versions(old: Value, new: Value) -> tuple[str, str]:

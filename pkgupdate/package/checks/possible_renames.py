@@ -81,7 +81,8 @@ def readded_deleted_resources(ctx: CheckContext) -> Iterator[Finding]:
             if old and new.path not in reported():
                 name = _resource_name(old)
                 message = f"is added, and resembles `{name}`, which was deleted locally"
-                yield Finding(Place(new.path, str(new.identity)), message)
+                place = Place(new.path, str(new.identity))
+                yield Finding(place, message, related=str(old.identity))
 
 
 def _resembled_resource(

@@ -222,6 +222,24 @@ def has_unmatched_resources(ctx: CheckContext) -> bool:
     return any(merged.unit.original and not all(merged.unit) for merged in ctx.merged)
 
 
+def both_sides_remove_resource(ctx: CheckContext) -> bool:
+    """Require an original resource that neither side has."""
+    return any(merged.unit.original and not any(merged.unit[1:]) for merged in ctx.merged)
+
+
+def withholds_deletion(ctx: CheckContext) -> bool:
+    """Require a resource that upstream removed, and that the policy or the user keeps."""
+    return any(d.is_whole and d.overruled and d.upstream is MISSING for d in ctx.decisions)
+
+
+def may_replace_unlisted(ctx: CheckContext) -> bool:
+    """Require a removed and an added resource, and a kustomization with local edits."""
+    changes = ctx.changed_resources
+    if not (changes.removed and changes.added):
+        return False
+    return _has_edits(ctx, ctx.original.kustomization_files)
+
+
 def may_break_pipeline(ctx: CheckContext) -> bool:
     """Require a `configPath`, and a file of either side that the result lacks."""
     kptfiles = filter(is_kptfile, ctx.result.paths)

@@ -5,7 +5,7 @@ The collision is reported at the old resource; these warnings are at the new one
 
 The team raised the memory of the Deployment `db`. Upstream deletes it, and adds:
 
-    a StatefulSet `db`                                         a warning
+    a StatefulSet `db`                                         a warning: a related kind
     a Deployment `store`, 60% of whose strings `db` had        a warning
     a Deployment `db-primary`, 25% of whose strings `db` had   a warning, as the names are related
     a Job `backup` with the same strings                       nothing: another kind and name
@@ -33,6 +33,7 @@ from pkgupdate.package.checks.possible_renames import MAX_PAIRS, new_resources
 from pkgupdate.package.load.normalize import without_fetch_metadata
 from pkgupdate.package.load.resource import Resource
 from pkgupdate.package.model.identity import document_identity
+from pkgupdate.package.model.related_kinds import may_replace
 from pkgupdate.package.similarity import string_features, value_features
 from pkgupdate.references.fields import value_at_path
 from pkgupdate.references.image_ref import base_name, parse_image
@@ -65,6 +66,8 @@ def superseded_resources(ctx: CheckContext) -> Iterator[Finding]:
             if new.is_named and new.identity != old.identity
             if not ctx.finder.are_configs_of_other_packages(old, new, is_local=is_local)
         ]
+        if is_local and _differs_only_in_metadata(old, edited):  # such as a version label
+            candidates = [new for new in candidates if not _is_related_namesake(old, new)]
         for new in _find_successors(old, decision, candidates):
             warning = _replacement_warning(new, decision, _name_edits(old, edited, decision))
             # Whoever repeats upstream's new selector in a running workload cannot apply it.
@@ -73,6 +76,20 @@ def superseded_resources(ctx: CheckContext) -> Iterator[Finding]:
             yield warning
     for merged in ctx.merged:
         yield from _superseded_containers(merged)
+
+
+def _is_related_namesake(old: Resource, new: Resource) -> bool:
+    return bool(old.identity and new.identity and may_replace(old.identity, new.identity))
+
+
+def _differs_only_in_metadata(old: Resource, edited: Resource) -> bool:
+    try:
+        before, after = (resource.part.document.data for resource in (old, edited))
+    except DocumentError:
+        return False
+    if not (isinstance(before, dict) and isinstance(after, dict)):
+        return False
+    return {**before, "metadata": None} == {**after, "metadata": None}
 
 
 def _selector(workload: Resource) -> MaybeValue:
@@ -111,15 +128,15 @@ def _find_successors(
 
 
 def _is_successor(old: Resource, new: Resource) -> bool:
-    """Heuristic: a workload of the same name, or a resource made mostly of the old one's strings.
+    """Heuristic: a related kind of the same name, or a resource mostly of the old one's strings.
 
     Another kind needs a name that contains the other name.
     """
     assert old.identity and new.identity
+    if _is_related_namesake(old, new):
+        return True
     old_name, new_name = old.identity.name, new.identity.name
     before, after = _content_features(old), _content_features(new)
-    if old_name == new_name and _has_containers(before) and _has_containers(after):
-        return True  # such as a Deployment that became a StatefulSet
     if _resource_kind(old) != _resource_kind(new) and not shares_words(old_name, new_name):
         return False
     is_related = not set(old_name.split("-")).isdisjoint(new_name.split("-"))
@@ -182,8 +199,8 @@ def _superseded_containers(merged: Merged) -> Iterator[Finding]:
             continue
         old = decision.original
         # A withheld deletion is no collision, so nothing else would ask for a review.
-        may_replace = _has_same_image if decision.kind is Kind.WITHHELD else _is_next_container
-        for new in (new for new in added if may_replace(old, new)):
+        is_next = _has_same_image if decision.kind is Kind.WITHHELD else _is_next_container
+        for new in (new for new in added if is_next(old, new)):
             old_name, new_name = (value_at_path(container, "name") for container in (old, new))
             message = (
                 f"the added container `{new_name}` may replace `{old_name}`, "

@@ -64,10 +64,12 @@ def match_resource_versions(
     config_paths: Sides[Mapping[str, str]] = _NO_PATHS,
     sources: PackageVersions | None = None,
     renamed: Sides[RenamedFiles] = _NONE_RENAMED,
+    is_protected: Callable[[Resource], bool] = lambda resource: False,
 ) -> ResourceMatching:
     """Group the versions of each resource. See `ResourceMatcher` for most arguments.
 
     setters: returns the setter values that apply to a local file.
+    is_protected: a protection is at stake like a local edit, so it counts as one.
     """
 
     def make_matcher(side: int) -> ResourceMatcher:
@@ -84,9 +86,18 @@ def match_resource_versions(
         ).run_passes(NAME_PASSES)
 
     upstream, local = make_matcher(1), make_matcher(2)
-    upstream.edited = {old for old in upstream.removed_items() if _is_changed(old, local, setters)}
+
+    def is_changed_locally(old: Resource) -> bool:
+        return (
+            _is_changed(old, local, setters) or is_protected(old) or is_protected(local.pairs[old])
+        )
+
+    def is_changed_upstream(old: Resource) -> bool:
+        return _is_changed(old, upstream, _no_setters)
+
+    upstream.edited = set(filter(is_changed_locally, upstream.removed_items()))
     upstream.run_passes(MOVE_PASSES)
-    local.edited = {old for old in local.removed_items() if _is_changed(old, upstream, _no_setters)}
+    local.edited = set(filter(is_changed_upstream, local.removed_items()))
     for old in local.run_passes(MOVE_PASSES).removed_items():
         is_changed = old in local.edited or upstream.pairs[old].path != old.path
         # Where the rest of a removed file went decides where its entry and its additions go.
@@ -101,9 +112,9 @@ def match_resource_versions(
     added = _match_additions(arriving, upstream, local)
     guesses = {
         m.pairs[old]: m.evidence[old]
-        for m, other, runs in ((upstream, local, setters), (local, upstream, _no_setters))
+        for m, carries_change in ((upstream, is_changed_locally), (local, is_changed_upstream))
         for old in m.heuristic_matches()
-        if _is_changed(old, other, runs)
+        if carries_change(old)
     }
     return _build_matching(upstream, local, added)._replace(guesses=guesses)
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
+from functools import partial
 from typing import TYPE_CHECKING, NamedTuple
 
 from pkgupdate.merge.decisions import Decision, Kind, MatchedBy, Subject
@@ -123,6 +124,7 @@ def _with_matched_resources(loaded: Loaded, matched: Matched, pool: list[str]) -
         sources=sources,
         renames="position" if policy.refinements.follows_contents else "none",
         renamed=renamed,
+        is_protected=partial(_is_protected, policy),
     )
     units, unit_guesses = matching.units, {}
     if matching.guesses:
@@ -142,6 +144,11 @@ def _with_matched_resources(loaded: Loaded, matched: Matched, pool: list[str]) -
         successors=successors,
         renamed_files=renamed_files,
     )
+
+
+def _is_protected(policy: Policy, resource: Resource) -> bool:
+    place = str(resource.identity or ""), resource.path
+    return any(target.names(*place) for target in policy.protected)
 
 
 def _paths_of_renamed_files(pool: list[str], renamed: Sides[RenamedFiles]) -> list[Sides[str]]:
