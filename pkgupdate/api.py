@@ -209,11 +209,12 @@ def adopt(
     dry_run: bool = False,
     chart: str | None = None,
     whole_folder: bool = False,
+    remember: bool | None = None,
     **options: Any,
 ) -> Adoption:
     """Find the upstream version that a copy came from, and record it in a Kptfile.
 
-    original: use this ref instead of searching. chart, whole_folder, options: as for
+    original: use this ref instead of searching. chart, whole_folder, remember, options: as for
     `pkgupdate adopt`. Raises PkgUpdateError, such as `base-not-found`.
     """
     from pkgupdate.operations.adopt.copy import RuleStore
@@ -227,10 +228,10 @@ def adopt(
         source_address(address, chart, ui.source) or address,
         ui.run,
         ui.package_settings(ui.load_config(Path(package))),
-        ui.request,
+        ui.request._replace(remember=bool(remember)),
         dry_run=dry_run,
         whole_folder=whole_folder,
-        rule_store=RuleStore.NOWHERE if options.get("remember") is False else RuleStore.KPTFILE,
+        rule_store=RuleStore.NOWHERE if remember is False else RuleStore.KPTFILE,
     )
 
 

@@ -144,6 +144,10 @@ class Rule(StrEnum):
     """A function of the pipeline made the change, before or after the merge."""
     CUSTOMIZED = "customized"
     """The change follows from `customize` rules that are new, changed or remembered."""
+    PIN = "pin"
+    """A local tag that had upstream's previous version follows upstream."""
+    CHART_VERSION = "chart-version"
+    """A forked chart's own version was raised, because its deployer waits for a new one."""
 
 
 class Then(StrEnum):
@@ -321,7 +325,7 @@ class Decision(NamedTuple):
     @property
     def is_beside_merge(self) -> bool:
         """Whether neither side made this change. `upstream` then holds the new value too."""
-        return self.rule in (Rule.RENDERED, Rule.CUSTOMIZED)
+        return self.rule in (Rule.RENDERED, Rule.CUSTOMIZED, Rule.CHART_VERSION)
 
     @property
     def is_overridden(self) -> bool:

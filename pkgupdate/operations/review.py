@@ -80,7 +80,8 @@ def review_update(  # noqa: C901
 
     def request(choices: Choices) -> UpdateRequest:
         # Only the first merge looks up who set each value.
-        return ui.request._replace(ref=ref, root=root, recorded=recorded, trace_all=not choices)
+        for_page = ui.request._replace(offers_pins=True, trace_all=not choices)
+        return for_page._replace(ref=ref, root=root, recorded=recorded)
 
     with Repositories(ui.run) as repositories:
         made: tuple[str, Choices, Plan] | None = None

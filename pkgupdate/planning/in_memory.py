@@ -25,11 +25,14 @@ from pkgupdate.upstream.remote import is_non_git_source
 from pkgupdate.util.garbage import collect_after
 
 if TYPE_CHECKING:
+    from collections.abc import Callable
+
     from pkgupdate.merge.sides import Sides
     from pkgupdate.package.changes import FileChange
     from pkgupdate.planning.checkout import Checkout
     from pkgupdate.planning.fetch_and_merge import Planner
     from pkgupdate.planning.findings.deployment import CheckBuilds
+    from pkgupdate.planning.late_edits import Checked
     from pkgupdate.planning.merging import Narrow
     from pkgupdate.planning.private.inputs import Repeat, Work
     from pkgupdate.planning.repositories import Repositories
@@ -138,7 +141,13 @@ def draft_plan(
     def repeat(local: Tree, snapshot: Snapshot | None) -> list[FileChange]:
         again = request._replace(snapshot=snapshot, deferred=None)
         planner, protected = make_planner(local, again)
-        return _plan_with(planner, local, protected, again, repositories, files_only=True).changes
+        repeated = _plan_with(planner, local, protected, again, repositories, files_only=True)
+        for edit in plan.late_edits:  # only the checks find these, and they are not repeated
+            from pkgupdate.planning.field_edits import apply_file_edit
+
+            if edit.decision.file in planner.workspace:
+                apply_file_edit(repeated, planner.workspace, edit)
+        return repeated.changes
 
     planner, protected = make_planner(tree, request)
     plan = _plan_with(planner, tree, protected, request, repositories, check_builds)
@@ -221,23 +230,45 @@ def _plan_with(
     if request.deferred:
         known = set(plan.warnings)
         plan.packages[0].warnings += (w for w in request.deferred.warnings if w not in known)
-    from pkgupdate.planning.findings.plan_checks import check_files, check_held_images, check_users
+    from pkgupdate.planning.late_edits import LateEdits
 
-    check_files(plan, workspace, planner.package(""), log, settings, request)
+    if settings.build is None or log.is_partial:
+        check_builds = None
+    show_build = partial(show_step, "building what uses")
+    check = partial(_check, planner, tree, settings, request, check_builds, show_build)
+    # A finding may call for a further edit, such as raising a pin; the checks then run again.
+    plan = LateEdits(plan, planner, settings, check).checked_plan(offers_pins=request.offers_pins)
+    show_step("preparing the report of", f"{len(plan.changes):,} changed files")
+    return plan
+
+
+def _check(
+    planner: Planner,
+    tree: Tree,
+    settings: PackageSettings,
+    request: UpdateRequest,
+    check_builds: CheckBuilds | None,
+    show_build: Callable[[str], None],
+    plan: Plan,
+) -> Checked:
+    from pkgupdate.planning.findings.plan_checks import check_files, check_held_images, check_users
+    from pkgupdate.planning.late_edits import Checked
+
+    log = planner.merger.log
+    check_files(plan, planner.workspace, planner.package(""), log, settings, request)
 
     if settings.versions.range and plan.warnings:
         _name_version_in_render_hints(plan)
 
     # Build last, because the output of a build can confirm or clear a warning about the files.
     builds = None
-    if settings.build is None or log.is_partial:
-        check_builds = None
-    if check_builds:
-        show_build = partial(show_step, "building what uses")
+    if check_builds and not request.builds_only_for_pins:
         builds = check_users(plan, tree, request.package, log.sides, check_builds, show_build)
-    check_held_images(plan, planner, settings, builds, check_builds)
-    show_step("preparing the report of", f"{len(plan.changes):,} changed files")
-    return plan
+    for_pins = request.builds_only_for_pins
+    held = check_held_images(
+        plan, planner, settings, builds, check_builds, builds_only_for_pins=for_pins
+    )
+    return Checked(plan, builds, held)
 
 
 def _show_step(repositories: Repositories, package: str, step: str, detail: str) -> None:

@@ -37,6 +37,7 @@ from pkgupdate.package.model.subpackages import find_kptfile
 from pkgupdate.package.package_merge import merge_trees
 from pkgupdate.package.tree import DiskTree, MemoryTree, Tree, read_file_state
 from pkgupdate.planning.checkout import Checkout
+from pkgupdate.planning.findings.deployment import PlannedFiles, check_deployment
 from pkgupdate.planning.in_memory import (
     decide_staging_in_checkout,
     draft_plan,
@@ -49,6 +50,7 @@ from pkgupdate.planning.previous_files import PreviousFiles, find_last_update
 from pkgupdate.planning.rendering.unrendered import PENDING_CHECK, RENDER_ONCE
 from pkgupdate.planning.repositories import Repositories
 from pkgupdate.planning.resource_merge import merge_with_settings
+from pkgupdate.planning.tracking.package import LocalPackage
 from pkgupdate.planning.trees import changed_tree, changes_between, may_have_mutators
 from pkgupdate.planning.update_options import PackageSettings, RunOptions, UpdateRequest
 from pkgupdate.planning.upstream_directory import located_kptfile
@@ -62,6 +64,7 @@ from pkgupdate.util.lines import lines_of
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator, Sequence
 
+    from pkgupdate.builds.findings import BuildReport
     from pkgupdate.merge.decisions import Choice, Choices, Decision, DecisionKey
     from pkgupdate.merge.warnings import MergeWarning
     from pkgupdate.package.changes import PackageMerge
@@ -108,6 +111,8 @@ class LastUpdate:
             moved=self._followed_renames(kptfile),
             original=recorded.get(ORIGINAL),
             accept_upstream=ACCEPT_UPSTREAM in recorded,
+            offers_pins=True,
+            builds_only_for_pins=True,
         )
 
     def _followed_renames(self, after: Kptfile) -> dict[str, str]:
@@ -395,11 +400,23 @@ class LastUpdate:
         if plan is None:
             settings = self._settings._replace(policy=policy)
             with Repositories(self._run) as repositories:
-                plan = plan_tree(self.before, settings, self._request, repositories)
+                plan = plan_tree(
+                    self.before,
+                    settings,
+                    self._request,
+                    repositories,
+                    check_builds=self._check_builds,
+                )
+            root = plan.packages[0]
+            root.decisions = list(map(_pin_as_collision, root.decisions))
             self._plans.append((replace(policy, choices=dict(policy.choices)), plan))
         # Callers replace the decisions, and add notes.
         packages = [replace(package) for package in plan.packages]
         return replace(plan, packages=packages, notes=list(plan.notes))
+
+    def _check_builds(self, planned: PlannedFiles) -> BuildReport | None:
+        package = LocalPackage(self._root)
+        return check_deployment(package.checkout, package.repository, planned, self._settings, {})
 
     def changes_for_answers(self, answers: Choices) -> list[FileChange]:
         """Return the changes that apply these answers to the current files."""
@@ -450,6 +467,11 @@ class LastUpdate:
         write_manual_values(results, now, [d.as_merged for d in plan.decisions], answers)
         changes = (FileChange(path, now.file_state(path), after) for path, after in results.items())
         return [change for change in changes if change.before != change.after]
+
+
+def _pin_as_collision(decision: Decision) -> Decision:
+    """A pin that holds an image is asked like a collision of the local tag with upstream's."""
+    return decision._replace(kind=Kind.COLLISION) if decision.merge_rule is Rule.PIN else decision
 
 
 def _edits_beside_answers(merge: PackageMerge, plan: Plan, answers: Choices) -> Choices:

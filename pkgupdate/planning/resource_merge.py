@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, NamedTuple
 
+from pkgupdate.util.file_names import CHART_FILE
+
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping
     from pathlib import Path
@@ -30,6 +32,8 @@ class MergeSettings(NamedTuple):
     fetched_names: FetchedNames | None = None
     """What the resources were called before a pipeline ran on the sides, if one did."""
     finds_neighbours: bool = False
+    updates_root: bool = False
+    """The sides are the package that is updated, and not a subpackage or a first fetch."""
 
 
 def parent_setter_values(root: Path | None) -> Mapping[str, str]:
@@ -81,7 +85,7 @@ def merge_with_settings(
     merging = MergeSettings(
         settings.policy, settings.schema_entries, settings.merge_comments, Setters(above, above)
     )
-    merge = resource_merge(sides, merging)
+    merge = resource_merge(sides, merging._replace(updates_root=True))
     return keep_local_policy(merge, sides.local, has_policy=bool(settings.policy_files))
 
 
@@ -91,6 +95,11 @@ def resource_merge(sides: Sides[Tree], settings: MergeSettings) -> PackageMerge:
     from pkgupdate.package.package_merge import merge_trees
     from pkgupdate.planning.inventories import without_upstream_inventories
 
+    is_plain_merge = settings.policy.kpt_compat or settings.policy.merges_branches
+    if settings.updates_root and not is_plain_merge and CHART_FILE in sides.local.entries:
+        from pkgupdate.planning.forks.merge_view import with_fork_version, with_one_sided_locks
+
+        sides = with_one_sided_locks(with_fork_version(sides))
     return merge_trees(
         without_upstream_inventories(sides),
         policy=settings.policy,

@@ -211,6 +211,8 @@ class UpdateRequest(NamedTuple):
     snapshot: replaces the download and the stored base, to repeat an update without its secrets.
     is_intermediate: the caller merges the result further, and refuses unusable values only then.
     looks_for_newer: an up-to-date package's report names upstream's later versions.
+    offers_pins: each pin that holds an image gets a decision, which an answer can reverse.
+    builds_only_for_pins: the builds only serve to find those in the package's own overlays.
     walk_start: in a step of a walk, the upstream commit at which the walk began.
     """
 
@@ -229,6 +231,8 @@ class UpdateRequest(NamedTuple):
     after_merge: Callable[..., PackageMerge] | None = None
     planned: Mapping[Path, Sequence[FileChange]] = {}
     is_one_of_several: bool = False
+    offers_pins: bool = False
+    builds_only_for_pins: bool = False
     trace_kept: bool = False
     trace_all: bool = False
     trace_sources: bool = False

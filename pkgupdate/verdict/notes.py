@@ -88,6 +88,8 @@ class Note(Enum):
     CHART_PARTLY_RENDERED = "chart-partly-rendered", _INFORMATION
     CHART_OUTPUT_PRIVATE = "chart-output-private", _INFORMATION
     CHART_NO_LONGER_RENDERS = "chart-no-longer-renders", _INFORMATION
+    CHART_VERSION_STAYS = "chart-version-stays", ReasonName.NOT_APPLIED
+    DEPENDENCY_IS_STALE = "dependency-is-stale", ReasonName.NOT_APPLIED
     OTHER_HELM_VERSION = "other-helm-version", ReasonName.NOT_CHECKED
 
     # `customize` rules

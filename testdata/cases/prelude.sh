@@ -192,6 +192,6 @@ chart_upstream() {
 # helm_release VALUE...: print a HelmRelease of the chart in the folder `app`.
 helm_release() {
   printf 'apiVersion: helm.toolkit.fluxcd.io/v2\nkind: HelmRelease\nmetadata:\n  name: notes\n  namespace: apps\nspec:\n'
-  printf '  chart:\n    spec:\n      chart: ./app\n      sourceRef: {kind: GitRepository, name: flux-system}\n  values:\n'
+  printf '  chart:\n    spec:\n      chart: ./app\n      reconcileStrategy: Revision\n      sourceRef: {kind: GitRepository, name: flux-system}\n  values:\n'
   printf '    %s\n' "$@"
 }

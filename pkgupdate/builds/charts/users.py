@@ -68,6 +68,7 @@ class ChartUser(NamedTuple):
     overlay: the folder that deploys it, if it is deployed in several ways.
     unknown: the sources of values that `release` lacks, in words.
     inputs: the files that its values may come from. sync: None unless Argo CD deploys it.
+    waits_for_version: it gets a changed chart only once that has a new version.
     """
 
     kind: str
@@ -78,6 +79,7 @@ class ChartUser(NamedTuple):
     unknown: tuple[str, ...] = ()
     inputs: frozenset[str] = frozenset()
     sync: SyncPolicy | None = None
+    waits_for_version: bool = False
 
     @property
     def values(self) -> dict[str, Any]:
@@ -198,7 +200,10 @@ class _UserReader:
             merged.defaults,
             checks_schema=not value_at_path(data, "spec.upgrade.disableSchemaValidation"),
         )
-        return _user(HELM_RELEASE, written.name, written, release, merged)
+        user = _user(HELM_RELEASE, written.name, written, release, merged)
+        chart = value_at_path(data, "spec.chart.spec")
+        follows_commits = value_at_path(chart, "reconcileStrategy") == "Revision"
+        return user._replace(waits_for_version=bool(chart) and not follows_commits)
 
     def applications(self) -> Iterator[ChartUser]:
         for written in self._resources_with(ARGO_API):

@@ -86,8 +86,9 @@ class _Chart:
         for pin, raised in self._pins(use):
             running = [c for c in rendered.kept if comes_from(c.image, pin.image)]
             explained.update(running)
-            if held := next(filter(rendered.may_be_held, running), None):
-                yield self._pinned_value(use, pin, held.image, raised)
+            if held := list(filter(rendered.may_be_held, running)):
+                finding = self._pinned_value(use, pin, held[0].image, raised)
+                yield finding._replace(containers=tuple(container.place for container in held))
         for container, found in rendered.held.items():
             if container not in explained:
                 yield self._pinned_template(use, container, found.missed.images)
@@ -116,7 +117,8 @@ class _Chart:
         else:
             file, keys = path_in(self._folder, CHART_FILE), ("appVersion",)
             remedy = replace_version(f"`{file}`", pin.image, raised, "`appVersion`")
-        return self._finding(use, file, image, raised, remedy)._replace(path=keys)
+        finding = self._finding(use, file, image, raised, remedy)
+        return finding._replace(path=keys, previous=raised.old, pinned_in=finding.file)
 
     def _pinned_template(self, use: ChartUse, container: Container, raised: Raise) -> HeldImage:
         where = f"`{container.file}`, or in the values that it reads"

@@ -13,7 +13,7 @@ chooses what it reads:
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence, Set
 from typing import TYPE_CHECKING, NamedTuple
 
 from pkgupdate.builds.held_images.package import MergedPackage, PackageFiles, tree_reader
@@ -23,7 +23,6 @@ from pkgupdate.document.encoding import file_text
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.package.model.sources import path_in
 from pkgupdate.verdict.reasons import not_checked
-from pkgupdate.verdict.rules import VerdictRules
 
 if TYPE_CHECKING:
     from pkgupdate.builds.findings import BuildReport, Comparisons
@@ -41,6 +40,7 @@ class ImageUpdate(NamedTuple):
     before, after: the root package. folder: where it is in its repository, for the hints.
     decisions: those of the merges, with paths from that.
     builds: None if nothing was built. build: runs the builds, if the update needed none so far.
+    builds_always: if False, it is called only if the package's own files may hold an image.
     snapshot: what the root package was merged with, if its source is not Git.
     """
 
@@ -53,19 +53,34 @@ class ImageUpdate(NamedTuple):
     builds: BuildReport | None = None
     build: Callable[[], BuildReport | None] = lambda: None
     snapshot: Snapshot | None = None
+    builds_always: bool = True
+
+
+class HeldImages(NamedTuple):
+    """unintended: those that no protection, collision or waiver keeps. reasons: for a review."""
+
+    all: Sequence[HeldImage]
+    unintended: Set[HeldImage]
+    reasons: list[MergeWarning]
 
 
 def held_image_reasons(update: ImageUpdate) -> list[MergeWarning]:
     """Return the reasons that the policy does not waive, for each build that has them."""
+    return find_held_images(update).reasons
+
+
+def find_held_images(update: ImageUpdate) -> HeldImages:
+    """Return the images that stay behind, with those reasons."""
     held = [*_held_images(update), *_held_in_rendered_chart(update)]
     reasons = list(_unread_neighbours(update.packages))
-    if held:
-        from pkgupdate.builds.held_images.findings import as_reasons, is_deliberate
+    if not held:
+        return HeldImages(held, set(), reasons)
+    from pkgupdate.builds.held_images.findings import as_reasons, is_deliberate, is_waived
 
-        decisions, policy = list(update.decisions()), update.policy
-        unintended = [image for image in held if not is_deliberate(image, decisions, policy)]
-        reasons += as_reasons(unintended, VerdictRules(waivers=policy.warning_rules))
-    return reasons
+    decisions, policy = list(update.decisions()), update.policy
+    not_waived = (image for image in held if not is_waived(image, policy))
+    unintended = [image for image in not_waived if not is_deliberate(image, decisions, policy)]
+    return HeldImages(held, set(unintended), [*reasons, *as_reasons(unintended)])
 
 
 def once_per_remedy(reasons: Iterable[MergeWarning]) -> list[MergeWarning]:
@@ -92,9 +107,14 @@ def _held_images(update: ImageUpdate) -> list[HeldImage]:
         # A replacement may take a version from any file.
         scan.is_indirect |= bases_change and not scan.may_raise
         if scan.may_raise:
-            builds = builds or update.build()
+            if not builds and (update.builds_always or _may_hold_itself(update, merged, scan)):
+                builds = update.build()
             held += _held_in_package(update, merged, scan, builds)
     return held
+
+
+def _may_hold_itself(update: ImageUpdate, merged: MergedPackage, scan: ImageScan) -> bool:
+    return scan.may_hold(_deployed_texts(_without_repository(update, merged), None))
 
 
 def _held_in_package(

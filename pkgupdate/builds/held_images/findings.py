@@ -28,6 +28,8 @@ class HeldImage(NamedTuple):
     subject: what deploys it, such as `the build of prod`.
     sources: the other files in which upstream raises it, or the team pins it.
     is_private: its image may come from a file that reports must not quote.
+    previous: the image of upstream's previous release.
+    pinned_in: the file to edit. containers: the `place` of each container that it holds.
     """
 
     subject: str
@@ -39,6 +41,15 @@ class HeldImage(NamedTuple):
     remedy: str
     sources: tuple[str, ...] = ()
     is_private: bool = False
+    previous: ImageRef | None = None
+    pinned_in: str = ""
+    containers: tuple[tuple[str, str, Path], ...] = ()
+
+
+def is_waived(held: HeldImage, policy: Policy) -> bool:
+    """Return whether the policy accepts that an image stays behind."""
+    rules = VerdictRules(waivers=policy.warning_rules)
+    return rules.waives(ReasonName.HELD_IMAGE, held.resource, held.file)
 
 
 def is_deliberate(held: HeldImage, decisions: Iterable[Decision], policy: Policy) -> bool:
@@ -77,12 +88,11 @@ def _is_about(decision: Decision, held: HeldImage) -> bool:
     return is_setter and not held.sources
 
 
-def as_reasons(held_images: Sequence[HeldImage], rules: VerdictRules) -> list[MergeWarning]:
-    """Return the findings that are not waived. Those with one remedy share their hint."""
+def as_reasons(held_images: Sequence[HeldImage]) -> list[MergeWarning]:
+    """Return the findings. Those with one remedy share their hint."""
     by_remedy = defaultdict(list)
-    for held in dict.fromkeys(held_images):
-        if not rules.waives(ReasonName.HELD_IMAGE, held.resource, held.file):
-            by_remedy[held.remedy].append(held)
+    for held in dict.fromkeys(image._replace(containers=()) for image in held_images):
+        by_remedy[held.remedy].append(held)
     return [reason for remedy, group in by_remedy.items() for reason in _reasons(remedy, group)]
 
 

@@ -71,7 +71,7 @@ def replace_value(where: str, pin: ChartImage, raised: Raise) -> str:
 
 def replace_version(where: str, pinned: ImageRef, raised: Raise, field: str = "the tag") -> str:
     """Advise a new tag or digest. where: a file in code quotes, or other words for the place."""
-    tag, digest = _tag_like(pinned, raised), raised.new.digest.removeprefix("@")
+    tag, digest = tag_like(pinned, raised), raised.new.digest.removeprefix("@")
     if digest and (pinned.digest or not tag):
         with_tag = f", and any tag to `{tag}`" if tag else ""
         return f"In {where}, set the digest to `{digest}`{with_tag}."
@@ -82,9 +82,11 @@ def replace_version(where: str, pinned: ImageRef, raised: Raise, field: str = "t
     return f"In {where}, set {field} to `{tag}`."
 
 
-def _tag_like(pinned: ImageRef, raised: Raise) -> str:
+def tag_like(pinned: ImageRef, raised: Raise) -> str:
     """Return the new tag with what the pin adds to the old one, as in `v1.0.0-arm64`."""
     tag, old, pin = tag_of(raised.new), tag_of(raised.old), tag_of(pinned)
     if pin.startswith("v") and tag[:1].isdigit() and not old.startswith("v"):
         tag, old = f"v{tag}", f"v{old}"
+    elif pin[:1].isdigit() and old.startswith("v") and pin.startswith(old[1:]):
+        tag, old = tag.removeprefix("v"), old[1:]
     return tag + pin.removeprefix(old) if tag and old and pin.startswith(f"{old}-") else tag

@@ -39,6 +39,7 @@ from pkgupdate.verdict.reasons import ReasonName
 
 if TYPE_CHECKING:
     from pkgupdate.builds.check import BuildReport
+    from pkgupdate.builds.held_images.check import HeldImages
     from pkgupdate.merge.decisions import Decision
     from pkgupdate.merge.sides import Sides
     from pkgupdate.package.changes import FileChange
@@ -101,16 +102,18 @@ def check_held_images(
     settings: PackageSettings,
     builds: BuildReport | None,
     check_builds: CheckBuilds | None,
-) -> None:
+    *,
+    builds_only_for_pins: bool,
+) -> HeldImages:
     """Add a reason for each container that keeps a version which upstream has left."""
-    from pkgupdate.builds.held_images.check import ImageUpdate, held_image_reasons, once_per_remedy
+    from pkgupdate.builds.held_images.check import ImageUpdate, find_held_images, once_per_remedy
     from pkgupdate.builds.held_images.package import MergedPackage, Neighbours
 
     log, before, after = planner.merger.log, planner.workspace.on_disk, planner.workspace.tree("")
 
     def build() -> BuildReport | None:
         """If only the lock changes, nothing was built, but an overlay may have the new version."""
-        if check_builds is None or plan.changes_content:
+        if check_builds is None or (plan.changes_content and not builds_only_for_pins):
             return None
         from pkgupdate.planning.findings.deployment import PlannedFiles
 
@@ -123,8 +126,10 @@ def check_held_images(
     update = ImageUpdate(packages, before, after, settings.policy, lambda: plan.decisions)
     folder = planner.package("").site.folder
     update = update._replace(folder=folder, builds=builds, build=build, snapshot=planner.snapshot)
-    if reasons := once_per_remedy(held_image_reasons(update)):
+    held = find_held_images(update._replace(builds_always=not builds_only_for_pins))
+    if reasons := once_per_remedy(held.reasons):
         plan.found = replace(plan.found, review_reasons=(*plan.review_reasons, *reasons))
+    return held
 
 
 def lfs_notes(changes: list[FileChange]) -> Iterator[NamedNote]:

@@ -5,7 +5,6 @@ from pkgupdate.document.values import MISSING
 from pkgupdate.merge.decisions import Decision, Kind, Rule, Subject
 from pkgupdate.merge.policy import Policy, Target
 from pkgupdate.references.image_ref import split_image
-from pkgupdate.verdict.rules import VerdictRules
 from tests.support.deployers import BASE, NEW_TAG, WEB
 from tests.support.forks import POLICY
 from tests.support.held_images import UNTAGGED, held, overlay, protecting
@@ -104,7 +103,7 @@ def test_a_protected_image_is_deliberate_without_any_decision():
 
 def test_a_waiver_names_the_resource_or_else_the_file():
     untagged = IN_VALUES._replace(image=split_image("web"))
-    first, second = as_reasons([HELD, untagged], VerdictRules())
+    first, second = as_reasons([HELD, untagged])
     assert "resource: Pod/web," in first.hint
     assert "resource: values.yaml," in first.hint
     assert first.message == "the package keeps web:1, but the new manifests are for web:2"

@@ -1,0 +1,1 @@
+"""What an update does for a forked Helm chart beyond merging its files."""

@@ -1,0 +1,156 @@
+"""Give a forked chart a new version if its deployer waits for one, and check what uses that.
+
+By default, Flux packages a chart from Git again only when its version changes. If an update changes
+what the chart renders, and would leave its version alone:
+
+    the version is     the update
+    the fork's own     raises its last number
+    upstream's         needs a review, which names `reconcileStrategy: Revision`
+"""
+
+from __future__ import annotations
+
+import posixpath
+from collections.abc import Iterator, Sequence
+from functools import partial
+from typing import TYPE_CHECKING, Final
+
+from pkgupdate.builds.charts.findings import comparison_of
+from pkgupdate.builds.charts.paths import is_template_or_crd
+from pkgupdate.builds.charts.rendered_chart import is_supporting_file
+from pkgupdate.builds.held_images.containers import containers_of
+from pkgupdate.document.encoding import decode_lenient
+from pkgupdate.kptfile import is_kptfile
+from pkgupdate.merge.decisions import Kind, Place, Rule, Subject
+from pkgupdate.merge.judge import Case, pick_winner
+from pkgupdate.merge.sides import Sides
+from pkgupdate.merge.three_way import Outcome
+from pkgupdate.package.checks.helm_values import DEPENDENCY_FILES
+from pkgupdate.package.tree import Tree, fingerprint
+from pkgupdate.planning.field_edits import field_text, with_field
+from pkgupdate.planning.forks.dependencies import dependent_chart_notes, subchart_notes
+from pkgupdate.planning.forks.merge_view import README, VERSION, edited_readme
+from pkgupdate.planning.forks.numbering import raised_fork_version
+from pkgupdate.planning.plan import FileEdit
+from pkgupdate.secrets.printable import printable
+from pkgupdate.settings.policy_file import is_policy_file
+from pkgupdate.util.file_names import CHART_FILE
+from pkgupdate.util.listing import abbreviate_names
+from pkgupdate.util.regex import regex
+from pkgupdate.verdict.notes import NamedNote, Note
+
+if TYPE_CHECKING:
+    from pkgupdate.builds.charts.render import ChartUse
+    from pkgupdate.builds.findings import BuildReport
+    from pkgupdate.merge.policy import Policy
+    from pkgupdate.planning.tracking.package import Package
+
+_IMAGE_WITH_VERSION: Final = regex(r"(?m)^[\s-]*image:.*\.Chart\.Version\b")
+_NOTE: Final = "Flux deploys a chart only if its version changes"
+
+
+class ForkUpdate:
+    """The update of a package whose top is a chart. changed: the paths that it writes."""
+
+    def __init__(
+        self,
+        package: Package,
+        before: Tree,
+        after: Tree,
+        upstream: Tree,
+        changed: Sequence[str],
+        builds: BuildReport | None,
+    ) -> None:
+        self._package, self._changed, self._builds = package, changed, builds
+        self._before, self._after, self._upstream = before, after, upstream
+        self._old, self._new, self._released = map(_version_in, (before, after, upstream))
+        self._uses = builds.chart_uses(package.site.folder) if builds else ()
+
+    def version_edits(self, policy: Policy) -> list[FileEdit]:
+        """Return the edits that give a waiting HelmRelease its new version."""
+        raised = raised_fork_version(self._new, self._released)
+        if raised is None or not self._waiting_users():
+            return []
+        case = Case(Place(CHART_FILE), VERSION, values=Sides(self._old, raised, self._old))
+        outcome = Outcome(Kind.APPLIED, Rule.CHART_VERSION, "upstream")
+        verdict = pick_winner(outcome, policy, case)
+        if verdict.kind is not Kind.APPLIED:
+            return []
+        set_version = partial(with_field, path=VERSION, text=raised)
+        edits = [FileEdit(verdict.decision(note=_NOTE), set_version)]
+        if README in self._after.entries and self._after.entries[README].kind.is_file:
+            repeat_version = partial(edited_readme, old=self._old, new=raised)
+            readme = self._after.read(README)
+            old, new = map(fingerprint, (readme, repeat_version(readme)))
+            case = Case(Place(README), (), Subject.FILE, Sides(old, new, old))
+            verdict = pick_winner(outcome, policy, case)
+            if verdict.kind is Kind.APPLIED:
+                edits.append(FileEdit(verdict.decision(), repeat_version))
+        return edits
+
+    def notes(self) -> Iterator[NamedNote]:
+        """Yield what needs a review in the final files."""
+        if waiting := self._waiting_users():
+            text = (
+                f"the chart's version stays {self._new}, so Flux will not deploy this update; set "
+                f"`reconcileStrategy: Revision` in the `chart.spec` of {abbreviate_names(waiting)}"
+            )
+            yield NamedNote(Note.CHART_VERSION_STAYS, printable(text))
+        if self._new != self._old:
+            name = field_text(self._after.read(CHART_FILE), ("name",))
+            yield from dependent_chart_notes(self._package, name, self._old, self._new)
+        if self._new not in (self._old, self._released) and self._has_image_with_version():
+            text = (
+                f"an image takes the chart's version as its tag, which is now {self._new}; "
+                "make sure that its registry has that tag"
+            )
+            yield NamedNote(Note.UNKNOWN_IMAGE_TAG, printable(text))
+        listings = (path for path in self._changed if posixpath.basename(path) in DEPENDENCY_FILES)
+        folders = {"", *map(posixpath.dirname, listings)}
+        for folder in sorted(folders):
+            yield from subchart_notes(
+                self._package, self._before, self._after, self._upstream, folder
+            )
+
+    def _waiting_users(self) -> list[str]:
+        """Return the files of the HelmReleases that would keep their old output."""
+        if self._new != self._old:
+            return []
+        waiting = (use for use in self._uses if use.user.waits_for_version)
+        return sorted({use.user.file for use in waiting if self._may_change_output(use)})
+
+    def _may_change_output(self, use: ChartUse) -> bool:
+        """Without a render that shows it all, any change of what Helm reads may do so."""
+        assert self._builds
+        if use.render and comparison_of(use.render).changed_resource_count:
+            return True
+        inputs = list(filter(_is_read_by_helm, self._changed))
+        if use.render is None or not use.user.is_complete:
+            return bool(inputs)
+        templates = (path for path in inputs if path.startswith("templates/"))
+        return not self._builds.rendered_templates.issuperset(templates)
+
+    def _has_image_with_version(self) -> bool:
+        renders = [use.render for use in self._uses if use.render]
+        if not renders:
+            templates = filter(is_template_or_crd, self._after.entries)
+            texts = (decode_lenient(self._after.read(path)) for path in templates)
+            return any(map(_IMAGE_WITH_VERSION.search, texts))
+        # A tag cannot have a `+`, and may equal the version by chance, but then not twice.
+        old, new = (version.partition("+")[0] for version in (self._old, self._new))
+        for render in renders:
+            tags_before, tags_after = (
+                " ".join(c.image.tag for resource in resources for c in containers_of(resource))
+                for resources in (render.before, render.after)
+            )
+            if old in tags_before and new in tags_after:
+                return True
+        return False
+
+
+def _version_in(tree: Tree) -> str:
+    return field_text(tree.read(CHART_FILE), VERSION) if CHART_FILE in tree.entries else ""
+
+
+def _is_read_by_helm(path: str) -> bool:
+    return not (is_supporting_file(path) or is_kptfile(path) or is_policy_file(path))

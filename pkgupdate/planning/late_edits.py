@@ -1,0 +1,156 @@
+"""Make the edits whose need only the checks show, and check the result again.
+
+the first checks find                                the edit
+a pin that holds an image, and `preferNewer`         raise it, if the new builds confirm that
+a HelmRelease that waits for a new chart version     raise the fork's version
+
+The plan that is returned has been checked with exactly its own files.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+from dataclasses import replace
+from typing import TYPE_CHECKING, NamedTuple
+
+from pkgupdate.advice import PKG, command
+from pkgupdate.merge.decisions import Rule
+from pkgupdate.package.tree import read_file_state
+from pkgupdate.planning.strategies import DEFAULT_STRATEGY
+from pkgupdate.util.file_names import CHART_FILE
+from pkgupdate.verdict.reasons import ReasonName
+
+if TYPE_CHECKING:
+    from pkgupdate.builds.findings import BuildReport
+    from pkgupdate.builds.held_images.check import HeldImages
+    from pkgupdate.builds.held_images.findings import HeldImage
+    from pkgupdate.planning.fetch_and_merge import Planner
+    from pkgupdate.planning.forks.release_version import ForkUpdate
+    from pkgupdate.planning.pins import Pin
+    from pkgupdate.planning.plan import FileEdit, Plan
+    from pkgupdate.planning.update_options import PackageSettings
+
+
+class Checked(NamedTuple):
+    """A plan with the findings of the checks, and what they saw."""
+
+    plan: Plan
+    builds: BuildReport | None
+    held: HeldImages
+
+
+class LateEdits:
+    """check: adds its findings to a plan, whose files are those of the planner's workspace."""
+
+    def __init__(
+        self,
+        plan: Plan,
+        planner: Planner,
+        settings: PackageSettings,
+        check: Callable[[Plan], Checked],
+    ) -> None:
+        self._unchecked, self._planner, self._workspace = plan, planner, planner.workspace
+        self._policy, self._check = settings.policy, check
+
+    def checked_plan(self, *, offers_pins: bool) -> Plan:
+        """offers_pins: add a decision for each pin that an answer can raise."""
+        checked = self._check(_copy_of(self._unchecked))
+        is_merge = checked.plan.packages[0].strategy == DEFAULT_STRATEGY
+        may_edit = is_merge and not (self._policy.kpt_compat or self._policy.merges_branches)
+        if may_edit and checked.held.unintended:
+            checked = self._with_chosen_pins(checked)
+            checked = self._with_mirror_pins(checked)
+        fork = self._fork_update(checked)
+        if fork and may_edit and (edits := fork.version_edits(self._policy)):
+            checked = self._check_with(edits)
+            fork = self._fork_update(checked)
+        if fork:
+            checked.plan.notes += fork.notes()
+        if may_edit and checked.held.unintended:
+            self._offer_pins(checked, as_decisions=offers_pins)
+        return checked.plan
+
+    def _check_with(self, edits: Sequence[FileEdit]) -> Checked:
+        from pkgupdate.planning.field_edits import apply_file_edit
+
+        self._unchecked = _copy_of(self._unchecked)
+        for edit in edits:
+            apply_file_edit(self._unchecked, self._workspace, edit)
+        return self._check(_copy_of(self._unchecked))
+
+    def _pins(self, checked: Checked) -> list[Pin]:
+        from pkgupdate.planning.pins import raisable_pins
+
+        owner = self._planner.package("").ownership
+        pins = raisable_pins(checked.held, self._workspace.tree(""))
+        return [pin for pin in pins if owner.owns(pin.field.file)]
+
+    def _with_chosen_pins(self, checked: Checked) -> Checked:
+        if not self._policy.choices:
+            return checked
+        decided = ((pin, pin.decide(self._policy)) for pin in self._pins(checked))
+        chosen = [
+            pin.edit(d) for pin, d in decided if d.rule is Rule.CHOICE and d.result != pin.old
+        ]
+        return self._check_with(chosen) if chosen else checked
+
+    def _with_mirror_pins(self, checked: Checked) -> Checked:
+        if not (self._policy.prefer_newer and checked.builds):
+            return checked
+        from pkgupdate.builds.held_images.pin_effects import changes_only_held, is_pinned_elsewhere
+
+        folder = self._planner.package("").site.folder
+        held: list[HeldImage] = []
+        edits = []
+        for pin in self._pins(checked):
+            decision = pin.decide(self._policy)
+            is_shared = any(
+                is_pinned_elsewhere(image, folder, checked.builds) for image in pin.held
+            )
+            if decision.rule is Rule.PIN and pin.only_serves_mirror and not is_shared:
+                held += pin.held
+                edits.append(pin.edit(decision))
+        if not edits:
+            return checked
+        unedited, files = self._unchecked, self._workspace.tree("")
+        raised = self._check_with(edits)
+        if raised.builds and changes_only_held(held, checked.builds, raised.builds):
+            return raised
+        self._unchecked = unedited
+        for path in (edit.decision.file for edit in edits):
+            self._workspace.set_file(path, read_file_state(files, path))
+        return checked
+
+    def _offer_pins(self, checked: Checked, *, as_decisions: bool) -> None:
+        plan, remedies = checked.plan, set[str]()
+        for pin in self._pins(checked):
+            if offer := pin.offer(self._policy):
+                remedies.update(image.remedy for image in pin.held)
+                if as_decisions:
+                    plan.packages[0].decisions.append(offer)
+        advice = f" After the update, `{command('choose', PKG)}` offers the new tag."
+        reasons = []
+        for reason in plan.review_reasons:
+            is_offered = reason.check == ReasonName.HELD_IMAGE and reason.hint.startswith(
+                (*remedies,)
+            )
+            reasons.append(reason._replace(hint=reason.hint + advice) if is_offered else reason)
+        plan.found = replace(plan.found, review_reasons=tuple(reasons))
+
+    def _fork_update(self, checked: Checked) -> ForkUpdate | None:
+        sides = self._planner.merger.log.sides.get("")
+        if not (sides and CHART_FILE in self._workspace and CHART_FILE in sides.local.entries):
+            return None
+        from pkgupdate.planning.forks.release_version import ForkUpdate
+
+        package, changed = self._planner.package(""), [c.path for c in checked.plan.changes]
+        before, after = self._workspace.on_disk, self._workspace.tree("")
+        return ForkUpdate(package, before, after, sides.upstream, changed, checked.builds)
+
+
+def _copy_of(plan: Plan) -> Plan:
+    packages = [
+        replace(package, decisions=list(package.decisions), warnings=list(package.warnings))
+        for package in plan.packages
+    ]
+    return replace(plan, packages=packages, notes=list(plan.notes))

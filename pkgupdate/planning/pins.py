@@ -1,0 +1,163 @@
+"""Raise a pin that holds an image at upstream's old version. Upstream goes from web:1.0.0 to 1.0.1:
+
+    the package has                                  `choose` offers    `preferNewer` writes
+    newName: mirror.example.com/web, newTag: 1.0.0   1.0.1              the same
+    tag: v1.0.0-arm64, beside a mirror's name        v1.0.1-arm64       the same
+    newTag: 1.0.0 alone, or a rebuild's name         1.0.1              nothing
+    newTag: 0.9.0, or a digest                       nothing            nothing
+
+A pin beside a mirror's name is there because the entry needed a tag. Any other may be meant.
+"""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Iterator, Sequence
+from contextlib import suppress
+from functools import partial
+from typing import TYPE_CHECKING, Final, NamedTuple
+
+from pkgupdate.builds.held_images.findings import HeldImage
+from pkgupdate.builds.held_images.remedies import tag_like
+from pkgupdate.builds.held_images.versions import Raise, tag_of, version_number, version_text
+from pkgupdate.document.encoding import decode
+from pkgupdate.document.stream import Stream
+from pkgupdate.document.values import to_plain
+from pkgupdate.errors import DocumentError
+from pkgupdate.field_paths import Keyed, Path
+from pkgupdate.merge.decisions import Decision, Kind, Place, Rule
+from pkgupdate.merge.judge import Case, pick_winner
+from pkgupdate.merge.sides import Sides
+from pkgupdate.merge.three_way import Outcome
+from pkgupdate.merge.versions import compare_versions
+from pkgupdate.package.model.file_types import is_kustomization
+from pkgupdate.package.model.identity import document_identity
+from pkgupdate.package.model.manifests import split_manifests
+from pkgupdate.planning.field_edits import field_text, with_field
+from pkgupdate.planning.plan import FileEdit
+from pkgupdate.references.fields import field_values, find_fields, value_at_path
+from pkgupdate.references.image_ref import base_name, full_name, is_mirror_of
+from pkgupdate.secrets.encryption import mentions_ciphertext
+
+if TYPE_CHECKING:
+    from pkgupdate.builds.held_images.check import HeldImages
+    from pkgupdate.merge.policy import Policy
+    from pkgupdate.package.tree import Tree
+
+_NOTE: Final = "the pin had upstream's previous version"
+
+
+class Field(NamedTuple):
+    """A scalar in a file. document: counts from 0."""
+
+    file: str
+    document: int
+    resource: str
+    path: Path
+
+
+class Pin(NamedTuple):
+    """A field with its present and its raised text, and the images that it holds."""
+
+    field: Field
+    old: str
+    new: str
+    held: Sequence[HeldImage]
+
+    @property
+    def only_serves_mirror(self) -> bool:
+        """Whether upstream's own program runs from a mirror, and its major version stays."""
+        return all(_is_mirrored(held) and _is_minor_step(held) for held in self.held)
+
+    def decide(self, policy: Policy) -> Decision:
+        """Apply the policy and the user's answers to the proposal of raising it."""
+        place = Place(self.field.file, self.field.resource)
+        case = Case(place, self.field.path, values=Sides(self.old, self.new, self.old))
+        verdict = pick_winner(Outcome(Kind.APPLIED, Rule.PIN, "upstream"), policy, case)
+        return verdict.decision(note=_NOTE)
+
+    def offer(self, policy: Policy) -> Decision | None:
+        """Return the decision to keep it, which an answer can reverse; None if it is protected."""
+        decision = self.decide(policy)
+        if decision.rule not in (Rule.PIN, Rule.CHOICE):
+            return None
+        return decision._replace(kind=Kind.WITHHELD, result=self.old)
+
+    def edit(self, decision: Decision) -> FileEdit:
+        """Return the edit that writes the result of a decision about it."""
+        _, index, _, path = self.field
+        text = str(to_plain(decision.result, as_written=True))
+        return FileEdit(decision, partial(with_field, path=path, text=text, index=index))
+
+
+def raisable_pins(images: HeldImages, files: Tree) -> list[Pin]:
+    """Find the pins in a package's files that hold only images which nobody meant to keep."""
+    by_field = defaultdict(list)
+    for held in images.all:
+        fields = list(_pinning_fields(held, files))
+        if len(fields) == 1:
+            by_field[fields[0]].append(held)
+    pins = []
+    for field, group in by_field.items():
+        old = field_text(files.read(field.file), field.path, field.document)
+        texts = {_raised_text(old, held) for held in group}
+        if len(texts) == 1 and (new := texts.pop()) and set(group) <= images.unintended:
+            pins.append(Pin(field, old, new, group))
+    return pins
+
+
+def _raised_text(old: str, held: HeldImage) -> str:
+    """Return a field's text with the new tag; empty unless it has upstream's previous one."""
+    if held.previous is None or held.image.digest or held.wanted.digest:
+        return ""
+    name, colon, tag = old.rpartition(":")
+    pinned, previous = held.image._replace(tag=f":{tag}"), version_text(held.previous)
+    is_previous = version_text(pinned) == previous or version_text(pinned).startswith(
+        f"{previous}-"
+    )
+    if not (previous and is_previous and held.wanted.tag) or "@" in old:
+        return ""
+    return name + colon + tag_like(pinned, Raise(held.previous, held.wanted))
+
+
+def _pinning_fields(held: HeldImage, files: Tree) -> Iterator[Field]:
+    file = held.pinned_in
+    if held.is_private or file not in files.entries or not files.entries[file].kind.is_file:
+        return
+    text = decode(files.read(file)) or ""
+    if mentions_ciphertext(text):  # an edit would invalidate the file's MAC
+        return
+    for index, part in enumerate(Stream(text).parts):
+        with suppress(DocumentError):
+            resource = str(document_identity(part) or "")
+            for document in split_manifests(file, part.text):
+                paths = _pinning_paths(held, document.data) if held.resource else [held.path]
+                yield from (Field(file, index, resource, path) for path in paths)
+
+
+def _pinning_paths(held: HeldImage, data: object) -> list[Path]:
+    """Find a kustomization's entry for an image, or the image itself in a patch or a copy."""
+    if not is_kustomization(held.pinned_in):
+        images = find_fields(data, "**.image")
+        return [path for path, image in images if image == "".join(held.image)]
+    paths: list[Path] = []
+    for entry in field_values(data, "images.*"):
+        name, new_name = (str(value_at_path(entry, key) or "") for key in ("name", "newName"))
+        is_for_image = base_name(new_name or name) == base_name(held.image.name)
+        if is_for_image and str(value_at_path(entry, "newTag")) == tag_of(held.image):
+            paths.append(("images", Keyed((("name", name),)), "newTag"))
+    return paths
+
+
+def _is_mirrored(held: HeldImage) -> bool:
+    assert held.previous
+    upstream_names = {full_name(held.previous.name), full_name(held.wanted.name)}
+    is_renamed = full_name(held.image.name) not in upstream_names
+    return bool(held.wanted.name) and is_renamed and is_mirror_of(held.image.name, held.wanted.name)
+
+
+def _is_minor_step(held: HeldImage) -> bool:
+    assert held.previous
+    old, new = (version_number(version_text(image)) for image in (held.previous, held.wanted))
+    has_same_major = bool(old) and old.partition(".")[0] == new.partition(".")[0]
+    return has_same_major and compare_versions(new, old, ("tag",)) >= 0

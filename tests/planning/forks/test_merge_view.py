@@ -1,0 +1,60 @@
+"""What the merge of a fork's version and lock gives."""
+
+import random
+
+import pytest
+
+from pkgupdate.merge.policy import Policy
+from pkgupdate.merge.sides import Sides
+from pkgupdate.package.tree import MemoryTree
+from pkgupdate.planning.resource_merge import MergeSettings, resource_merge
+from pkgupdate.planning.trees import changed_tree
+
+
+def chart(version, app="1.0.0", wanted="1.x", locked="1.0.0"):
+    dependency = "dependencies:\n- name: db\n  version: {}\n".format
+    files = {
+        "Chart.yaml": f"name: web\nversion: {version}\nappVersion: {app}\n{dependency(wanted)}",
+        "Chart.lock": f"{dependency(locked)}digest: sha256:{version}{wanted}\n",
+        "README.md": f"Version: {version}, AppVersion: {app}\n",
+    }
+    return MemoryTree({name: text.encode() for name, text in files.items()})
+
+
+def merged(*sides, updates_root=True, **policy):
+    settings = MergeSettings(Policy(**policy), updates_root=updates_root)
+    merge = resource_merge(Sides(*sides), settings)
+    collisions = {d.file for d in merge.decisions if d.kind == "collision"}
+    return changed_tree(sides[2], merge.changes), collisions
+
+
+@pytest.mark.parametrize("seed", range(10))
+def test_a_forks_version_never_collides(seed):
+    rng = random.Random(seed)
+    old, new = f"1.{rng.randrange(9)}.0", f"{rng.randrange(1, 3)}.9.{rng.randrange(9)}"
+    own, result = rng.choice([(f"{old}-acme.1", f"{new}-acme.1"), ("0.3.0",) * 2, ("7.0.0",) * 2])
+    sides = chart(old), chart(new, "1.0.1"), chart(own)
+    files, collisions = merged(*sides, prefer_newer=rng.random() < 0.5)
+    assert not collisions
+    for name in ("Chart.yaml", "README.md"):
+        assert files.read(name) == chart(result, "1.0.1").read(name)
+
+
+def test_the_version_of_a_subpackage_collides():
+    sides = chart("1.0.0"), chart("1.0.1"), chart("7.0.0")
+    assert "Chart.yaml" in merged(*sides, updates_root=False)[1]
+
+
+@pytest.mark.parametrize(
+    ("upstream", "local", "winner"),
+    [
+        pytest.param({"wanted": "2.x"}, {"locked": "1.1.0"}, 1, id="upstream's dependencies"),
+        pytest.param({"locked": "1.1.0"}, {"wanted": "2.x"}, 2, id="the fork's dependencies"),
+        pytest.param({"locked": "1.1.0"}, {"locked": "1.2.0"}, 2, id="both only refresh it"),
+    ],
+)
+def test_a_lock_comes_whole_from_one_side(upstream, local, winner):
+    sides = chart("1.0.0"), chart("1.0.1", **upstream), chart("7.0.0", **local)
+    files, collisions = merged(*sides)
+    assert not collisions
+    assert files.read("Chart.lock") == sides[winner].read("Chart.lock")
