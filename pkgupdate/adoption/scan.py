@@ -49,7 +49,7 @@ from pkgupdate.adoption.support import (
     names_file,
     supporting_files,
 )
-from pkgupdate.adoption.vendir import vendir_sources
+from pkgupdate.adoption.vendir import VENDIR_FILES, vendir_sources
 from pkgupdate.adoption.vendored_charts import vendored_charts
 from pkgupdate.adoption.well_known import known_upstreams, rendered_chart
 from pkgupdate.package.model.kustomization import patch_files
@@ -62,7 +62,6 @@ from pkgupdate.util.lines import is_blank_or_comment, plain_lines
 
 _SCRIPT: Final = re.compile(r"(?i)(?:gnu)?makefile.*|.*\.(?:mk|sh|bash)|justfile|taskfile\.ya?ml")
 _README: Final = re.compile(r"(?i)readme.*|.*\.md")
-_VENDIR: Final = re.compile(r"vendir\.ya?ml")
 _COPYING: Final = re.compile(
     r"(?i)\b(?:clone|copie|copy|vendor|upstream|based on|taken|adapted|import)"
 )
@@ -271,7 +270,7 @@ class Scan:
 
     def _from_vendir(self, _: Set[str]) -> Iterator[Proposal]:
         for path in self._paths:
-            if _VENDIR.fullmatch(posixpath.basename(path)):
+            if posixpath.basename(path) in VENDIR_FILES:
                 for target, source in vendir_sources(posixpath.dirname(path), self._read(path)):
                     yield Proposal(target, source, (Evidence(path, source.address),))
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from typing import Any
+from typing import Any, Final, NamedTuple
 
 from pkgupdate.adoption.mentions import UNKNOWN_VERSION, Source, source_of_url
 from pkgupdate.package.model.manifests import split_manifests
@@ -11,15 +11,43 @@ from pkgupdate.references.fields import field_values, value_at_path
 from pkgupdate.references.files import join_path
 from pkgupdate.secrets.printable import redact
 
+VENDIR_FILES: Final = ("vendir.yml", "vendir.yaml")
 
-def vendir_sources(folder: str, text: str) -> Iterator[tuple[str, Source]]:
-    """Yield each local path of the configuration in a folder, with its source."""
+
+class VendirEntry(NamedTuple):
+    """An item of `contents` that vendir writes. has_neighbours: its directory has further ones."""
+
+    path: str
+    content: Any
+    has_neighbours: bool
+
+    @property
+    def include(self) -> list[str]:
+        """The patterns of the files that it takes; empty for all."""
+        return list(map(str, field_values(self.content, "includePaths.*")))
+
+    @property
+    def exclude(self) -> list[str]:
+        """The patterns of those among them that it leaves out."""
+        return list(map(str, field_values(self.content, "excludePaths.*")))
+
+
+def vendir_entries(folder: str, text: str) -> Iterator[VendirEntry]:
+    """Yield the entries of the configuration in a folder, except those kept by hand."""
     for document in split_manifests("", text):
         for directory in field_values(document.data, "directories.*"):
             parent = join_path(folder, str(value_at_path(directory, "path") or ""))
-            for content in field_values(directory, "contents.*"):
-                path = join_path(parent, str(value_at_path(content, "path") or ""))
-                yield from _content_sources(path, content)
+            contents = list(field_values(directory, "contents.*"))
+            for content in contents:
+                if isinstance(content, dict) and "manual" not in content:
+                    path = join_path(parent, str(content.get("path") or ""))
+                    yield VendirEntry(path, content, len(contents) > 1)
+
+
+def vendir_sources(folder: str, text: str) -> Iterator[tuple[str, Source]]:
+    """Yield each local path of the configuration in a folder, with its source."""
+    for entry in vendir_entries(folder, text):
+        yield from _content_sources(entry.path, entry.content)
 
 
 def _content_sources(path: str, content: Any) -> Iterator[tuple[str, Source]]:

@@ -33,6 +33,8 @@ def adopted_lines(
         yield f"  base      {adoption.base}"
         for note in adoption.notes:
             yield console.wrap_for_terminal(f"  note      {printable(note)}")
+        if adoption.handover:
+            yield console.wrap_for_terminal(f"  next: {adoption.handover}")
         yield "" if dry_run else f"  next: commit it, then run: {adoption.update_command}\n"
 
 

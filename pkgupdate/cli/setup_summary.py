@@ -167,6 +167,7 @@ def _steps(result: SetupResult, is_dry_run: bool) -> Iterator[str]:
     if result.commit or result.uncommitted or would_commit:
         push = "Push, or merge, the commit to the default branch."
         steps = [*host.before_push, push, *host.after_push, host.first_run]
+    steps = [*result.handovers, *steps]
     if result.uncommitted:
         steps.insert(0, "Commit the files above.")
     if would_commit:

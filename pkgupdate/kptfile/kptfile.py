@@ -72,9 +72,10 @@ SOURCE_KEYS: Final = (
 """Annotations that replace `upstream` and `upstreamLock`, where kpt accepts only Git folders."""
 PENDING: Final = "pending"
 CUSTOMIZED: Final = "customized"
+SELECT: Final = "select"
 TRACKING_KEYS: Final = (
     *SOURCE_KEYS,
-    *("file", "files", "paths", PENDING, "policy-file", "where", CUSTOMIZED),
+    *("file", "files", "paths", PENDING, "policy-file", "where", SELECT, CUSTOMIZED),
 )
 """All annotations that belong to the local package and are never merged from upstream."""
 GIT_FILE: Final = "git-file"

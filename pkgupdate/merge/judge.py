@@ -211,9 +211,18 @@ def _by_policy_rule(
 def _by_newer_version(
     outcome: Outcome, policy: Policy, case: Case, _: Restriction | None
 ) -> Verdict | None:
-    if newer := newer_side(outcome, policy, case):
-        return Verdict(case, Kind.COLLISION, Rule.NEWER_VERSION, newer)
-    return None
+    newer = newer_side(outcome, policy, case)
+    if newer is None:
+        return None
+    verdict = Verdict(case, Kind.COLLISION, Rule.NEWER_VERSION, newer)
+    texts = [value for value in case.values if isinstance(value, str)]
+    if newer == "local" or policy.merges_branches or len(texts) < len(case.values):
+        return verdict
+    from pkgupdate.merge.versions import in_local_spelling
+
+    # A mirror whose tags have a `v` has no tag without one.
+    respelled = in_local_spelling(*texts)
+    return verdict if respelled == verdict.result else verdict._replace(winner=FreeValue(respelled))
 
 
 def _by_default(outcome: Outcome, policy: Policy, case: Case) -> Verdict:

@@ -45,6 +45,7 @@ from pkgupdate.onboarding.unfinished import UnfinishedSetup
 from pkgupdate.operations.adopt.all_copies import PlanAdoption, adopt_sure_copies
 from pkgupdate.operations.adopt.copy import Adoption
 from pkgupdate.operations.adopt.scan import ScanReport, Suggestion, scan_for_copies
+from pkgupdate.operations.adopt.vendir import vendir_claim
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.model.file_types import KUSTOMIZATIONS
 from pkgupdate.package.model.sources import is_below
@@ -101,6 +102,7 @@ class SetupResult(NamedTuple):
     left: the copies that were not adopted. files: the policy and the jobs, if they changed.
     problems: what the new check finds already. commit: empty if nothing was committed.
     printed_jobs: those that a person must add, by path. uncommitted: what --no-commit has written.
+    handovers: the steps that keep vendir from overwriting a package.
     """
 
     packages: list[TrackedPackage]
@@ -113,6 +115,7 @@ class SetupResult(NamedTuple):
     commit: str
     printed_jobs: Mapping[str, str]
     uncommitted: list[str]
+    handovers: Sequence[str] = ()
 
 
 class _Writer:
@@ -223,9 +226,11 @@ def set_up(options: SetupOptions) -> SetupResult:
         host, origin, is_offline=options.run.offline, check=jobs.check, waits_for_checks=waits
     )
     renovate = renovate_advice(_TOP, packages)
-    return SetupResult(
+    result = SetupResult(
         packages, left, files, notes, problems, renovate, steps, commit, jobs.printed, written
     )
+    claims = filter(None, (vendir_claim(Path(package.folder)) for package in packages))
+    return result._replace(handovers=list(dict.fromkeys(claim.handover for claim in claims)))
 
 
 def _requirement_and_notes(options: SetupOptions, jobs_text: str) -> tuple[str, list[str]]:

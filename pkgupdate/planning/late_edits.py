@@ -66,6 +66,12 @@ class LateEdits:
             fork = self._fork_update(checked)
         if fork:
             checked.plan.notes += fork.notes()
+        if fork and checked.plan.verdict_rules.is_strict:
+            from pkgupdate.planning.forks.strict_reasons import judge_fork_strictly
+
+            trees = self._workspace.on_disk, self._workspace.tree("")
+            folder = self._planner.package("").site.folder
+            judge_fork_strictly(checked.plan, folder, *trees, checked.builds)
         if may_edit and checked.held.unintended:
             self._offer_pins(checked, as_decisions=offers_pins)
         return checked.plan

@@ -41,6 +41,15 @@ def test_the_higher_version_wins_on_either_side(form: str, values: str) -> None:
 
 
 @pytest.mark.parametrize(
+    "form", ["tag: {}", "values: |\n  tag: {}", "{{{{- if .on }}}}\ntag: {}\n{{{{- end }}}}"]
+)
+@pytest.mark.parametrize("values", ["1.4.2 1.5.0 v1.4.2 v1.5.0", "v1.4.2 v1.5.0 1.4.3 1.5.0"])
+def test_the_higher_version_keeps_the_local_spelling(form: str, values: str) -> None:
+    *sides, result = texts(form, values)
+    assert merge_yaml(*sides, policy=NEWER).text == result
+
+
+@pytest.mark.parametrize(
     ("form", "values"),
     [
         ("host: {}", "10.0.0.1 10.0.0.2 10.0.0.3"),

@@ -213,6 +213,8 @@ def _report_lines(found: Adoption, dry_run: bool) -> Iterator[str]:
         yield "\nNothing was written. To record this base, run the command without --dry-run."
         return
     yield ""
+    if found.handover:
+        yield console.wrap_for_terminal(f"next: {found.handover}")
     folder, site = package_folder(found.root), site_on_disk(found.root)
     git, places = git_prefix_and_paths([folder])
     if git and not found.exposed:
@@ -261,7 +263,7 @@ def _report_json(found: Adoption, dry_run: bool) -> dict[str, Any]:
         "runnersUp": [candidate_json(each) for each in found.runners_up],
         "files": found.files,
         "upstreamPaths": found.upstream_paths,
-        "notes": found.notes,
+        "notes": [*found.notes, found.handover] if found.handover else found.notes,
         "customize": found.rules.sections,
         "remembered": found.keeps_rules and not dry_run,
         "localChanges": [difference_as_json(difference) for difference in _shown_changes(found)],

@@ -32,6 +32,7 @@ from pkgupdate.kptfile.rewrite import set_name, set_tracking
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.operations.adopt.kpt_matching import kpt_matching_notes
+from pkgupdate.operations.adopt.vendir import vendir_claim
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.comparison import Difference, diff_trees
 from pkgupdate.package.model.ownership import files_of_neighbours
@@ -104,6 +105,8 @@ class Adoption:
     notes: list[str] = field(default_factory=list)
     rules: Customization = field(default=NO_CUSTOMIZATION, kw_only=True)
     """The rules that the copy follows, and that no policy had."""
+    handover: str = field(default="", kw_only=True)
+    """What the user has to do so that no other tool overwrites the copy."""
     rule_store: RuleStore = field(default=RuleStore.NOWHERE, kw_only=True)
     upstream_paths: dict[str, str] = field(default_factory=dict, kw_only=True)
     """The path in a Git upstream of each of `files`, or of the whole folder under `.`."""
@@ -157,6 +160,7 @@ class LocalCopy:
         self.value_reader = FeatureReader(parses=True)  # releases have most documents in common
         self.path, self.is_file, self.is_addition = path, path.is_file(), False
         self.root = root or (path.parent if self.is_file else path)
+        self.vendir = vendir_claim(path)
         self.shares_folder = bool(site_on_disk(self.root).file)
         kptfile_path = package_path(self.root, KPTFILE)
         if not package_folder(self.root).is_dir() or os.path.lexists(kptfile_path):
@@ -291,6 +295,7 @@ class LocalCopy:
             Checkout(root).with_line_endings(self.workspace.changes()),
             _update_command(package, kptfile, source, candidates[0]),
             notes=notes,
+            handover=self.vendir.handover if self.vendir else "",
             rules=rules,
             rule_store=self.rule_store,
             original=original,

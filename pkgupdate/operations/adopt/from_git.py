@@ -25,6 +25,7 @@ from pkgupdate.kptfile.kptfile import (
     GIT_FILE,
     GIT_FILES,
     GIT_JOINED,
+    SELECT,
     Kptfile,
     LockSection,
     UpstreamSection,
@@ -592,6 +593,9 @@ def _write_upstream_and_lock(
         notes.append(f"{files[0]} follows all manifests of the folder, including new ones")
     else:
         tracking = copy.tracking_annotations(files)
+        if not files:  # otherwise the listed files are the selection
+            selection = copy.vendir.selection(base.path) if copy.vendir else ""
+            tracking[SELECT] = selection or copy.kptfile.tracking.get(SELECT, "")
     # kpt needs a folder that exists at the followed ref.
     is_branch = address.ref in upstream.refs().branches
     # A former parent still exists in later versions, so no update would notice the move.

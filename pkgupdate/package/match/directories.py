@@ -68,11 +68,13 @@ def find_additions_to_move(pairings: Pairings) -> list[Move]:
     if "" in renamed:
         following = _paths_following_root(loaded, renamed)
         added = [path for path in added if not following.isdisjoint((path, *ancestors(path)))]
-    moves = [(path, new) for path in added if (new := new_path(path, renamed)) != path]
-    return [
-        Move(Sides(old, new, old), new, enclosing_directory_match(new, side.guesses))
-        for old, new in moves
-    ]
+    moves = []
+    for old in added:
+        new = new_path(old, renamed)
+        guess = enclosing_directory_match(new, side.guesses)
+        if new != old and not (guess and new in upstream.paths):
+            moves.append(Move(Sides(old, new, old), new, guess))
+    return moves
 
 
 def _paths_following_root(loaded: Loaded, renamed: Mapping[str, str]) -> set[str]:
@@ -120,10 +122,25 @@ def find_local_renames(pairings: Pairings) -> LocalRenames:
     changed = [p for p in upstream.paths - local.paths if upstream.entry(p) != original.entry(p)]
     side = pairings.of_side(LOCAL)
     renamed = side.renamed_ancestors(changed) if changed else {}
+    for path in upstream.paths - original.paths:
+        if _pairs_two_additions(path, renamed, side):
+            renamed[path] = path
     for paths in (original.paths, upstream.paths):
         if len({new_path(path, renamed) for path in paths}) < len(paths):
             return LocalRenames({}, {})  # two files would get the same path
     return LocalRenames(renamed, dict(side.guesses), frozenset(side.certain_files))
+
+
+def _pairs_two_additions(path: str, renamed: Mapping[str, str], side: Successors) -> bool:
+    """Return whether a folder's rename is too weak a reason to merge two files that were added.
+
+    A team that sorted upstream's manifests into subfolders wrote its own kustomization for each.
+    """
+    target = new_path(path, renamed)
+    if target == path or target not in side.other.paths:
+        return False
+    is_top_kustomization = is_kustomization(path) and "/" not in path
+    return is_top_kustomization or enclosing_directory_match(target, side.guesses) is not None
 
 
 class Successors:

@@ -9,6 +9,7 @@ from pkgupdate.kptfile.kptfile import (
     CUSTOMIZED,
     GIT_FILE,
     GIT_JOINED,
+    SELECT,
     Kptfile,
     LockSection,
     UpstreamSection,
@@ -23,10 +24,14 @@ from pkgupdate.util.package_site import split_own_file
 
 
 def upstream_view(tree: Tree, tracking: Mapping[str, str]) -> Tree:
-    """Filter resources, rename a single file, and copy the tracking annotations into the Kptfile.
+    """Filter paths and resources, rename a single file, and give the Kptfile our annotations.
 
     With equal annotations on all sides, upstream cannot redirect the package.
     """
+    if selection := tracking.get(SELECT):
+        from pkgupdate.planning.tracking.path_selection import parse_selection
+
+        tree = FilteredTree(tree, parse_selection(selection).selects)
     if where := tracking.get("where"):
         from pkgupdate.planning.tracking.resource_filter import select_resources
 

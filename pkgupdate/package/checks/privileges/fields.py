@@ -43,6 +43,9 @@ def field_gains(versions: Versions) -> Iterator[Gain]:
             if old and row.get("is_capability"):
                 settings = list(_settings(new, row, skipped=privileged_containers(old)))
             known = list(_settings(old, row)) if old else []
+            reachable = row.get("allowed_on_host_network", ())
+            if old and reachable and _is_on_host_network(old) and _is_on_host_network(new):
+                known += map(_Setting, reachable)
             exposed = _newly_selected(old, new, versions) if old and row.get("exposes") else []
             for setting in settings:
                 detail = _describe(setting, row)
@@ -50,6 +53,10 @@ def field_gains(versions: Versions) -> Iterator[Gain]:
                     yield Gain(new, row["what"], f"{detail}, now for {abbreviate_names(exposed)}")
                 elif not any(_covers(earlier, setting, row) for earlier in known):
                     yield Gain(new, row["what"], detail)
+
+
+def _is_on_host_network(resource: Manifest) -> bool:
+    return any(value is True for value in field_values(resource.data, "**.hostNetwork"))
 
 
 def _newly_selected(old: Manifest, new: Manifest, versions: Versions) -> list[str]:

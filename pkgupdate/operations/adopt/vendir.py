@@ -1,0 +1,51 @@
+"""Take over a folder from vendir, whose next `sync` would otherwise revert every update."""
+
+from __future__ import annotations
+
+from pathlib import Path
+from typing import NamedTuple
+
+from pkgupdate.adoption.vendir import VENDIR_FILES, VendirEntry, vendir_entries
+from pkgupdate.document.encoding import file_text
+from pkgupdate.package.model.sources import is_below
+from pkgupdate.package.tree import DiskTree, read_file_state
+from pkgupdate.planning.tracking.path_selection import PathSelection
+from pkgupdate.secrets.printable import printable
+from pkgupdate.settings.policy_file import folder_and_parents
+
+
+class VendirClaim(NamedTuple):
+    """The entry of a configuration file by which vendir writes a copy."""
+
+    file: Path
+    entry: VendirEntry
+
+    def selection(self, upstream_path: str) -> str:
+        """Return the annotation for its selection of files; empty if it takes all."""
+        entry = self.entry
+        if not (entry.include or entry.exclude):
+            return ""
+        return PathSelection(upstream_path.strip("/"), entry.include, entry.exclude).format()
+
+    @property
+    def handover(self) -> str:
+        """What the user has to do."""
+        entry = self.entry
+        if entry.has_neighbours:  # vendir deletes whatever no entry of a directory accounts for
+            step = f"In {self.file}, replace the source of {entry.path} with `manual: {{}}`"
+        else:
+            step = f"Remove the directory entry of {entry.path} from {self.file}"
+        return printable(f"{step}. Until then, `vendir sync` reverts the updates.")
+
+
+def vendir_claim(copy: Path) -> VendirClaim | None:
+    """Find the entry for a folder or file in a `vendir.yml` above it."""
+    for folder, below in folder_and_parents(copy):
+        if not (below and folder.is_dir()):
+            continue
+        for name in VENDIR_FILES:
+            config = read_file_state(DiskTree(folder, paths=[name]), name)
+            for entry in vendir_entries("", file_text(config)):
+                if is_below(f"{below}/", entry.path):
+                    return VendirClaim(folder / name, entry)
+    return None

@@ -1,0 +1,25 @@
+#!/bin/bash
+# A user expects: the team's two kustomizations still build, without a review, when upstream adds its first
+# kustomization beside the manifests that the team has sorted into two folders.
+. "$(dirname "$0")/../prelude.sh" || exit 2
+. "$CHECKOUT/testdata/cases/real-copies/helpers.bash"
+need kustomize
+catalog; mkdir meter
+workload Deployment meter | in_namespace > meter/deployment.yaml
+printf 'apiVersion: v1\nkind: ServiceAccount\nmetadata:\n  name: meter\n' | in_namespace > meter/account.yaml
+printf 'apiVersion: v1\nkind: Service\nmetadata:\n  name: meter\nspec:\n  selector:\n    app: meter\n  ports:\n  - port: 8080\n' | in_namespace > meter/service.yaml
+printf 'apiVersion: rbac.authorization.k8s.io/v1\nkind: ClusterRole\nmetadata:\n  name: meter\nrules:\n- apiGroups: [""]\n  resources: [nodes]\n  verbs: [list]\n' > meter/role.yaml
+release v1.0.0; cp -r meter "$W/copy"
+split() {
+  new_team; mkdir -p meter/cluster meter/namespaced; cp "$W"/copy/role.yaml meter/cluster; cp "$W"/copy/{deployment,account,service}.yaml meter/namespaced
+  printf 'apiVersion: kustomize.config.k8s.io/v1beta1\nkind: Kustomization\nresources:\n- role.yaml\n' > meter/cluster/kustomization.yaml
+  printf 'apiVersion: kustomize.config.k8s.io/v1beta1\nkind: Kustomization\nresources:\n- deployment.yaml\n- account.yaml\n- service.yaml\n' > meter/namespaced/kustomization.yaml
+}
+sed -i 's/1.0.0/1.0.1/' meter/deployment.yaml
+trigger && printf 'apiVersion: kustomize.config.k8s.io/v1beta1\nkind: Kustomization\nresources:\n- role.yaml\n- account.yaml\n- deployment.yaml\n- service.yaml\n' > meter/kustomization.yaml
+release v1.0.1
+split; save copy; quietly adopt meter "$URL/meter" --original v1.0.0; save adopt
+record $PKG update meter@v1.0.1 --fail-on-review || fault "the update stops, although only an image changes for the team"
+kustomize build meter/namespaced > "$W/built" && kustomize build meter/cluster > /dev/null || fault "a build fails"
+grep -q meter:1.0.1 "$W/built" && ! grep -q ClusterRole "$W/built" || fault "the build has the wrong content"
+exit 0
