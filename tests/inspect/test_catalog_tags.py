@@ -67,11 +67,22 @@ def test_a_tag_that_removes_the_folder_is_named(catalog, work, run):
     assert "v4.0.0 moves or removes this package" in " ".join(run("outdated").out.split())
 
 
-@pytest.mark.parametrize("other", ["db/v9.0.0", "db-v9.0.0", "v2.0.0", "v4.0.0-rc.1", "20260101"])
-def test_nothing_is_fetched_without_a_candidate(catalog, work, run, monkeypatch, other):
+def fetched_by_outdated(catalog, run, monkeypatch, other):
     publish(catalog, f"web/v3.0.0=a {other}=b")
     run("get", catalog.address("web", "v3.0.0"), "web")
-    fetched = []
-    monkeypatch.setattr(Upstream, "fetch_trees", lambda _, commits: fetched.extend(commits))
+    fetched = set()
+    monkeypatch.setattr(Upstream, "fetch_trees", lambda _, commits: fetched.update(commits))
     assert run("outdated").out == "Everything is up to date.\n"
-    assert not fetched
+    return fetched
+
+
+@pytest.mark.parametrize("other", ["db/v9.0.0", "db-v9.0.0"])
+def test_nothing_is_fetched_without_a_candidate(catalog, work, run, monkeypatch, other):
+    assert not fetched_by_outdated(catalog, run, monkeypatch, other)
+
+
+@pytest.mark.parametrize("other", ["v2.0.0", "v4.0.0-rc.1", "20260101"])
+def test_only_the_locked_commit_shows_that_it_is_no_chart(catalog, work, run, monkeypatch, other):
+    """A chart could have moved to any plain tag, even one with a lower number."""
+    fetched = fetched_by_outdated(catalog, run, monkeypatch, other)
+    assert fetched == {catalog.git("rev-parse", "web/v3.0.0").strip()}
