@@ -20,6 +20,7 @@ from pkgupdate.git.driver.virtual_base import possible_bases
 from pkgupdate.git.repository.markers import has_conflict_markers
 from pkgupdate.merge.decisions import Rule
 from pkgupdate.merge.sides import Sides
+from pkgupdate.package.load.normalize import FETCH_ANNOTATIONS
 from pkgupdate.package.model.manifests import split_manifests
 from pkgupdate.references.fields import field_values
 from pkgupdate.references.patch_entries import patch_source
@@ -61,6 +62,8 @@ def both_removed_something(texts: Sides[str]) -> bool:
     >>> both_removed_something(Sides("{a: 1, b: 1}", "{a: 2, b: 1}", "{a: 2}"))
     False
     """
+    if not _both_lack_a_line(texts):  # spares the parser
+        return False
     parts = texts.map(lambda text: Stream(text).parts)
     unchanged = set.intersection(*({part.text for part in side} for side in parts))
     try:
@@ -70,6 +73,11 @@ def both_removed_something(texts: Sides[str]) -> bool:
     edited = _count_keys(theirs - base) & _count_keys(ours - base)
     removed = _count_keys((base - theirs) & (base - ours))
     return bool(removed - edited)
+
+
+def _both_lack_a_line(texts: Sides[str]) -> bool:
+    base, theirs, ours = (Counter(plain_lines(text)) for text in texts)
+    return bool((base - theirs) & (base - ours))
 
 
 def _count_settings(parts: Iterable[Part], unchanged: set[str]) -> Counter[_Setting]:
@@ -85,7 +93,8 @@ def _settings(value: Value, key: str) -> Iterator[_Setting]:
     """Yield the scalars with only their last key, so that a move within the file is no removal."""
     if isinstance(value, dict):
         for name, inner in value.items():
-            yield from _settings(inner, key_text(name))
+            if name not in FETCH_ANNOTATIONS:  # kpt's marks are nobody's decision
+                yield from _settings(inner, key_text(name))
     elif isinstance(value, list):
         for item in value:
             is_scalar = not isinstance(item, dict | list)

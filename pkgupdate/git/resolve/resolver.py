@@ -102,6 +102,7 @@ class Resolver:
         require_unedited(self._git, open_files)
         self._renamed_twice = {path for file in open_files for path in file.paths or ()}
         self.open_at_start = {file.path for file in open_files}
+        self.marked_at_start = {file.path for file in open_files if file.text is not None}
         self.readings, self._resolved = read_merge(self._git, state, open_files, corrections)
         self.kept_out_of_git: set[str] = set()
         self.untracked: set[str] = set()

@@ -62,6 +62,9 @@ def resolve_without_questions(
                 resolver.resolve_package(package, inner)
         require_no_own_work(git, commits, resolver.untracked - resolver.done.files)
         done = resolver.done
+        # The sides of a block can be equal, as around a missing final newline. The markers must go.
+        equal_sides = resolver.marked_at_start - resolver.readings.open_paths
+        done.files |= {path for path in equal_sides if is_wanted(root / path)}
         originals = resolver.base.with_files(resolver.shown_originals)
         versions = file_versions(originals, resolver.readings, done.files)
         edited = unstaged_among(git, done.files - resolver.open_at_start) - corrections
