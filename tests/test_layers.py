@@ -56,6 +56,7 @@ STAGES = {
         "search",
         "charts",
         "findings",
+        "app_projects",
         "chart_results",
         "chart_check",
         "check",

@@ -2,10 +2,12 @@
 
 the new chart fails, and                              result
 all values and dependencies are here                  the warning `build-failed`
-a value or a dependency is missing                    a note
-the same, but a template is invalid or lost a helper  a note, and `not-checked`
-it may only lack the cluster, or a `lookup` there     a note, and `not-checked`
-the old chart fails too, or Helm is missing           a note; only the files are judged
+stand-ins make up for the values that are not         the same
+another value is missing, or it may need the cluster  a note, and `not-checked`
+it needs a dependency that is not downloaded          a note
+the old chart fails too, with all values              `not-checked`, as for any broken build
+the same without them, or Helm is missing             a note; only the files are judged
+Helm did not do its job                               `not-checked`
 """
 
 from __future__ import annotations
@@ -13,23 +15,34 @@ from __future__ import annotations
 import shutil
 import time
 from collections import defaultdict
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Collection, Iterator, Sequence
 from dataclasses import replace
+from functools import cache
 from typing import Final, NamedTuple
 
 from pkgupdate.builds.chart_results import ChartResults
 from pkgupdate.builds.charts import notes as chart_notes
 from pkgupdate.builds.charts.copy import ChartCopy
-from pkgupdate.builds.charts.findings import comparison_of, render_reasons, render_warnings
+from pkgupdate.builds.charts.crds import deleted_crds, has_own_definition, outdated_crds
+from pkgupdate.builds.charts.findings import (
+    comparison_of,
+    render_reasons,
+    render_warnings,
+    shown_finding,
+)
 from pkgupdate.builds.charts.gaps import (
     fully_rendered_templates,
     missing_parts,
+    needs_download,
     outdated_parts,
     skipped_checks,
 )
+from pkgupdate.builds.charts.overrides import lost_overrides, own_scalars
 from pkgupdate.builds.charts.paths import is_template_or_crd
+from pkgupdate.builds.charts.post_renderers import lost_patch_targets
 from pkgupdate.builds.charts.render import ChartUse, Render, Renderer, RenderFailure, Version
 from pkgupdate.builds.charts.rendered_chart import is_supporting_file
+from pkgupdate.builds.charts.stand_ins import working_renderer
 from pkgupdate.builds.charts.users import ChartUser, ChartUsers, default_user, find_chart_users
 from pkgupdate.builds.findings import BuildReport
 from pkgupdate.builds.kustomize import SECONDS_IN_TOTAL
@@ -44,6 +57,7 @@ from pkgupdate.references.files import relative_path
 from pkgupdate.references.index import Manifest
 from pkgupdate.secrets.printable import printable
 from pkgupdate.util.file_names import CHART_FILE
+from pkgupdate.util.runner import NoAnswer
 
 _FAILURE_HINT: Final = "Adapt your values or your edits of the templates to the new version."
 _NO_LONGER_RENDERS: Final = "its chart no longer renders here"
@@ -55,11 +69,13 @@ class _Coverage(NamedTuple):
     obstacle: why there is neither a comparison nor a certain failure.
     lacking: the parts and checks of the chart that were left out.
     templates: those of which it showed all; None without a comparison.
+    old_templates: the same before the update.
     """
 
     obstacle: str = ""
     lacking: Sequence[str] = ()
     templates: set[str] | None = None
+    old_templates: Collection[str] = ()
 
 
 class ChartCheck:
@@ -77,9 +93,18 @@ class ChartCheck:
         self._users: dict[str, tuple[ChartCopy, Sequence[ChartUser]]] = {}
         self.results = ChartResults(files.update, policy)
         self.inputs: set[str] = set()
+        self._deployed_files: Callable[[], set[str]] = set
 
-    def run(self, progress: Callable[[str], None] | None = None) -> None:
-        """Render each chart that changes, or whose values do."""
+    def run(
+        self,
+        progress: Callable[[str], None] | None = None,
+        deployed_files: Callable[[], set[str]] = set,
+    ) -> None:
+        """Render each chart that changes, or whose values do.
+
+        deployed_files: lists the files that are applied without Helm.
+        """
+        self._deployed_files = cache(deployed_files)
         update = self._update
         paths = {path_in(update.package, n) for n in (*update.files.entries, *update.changed)}
         for folder in outermost_charts(paths):
@@ -123,28 +148,38 @@ class ChartCheck:
 
     def _check_release(self, old: Version, new: Version, users: Sequence[ChartUser]) -> _Coverage:
         results, folder = self.results, new.chart.folder
-        if time.monotonic() > self._deadline:
-            limit = f"the limit of {SECONDS_IN_TOTAL} seconds for all renders is reached"
-            results.notes.append(chart_notes.not_rendered(folder, limit))
-            return _Coverage(limit)
-        renderer, is_private = Renderer(old, new), self._has_private_input(old.chart, users)
+        is_private = self._has_private_input(old.chart, users)
         try:
+            if time.monotonic() > self._deadline:
+                raise NoAnswer(
+                    f"the limit of {SECONDS_IN_TOTAL} seconds for all renders is reached"
+                )
+            renderer = working_renderer(old, new)
             before, after, masks = renderer.compare()
+        except NoAnswer as failure:
+            results.builds += _skipped_builds(users, str(failure))
+            results.notes.append(chart_notes.not_rendered(folder, str(failure)))
+            return _Coverage(str(failure))
         except RenderFailure as failure:
             return _Coverage(self._add_failure(failure, old, new, users, is_private=is_private))
         name, package = users[0].build_name, self._update.package
         render = Render(name, folder, users, before, after, is_private, masks, package)
-        self._add_render(render, renderer, old)
+        self._add_render(render, renderer, old, new)
+        self._add_crd_warnings(render, new.chart)
         if renderer.lacks_upgrade:
             results.notes.append(chart_notes.rendered_as_install(folder, users[0]))
         # A part that only the earlier version has takes its resources with it.
         parts = [*missing_parts(new), *missing_parts(old), *outdated_parts(old.chart, new.chart)]
-        templates: set[str] = set()
-        if not parts:  # a missing part may have values that switch on any template
-            templates = fully_rendered_templates(new, lacks_upgrade=renderer.lacks_upgrade)
-        return _Coverage(lacking=[*parts, *skipped_checks(new)], templates=templates)
+        lacking = [*parts, *skipped_checks(new)]
+        if parts:  # a missing part may have values that switch on any template
+            return _Coverage(lacking=lacking, templates=set())
+        templates, old_templates = (
+            fully_rendered_templates(version, lacks_upgrade=renderer.lacks_upgrade)
+            for version in (new, old)
+        )
+        return _Coverage(lacking=lacking, templates=templates, old_templates=old_templates)
 
-    def _add_render(self, render: Render, renderer: Renderer, old: Version) -> None:
+    def _add_render(self, render: Render, renderer: Renderer, old: Version, new: Version) -> None:
         results = self.results
         results.renders.append(render)
         count = comparison_of(render).changed_resource_count
@@ -160,8 +195,16 @@ class ChartCheck:
         is_customized = (
             old.release.values or old.release.defaults or _is_edited(old.chart, original)
         )
-        base = (renderer.with_defaults(original) if is_customized else None) or render.before
+        defaults = renderer.with_defaults(original) if is_customized else None
+        base = defaults or render.before
         results.warnings += render_warnings(render, self._policy, base, renderer.of_next_revision)
+        results.warnings += (shown_finding(w, render) for w in lost_patch_targets(render))
+        # If the release's own values change, so may any field.
+        if defaults and self._update.upstream and old.release == new.release:
+            upstream = ChartCopy(render.chart, new.chart.files, self._update.upstream)
+            own = own_scalars(old, original.files) & own_scalars(new, upstream.files)
+            lost = lost_overrides(render, defaults, renderer.with_defaults(upstream) or (), own)
+            results.warnings += (shown_finding(warning, render) for warning in lost)
 
         def unedited(template: str) -> list[Manifest]:
             name = relative_path(template, render.chart)
@@ -171,6 +214,16 @@ class ChartCheck:
             return [resource for resource in resources if resource.file == template]
 
         results.reasons += render_reasons(render, unedited)
+
+    def _add_crd_warnings(self, render: Render, chart: ChartCopy) -> None:
+        """A CRD that only moves to a different folder leaves the output as it was."""
+
+        def is_deployed_apart(crd: Manifest) -> bool:
+            return crd.file in self._deployed_files() or has_own_definition(self._files, crd)
+
+        _, users = self._users[render.chart]
+        warnings = (*deleted_crds(render), *outdated_crds(render, chart, users, is_deployed_apart))
+        self.results.warnings += (shown_finding(warning, render) for warning in warnings)
 
     def _has_private_input(self, chart: ChartCopy, users: Sequence[ChartUser]) -> bool:
         values = {path for user in users for path in user.inputs}
@@ -195,24 +248,23 @@ class ChartCheck:
         if failure.is_earlier_version:
             why = f"it failed before the update too: {error}"
             results.notes.append(chart_notes.not_rendered(chart.folder, why, users[0]))
+            may_need_more = missing_parts(old) or old.chart.depends_on_cluster(failure.template)
+            if not (failure.is_fixed or failure.is_inconclusive or may_need_more):
+                complete = [user for user in users if user.is_complete]
+                results.builds += (Build(user.build_name, "broken", error) for user in complete)
             return "its chart did not render before the update"
-        complete = [user for user in users if user.is_complete]
+        complete = [user for user in users if _has_all_values(user, failure)]
         lacking = [] if complete else list(users[0].unknown or ["your values"])
         lacking += [*missing_parts(new), *outdated_parts(old.chart, chart)]
         # `fail` and `required` may depend on the cluster, unlike a mistake in the syntax.
         is_refusal = failure.is_refusal and chart.depends_on_cluster(failure.template)
-        needs_cluster = failure.is_inconclusive or is_refusal
-        # A value may switch off the use of a removed helper, but no value supplies one.
-        is_in_templates = failure.is_syntax_error or old.chart.defines(failure.missing_helper)
-        if lacking and is_in_templates:
-            results.builds += _skipped_builds(users)
-        elif not lacking and needs_cluster:  # all values and parts are known
-            results.builds += _skipped_builds(complete)
-        if needs_cluster:
+        if failure.is_inconclusive or is_refusal:
             lacking.append("your cluster")
         if lacking:
             note = chart_notes.no_longer_renders(chart.folder, users[0], error, lacking)
             results.notes.append(note)
+            if not needs_download(failure, old.chart, new, self._files.followed):
+                results.builds += _skipped_builds(users, _NO_LONGER_RENDERS)
             return _NO_LONGER_RENDERS
         template = failure.template if failure.template in chart.files else CHART_FILE
         file = path_in(chart.folder, template)
@@ -237,6 +289,8 @@ class ChartCheck:
         results.supporting_files.update(_supporting_files(old, new))
         if users.are_complete and len(rendered) == len(coverages):
             results.judged_charts.append(folder)
+            earlier = set.intersection(*(set(coverage.old_templates) for coverage in coverages))
+            results.judged_old_templates.update(path_in(folder, name) for name in earlier)
             results.judged_templates.update(path_in(folder, t) for t in set.intersection(*rendered))
 
     def _settle_applications(
@@ -276,9 +330,13 @@ class ChartCheck:
         return uses
 
 
-def _skipped_builds(users: Sequence[ChartUser]) -> list[Build]:
+def _has_all_values(user: ChartUser, failure: RenderFailure) -> bool:
+    return user.is_complete or (user.has_all_keys and failure.has_all_values)
+
+
+def _skipped_builds(users: Sequence[ChartUser], why: str) -> list[Build]:
     """A skipped build makes the update `not-checked`."""
-    return [Build(user.build_name, "skipped", _NO_LONGER_RENDERS) for user in users]
+    return [Build(user.build_name, "skipped", why) for user in users]
 
 
 def _with_distinct_names(users: Sequence[ChartUser]) -> list[ChartUser]:

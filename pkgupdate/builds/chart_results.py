@@ -28,6 +28,7 @@ class ChartResults:
 
     judged_charts: those that were rendered with all values of all users.
     judged_templates: those of which the renders show all that is deployed.
+    judged_old_templates: the same before the update.
     checked_applications: by file and name, the charts for which each needs no other build.
     unchecked_applications: by file and name, why Helm's render is not enough.
     """
@@ -41,6 +42,7 @@ class ChartResults:
         self.reasons: list[MergeWarning] = []
         self.judged_charts: list[str] = []
         self.judged_templates: set[str] = set()
+        self.judged_old_templates: set[str] = set()
         self.supporting_files: set[str] = set()
         self.checked_applications: dict[tuple[str, str], set[str]] = defaultdict(set)
         self.unchecked_applications: dict[tuple[str, str], str] = {}
@@ -73,6 +75,8 @@ class ChartResults:
             if warning.check in RESOURCE_CHECKS and warning.resource and warning.file in undeployed:
                 return True
             path = path_in(package, warning.file)
+            if warning.check == "destructive-removal" and path not in used:
+                return path in self.judged_old_templates
             if (
                 warning.check == IMMUTABLE_FIELD
                 and parse_resource_id(warning.resource).kind == "Job"

@@ -42,6 +42,7 @@ from pkgupdate.package.model.sources import is_below
 from pkgupdate.package.workers import OnlyInParent
 from pkgupdate.references.files import join_path, relative_path
 from pkgupdate.references.index import Manifest
+from pkgupdate.util.cancellation import cancel_jobs
 from pkgupdate.util.file_names import MANIFEST_SUFFIXES
 from pkgupdate.verdict.notes import Note
 from pkgupdate.verdict.versions import VersionStep
@@ -98,7 +99,7 @@ def check_builds(
     affected = list(filter(check.is_affected, deployed))
     findings.note_shared_base(affected)
     if charts:
-        charts.run(progress)
+        charts.run(progress, partial(_deployed_files, targets, users))
         affected = [target for target in affected if not charts.results.replaces(target)]
     builder = check.builder if is_enabled and check.builder.command else None
     comparisons = Comparisons(update, targets.all, deployed, check.compared, builder)
@@ -127,6 +128,13 @@ def check_builds(
     if (built := check.complete_output(affected)) is not None:
         report.undeployed_images = undeployed_images(update, built)
     return charts.added_to(report) if charts else report
+
+
+def _deployed_files(targets: Targets, users: Users) -> set[str]:
+    """Return the files that the team's kustomizations and deployers apply as they are."""
+    builds = [target.after for target in targets.all if target.is_outside]
+    builds += (inputs for _, inputs in users.deployers())
+    return {path for inputs in builds for path in inputs.resources}
 
 
 def _used_from_outside(targets: Sequence[Target], update: RepositoryUpdate) -> set[str]:
@@ -193,8 +201,10 @@ class _BuildCheck:
                 pending = [
                     b for b in dict.fromkeys(bases) if b not in builds and self.is_affected(b)
                 ]
+        except KeyboardInterrupt:
+            cancel_jobs(self._pool)
+            raise
         finally:
-            # Each build is a job of its own, so that after Ctrl-C no further one starts.
             self._pool.shutdown(cancel_futures=True)
         return list(builds.values())
 

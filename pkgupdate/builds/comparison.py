@@ -8,14 +8,16 @@ from dataclasses import dataclass, replace
 from functools import cached_property, lru_cache
 from typing import Any, Final, NamedTuple
 
-from pkgupdate.builds.fields import FieldVersions, overridden_fields
+from pkgupdate.builds.fields import FieldVersions, MissedItem, overridden_fields
 from pkgupdate.builds.inputs import BuildInputs
 from pkgupdate.builds.kustomize import BuildOutput
 from pkgupdate.builds.local_patches import LocalPatches, values_at
+from pkgupdate.builds.missing_keys import newly_missing_keys
 from pkgupdate.builds.resources import (
     Layers,
     built_resources,
     match_previous_resources,
+    name_without_hash,
     source_resources,
 )
 from pkgupdate.document.kubernetes_values import kubernetes_data
@@ -23,6 +25,7 @@ from pkgupdate.field_paths import Keyed, Path, format_path
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.warnings import MergeWarning, rules_enabling_only
+from pkgupdate.package.checks.dangling_names import data_keys
 from pkgupdate.package.checks.deployers import Deployers
 from pkgupdate.package.model.excerpts import without_block_schemas
 from pkgupdate.package.package_merge import check_result
@@ -48,6 +51,9 @@ HIDDEN_CHANGE: Final = "hidden-change"
 """In place of a check's name, marks a finding that is reported as a note."""
 _VARIABLES: Final = "**.env.*.name"
 _HIDES_EDIT: Final = "Move the edit into the kustomization, or remove the override."
+_MISSES_ITEM: Final = "lacks upstream's new item, since a patch replaces the whole list"
+_ADD_ITEM: Final = "Add the item to your patch, or append your own items with a JSON patch."
+_ADD_KEY: Final = "Add the key to your generator or patch, or use `behavior: merge`."
 _HIDES_PATCH: Final = "Remove upstream's override. If it is a patch, you can list yours after it."
 
 
@@ -119,6 +125,22 @@ class BuildComparison:
             yield from (w for w in self._hidden_patch_warnings(old, new) if w.path not in reported)
             yield from self._hidden_edit_warnings(old, new)
         yield from self._report_undeleted_resources()
+        yield from self._report_missing_keys()
+
+    def _report_missing_keys(self) -> Iterator[MergeWarning]:
+        for owner, reference, target in newly_missing_keys(
+            self.previous_resources, self.after.built
+        ):
+            source = self.after.bases.find_source_resource(target)
+            # If upstream's own lacks the key too, the program may write it.
+            if source is None or reference.key not in data_keys([source]):
+                continue
+            message = (
+                f"now needs the key `{reference.key}` of the {target.kind} "
+                f"`{name_without_hash(source)}`, which the build of {self.name} replaces without it"
+            )
+            warning = self._make_warning("dangling-reference", owner, reference.path, message)
+            yield warning._replace(hint=_ADD_KEY)
 
     def _lost_override_warnings(self, old: Manifest, new: Manifest) -> Iterator[MergeWarning]:
         versions = FieldVersions(
@@ -135,7 +157,10 @@ class BuildComparison:
             problem = _describe_override(field, path)
             if problem and not _is_upstreams_override(field, path, old, counterpart):
                 check = HIDDEN_CHANGE if problem == HIDDEN_CHANGE else "stale-override"
-                yield self._make_warning(check, new, path, f"the build of {self.name} {problem}")
+                warning = self._make_warning(
+                    check, new, path, f"the build of {self.name} {problem}"
+                )
+                yield warning._replace(hint=_ADD_ITEM) if problem == _MISSES_ITEM else warning
 
     @cached_property
     def _upstream_counterparts(self) -> Mapping[Manifest, Manifest]:
@@ -310,6 +335,8 @@ def _describe_override(field: FieldVersions, path: Path) -> str:
     """Describe an override that the update disables or redirects. Values may be secret."""
     if path == ("metadata", "name"):  # the hash of a generated name
         return ""
+    if isinstance(field, MissedItem):
+        return _MISSES_ITEM
     if field.stops_overriding:
         if field.old_built is None:
             return "no longer removes this"

@@ -71,6 +71,10 @@ class FieldVersions(NamedTuple):
         return bool(has_input_changed and is_overridden and self.new_built == self.old_built)
 
 
+class MissedItem(FieldVersions):
+    """An item that the update adds to a list, of which the build has a copy without it."""
+
+
 def overridden_fields(
     field: FieldVersions, schema: Schema, at: Path = ()
 ) -> Iterator[tuple[Path, FieldVersions]]:
@@ -90,7 +94,43 @@ def overridden_fields(
         lists = field.map(lambda value: value if isinstance(value, list) else [])
         for positions in _track_list_items(lists, schema):
             item = _items_at(lists, positions)
-            yield from overridden_fields(item, schema.items(), (*at, _segment(item, positions)))
+            path = (*at, _segment(item, positions))
+            if _is_missed(item, lists):
+                yield path, MissedItem(*item)
+                continue
+            for inner_path, inner in overridden_fields(item, schema.items(), path):
+                # Without an earlier input, the two items may only share their position.
+                is_guess = item.old_source is None and isinstance(inner, MissedItem)
+                yield inner_path, FieldVersions(*inner) if is_guess else inner
+
+
+def _is_missed(item: FieldVersions, lists: FieldVersions) -> bool:
+    """Upstream's list is `[--port=80]`, and becomes `[--port=80, --login]`:
+
+    the build has, before and after   `--login` is missed
+    [--port=80, --region=north]       yes
+    [--port=90]                       yes
+    [--port=80, --login=false]        no: the team has chosen a value
+    [--region=north]                  no: the team's list is no copy, but replaces examples
+    """
+    if item.new_source is None or item.old_built != item.new_built:
+        return False
+    # Flags match by position if nothing else fits, so a new one may seem to be an edit.
+    if item.old_source is not None and not _is_flag(item.new_source):
+        return False
+    old_source, old_built, new_built = (
+        [*map(_item_key, items)] for items in (lists.old_source, lists.old_built, lists.new_built)
+    )
+    is_copy = not old_source or any(key in old_built for key in old_source)
+    return is_copy and _item_key(item.new_source) not in (*old_source, *new_built)
+
+
+def _is_flag(item: Any) -> bool:
+    return isinstance(item, str) and item.startswith("-")
+
+
+def _item_key(item: Any) -> Any:
+    return item.partition("=")[0] if _is_flag(item) else value_at_path(item, "name") or item
 
 
 def _track_list_items(lists: FieldVersions, schema: Schema) -> Iterator[FieldVersions]:

@@ -103,10 +103,12 @@ class Artifact(NamedTuple):
     """The ignore rules of a source.
 
     has_unknown_defaults: the defaults apply unless the source, which is elsewhere, has patterns.
+    folders: the source's `sparseCheckout`; empty for all.
     """
 
     patterns: tuple[Pattern, ...]
     has_unknown_defaults: bool = False
+    folders: tuple[str, ...] = ()
 
     @property
     def has_defaults(self) -> bool:
@@ -131,6 +133,8 @@ class Artifact(NamedTuple):
             file = read(step)
             if file and file.is_link:
                 return f"{step} is a symlink"
+        if self.folders and not path.startswith(self.folders):
+            return f"its `sparseCheckout` leaves out {path}"
         return f"its ignore rules exclude {path}" if self.ignores(path) else ""
 
     def reader(self, read: Callable[[str], _File | None]) -> Callable[[str], _File | None]:

@@ -6,7 +6,6 @@ import json
 import os
 import re
 import shutil
-import subprocess
 import sys
 import threading
 import time
@@ -25,10 +24,12 @@ from pkgupdate.references.files import join_path
 from pkgupdate.secrets.masks import Masks
 from pkgupdate.secrets.printable import printable, sanitize_program_output
 from pkgupdate.util.regex import regex
+from pkgupdate.util.runner import KUSTOMIZE, NoAnswer, current_runs, run
 from pkgupdate.util.scratch import scratch_folder
 
 SECONDS_PER_BUILD: Final = 60
 SECONDS_IN_TOTAL: Final = 300
+_OUT_OF_TIME: Final = f"the limit of {SECONDS_IN_TOTAL} seconds for all builds is reached"
 _MAX_MESSAGE: Final = 500
 _COPY: Final = "repository"
 _ENVIRONMENT: Final = {"GIT_ALLOW_PROTOCOL": "none", "KUBERC": "off"}
@@ -112,6 +113,7 @@ class Builder:
                 self.command = (path, verb)
                 break
         self._deadline = time.monotonic() + SECONDS_IN_TOTAL
+        self._runs = current_runs()
         self._locks: dict[object, threading.Lock] = {}
 
     def build(
@@ -124,8 +126,6 @@ class Builder:
             raise BuildSkipped(REMOTE)
         if inputs.deployer.refusal:
             return BuildOutput(error=printable(inputs.deployer.refusal))
-        if time.monotonic() > self._deadline:
-            raise BuildSkipped(f"the limit of {SECONDS_IN_TOTAL} seconds for all builds is reached")
         options = ("--load-restrictor=LoadRestrictionsNone",) if is_unrestricted else ()
         folder, files = _folder_and_files(inputs)
         if allows_old_syntax:
@@ -133,12 +133,12 @@ class Builder:
         job = (*self.command, *options), folder, files
         try:
             # A thread waits for an equal build that is running, and then finds it in the cache.
-            with self._locks.setdefault(job, threading.Lock()):
+            with self._locks.setdefault(job, threading.Lock()), self._runs.of(KUSTOMIZE):
+                if time.monotonic() > self._deadline:
+                    raise NoAnswer(_OUT_OF_TIME)
                 output = _run_kustomize(*job)
-        except subprocess.TimeoutExpired:
-            raise BuildSkipped(f"takes more than {SECONDS_PER_BUILD} seconds") from None
-        except OSError as error:
-            raise BuildSkipped(f"cannot be run: {error.strerror}") from error
+        except NoAnswer as failure:
+            raise BuildSkipped(str(failure)) from None
         if _DENIED.search(output.error):
             raise BuildSkipped(REMOTE)
         if output.error and inputs.missing:  # kustomize would only say that a file does not exist
@@ -186,32 +186,32 @@ def _only_base(folder: str, generated: RepositoryFile) -> str | None:
 def _run_kustomize(
     command: Sequence[str], folder: str, files: Sequence[tuple[str, RepositoryFile]]
 ) -> BuildOutput:
-    with scratch_folder() as name:
-        scratch = Path(name).resolve()
-        for path, file in sorted(files, key=lambda pair: pair[1].is_link):
-            target = scratch / _COPY / path
-            target.parent.mkdir(parents=True, exist_ok=True)
-            if file.is_link:  # normalized, as it was when the inputs were collected
-                target.symlink_to(os.path.normpath(os.fsdecode(file.content)))
-            else:
-                target.write_bytes(file.content)
-        # A wrapper makes kustomize name each resource's file, and leaves the user's files alone.
-        wrapper = {"resources": [f"../{_COPY}/{folder}"], "buildMetadata": ["originAnnotations"]}
-        (scratch / "wrapper").mkdir()
-        (scratch / "wrapper/kustomization.yaml").write_text(json.dumps(wrapper))
-        done = subprocess.run(
-            [*command, scratch / "wrapper"],
-            stdin=subprocess.DEVNULL,
-            capture_output=True,
-            timeout=SECONDS_PER_BUILD,
-            env=_memory_settings(files) | dict(os.environ) | _ENVIRONMENT | WITHOUT_HTTP,
-        )
-    if not done.returncode:
-        return BuildOutput(done.stdout)
-    error = re.sub(
-        rf"(?:{re.escape(str(scratch))}|\.\.)/{_COPY}/?", "", done.stderr.decode(errors="replace")
-    )
-    return BuildOutput(error=error.strip() or f"exit code {done.returncode}")
+    environment = _memory_settings(files) | dict(os.environ) | _ENVIRONMENT | WITHOUT_HTTP
+    try:
+        with scratch_folder() as name:
+            scratch = Path(name).resolve()
+            wrapper = _write_copy(scratch, folder, files)
+            answer = run(KUSTOMIZE, [*command, str(wrapper)], environment, SECONDS_PER_BUILD)
+    except OSError as error:
+        raise NoAnswer(f"its files cannot be copied: {error.strerror}") from error
+    copy = rf"(?:{re.escape(str(scratch))}|\.\.)/{_COPY}/?"
+    return BuildOutput(answer.output, re.sub(copy, "", answer.refusal))
+
+
+def _write_copy(scratch: Path, folder: str, files: Sequence[tuple[str, RepositoryFile]]) -> Path:
+    """Return the folder to build."""
+    for path, file in sorted(files, key=lambda pair: pair[1].is_link):
+        target = scratch / _COPY / path
+        target.parent.mkdir(parents=True, exist_ok=True)
+        if file.is_link:  # normalized, as it was when the inputs were collected
+            target.symlink_to(os.path.normpath(os.fsdecode(file.content)))
+        else:
+            target.write_bytes(file.content)
+    # A wrapper makes kustomize name each resource's file, and leaves the user's files alone.
+    wrapper = {"resources": [f"../{_COPY}/{folder}"], "buildMetadata": ["originAnnotations"]}
+    (scratch / "wrapper").mkdir()
+    (scratch / "wrapper/kustomization.yaml").write_text(json.dumps(wrapper))
+    return scratch / "wrapper"
 
 
 def _memory_settings(files: Sequence[tuple[str, RepositoryFile]]) -> dict[str, str]:

@@ -7,6 +7,7 @@ from itertools import chain
 from typing import Final, NamedTuple
 
 from pkgupdate.secrets.printable import printable
+from pkgupdate.verdict.notes import NamedNote, Note
 
 _WORDS: Final = {
     "changed": "builds",
@@ -39,6 +40,16 @@ class Build(NamedTuple):
         """The status in words. The error of a failed build is in its warning."""
         detail = f" ({self.message})" if self.message and self.status != "failed" else ""
         return printable(f"{_WORDS.get(self.status, self.status)}{detail}")
+
+
+def failed_program_notes(failures: Iterable[str], builds: Iterable[Build]) -> list[NamedNote]:
+    """Report the runs that only served another check, such as the build of a deployer's parent."""
+    reported = {build.message for build in builds}
+    return [
+        NamedNote(Note.PROGRAM_FAILED, f"a check is incomplete, since {failure}")
+        for failure in dict.fromkeys(failures)
+        if failure not in reported
+    ]
 
 
 def final_build_results(steps: Iterable[Iterable[Build]]) -> tuple[Build, ...]:

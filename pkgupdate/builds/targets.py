@@ -29,6 +29,7 @@ class RepositoryUpdate(NamedTuple):
 
     owner: includes the files to which some of its resources were moved.
     original: with upstream's previous version in place of the package.
+    upstream: the same with its new version; None if that is unknown.
     files: the package before the update. changed: the paths in it that the update changes.
     """
 
@@ -39,6 +40,7 @@ class RepositoryUpdate(NamedTuple):
     files: Tree
     changed: Sequence[str]
     find_private: FindPrivate = no_private_files
+    upstream: Reader | None = None
 
     @property
     def package(self) -> str:

@@ -29,6 +29,7 @@ _MAX_BATCHES = 256
 
 _LENGTH_BYTES = 8
 _ENDINGS = {signal.SIGINT, signal.SIGTERM}
+_PR_SET_PDEATHSIG = 1
 
 _is_worker = False
 
@@ -207,6 +208,8 @@ def _run_worker(
         for ending in _ENDINGS:
             signal.signal(ending, signal.SIG_DFL)
         signal.pthread_sigmask(signal.SIG_SETMASK, mask)
+        if is_apart:  # it may wait for a build, so the check between two batches comes late
+            _end_with_parent()
         os.close(read)  # so that writing fails once the program is gone
         nowhere = os.open(os.devnull, os.O_WRONLY)
         os.dup2(nowhere, 1)
@@ -222,3 +225,9 @@ def _run_worker(
             pipe.writelines(pickles)
     finally:
         os._exit(0)
+
+
+def _end_with_parent() -> None:
+    import ctypes
+
+    ctypes.CDLL(None).prctl(_PR_SET_PDEATHSIG, int(signal.SIGKILL))

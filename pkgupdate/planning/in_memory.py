@@ -230,14 +230,19 @@ def _plan_with(
     if request.deferred:
         known = set(plan.warnings)
         plan.packages[0].warnings += (w for w in request.deferred.warnings if w not in known)
+    from pkgupdate.builds.outcome import failed_program_notes
     from pkgupdate.planning.late_edits import LateEdits
+    from pkgupdate.util.runner import shared_runs
 
     if settings.build is None or log.is_partial:
         check_builds = None
     show_build = partial(show_step, "building what uses")
     check = partial(_check, planner, tree, settings, request, check_builds, show_build)
     # A finding may call for a further edit, such as raising a pin; the checks then run again.
-    plan = LateEdits(plan, planner, settings, check).checked_plan(offers_pins=request.offers_pins)
+    late_edits = LateEdits(plan, planner, settings, check)
+    with shared_runs() as runs:
+        plan = late_edits.checked_plan(offers_pins=request.offers_pins)
+    plan.notes += failed_program_notes(runs.failures, plan.found.builds)
     show_step("preparing the report of", f"{len(plan.changes):,} changed files")
     return plan
 

@@ -47,7 +47,7 @@ from pkgupdate.sources.helm_repositories import ChartRepositories, configured_re
 from pkgupdate.sources.helm_upgrade import UpgradeDifferences, upgrade_differences
 from pkgupdate.sources.oci import OciSource
 from pkgupdate.sources.private_text import PrivateFile
-from pkgupdate.sources.programs import run_program
+from pkgupdate.sources.programs import run_helm_template, run_program
 from pkgupdate.sources.source import (
     Download,
     Files,
@@ -344,7 +344,7 @@ class HelmSource:
         chart, *flags = self._chart_reference()
         words = [f"{chart}@{version}"] if ":" in version else [chart, f"--version={version}"]
         self._run_helm("pull", *words, *flags, "-d", folder)
-        archive = next(Path(folder).glob("*.tgz"))
+        archive = next(Path(folder).iterdir())  # Helm names it after the end of its address
         check_size_limit(archive.stat().st_size, self.source)
         return archive
 
@@ -386,7 +386,7 @@ class HelmSource:
             names[str(copy)] = printable(name)
         words += ("--", options["releaseName"], str(archive))
         try:
-            return self._run_helm("template", *words, find_masks=find_masks)
+            return self._run_template(*words, find_masks=find_masks)
         except UpstreamError as error:
             why = re.sub("|".join(map(re.escape, names)), lambda m: names[m[0]], error.why)
             hint = "check the chart's values; if it requires an API, add --api-versions"
@@ -417,13 +417,14 @@ class HelmSource:
         (chart / "templates").mkdir(parents=True)
         (chart / "Chart.yaml").write_text("{apiVersion: v2, name: probe, version: 1.0.0}")
         (chart / "templates/v.yaml").write_text("v: {{ .Capabilities.KubeVersion.Version }}")
-        return self._run_helm("template", str(chart)).split()[-1].decode()
+        return self._run_template(str(chart)).split()[-1].decode()
 
-    def _run_helm(self, *words: str, find_masks: Callable[[], Masks] = Masks) -> bytes:
+    def _run_template(self, *words: str, find_masks: Callable[[], Masks] = Masks) -> bytes:
         inputs = self.values.values()
-        return run_program(
-            "helm", *words, timeout=self.timeout, inputs=inputs, find_masks=find_masks
-        )
+        return run_helm_template(*words, timeout=self.timeout, inputs=inputs, find_masks=find_masks)
+
+    def _run_helm(self, *words: str) -> bytes:
+        return run_program("helm", *words, timeout=self.timeout, inputs=self.values.values())
 
 
 def _missing_apis(chart: Chart, options: Mapping[str, Any], trials: TrialRenders) -> list[str]:

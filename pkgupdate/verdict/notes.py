@@ -87,7 +87,7 @@ class Note(Enum):
     CHART_NOT_RENDERED = "chart-not-rendered", _INFORMATION  # its files are still judged
     CHART_PARTLY_RENDERED = "chart-partly-rendered", _INFORMATION
     CHART_OUTPUT_PRIVATE = "chart-output-private", _INFORMATION
-    CHART_NO_LONGER_RENDERS = "chart-no-longer-renders", _INFORMATION
+    CHART_NO_LONGER_RENDERS = "chart-no-longer-renders", _INFORMATION  # its build gives the reason
     CHART_VERSION_STAYS = "chart-version-stays", ReasonName.NOT_APPLIED
     DEPENDENCY_IS_STALE = "dependency-is-stale", ReasonName.NOT_APPLIED
     OTHER_HELM_VERSION = "other-helm-version", ReasonName.NOT_CHECKED
@@ -124,6 +124,7 @@ class Note(Enum):
     OLD_OUTPUT_UNKNOWN = "old-output-unknown", ReasonName.NOT_CHECKED
     NOTHING_BUILT = "nothing-built", ReasonName.NOT_CHECKED
     REPOSITORY_UNREADABLE = "repository-unreadable", ReasonName.NOT_CHECKED
+    PROGRAM_FAILED = "program-failed", ReasonName.NOT_CHECKED
     BUILDS_SKIPPED = "builds-skipped", _INFORMATION  # each of those builds gives its own reason
     CRD_USERS = "crd-users", _INFORMATION  # a removal is judged whether or not a file uses it
     UNUSED_BUILDS = "unused-builds", _INFORMATION

@@ -531,7 +531,7 @@ def test_shifted_patch_of_a_crd_schema_is_reported(site):
 
 
 @pytest.mark.parametrize("is_upstreams", [False, True])
-def test_a_new_flag_that_a_patch_in_the_package_hides_is_a_note_if_the_patch_is_yours(
+def test_a_new_flag_that_a_patch_in_the_package_hides_is_a_warning_if_the_patch_is_yours(
     site, is_upstreams
 ):
     def with_args(*flags):
@@ -543,5 +543,5 @@ def test_a_new_flag_that_a_patch_in_the_package_hides_is_a_note_if_the_patch_is_
     local = {f"base/{name}": text for name, text in patched.items()}
     local["base/kustomization.yaml"] += "namePrefix: own-\n"
     site.prepare(original, {"web.yaml": with_args("--port=80", "--auth=true")}, local)
-    notes = [note for note in site.report()["notes"] if "hides upstream's change" in note]
-    assert len(notes) == (not is_upstreams)
+    is_missed = ["replaces the whole list" in message for *_, message in site.warnings()]
+    assert is_missed == ([] if is_upstreams else [True])

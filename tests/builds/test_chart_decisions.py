@@ -23,6 +23,7 @@ SYNTAX = "# fails: Error: parse error at (web/templates/a.yaml:1): unexpected EO
 REFUSAL = "# fails: Error: execution error at (web/templates/a.yaml:1): no\n"
 HELPER = '# {{ define "web.name" }}\n'
 NO_HELPER = '# fails: Error: template: no template "web.name" associated with template "gotpl"\n'
+WITH_DEPENDENCY = {"Chart.yaml": METADATA["Chart.yaml"] + "dependencies: [{name: common}]\n"}
 ASKS_CLUSTER = "# {{ .Capabilities.KubeVersion }}\n"
 
 
@@ -62,12 +63,42 @@ FAILURES = {
         ["skipped"],
         ["no-longer-renders"],
     ),
-    "no answer": (KNOWN, OLD, "# fails: killed", ["skipped"], ["no-longer-renders"]),
-    "an unknown value may lift a refusal": (PARTLY_KNOWN, OLD, REFUSAL, [], ["no-longer-renders"]),
+    "no answer": (KNOWN, OLD, "# fails: killed", ["skipped"], ["not-rendered"]),
+    "no answer before": (KNOWN, "# fails: killed", NEW, ["skipped"], ["not-rendered"]),
+    "an unknown value may lift a refusal": (
+        PARTLY_KNOWN,
+        OLD,
+        REFUSAL,
+        ["skipped"],
+        ["no-longer-renders"],
+    ),
     "no value fixes a mistake": (PARTLY_KNOWN, OLD, SYNTAX, ["skipped"], ["no-longer-renders"]),
     "no value supplies a helper": ({}, OLD + HELPER, NO_HELPER, ["skipped"], ["no-longer-renders"]),
-    "a dependency may supply a new helper": ({}, OLD, NO_HELPER, [], ["no-longer-renders"]),
+    "no value supplies a new helper": ({}, OLD, NO_HELPER, ["skipped"], ["no-longer-renders"]),
+    "a download may supply a new helper": (
+        KNOWN,
+        OLD,
+        chart(NO_HELPER, **WITH_DEPENDENCY),
+        [],
+        ["no-longer-renders"],
+    ),
+    "a download lifts no refusal": (
+        KNOWN,
+        OLD,
+        chart(REFUSAL, **WITH_DEPENDENCY),
+        ["skipped"],
+        ["no-longer-renders"],
+    ),
+    "a new mistake in a chart that needs values": (
+        {},
+        REFUSAL,
+        SYNTAX,
+        ["skipped"],
+        ["no-longer-renders"],
+    ),
     "an earlier failure": (KNOWN, SYNTAX, NEW, [], ["not-rendered"]),
+    "a lasting failure": (KNOWN, REFUSAL, REFUSAL + NEW, ["broken"], ["not-rendered"]),
+    "the same without all values": ({}, REFUSAL, REFUSAL + NEW, [], ["not-rendered"]),
     "no failure": (KNOWN, OLD, NEW, ["changed"], []),
     "only a comment changes": (KNOWN, OLD, f"{OLD}---\n# note\n", ["unchanged"], []),
     "no user": ({}, OLD, NEW, ["changed"], ["partly-rendered"]),
@@ -123,9 +154,9 @@ def test_a_chart_is_rendered_if_only_a_values_file_of_its_user_changes():
 def test_nothing_is_rendered_with_builds_off_or_after_the_time_limit(monkeypatch):
     [off] = check(KNOWN, OLD, NEW, is_enabled=False).results.notes
     monkeypatch.setattr(chart_check, "SECONDS_IN_TOTAL", -1)
-    [late] = check(KNOWN, OLD, NEW).results.notes
+    [late] = check(KNOWN, OLD, NEW).results.builds
     assert off.endswith("`build` is off")
-    assert late.endswith("seconds for all renders is reached")
+    assert late.status == "skipped" and late.message.endswith("seconds for all renders is reached")
 
 
 @pytest.mark.parametrize(
@@ -265,9 +296,10 @@ def renderer(old, new, release=RELEASE, **others):
         ({"is_upgrade": False}, {}, "--is-upgrade", False),
         ({}, {}, f"--kube-version={KUBE_VERSION}", True),
         ({"kube_version": "1.30"}, {}, "--kube-version=1.30", True),
-        ({}, {}, "--skip-schema-validation", False),
-        ({"checks_schema": False}, {}, "--skip-schema-validation", True),
-        ({}, {"values.schema.json": '{"$ref": "b.json"}'}, "--skip-schema-validation", True),
+        ({"integers": ("a=1",)}, {}, "--set=a=1", True),
+        ({}, {"values.schema.json": "{}"}, "values.schema.json", True),
+        ({"checks_schema": False}, {"values.schema.json": "{}"}, "values.schema.json", False),
+        ({}, {"values.schema.json": '{"$ref": "b.json"}'}, "values.schema.json", False),
     ],
 )
 def test_helm_gets_the_flags_of_the_release(fields, files, flag, is_given, request):

@@ -65,3 +65,9 @@ def test_flux_archives_what_we_expect_under_generated_rules(judge, tmp_path):
         rules = {"": top, "a": inner}
         ours = {path for path in paths if not artifact_of(rules, ignore).ignores(path)}
         assert ours == archived(judge, tmp_path, rules, paths, ignore), (rules, ignore)
+
+
+def test_a_sparse_checkout_has_only_its_folders():
+    artifact = artifact_of({}, ignore="")._replace(folders=("apps/web",))
+    reasons = [artifact.why_missing(path, {}.get) for path in ("apps/web/a.yaml", "crds/a.yaml")]
+    assert reasons == ["", "its `sparseCheckout` leaves out crds/a.yaml"]

@@ -2,7 +2,6 @@
 
 import os
 import signal
-import subprocess
 import time
 
 import pytest
@@ -28,15 +27,14 @@ PROD = {"prod/kustomization.yaml": "resources: [../base/env/gcp]\nnamespace: pro
 @pytest.fixture
 def started(monkeypatch):
     """The kustomize processes that were started."""
-    commands, run = [], subprocess.run
+    commands, run = [], kustomize.run
 
-    def record(command, **options):
-        if str(command[0]).endswith("kustomize"):
-            commands.append(command)
-        return run(command, **options)
+    def record(program, command, *others):
+        commands.append(command)
+        return run(program, command, *others)
 
     kustomize._run_kustomize.cache_clear()
-    monkeypatch.setattr(subprocess, "run", record)
+    monkeypatch.setattr(kustomize, "run", record)
     return commands
 
 

@@ -8,11 +8,14 @@ from tempfile import TemporaryDirectory
 
 import pytest
 
+from pkgupdate.builds.chart_check import ChartCheck
 from pkgupdate.builds.charts import render as chart_render
 from pkgupdate.builds.charts.copy import ChartCopy
-from pkgupdate.builds.usage import RepositoryFile
-from pkgupdate.errors import UpstreamError
+from pkgupdate.builds.usage import RepositoryFile, no_private_files
+from pkgupdate.merge.policy import Policy
+from pkgupdate.util.runner import Answer, NoAnswer
 from tests.support import conda_programs
+from tests.support.team_files import team_files
 
 METADATA = {"Chart.yaml": "apiVersion: v2\nname: web\nversion: 1.0.0\n"}
 MAP = "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: web\ndata:\n  %s\n"
@@ -39,24 +42,34 @@ def scripted_helm(monkeypatch):
     """Replace Helm for the decisions that follow its answer. Returns the flags of each run.
 
     It prints the templates as they are. A line `# fails FLAG: TEXT` makes TEXT its error, if it
-    gets that flag; the flag may be left out.
+    gets that flag; the flag may be left out. A run also has the name of the chart's schema.
     """
     runs = []
 
-    def run_program(*words, **_):
-        runs.append(words)
+    def run(_, words, *__):
         chart, output = Path(words[-1]), ""
+        runs.append((*words, *(path.name for path in chart.glob("*.json"))))
         for template in sorted(chart.glob("templates/*.yaml")):
             text = template.read_text()
             for flag, error in re.findall(r"# fails ?(\S*): (.*)", text):
                 if not flag or flag in words:
-                    raise UpstreamError("source-failed", "helm failed", why=error)
+                    if not error.startswith("Error: "):
+                        raise NoAnswer(error)
+                    return Answer(refusal=error)
             output += f"---\n# Source: web/templates/{template.name}\n{text}\n"
-        return output.encode()
+        return Answer(output.encode())
 
     which = shutil.which
     monkeypatch.setattr(shutil, "which", lambda name: name if name == "helm" else which(name))
-    monkeypatch.setattr(chart_render, "run_program", run_program)
+    monkeypatch.setattr(chart_render, "run", run)
     monkeypatch.setattr(chart_render, "scratch_folder", TemporaryDirectory)  # without a process
     monkeypatch.setattr(chart_render, "_run_helm", chart_render._run_helm.__wrapped__)
     return runs
+
+
+def results_of_update(local, old, new):
+    """local: the files around the chart. old, new: the chart's, without its `Chart.yaml`."""
+    files = team_files(local, METADATA | old, METADATA | new)
+    check = ChartCheck(files, no_private_files, Policy(), is_enabled=True)
+    check.run()
+    return check.results

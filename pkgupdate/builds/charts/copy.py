@@ -3,7 +3,7 @@
 the chart has                                      its copy
 a symlink, which may lead out of the repository    lacks it
 a dependency that is not in `charts/`              does not list it
-a values schema that may refer to an address       is rendered without checking any schema
+a values schema that may refer to an address       has no schema
 """
 
 from __future__ import annotations
@@ -11,9 +11,11 @@ from __future__ import annotations
 import json
 import posixpath
 import re
+import tarfile
 from collections.abc import Iterable, Iterator, Mapping
 from contextlib import suppress
 from functools import cached_property
+from io import BytesIO
 from typing import Any, Final
 
 import yaml
@@ -98,6 +100,17 @@ class ChartCopy:
             for path, absent in self._absent_by_listing.items()
         }
         return self.files | edited
+
+    @cached_property
+    def files_without_schemas(self) -> dict[str, bytes]:
+        """Like `files_for_helm`. Helm has `--skip-schema-validation` only since 3.16."""
+        files = {}
+        for path, content in self.files_for_helm.items():
+            if _is_subchart_archive(path):
+                files[path] = _archive_without_schemas(path, content)
+            elif posixpath.basename(path) != _SCHEMA:
+                files[path] = content
+        return files
 
     @cached_property
     def _unpacked(self) -> dict[str, bytes]:
@@ -199,11 +212,30 @@ def _is_chart_folder(folder: str) -> bool:
     return not folder or posixpath.basename(posixpath.dirname(folder)) == "charts"
 
 
+def _is_subchart_archive(path: str) -> bool:
+    return path.endswith(_ARCHIVE) and posixpath.basename(posixpath.dirname(path)) == "charts"
+
+
+def _archive_without_schemas(path: str, content: bytes) -> bytes:
+    try:
+        files = read_archive(content, path)
+    except PkgUpdateError:  # Helm reports it
+        return content
+    packed = BytesIO()
+    with tarfile.open(fileobj=packed, mode="w:gz", compresslevel=1) as archive:
+        for name, state in files.items():
+            if posixpath.basename(name) != _SCHEMA:
+                member = tarfile.TarInfo(name)
+                member.size = len(state.content)
+                archive.addfile(member, BytesIO(state.content))
+    return packed.getvalue()
+
+
 def _with_archives_unpacked(files: Mapping[str, bytes]) -> Iterator[tuple[str, bytes]]:
     """`helm package` unpacks the archives of subcharts, so one level is all that there is."""
     for path, content in files.items():
         folder = posixpath.dirname(path)
-        if not (path.endswith(_ARCHIVE) and posixpath.basename(folder) == "charts"):
+        if not _is_subchart_archive(path):
             yield path, content
             continue
         with suppress(PkgUpdateError):  # Helm reports it

@@ -8,12 +8,13 @@ has a very large object, and Argo CD does not apply it  Helm records nothing in 
 
 from __future__ import annotations
 
-from collections import defaultdict
+from collections import Counter, defaultdict
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace
 from functools import cache
 from typing import Final
 
+from pkgupdate.builds.charts.paths import is_in_crds_folder
 from pkgupdate.builds.charts.render import Render
 from pkgupdate.builds.comparison import BuildComparison, BuildVersion, ChangedCrds
 from pkgupdate.builds.resources import Layers
@@ -82,6 +83,9 @@ def render_warnings(
     yield from (shown_finding(warning, render) for warning in duplicates)
     repeated = {warning.resource for warning in duplicates}
     crds, comparison = ChangedCrds([], []), comparison_of(render)
+    if not all(user.sync for user in render.users):
+        repeats = _new_repeated_keys(render, comparison)
+        yield from (shown_finding(warning, render) for warning in repeats)
     for warning in comparison.resource_warnings(base, crds, policy, lambda _: deployers):
         # Other warnings about a duplicate would explain which copy `kubectl apply` takes.
         if applies(warning) and warning.resource not in repeated:
@@ -97,6 +101,26 @@ def _new_duplicates(render: Render) -> Iterator[MergeWarning]:
             message = f"the build of {render.name} has it twice, from {' and '.join(names)}"
             hint = "Delete one of the two, or switch it off in the values."
             yield MergeWarning("possible-duplicate", templates[-1], resource, (), message, hint)
+
+
+def _new_repeated_keys(render: Render, comparison: BuildComparison) -> Iterator[MergeWarning]:
+    """Helm and Argo CD take the last value, but Flux passes each render through kustomize."""
+    for new in render.after:
+        old = comparison.previous_resources.get(new)
+        if (old and old.text == new.text) or is_in_crds_folder(
+            relative_path(new.file, render.chart)
+        ):
+            continue
+        for key in _repeated_keys(new) - _repeated_keys(old):
+            message = f"the build of {render.name} now repeats the key `{key}`, which Flux refuses"
+            hint = "Remove the key from the template or from the values."
+            yield MergeWarning("broken-file", new.file, new.id, (), message, hint)
+
+
+def _repeated_keys(resource: Manifest | None) -> Counter[str]:
+    if resource is None or not resource.has_duplicate_keys:
+        return Counter()
+    return Counter(key for key, _ in resource.part.document.duplicate_keys)
 
 
 def _templates_by_resource(resources: Sequence[Manifest]) -> dict[str, list[str]]:

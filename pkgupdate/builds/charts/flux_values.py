@@ -90,7 +90,7 @@ class FluxValues:
             form = Form.SET_STRING if value_at_path(reference, "literal") else Form.SET
             if layer.form is Form.PATH:
                 layer = layer._replace(content=self._files.text(layer.content), file=layer.content)
-            single_values.append(layer._replace(form=form, key=target))
+            single_values.append(layer._replace(form=form, key=target, is_target_path=True))
         inline = Layer(Form.MAP, value_at_path(data, "spec.values"))
         return [*self._default_files(specs[-1]), *maps, inline, *single_values]
 

@@ -10,12 +10,14 @@ the upgrade, which the old chart refuses    templates that ask about that     (n
 from __future__ import annotations
 
 import re
+from collections.abc import Callable
 from typing import Final
 
 from pkgupdate.builds.charts.copy import ASKS_CLUSTER, ChartCopy
-from pkgupdate.builds.charts.render import ASKS_FOR_UPGRADE, Version, values_files
+from pkgupdate.builds.charts.render import ASKS_FOR_UPGRADE, RenderFailure, Version, values_files
 from pkgupdate.document.encoding import decode_lenient
-from pkgupdate.package.model.sources import is_below
+from pkgupdate.package.checks.helm_values import dependency_key
+from pkgupdate.package.model.sources import is_below, path_in
 from pkgupdate.references.fields import value_at_path
 from pkgupdate.sources.helm_chart import load_values
 from pkgupdate.util.file_names import VALUES_FILE
@@ -48,6 +50,26 @@ def outdated_parts(old: ChartCopy, new: ChartCopy) -> list[str]:
     if new_subcharts and new_subcharts == old_subcharts and old.dependencies != new.dependencies:
         return ["the new versions of its dependencies"]
     return []
+
+
+def needs_download(
+    failure: RenderFailure, old: ChartCopy, new: Version, is_listed: Callable[[str], object]
+) -> bool:
+    """Return whether a template only lacks a helper or value that the deployer will download.
+
+    is_listed: whether the repository has a file. An ignored archive is a download of the past.
+    """
+    chart = new.chart
+    subchart_files = (path_in(chart.folder, n) for n in chart.files if is_below(n, "charts"))
+    has_old_downloads = outdated_parts(old, chart) and not any(map(is_listed, subchart_files))
+    absent = {name for name in chart.absent_dependencies if not _is_switched_off(name, new)}
+    if not (absent or has_old_downloads):
+        return False
+    if failure.missing_helper:  # one that the chart itself had is lost
+        return not old.defines(failure.missing_helper)
+    keys = [dependency_key(entry) for entry in chart.dependencies]
+    words = [".Subcharts", *(word for key in keys for word in (f".Values.{key}.", f'"{key}"'))]
+    return not failure.is_syntax_error and any(word in failure.lines for word in words)
 
 
 def skipped_checks(version: Version) -> list[str]:

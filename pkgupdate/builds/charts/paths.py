@@ -12,6 +12,11 @@ def is_template(path: str) -> bool:
     return _folder_in_chart(path) == "templates"
 
 
+def is_in_crds_folder(path: str) -> bool:
+    """Return whether Helm installs the file as it is, apart from the release."""
+    return _folder_in_chart(path) == "crds"
+
+
 def is_template_or_crd(path: str) -> bool:
     """Return whether the file's own text may reach the output."""
     return _folder_in_chart(path) in ("templates", "crds")

@@ -25,13 +25,16 @@ from pkgupdate.package.model.identity import document_identity
 from pkgupdate.package.model.sources import path_in
 from pkgupdate.references.index import Manifest
 from pkgupdate.secrets.masks import Masks, combine_masks
+from pkgupdate.secrets.printable import sanitize_program_output
+from pkgupdate.secrets.words import secret_words
 from pkgupdate.sources.helm import split_render
 from pkgupdate.sources.helm_chart import builtin_api_versions, calls_now
-from pkgupdate.sources.programs import run_program
 from pkgupdate.sources.render_masks import masks_of_render
 from pkgupdate.sources.source import Files
 from pkgupdate.util.file_names import VALUES_FILE
+from pkgupdate.util.limits import check_size_limit
 from pkgupdate.util.regex import regex
+from pkgupdate.util.runner import HELM, NoAnswer, current_runs, run
 from pkgupdate.util.scratch import scratch_folder
 
 KUBE_VERSION: Final = "v1.34.0"
@@ -48,23 +51,28 @@ _REVISION: Final = regex(r"(?:\$\w*)?(?:\.\w+)*\.Release\.Revision\b")
 
 
 class RenderFailure(Exception):
-    """Helm gave no output. template: the one that its message names first, if any.
+    """Helm refused a chart. template: the one that its message names first, if any.
 
-    is_inconclusive: it may render with a cluster, or with more time.
+    is_inconclusive: it may render with a newer cluster.
     is_refusal: the chart itself called `fail` or `required`.
     missing_helper: the name that an `include` or `template` did not find, if any.
+    is_earlier_version: it is the old chart that fails. is_fixed: the new one then does not.
+    lines: the whole message. has_all_values: stand-ins made up for the open values.
     """
 
-    def __init__(self, message: str, *, is_inconclusive: bool = False) -> None:
+    def __init__(self, lines: str) -> None:
+        message = " ".join(lines.split())
         super().__init__(_innermost_cause(message))
         named = _TEMPLATE.search(message)
         self.template = named[1] if named else ""
-        self.is_inconclusive = is_inconclusive
+        self.lines = lines
+        self.is_inconclusive = "requires kubeVersion" in message
         self.is_refusal = "execution error at" in message
         self.is_syntax_error = "parse error at" in message
         helper = _MISSING_HELPER.search(message)
         self.missing_helper = (helper[1] or helper[2]) if helper else ""
-        self.is_earlier_version = False
+        self.is_earlier_version = self.is_fixed = False
+        self.has_all_values = False
 
 
 def _innermost_cause(message: str) -> str:
@@ -119,23 +127,29 @@ class Renderer:
     """Renders the two versions of one release with the same flags.
 
     lacks_upgrade: the release is upgraded, but `compare` had to render an install.
+    `compare` and `render_both` raise RenderFailure or NoAnswer. The other methods return None.
     """
 
     def __init__(self, old: Version, new: Version) -> None:
         self._old, self._new = old, new
+        self._runs = current_runs()
         self.lacks_upgrade = False
 
-    def compare(self) -> tuple[list[Manifest], list[Manifest], Masks]:
-        """Return the resources before and after, and their masks. Raises RenderFailure."""
+    def render_both(self) -> tuple[Files, Files]:
+        """Return Helm's output before and after."""
         try:
-            old, new = self._both_versions()
+            return self._both_versions()
         except RenderFailure as failure:
             # A chart that looks up its passwords refuses an upgrade without a cluster.
             # If only the new version refuses, it may well do so in the cluster too.
             if not (failure.is_earlier_version and self._may_refuse_only_upgrades):
                 raise
-            self.lacks_upgrade = True
-            old, new = self._both_versions()
+        self.lacks_upgrade = True
+        return self._both_versions()
+
+    def compare(self) -> tuple[list[Manifest], list[Manifest], Masks]:
+        """Return the resources before and after, and their masks."""
+        old, new = self.render_both()
         random_words: set[str] = set()
         if new != old:
             new, random_words = self._without_random_changes(old, new)
@@ -145,7 +159,7 @@ class Renderer:
 
     def with_defaults(self, original: ChartCopy) -> list[Manifest] | None:
         """Return what upstream's own chart renders under the same name; None if it does not."""
-        release = self._old.release._replace(values={}, defaults=None)
+        release = self._old.release._replace(values={}, defaults=None, integers=())
         return self._resources_or_none(Version(original, release))
 
     def without_edits(self, original: ChartCopy) -> list[Manifest] | None:
@@ -153,7 +167,7 @@ class Renderer:
         return self._resources_or_none(Version(original, self._old.release))
 
     def _resources_or_none(self, version: Version) -> list[Manifest] | None:
-        with suppress(RenderFailure):
+        with suppress(RenderFailure, NoAnswer):
             return _resources(self._render(version), version)
         return None
 
@@ -164,7 +178,7 @@ class Renderer:
         for path, content in self._new.chart.files_for_helm.items():
             if self._new.release.is_upgrade and b".Release.Revision" in content:
                 edited[path] = _REVISION.sub("2", decode_lenient(content)).encode(errors="replace")
-        with suppress(RenderFailure):
+        with suppress(RenderFailure, NoAnswer):
             return _resources(self._render(self._new, edited, attempt=2), self._new)
         return None
 
@@ -178,8 +192,20 @@ class Renderer:
             old = self._render(self._old)
         except RenderFailure as failure:
             failure.is_earlier_version = True
+            new_failure = self._failure_of_new_version()
+            # Helm parses all templates before it runs one, so no value explains this.
+            if new_failure and new_failure.is_syntax_error and not failure.is_syntax_error:
+                raise new_failure from None
+            failure.is_fixed = new_failure is None
             raise
         return old, self._render(self._new)
+
+    def _failure_of_new_version(self) -> RenderFailure | None:
+        try:
+            self._render(self._new)
+        except RenderFailure as failure:
+            return failure
+        return None
 
     def _without_random_changes(self, old: Files, new: Files) -> tuple[Files, set[str]]:
         """Give generated values their earlier content, and also return those that have none."""
@@ -196,8 +222,10 @@ class Renderer:
     def _render(
         self, version: Version, edited: Mapping[str, bytes] | None = None, attempt: int = 1
     ) -> Files:
-        release = version.release
-        files = {**version.chart.files_for_helm, **(edited or {})}
+        chart, release = version
+        checks_schema = release.checks_schema and not chart.schema_obstacles
+        files = {**(chart.files_for_helm if checks_schema else chart.files_without_schemas)}
+        files.update(edited or {})
         if release.defaults is not None:
             files[VALUES_FILE] = _as_json(release.defaults)
         kube_version = release.kube_version or KUBE_VERSION
@@ -211,39 +239,38 @@ class Renderer:
             flags.append("--include-crds")
         if release.is_upgrade and not self.lacks_upgrade:
             flags.append("--is-upgrade")
-        if version.chart.schema_obstacles or not release.checks_schema:
-            flags.append("--skip-schema-validation")
+        flags += (f"--set={setting}" for setting in release.integers)
         words, values = (*flags, "--", release.name), _as_json(release.values)
-        return _run_helm(words, tuple(files.items()), values, attempt)
+        with self._runs.of(HELM):
+            return _run_helm(words, tuple(files.items()), values, attempt)
 
 
 @lru_cache(maxsize=16)  # prompts, reviews and hooks plan the same files repeatedly
 def _run_helm(
     words: Sequence[str], files: Sequence[tuple[str, bytes]], values: bytes, _attempt: int
 ) -> Files:
-    with scratch_folder() as scratch:
-        chart, values_file = Path(scratch, "chart"), Path(scratch, "values.json")
-        inputs = [values, *(content for path, content in files if path.endswith(VALUES_FILE))]
-        try:
+    environment = dict(os.environ) | _ENVIRONMENT | WITHOUT_HTTP
+    try:
+        with scratch_folder() as scratch:
+            chart, values_file = Path(scratch, "chart"), Path(scratch, "values.json")
             values_file.write_bytes(values)
             for path, content in files:
                 (chart / path).parent.mkdir(parents=True, exist_ok=True)
                 (chart / path).write_bytes(content)
-            output = run_program(
-                *("helm", "template", f"--values={values_file}", *words, str(chart)),
-                timeout=SECONDS_PER_BUILD,
-                inputs=inputs,
-                environment=_ENVIRONMENT | WITHOUT_HTTP,
-            )
-            return split_render(output, folder=".", keeps_hooks=True)[0]
-        except OSError as error:
-            message = f"it cannot be copied: {error.strerror}"
-            raise RenderFailure(message, is_inconclusive=True) from None
-        except PkgUpdateError as error:
-            cause = _ERROR.search(error.why.replace(f"{chart}/", "").replace(str(chart), "."))
-            message = " ".join(cause[1].split()) if cause else error.what
-            is_inconclusive = not cause or "requires kubeVersion" in message
-            raise RenderFailure(message, is_inconclusive=is_inconclusive) from None
+            command = ["helm", "template", f"--values={values_file}", *words, str(chart)]
+            answer = run(HELM, command, environment, SECONDS_PER_BUILD)
+        if not answer.refusal:
+            check_size_limit(len(answer.output), "helm template")
+            return split_render(answer.output, folder=".", keeps_hooks=True)[0]
+    except OSError as error:
+        raise NoAnswer(f"the chart cannot be copied: {error.strerror}") from None
+    except PkgUpdateError as error:
+        raise NoAnswer(f"helm's output cannot be read: {error.what}") from None
+    inputs = [values, *(content for path, content in files if path.endswith(VALUES_FILE))]
+    refusal = sanitize_program_output(answer.refusal, secret_words(inputs))
+    refusal = refusal.replace(f"{chart}/", "").replace(str(chart), ".")
+    cause = _ERROR.search(refusal)
+    raise RenderFailure(cause[1] if cause else refusal)
 
 
 def _as_json(values: object) -> bytes:

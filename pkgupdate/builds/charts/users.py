@@ -18,7 +18,7 @@ from typing import Any, Final, NamedTuple
 from pkgupdate.builds.charts.argo_values import ARGO_API, ArgoValues, ChartSource
 from pkgupdate.builds.charts.flux_values import FluxValues
 from pkgupdate.builds.charts.unread_chart_users import files_of_unread_users
-from pkgupdate.builds.charts.value_layers import Form, Layer, MergedValues, unknown_layer
+from pkgupdate.builds.charts.value_layers import Form, Layer, MergedValues, OpenValue, unknown_layer
 from pkgupdate.builds.charts.values import ChartValues
 from pkgupdate.builds.deployers.argo import sync_policy_of
 from pkgupdate.builds.deployers.argo_generators import has_open_parameter
@@ -48,6 +48,8 @@ class Release(NamedTuple):
 
     values: without the chart's defaults. defaults: what replaces `values.yaml`, if anything does.
     kube_version: empty unless the user sets it.
+    integers: those of the values that Helm gets as `--set KEY=VALUE`, which keeps their type.
+    open_values: those that `values` lacks, although their keys are known.
     """
 
     name: str
@@ -59,6 +61,8 @@ class Release(NamedTuple):
     kube_version: str = ""
     api_versions: tuple[str, ...] = ()
     is_upgrade: bool = True  # Argo CD runs a plain `helm template`, which is an install
+    integers: tuple[str, ...] = ()
+    open_values: tuple[OpenValue, ...] = ()
 
 
 class ChartUser(NamedTuple):
@@ -66,6 +70,9 @@ class ChartUser(NamedTuple):
 
     kind: empty for the stand-in of a chart that has no known user. file: where it is written.
     overlay: the folder that deploys it, if it is deployed in several ways.
+    has_all_keys: all that is unknown is among the `open_values` of its release.
+    post_renderers: those of a HelmRelease.
+    cluster: see `Route`. crd_upgrade: Flux's `upgrade.crds`; empty unless Flux installs `crds/`.
     unknown: the sources of values that `release` lacks, in words.
     inputs: the files that its values may come from. sync: None unless Argo CD deploys it.
     waits_for_version: it gets a changed chart only once that has a new version.
@@ -76,6 +83,10 @@ class ChartUser(NamedTuple):
     file: str
     release: Release
     overlay: str = ""
+    has_all_keys: bool = False
+    cluster: str = ""
+    crd_upgrade: str = ""
+    post_renderers: Sequence[Any] = ()
     unknown: tuple[str, ...] = ()
     inputs: frozenset[str] = frozenset()
     sync: SyncPolicy | None = None
@@ -175,7 +186,12 @@ class _UserReader:
                 continue
             for deployed, overlay in self._versions(written):
                 if user := self._helm_release(written, deployed):
-                    yield user._replace(overlay=overlay)
+                    yield user._replace(
+                        overlay=overlay,
+                        cluster=deployed.route.cluster,
+                        crd_upgrade=_crd_upgrade(deployed.resource.data),
+                        post_renderers=field_values(deployed.resource.data, "spec.postRenderers.*"),
+                    )
 
     def _helm_release(self, written: Manifest, deployed: DeployedResource) -> ChartUser | None:
         data, route = kubernetes_data(deployed.resource.value), deployed.route
@@ -233,7 +249,7 @@ class _UserReader:
             is_upgrade=False,
         )
         user = _user(APPLICATION, str(name), written, release, merged)
-        return user._replace(sync=sync_policy_of(used.application))
+        return user._replace(cluster=deployed.route.cluster, sync=sync_policy_of(used.application))
 
     def _merged(
         self, layers: list[Layer], written: Manifest, deployed: DeployedResource
@@ -263,7 +279,18 @@ def _user(
 ) -> ChartUser:
     unknown = tuple(dict.fromkeys(merged.unknown))
     inputs = frozenset(path for path in (written.file, *merged.paths) if "#" not in path)
-    return ChartUser(kind, name, written.file, release, unknown=unknown, inputs=inputs)
+    integers = tuple(f"{key}={text}" for key, text in merged.integers.items())
+    release = release._replace(integers=integers, open_values=tuple(merged.open_values))
+    user = ChartUser(kind, name, written.file, release, unknown=unknown, inputs=inputs)
+    return user._replace(has_all_keys=merged.has_all_keys)
+
+
+def _crd_upgrade(release: Any) -> str:
+    """Flux documents `Skip` as the default, but `internal/action/crds.go` uses `Create`."""
+    install = value_at_path(release, "spec.install")
+    if value_at_path(install, "crds") == "Skip" or value_at_path(install, "skipCRDs") is True:
+        return ""
+    return str(value_at_path(release, "spec.upgrade.crds") or "Create")
 
 
 def _lacks_patches(written: Manifest, deployed: DeployedResource) -> bool:

@@ -7,7 +7,7 @@ values needs the line of each key, and a render needs the merged values. Both re
 from __future__ import annotations
 
 from base64 import b64decode
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import suppress
 from enum import Enum, auto
 from typing import Any, Final, NamedTuple
@@ -50,6 +50,7 @@ class Layer(NamedTuple):
     unknown: names the layer if a render must leave it out, as in "Secret `db`".
     is_default: it takes the place of the chart's `values.yaml`.
     is_literal: the tool reads it straight from Git, so nothing substitutes variables in it.
+    is_target_path: it is an entry of `valuesFrom` that gives only the value of `key`.
     """
 
     form: Form
@@ -59,6 +60,17 @@ class Layer(NamedTuple):
     unknown: str = ""
     is_default: bool = False
     is_literal: bool = False
+    is_target_path: bool = False
+
+
+class OpenValue(NamedTuple):
+    """A value whose key is known, but which only the cluster has.
+
+    steps: keys and list indexes. written: the text or list with variables; None for a `targetPath`.
+    """
+
+    steps: tuple[str | int, ...]
+    written: Any = None
 
 
 def unknown_layer(what: str) -> Layer:
@@ -89,6 +101,8 @@ class MergedValues:
     is_variable: whether the deployer replaces a part of a text, so that its value is unknown.
     defaults: what replaces the chart's `values.yaml`; None if nothing does.
     unknown: what was left out, in words. paths: the files that were read.
+    open_values: those of the `unknown` that can get a stand-in.
+    integers: by key, the settings with an integer, which a values file would turn into a float.
     """
 
     def __init__(
@@ -97,13 +111,22 @@ class MergedValues:
         self.values: dict[str, Any] = {}
         self.defaults: dict[str, Any] | None = None
         self.unknown: list[str] = []
+        self.open_values: list[OpenValue] = []
+        self.integers: dict[str, str] = {}
         self.paths: set[str] = set()
         self._files, self._is_variable = files, is_variable
         for layer in layers:
             self._add(layer)
 
+    @property
+    def has_all_keys(self) -> bool:
+        """Whether stand-ins can make up for all that is unknown."""
+        return len(self.open_values) == len(self.unknown)
+
     def _add(self, layer: Layer) -> None:
         if layer.unknown:
+            if layer.is_target_path and (steps := _steps(str(layer.key))):
+                self.open_values.append(OpenValue(steps))
             self.unknown.append(layer.unknown)
             return
         if layer.file:
@@ -144,33 +167,45 @@ class MergedValues:
 
     def _set(self, layer: Layer) -> None:
         key, text = str(layer.key), str(layer.content)
-        steps = [int(index) if index else _unescaped(name) for name, index in _STEP.findall(key)]
-        if not (steps and isinstance(steps[0], str)):
+        steps = _steps(key)
+        if not steps:
             self.unknown.append("a parameter without a name")
-        elif self._is_known(key, layer, key) and self._is_known(text, layer, key):
+        elif self._is_known(key, layer, key) and self._is_known(text, layer, key, steps):
             value = text if layer.form is Form.SET_STRING else _parsed_setting(text)
-            self.values = _with_value(self.values, steps, value)
+            self.values = with_value(self.values, steps, value)
+            self.integers.pop(key, None)
+            items = value if isinstance(value, list) else [value]
+            if any(type(item) is int for item in items):
+                self.integers[key] = text
 
-    def _known_part(self, values: dict[str, Any], layer: Layer, above: str = "") -> dict[str, Any]:
+    def _known_part(
+        self, values: dict[str, Any], layer: Layer, above: tuple[str, ...] = ()
+    ) -> dict[str, Any]:
         """Helm replaces a list as a whole, so one unknown item makes all of it unknown."""
         known = {}
         for key, value in values.items():
-            name = f"{above}{key}"
+            steps = (*above, key)
+            name = ".".join(map(str, steps))
             if not self._is_known(key, layer, name):
                 continue
             if isinstance(value, dict):
-                known[key] = self._known_part(value, layer, f"{name}.")
-            elif self._is_known(str(value), layer, name):
+                known[key] = self._known_part(value, layer, steps)
+            elif self._is_known(value, layer, name, steps):
                 known[key] = value
         return known
 
-    def _is_known(self, text: str, layer: Layer, key: str) -> bool:
-        if mentions_ciphertext(text):
+    def _is_known(
+        self, written: Any, layer: Layer, key: str, steps: tuple[str | int, ...] = ()
+    ) -> bool:
+        """steps: those of a value; empty if `written` is a key."""
+        if mentions_ciphertext(str(written)):
             self.unknown.append("encrypted values")
             return False
-        if not layer.is_literal and self._is_variable(text):
+        if not layer.is_literal and self._is_variable(str(written)):
             place = layer.content if layer.form is Form.PATH else key
             self.unknown.append(f"the variables in `{place}`")
+            if steps:
+                self.open_values.append(OpenValue(steps, written))
             return False
         return True
 
@@ -186,6 +221,12 @@ def merged_maps(weaker: dict[str, Any], stronger: dict[str, Any]) -> dict[str, A
         are_maps = isinstance(value, dict) and isinstance(merged.get(key), dict)
         merged[key] = merged_maps(merged[key], value) if are_maps else value
     return merged
+
+
+def _steps(key: str) -> tuple[str | int, ...]:
+    """Split a key as `--set` takes it. Return nothing if it does not start with a name."""
+    steps = [int(index) if index else _unescaped(name) for name, index in _STEP.findall(key)]
+    return tuple(steps) if steps and isinstance(steps[0], str) else ()
 
 
 def _unescaped(name: str) -> str:
@@ -205,7 +246,7 @@ def _parsed_setting(text: str) -> Any:
     return _CONSTANTS.get(text.lower(), text)
 
 
-def _with_value(data: Any, steps: list[Any], value: Any) -> Any:
+def with_value(data: Any, steps: Sequence[Any], value: Any) -> Any:
     """Return a copy of some data with one value set. A list grows to have the index."""
     if not steps:
         return value
@@ -213,7 +254,7 @@ def _with_value(data: Any, steps: list[Any], value: Any) -> Any:
     if isinstance(step, int):
         items = list(data) if isinstance(data, list) else []
         items += [None] * (step + 1 - len(items))
-        items[step] = _with_value(items[step], rest, value)
+        items[step] = with_value(items[step], rest, value)
         return items
     entries = data if isinstance(data, dict) else {}
-    return entries | {step: _with_value(entries.get(step), rest, value)}
+    return entries | {step: with_value(entries.get(step), rest, value)}

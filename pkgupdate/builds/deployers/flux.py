@@ -114,6 +114,8 @@ class FluxReader:
     ) -> Deployer:
         spec = resource.data["spec"]
         ignore = str(value_at_path(source.data, "spec.ignore") or "") if source else None
+        sparse = field_values(source.data, "spec.sparseCheckout.*") if source else ()
+        folders = tuple(folder_in_repository(folder) or "" for folder in sparse)
         edits = _edits(spec)
         pause = location.pause
         if spec.get("suspend") is True:
@@ -128,7 +130,7 @@ class FluxReader:
             is_forced=spec.get("force") is True,
             pause=pause,
             source_files=tuple(source.file for source in location.sources),
-            artifact=self._artifact(ignore),
+            artifact=self._artifact(ignore)._replace(folders=folders),
             merges_images="images" in edits and self._merges_images(cluster),
             post_build=read_post_build(resource, cluster, self._find_keys),
         )

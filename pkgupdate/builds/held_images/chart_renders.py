@@ -22,6 +22,7 @@ from pkgupdate.package.model.sources import is_below
 from pkgupdate.references.files import relative_path
 from pkgupdate.references.index import Manifest
 from pkgupdate.util.lines import plain_lines
+from pkgupdate.util.runner import NoAnswer
 
 
 class RenderedImages:
@@ -61,7 +62,7 @@ class RenderedImages:
         new = Version(ChartCopy(folder, names, package.upstream), release)
         try:
             original, upstream, _ = Renderer(old, new).compare()
-        except RenderFailure:
+        except (RenderFailure, NoAnswer):
             return None
         return Releases(_containers(original), _containers(upstream))
 

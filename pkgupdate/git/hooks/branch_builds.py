@@ -39,6 +39,7 @@ _SHOWN_NOTES: Final = (
     Note.STOPS_BUILD,
     Note.CHART_NOT_RENDERED,
     Note.CHART_NO_LONGER_RENDERS,
+    Note.PROGRAM_FAILED,
 )
 _HINT: Final = "fix the kustomization or chart on this branch"
 

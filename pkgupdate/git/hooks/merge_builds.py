@@ -5,12 +5,13 @@ from __future__ import annotations
 from collections.abc import Set
 from itertools import chain
 from pathlib import Path
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, NamedTuple
 
 from pkgupdate.builds.deployers.search import (
     Users,
     may_have_gitops_resources,
 )
+from pkgupdate.builds.outcome import failed_program_notes
 from pkgupdate.builds.usage import (
     no_private_files,
     outermost_charts,
@@ -30,11 +31,20 @@ from pkgupdate.settings.config import Config
 from pkgupdate.util.file_names import YAML_SUFFIXES
 from pkgupdate.util.package_site import site_among
 from pkgupdate.util.repository import find_repository
+from pkgupdate.util.runner import shared_runs
 
 if TYPE_CHECKING:
     from pkgupdate.builds.check import BuildReport
     from pkgupdate.builds.search.team_files import TeamFiles
     from pkgupdate.builds.targets import RepositoryUpdate
+
+
+class _PackageUsers(NamedTuple):
+    """around: lists the files of ours and of the index."""
+
+    around: RepositoryFiles
+    users: Users
+    owner: Ownership
 
 
 def has_changed_overlay(root: Path, state: MergeState, package: str, paths: Set[str]) -> bool:
@@ -82,10 +92,7 @@ def _team_files(around: RepositoryFiles, update: RepositoryUpdate) -> TeamFiles:
     return TeamFiles(update, around.paths, around.remotes)
 
 
-def _find_users(
-    root: Path, state: MergeState, package: str, *, may_build: bool
-) -> tuple[RepositoryFiles, Users, Ownership]:
-    """The first result lists the files of ours and of the index."""
+def _find_users(root: Path, state: MergeState, package: str, *, may_build: bool) -> _PackageUsers:
     repository = find_repository(root.resolve())
     assert repository is not None
     before = repository_files(MergedRepository(*repository, state.ours, state.index))
@@ -95,7 +102,8 @@ def _find_users(
     around = after._replace(paths=paths, kustomizations=kustomizations)
     site = site_among(package, paths)
     owner = Ownership.of(find_kptfile(state.index.subtree(package)), site)
-    return around, around.users(owner, before.read, after.read, may_build=may_build), owner
+    users = around.users(owner, before.read, after.read, may_build=may_build)
+    return _PackageUsers(around, users, owner)
 
 
 def check_merged_builds(
@@ -108,7 +116,31 @@ def check_merged_builds(
     notes_all_rejections: bool = False,
 ) -> BuildReport | None:
     """Compare the builds of ours and of the index. Return None if nothing uses the package."""
-    around, users, owner = _find_users(root, state, package, may_build=config["build"])
+    with shared_runs() as runs:
+        users = _find_users(root, state, package, may_build=config["build"])
+        report = _compare_builds(
+            users, state, config, known, notes_all_rejections=notes_all_rejections
+        )
+    builds = report.builds if report else ()
+    gaps = [*users.around.notes(), *failed_program_notes(runs.failures, builds)]
+    if not gaps:
+        return report
+    from pkgupdate.builds.findings import BuildReport
+
+    report = report or BuildReport(known)
+    report.notes += gaps
+    return report
+
+
+def _compare_builds(
+    package_users: _PackageUsers,
+    state: MergeState,
+    config: Config,
+    known: list[MergeWarning],
+    *,
+    notes_all_rejections: bool,
+) -> BuildReport | None:
+    around, users, owner = package_users
     site = owner.site
     package = site.folder
     files = state.ours.subtree(package)
@@ -116,13 +148,16 @@ def check_merged_builds(
     changed = [path for path, entry in merged.items() if files.entries.get(path) != entry]
     has_charts = bool(outermost_charts(merged))
     if not (has_charts or users.need_checking(package, changed, known)):
-        return _with_unread_files(None, around, known)
+        return None
     from pkgupdate.builds.check import RepositoryUpdate, check_builds
 
     original = reader_with_tree(users.before, package, state.base.subtree(package))
     # The merge may also have changed the files beside an adopted one, and so their builds.
     owner = owner.including(map(site.stored_name, changed))
     update = RepositoryUpdate(owner, original, users.before, users.after, files, changed)
+    if state.theirs:
+        theirs = reader_with_tree(users.before, package, state.theirs[0].subtree(package))
+        update = update._replace(upstream=theirs)
     charts = None
     if has_charts:
         from pkgupdate.builds.chart_check import ChartCheck
@@ -132,7 +167,7 @@ def check_merged_builds(
         charts = ChartCheck(
             team_files, no_private_files, config.policy(), is_enabled=config["build"]
         )
-    report = check_builds(
+    return check_builds(
         update,
         users,
         config.policy(),
@@ -142,16 +177,3 @@ def check_merged_builds(
         notes_all_rejections=notes_all_rejections,
         charts=charts,
     )
-    return _with_unread_files(report, around, known)
-
-
-def _with_unread_files(
-    report: BuildReport | None, around: RepositoryFiles, known: list[MergeWarning]
-) -> BuildReport | None:
-    if not around.unreadable:
-        return report
-    from pkgupdate.builds.findings import BuildReport
-
-    report = report or BuildReport(known)
-    report.notes += around.notes()
-    return report

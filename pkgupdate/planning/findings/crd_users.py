@@ -62,7 +62,7 @@ def broken_crd_users(
         candidates = list(_possible_users(losses, package))
     except PkgUpdateError as error:
         text = f"could not search for the users of {_WHAT}: {error.what}"
-        return [], [NamedNote(Note.CRD_USERS, text)]
+        return [], [NamedNote(Note.REPOSITORY_UNREADABLE, text)]
     warnings: list[MergeWarning] = []
     is_unused = any(loss.is_removal for loss in losses)
     unchecked: set[str] = set()

@@ -30,6 +30,7 @@ from pkgupdate.planning.findings.repository_files import (
 )
 from pkgupdate.planning.findings.unbuilt_users import PackageChange, search_unbuilt_users
 from pkgupdate.planning.trees import changed_tree
+from pkgupdate.references.files import relative_path
 from pkgupdate.util.file_names import MANIFEST_SUFFIXES
 from pkgupdate.util.package_site import PackageSite
 from pkgupdate.util.repository import find_repository, site_in_repository
@@ -151,6 +152,7 @@ def check_in_repository(
         update = _repository_update(owner, users, planned)
         update = update._replace(find_private=find_private_outside)
         report = _build(update, users, pending, planned, settings, charts)
+        report.review_reasons += _forbidden_by_projects(report, open_files, package, settings)
 
     followed = report.followed_paths if report else set
     change = PackageChange(planned.before, result, planned.changes, planned.sides)
@@ -165,15 +167,33 @@ def check_in_repository(
     return replace(report, warnings=[*report.warnings, *warnings], notes=[*report.notes, *notes])
 
 
+def _forbidden_by_projects(
+    report: BuildReport,
+    open_files: Callable[[], TeamFiles],
+    package: str,
+    settings: PackageSettings,
+) -> Sequence[MergeWarning]:
+    has_deployers = report.users is not None and report.users.post_builds is not None
+    if not (has_deployers or report.renders):
+        return ()
+    from pkgupdate.builds.app_projects import forbidden_resources
+
+    reasons = dict.fromkeys(forbidden_resources(report, open_files))
+    placed = [reason._replace(file=relative_path(reason.file, package)) for reason in reasons]
+    return settings.verdict_rules.without_waived(placed)
+
+
 def _repository_update(owner: Ownership, users: Users, planned: PlannedFiles) -> RepositoryUpdate:
     from pkgupdate.builds.targets import RepositoryUpdate
 
-    original = users.before
+    original = upstream = users.before
     for directory, sides in planned.sides.items():
         folder = path_in(owner.site.folder, directory).rstrip("/")
         original = reader_with_tree(original, folder, sides.original)
+        upstream = reader_with_tree(upstream, folder, sides.upstream)
     changed = [change.path for change in planned.changes]
-    return RepositoryUpdate(owner, original, users.before, users.after, planned.before, changed)
+    update = RepositoryUpdate(owner, original, users.before, users.after, planned.before, changed)
+    return update._replace(upstream=upstream)
 
 
 def _build(

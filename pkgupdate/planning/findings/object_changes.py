@@ -6,12 +6,14 @@ from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from typing import TYPE_CHECKING
 
+from pkgupdate.builds.usage import outermost_charts
 from pkgupdate.document.encoding import decode
 from pkgupdate.errors import PackageError
 from pkgupdate.kptfile import KPTFILE, is_kptfile
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.model.file_types import is_kustomization
 from pkgupdate.package.model.manifests import split_manifests
+from pkgupdate.package.model.sources import is_below
 from pkgupdate.package.tree import FileState, Tree, read_file_state
 from pkgupdate.planning.record import Caution, ClusterObject, ObjectChanges
 from pkgupdate.util.file_names import MANIFEST_SUFFIXES
@@ -21,7 +23,12 @@ if TYPE_CHECKING:
 
 
 def object_changes(before: Tree, changes: Sequence[FileChange]) -> ObjectChanges:
-    """Compare the changed files. The others are read only if an object is missing from these."""
+    """Compare the changed files. The others are read only if an object is missing from these.
+
+    The files of a forked chart do not count: Helm deletes what the release no longer renders.
+    """
+    charts = outermost_charts(before.entries)
+    changes = [c for c in changes if not any(is_below(c.path, chart) for chart in charts)]
     old = {found for c in changes for found in _objects_in_file(c.path, c.before)}
     new = {found for c in changes for found in _objects_in_file(c.path, c.after)}
     removed = _confirmed_deletions(before, changes) if old - new else ()

@@ -5,12 +5,14 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence, Set
 from typing import TYPE_CHECKING
 
+from pkgupdate.builds.usage import outermost_charts
 from pkgupdate.document.encoding import decode
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.kptfile import is_kptfile
 from pkgupdate.kptfile.kptfile import read_kptfile
 from pkgupdate.merge.warnings import MergeWarning
 from pkgupdate.package.checks.privileges import privileges_of_changes
+from pkgupdate.package.model.sources import path_in
 from pkgupdate.secrets.printable import redact
 from pkgupdate.upstream.remote import same_repo
 from pkgupdate.util.file_names import INSTALL_SUFFIX, MANIFEST_SUFFIXES
@@ -136,7 +138,9 @@ def _undeployed_by_changes(
         (c for c in manifests if c.after), key=lambda c: len(c.after.content if c.after else b"")
     )
     tree = result()
-    is_emptied = not any(_has_resources(path, tree.read) for path in _readable_first(tree, written))
+    has_resources = any(_has_resources(path, tree.read) for path in _readable_first(tree, written))
+    # Only its render shows whether a chart is empty.
+    is_emptied = not has_resources and not _has_templates(tree)
     if install_files or is_emptied:
         from pkgupdate.package.model.resource_changes import resource_changes
 
@@ -152,6 +156,11 @@ def _undeployed_by_changes(
             if old.cluster_key in hooks:
                 message = f"it moves to a {INSTALL_SUFFIX} file, which is not deployed"
                 yield review_finding(ReasonName.UNDEPLOYED, message, old.file, old.id)
+
+
+def _has_templates(tree: Tree) -> bool:
+    folders = tuple(path_in(chart, "templates/") for chart in outermost_charts(tree.entries))
+    return any(path.startswith(folders) for path in tree.entries)
 
 
 def _readable_first(tree: Tree, written: Sequence[FileChange]) -> Iterator[str]:

@@ -35,7 +35,8 @@ def test_every_check_has_a_hint():
         "guessed-image",
         "unchecked-merge",
     ]
-    assert ["build-failed", "flux-substitution", *CHECKS, *outside_the_merge] == list(HINTS)
+    of_builds = ["build-failed", "flux-substitution", "crd-not-upgraded"]
+    assert [*of_builds, *CHECKS, *outside_the_merge] == list(HINTS)
     assert all(HINTS.values())
 
 

@@ -1,0 +1,154 @@
+"""Find the team's overrides of a forked chart that stop working, by comparing four renders.
+
+Only resources that both of upstream's default renders have count, since the others may follow
+upstream unseen. Upstream's default is `a` before and after, and the team had `b`:
+
+the team's render now has                                result
+`b`                                                      nothing
+`a`, as when upstream renames a helper that it redefined a warning
+`c`, a single line                                       a warning
+`c`, a file or a checksum, which has many sources        nothing
+
+An image tag counts even if upstream changes its own, as long as it was one of the team's values.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence, Set
+from typing import Any, Final, NamedTuple
+
+from pkgupdate.builds.charts.render import Render, Version
+from pkgupdate.field_paths import Keyed, Path
+from pkgupdate.merge.resource_id import CRD_KIND
+from pkgupdate.merge.warnings import MergeWarning
+from pkgupdate.references.fields import value_at_path
+from pkgupdate.references.image_ref import parse_image
+from pkgupdate.references.index import Manifest
+from pkgupdate.sources.helm_chart import load_values
+from pkgupdate.util.file_names import VALUES_FILE
+from pkgupdate.util.regex import regex
+
+_HINT: Final = "Adapt your values, or your edits of the templates and helpers, to the new version."
+_CHECKSUM: Final = regex(r"[0-9a-f]{32,}")
+
+
+class Renders(NamedTuple):
+    """One field. None stands for an absent one."""
+
+    old_default: Any
+    new_default: Any
+    before: Any
+    after: Any
+
+
+def lost_overrides(
+    render: Render,
+    old_defaults: Sequence[Manifest],
+    new_defaults: Sequence[Manifest],
+    own_values: Set[str],
+) -> Iterator[MergeWarning]:
+    """own_values: the scalars that the team gives the chart, before and after the update."""
+    sides = [_by_id(side) for side in (old_defaults, new_defaults, render.before)]
+    for new in render.after:
+        old_default, new_default, old = (side.get(new.id) for side in sides)
+        if not (old_default and new_default and old) or new.kind == CRD_KIND:
+            continue
+        if old.text in (new.text, old_default.text):
+            continue
+        versions = Renders(old_default.data, new_default.data, old.data, new.data)
+        for path, problem in changed_overrides(versions, own_values):
+            message = f"the build of {render.name} {problem}"
+            yield MergeWarning("stale-override", new.file, new.id, path, message, _HINT)
+
+
+def _by_id(resources: Sequence[Manifest]) -> Mapping[str, Manifest]:
+    return {resource.id: resource for resource in resources}
+
+
+def changed_overrides(
+    field: Renders, own_values: Set[str], at: Path = ()
+) -> Iterator[tuple[Path, str]]:
+    """Yield each field below one, with its problem."""
+    if field.before in (field.old_default, field.after):
+        return
+    if at[-1:] == ("image",) and (problem := _changed_tag(field, own_values)):
+        yield at, problem
+    elif children := _children(field):
+        for segment, child in children.items():
+            yield from changed_overrides(child, own_values, (*at, segment))
+    elif _is_lost(field):
+        yield at, "no longer has your value here, but the chart's default"
+    elif _is_altered(field):
+        yield at, "changes your value here, although the chart's default stays the same"
+
+
+def _children(field: Renders) -> dict[Any, Renders]:
+    """What the defaults lack is one addition, whose parts upstream may change as it likes."""
+    if all(isinstance(version, dict) for version in field):
+        maps: Sequence[Any] = field
+    elif all(map(_is_named_list, field)):
+        maps = [{Keyed((("name", item["name"]),)): item for item in items} for items in field]
+    else:
+        return {}
+    keys = dict.fromkeys(key for version in maps for key in version)
+    return {key: Renders(*(version.get(key) for version in maps)) for key in keys}
+
+
+def _is_named_list(value: Any) -> bool:
+    return isinstance(value, list) and all(isinstance(value_at_path(i, "name"), str) for i in value)
+
+
+def _is_lost(field: Renders) -> bool:
+    if field.after != field.new_default:
+        return False
+    if not all(isinstance(version, list) for version in field):
+        is_empty = field.before in ({}, [], "") and field.old_default is None
+        return field.old_default == field.new_default and not is_empty
+    added = (item for item in field.before if item not in field.old_default)
+    keeps_defaults = all(item in field.new_default for item in field.old_default)
+    return keeps_defaults and any(item not in field.after for item in added)
+
+
+def _is_altered(field: Renders) -> bool:
+    if field.old_default != field.new_default:
+        return False
+    return all(map(_is_plain_scalar, field)) and str(field.before) != str(field.after)
+
+
+def _is_plain_scalar(value: Any) -> bool:
+    if value is None or isinstance(value, dict | list):
+        return False
+    return "\n" not in str(value).strip() and not _CHECKSUM.fullmatch(str(value))
+
+
+def _changed_tag(field: Renders, own_values: Set[str]) -> str:
+    default, before, after = map(_tag, (field.old_default, field.before, field.after))
+    is_own = before in own_values and before != default
+    if is_own and before and after and after not in own_values:
+        return f"turns your image tag `{before}` into `{after}`"
+    return ""
+
+
+def _tag(value: Any) -> str:
+    image = parse_image(value)
+    return image.tag.removeprefix(":") if image else ""
+
+
+def own_scalars(version: Version, upstream: Mapping[str, bytes]) -> set[str]:
+    """Return the values of a release, and those of `values.yaml` that differ from upstream's."""
+    defaults = version.release.defaults or load_values(version.chart.files.get(VALUES_FILE, b""))
+    shipped = load_values(upstream.get(VALUES_FILE, b""))
+    return {*_scalars(version.release.values, None), *_scalars(defaults, shipped)}
+
+
+def _scalars(values: Any, shipped: Any) -> Iterator[str]:
+    if values == shipped:
+        return
+    if isinstance(values, dict):
+        for key, value in values.items():
+            yield from _scalars(value, shipped.get(key) if isinstance(shipped, dict) else None)
+    elif isinstance(values, list):
+        for item in values:
+            yield from _scalars(item, None)
+    else:
+        yield str(values)
