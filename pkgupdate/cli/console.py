@@ -173,10 +173,11 @@ def print_data(text: str) -> None:
     sys.stdout.flush()
 
 
-def print_result(text: str, *, paged: bool = False) -> None:
+def print_result(text: str, *, paged: bool = False, closing: Callable[[], str] = str) -> None:
     """Write the command's result, unless `-qq` was given.
 
     paged: use a pager for long output. Suggested commands are printed after it exits.
+    closing: returns a line to print before those, since the reader may not have scrolled to it.
     """
     if _quiet > 1:
         return
@@ -190,6 +191,8 @@ def print_result(text: str, *, paged: bool = False) -> None:
         body, mark, steps = text.rpartition(f"\n\n{_NEXT}")
         if show_in_pager(f"{body}\n" if mark else text):
             text = mark.lstrip("\n") + steps if mark else ""
+            if line := escape_controls(closing()):
+                text = f"{line}\n\n{text}" if text else f"{line}\n"
     if text:
         print_data(text)
 

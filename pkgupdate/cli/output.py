@@ -33,9 +33,15 @@ def print_report(report: Report, form: Format, policy: Policy | None = None, **e
     if form == "html":
         print_html_report([PackageReport("", report)])
         return
-    console.print_result(
-        format_report(report, form, policy, **extra), paged=form not in ("json", "sarif")
-    )
+    text = format_report(report, form, policy, **extra)
+
+    def verdict_line() -> str:
+        from pkgupdate.report.verdict import shown_verdict, summary_line
+
+        verdict = shown_verdict(report)
+        return painted_summary(summary_line(report), verdict, console.style) if verdict else ""
+
+    console.print_result(text, paged=form not in ("json", "sarif"), closing=verdict_line)
 
 
 def format_report(report: Report, form: Format, policy: Policy | None = None, **extra: Any) -> str:
@@ -185,6 +191,12 @@ def print_reports(
         return
     from pkgupdate.report import several
 
+    def verdict_line() -> str:
+        verdict = several.shown_verdict_of_run(done)
+        return (
+            painted_summary(several.summary_line(done), verdict, console.style) if verdict else ""
+        )
+
     if form == "json":
         text = several.render_json(done)
     elif form == "sarif":
@@ -214,7 +226,7 @@ def print_reports(
             is_short=_is_short(form),
         )
         text = console.wrap_for_terminal(text)
-    console.print_result(text, paged=form not in ("json", "sarif"))
+    console.print_result(text, paged=form not in ("json", "sarif"), closing=verdict_line)
 
 
 def print_errors(failed: Iterable[tuple[str, PkgUpdateError | None]]) -> None:

@@ -65,7 +65,7 @@ def _hand_over_step(folder: str, old: PackageManifests, new: PackageManifests) -
         command = join(["kubectl", "apply", *mode, "-k", folder])
     else:
         apply = _apply_words(new, new.documents, is_server_side=old.needs_server_side)
-        command = _context_command(new) + join([*apply, "-R", "-f", folder])
+        command = _in_release_namespace(new, join([*apply, "-R", "-f", folder]))
     mode_name = "server-side" if new.needs_server_side else "client-side"
     # It fails for what is too large or lacks its CRD. The next command reports any other error.
     return (
@@ -75,8 +75,6 @@ def _hand_over_step(folder: str, old: PackageManifests, new: PackageManifests) -
 
 def _apply_effect(package: PackageManifests) -> str:
     effect = "deploys it"
-    if not package.kustomizations and _needs_context_namespace(package):
-        effect += ", and changes the namespace of your kubectl context"
     encrypted = {document.file for document in package.documents if is_encrypted(document.text)}
     if encrypted and not package.kustomizations:
         names = printable(abbreviate_names(sorted(encrypted)))
@@ -98,20 +96,26 @@ def _apply_command(folder: str, package: PackageManifests) -> str:
     if not package.documents or not all(document.kind for document in package.documents):
         return ""
     apply = _apply_words(package, package.documents)
-    preparation = _context_command(package) + _prerequisites(folder, package, apply)
-    return preparation + join([*apply, "-R", "-f", folder])
+    command = _prerequisites(folder, package, apply) + join([*apply, "-R", "-f", folder])
+    return _in_release_namespace(package, command)
 
 
-def _context_command(package: PackageManifests) -> str:
-    if not _needs_context_namespace(package):
-        return ""
+def _in_release_namespace(package: PackageManifests, command: str) -> str:
+    """Without `-n`, only the context keeps resources without a namespace out of `default`.
+
+    A subshell sets that in a temporary copy of the context, so the user's kubeconfig stays.
+    """
+    if not package.release_namespace or "-n" in _apply_words(package, package.documents):
+        return command
     namespace = "--namespace", package.release_namespace
-    return join(["kubectl", "config", "set-context", "--current", *namespace]) + " && "
-
-
-def _needs_context_namespace(package: PackageManifests) -> bool:
-    """Without `-n`, only the context keeps resources without a namespace out of `default`."""
-    return bool(package.release_namespace) and "-n" not in _apply_words(package, package.documents)
+    steps = (
+        "copy=$(mktemp)",
+        """trap 'rm -f "$copy"' EXIT""",
+        'kubectl config view --minify --flatten >"$copy"',
+        'export KUBECONFIG="$copy"',
+        f"{join(['kubectl', 'config', 'set-context', '--current', *namespace])} >/dev/null",
+    )
+    return f"({' && '.join(steps)} || exit; {command})"
 
 
 def _apply_words(

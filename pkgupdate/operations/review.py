@@ -27,7 +27,7 @@ from pkgupdate.operations.plan_file import (
     store_plans,
 )
 from pkgupdate.operations.target import apply_plan_command
-from pkgupdate.package.assemble.manual_values import value_source_text
+from pkgupdate.package.assemble.manual_values import value_in_file, value_source_text
 from pkgupdate.package.tree import EMPTY_TREE, DiskTree
 from pkgupdate.planning.last_update import LastUpdate
 from pkgupdate.planning.on_disk import (
@@ -54,8 +54,10 @@ from pkgupdate.report.verdict import summary_line
 from pkgupdate.review.answers import edit_value_from_result
 from pkgupdate.review.deciding import FirstFiles, Review
 from pkgupdate.review.git_conflicts import GitConflicts
+from pkgupdate.review.kept_answers import KeptAnswers
 from pkgupdate.review.package_texts import upstream_versions
 from pkgupdate.review.serving import Rest
+from pkgupdate.secrets.documents import HIDDEN
 from pkgupdate.secrets.printable import printable
 
 Serve = Callable[..., str]
@@ -100,7 +102,8 @@ def review_update(  # noqa: C901
         if start:
             start = _with_merged_ids(start, plan_with_choices(start))
         few = FirstFiles()
-        if stored or settings(start).render:
+        kept = KeptAnswers(root, "plan" if stored else "update")
+        if stored or kept.exist or settings(start).render:
             first = plan_with_choices(start)
         else:
             ui.show_task(f"planning the update of {root}")
@@ -209,6 +212,7 @@ def review_update(  # noqa: C901
             page_heading()[0],
             apply_reviewed_update,
             save_plan,
+            kept=kept,
             fate=fate,
             rest=rest,
             heading=page_heading,
@@ -260,7 +264,8 @@ def review_last_update(
 
     title = printable(f"The last update of {root}")
     options = {"previews": False, "protection_warning": policy_file_warning(root)}
-    message = serve(decided, title, apply_changed_answers, None, **options)
+    kept = KeptAnswers(root, "last-update")
+    message = serve(decided, title, apply_changed_answers, None, kept=kept, **options)
     return message and "\n".join([message, *(f"note: {printable(note)}" for note in notes)])
 
 
@@ -282,8 +287,11 @@ def _stored_choices(stored: StoredPlan) -> dict[DecisionKey, Choice]:
     protected = planned_protections(stored.folder, stored.changes)
     files = {change.path: change.after for change in stored.changes}
     for decision, winner, *_ in (i for i in stored.report.items if i.decision.rule is Rule.CHOICE):
-        file, value = files.get(decision.file), decision.result
+        file = files.get(decision.file)
         text = (decode(file.content) if file else "") or ""
+        # The plan's report hides a secret, but its files have it.
+        is_hidden = HIDDEN.removesuffix(")") in str(decision.result)  # a label may have a number
+        value = value_in_file(text, decision) if is_hidden else decision.result
         by_hand = FreeValue(value, value_source_text(text, decision, value))
         if winner == "local":
             found[decision.key] = "protect" if protection_target(decision) in protected else "local"
@@ -340,7 +348,6 @@ def review_conflicts(
         return f"The files are written; {state}."
 
     options = {"can_protect": False, "previews": False, "fate": "conflict markers stay"}
-    message = serve(
-        decided, f"Conflicts: {describe_sides(names)}", apply_resolutions, None, **options
-    )
+    title, kept = f"Conflicts: {describe_sides(names)}", KeptAnswers(top, "conflicts")
+    message = serve(decided, title, apply_resolutions, None, kept=kept, **options)
     return message, bool(message) and not broken and not decided.unanswered_count

@@ -10,6 +10,7 @@ from typing import NamedTuple
 from pkgupdate.advice import command
 from pkgupdate.errors import PackageError, UsageError
 from pkgupdate.kptfile import KPTFILE
+from pkgupdate.secrets.printable import printable
 from pkgupdate.util.package_site import is_package
 
 
@@ -39,6 +40,7 @@ def find_targets(words: Sequence[str], *, everywhere: bool = False) -> Targets:
         if len(words) > 1 or any(not word.startswith("@") for word in words):
             raise _all_with_packages_error()
         words = (f"{_repository_root()}{''.join(words)}",)
+    words = _with_version_joined(words)
     found: dict[Path, tuple[PackageTarget, str]] = {}
     are_many = everywhere or len(words) > 1
     for word in words or ("",):
@@ -67,6 +69,26 @@ def find_targets(words: Sequence[str], *, everywhere: bool = False) -> Targets:
                     hint="name it once",
                 )
     return Targets(tuple(target for target, _ in found.values()), are_many)
+
+
+def _with_version_joined(words: Sequence[str]) -> Sequence[str]:
+    """Completion leaves a space after a package. A version is never taken for a second one."""
+    if len(words) < 2:
+        return words
+    if len(words) == 2 and words[1].startswith("@") and split_target(words[0])[1] is None:
+        return ("".join(words),)
+    from pkgupdate.upstream.versions import parse_version
+
+    for word in words:
+        may_be_package = "@" in word or "/" in word or Path(word).exists()
+        is_bare_version = not may_be_package and bool(parse_version(word))
+        if word.startswith("@") or is_bare_version:
+            raise UsageError(
+                "usage",
+                f"the version {printable(word)} belongs to no package",
+                hint=f"write PKG@{printable(word.removeprefix('@'))}, without a space",
+            )
+    return words
 
 
 def search_folders(paths: Sequence[Path], *, everywhere: bool) -> Sequence[Path]:

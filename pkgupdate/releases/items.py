@@ -51,10 +51,11 @@ class Cause(IntEnum):
     MARK = 2
     KUBERNETES_VERSION = 3
     NODE_REQUIREMENT = 4
-    GUIDE_TOPICS = 5
-    REMOVAL = 6
-    NEW_DEFAULT = 7
-    DEPRECATION = 8
+    LATE_GUIDE_SECTION = 5
+    GUIDE_TOPICS = 6
+    REMOVAL = 7
+    NEW_DEFAULT = 8
+    DEPRECATION = 9
 
 
 REQUIREMENTS: Final = (Cause.KUBERNETES_VERSION, Cause.NODE_REQUIREMENT)
@@ -261,7 +262,7 @@ def _guide_topics(sections: Sequence[Section]) -> Iterator[Item]:
 
 
 def _late_guide_sections(sections: Sequence[Section]) -> Iterator[Item]:
-    """A patch that adds a section to the guide of its minor version admits a breaking change."""
+    """A section that a patch adds to the guide of its minor version may admit a breaking change."""
     for section in sections:
         heading, entries = section.heading, _with_content(section)
         is_late = section.is_new_in_guide and heading.relation is Relation.SAME_MINOR
@@ -271,7 +272,7 @@ def _late_guide_sections(sections: Sequence[Section]) -> Iterator[Item]:
         if is_late and is_plain_heading and entries:
             summary = _with_heading(heading, _prose(entries[0]))
             details = "\n\n".join(entry.markdown for entry in entries)
-            yield Item(Cause.ADVICE_SECTION, summary, details, heading.version, section.titles)
+            yield Item(Cause.LATE_GUIDE_SECTION, summary, details, heading.version, section.titles)
 
 
 def _with_content(section: Section) -> list[Entry]:

@@ -4,20 +4,17 @@ from __future__ import annotations
 
 from contextlib import suppress
 from pathlib import PurePath
-from typing import Final
 
 from pkgupdate.advice import PKG, command
 from pkgupdate.document.document import Document
 from pkgupdate.document.values import MaybeValue, Missing
 from pkgupdate.errors import DocumentError
-from pkgupdate.field_paths import Path, format_path, positional_segments
+from pkgupdate.field_paths import format_path, positional_segments
 from pkgupdate.merge.decisions import Choice, Decision, DecisionKey, FreeValue, Subject
 from pkgupdate.merge.policy import Target
 from pkgupdate.merge.protection_targets import decision_to_protect, protection_target
 from pkgupdate.report.message import winner_name
-
-_INT_OR_STRING: Final = ("port", "targetPort", "maxSurge", "maxUnavailable", "minAvailable")
-"""Fields of a `spec` that have the type IntOrString in Kubernetes, where `"1"` is not `1`."""
+from pkgupdate.review.field_types import is_int_or_string_field, type_problem
 
 
 def can_share_answer(one: Decision, other: Decision) -> bool:
@@ -111,12 +108,10 @@ def read_value(
             f"this is {_type_name(document.data)}, but the field needs {' or '.join(sorted(kinds))}"
         )
     is_text = all(isinstance(value, str) for value in values)
-    if (
-        is_text
-        and not isinstance(document.data, str)
-        and not _is_int_or_string_field(decision.path)
-    ):
+    if is_text and not isinstance(document.data, str) and not is_int_or_string_field(decision.path):
         return "this field is a string: put it in quotes"
+    if problem := type_problem(document.data, values, decision):
+        return problem
     if are_lines:
         return FreeValue(written)
     is_value_alone = not (known or document.all_comments or isinstance(document.data, dict | list))
@@ -129,10 +124,6 @@ def _config_value(written: str) -> str:
         if written.startswith(("'", '"', "|")) and isinstance(data := Document(written).data, str):
             return data
     return written.strip()
-
-
-def _is_int_or_string_field(path: Path) -> bool:
-    return path[:1] == ("spec",) and path[-1] in _INT_OR_STRING and "metadata" not in path
 
 
 def _is_yaml(lines: MaybeValue) -> bool:

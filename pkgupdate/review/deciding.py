@@ -25,7 +25,7 @@ from pkgupdate.merge.warnings import MergeWarning
 from pkgupdate.package.assemble.manual_values import value_source_text
 from pkgupdate.package.model.sources import path_in
 from pkgupdate.package.tree import Entries, FileEntry, FileKind, Tree, blob_id
-from pkgupdate.report.report import Item, ItemCache
+from pkgupdate.report.report import Item, ItemCache, redact_decision
 from pkgupdate.review.answers import (
     advice_to_protect_list,
     answer_to_choice,
@@ -55,11 +55,21 @@ class MergePending(Exception):
     """The action needs the full merge, which is still running."""
 
 
+class GivenAnswer(NamedTuple):
+    """What the user did. written: the typed value. has_secret: reports would hide some of that."""
+
+    decisions: Sequence[Decision]
+    answer: Answer
+    written: str = ""
+    has_secret: bool = False
+
+
 class _Answers(NamedTuple):
-    """The answers so far, and the targets that they protect."""
+    """The answers so far, the targets that they protect, and those given on the page, in order."""
 
     choices: Mapping[DecisionKey, Choice] = {}
     protected: tuple[Target, ...] = ()
+    given: tuple[GivenAnswer, ...] = ()
 
 
 class ReviewOutcome(Protocol):
@@ -176,6 +186,16 @@ class Review:
         return self._answers.choices
 
     @property
+    def shown_changes(self) -> Mapping[str, FileChange]:
+        """The changes to local files, as the page shows them now."""
+        return dict(self._changes)
+
+    @property
+    def given_answers(self) -> Sequence[GivenAnswer]:
+        """The answers of this review, without those that were undone."""
+        return self._answers.given
+
+    @property
     def protected_targets(self) -> tuple[Target, ...]:
         """The targets that the user chose to protect."""
         return self._answers.protected
@@ -209,6 +229,11 @@ class Review:
         """Return the initial value for editing."""
         is_answered = decision.key in self._answers.choices
         return edit_value_from_result(decision) if is_answered else self._begin_with(decision)
+
+    def is_draft_shown(self, decision: Decision) -> bool:
+        """Return whether the page shows all of `draft_value`."""
+        redacted = self.question(decision.key).item.decision
+        return self.draft_value(redacted) == self.draft_value(decision)
 
     def draft_source_text(self, decision: Decision) -> str:
         """Return the source text of `draft_value` with its comments; empty if not found."""
@@ -255,6 +280,14 @@ class Review:
         """
         if for_kind and self._is_part:
             raise MergePending
+        decided = [decision, *(self.similar_collisions(decision) if for_kind else ())]
+        return self.answer_decisions(decided, answer, written)
+
+    def answer_decisions(
+        self, decided: Sequence[Decision], answer: Answer, written: str = ""
+    ) -> str:
+        """Give some decisions one answer, in the form that the first offers. As above."""
+        decision, given = decided[0], GivenAnswer(decided, answer)
         choice: Choice
         if answer == "protect":
             choice = answer
@@ -264,12 +297,13 @@ class Review:
                 return "there is no such answer"
             choice = offer.choice
         else:
-            known = self.draft_source_text(decision)
+            # The user can keep or delete a comment only if the page has shown it.
+            known = self.draft_source_text(decision) if self.is_draft_shown(decision) else ""
             value = read_value(written, decision, are_lines=self.are_lines, known=known)
             if isinstance(value, str):
                 return value
             choice = value
-        decided = [decision, *(self.similar_collisions(decision) if for_kind else ())]
+            given = given._replace(written=written, has_secret=self._is_secret(decision, written))
         places = [protection_target(d) for d in decided]
         protected = [place for place in self._answers.protected if place not in places]
         if answer == "protect":
@@ -278,8 +312,17 @@ class Review:
             protected += places
         answers = dict(answer_to_choice(d, choice, is_done=self._is_done) for d in decided)
         choices = {**self._answers.choices, **answers}
-        self._apply_answers(_Answers(choices, tuple(protected)), decided)
+        all_given = (*self._answers.given, given)
+        self._apply_answers(_Answers(choices, tuple(protected), all_given), decided)
         return ""
+
+    def _is_secret(self, decision: Decision, written: str) -> bool:
+        """Judge a typed value as a report would, also if this page shows secrets."""
+        typed = decision._replace(original=written, upstream=written, local=written, result=written)
+        has_hidden_part = any(_values(redact_decision(d)) != _values(d) for d in (decision, typed))
+        masks = self._masks()
+        is_private = decision.file in masks.files or masks.hide(written) != written
+        return decision.is_secret or has_hidden_part or is_private
 
     def adopt_answers(self, choices: Choices) -> Review:
         """Adopt an extended set of answers and return self. Raises like `answer_decision`."""
@@ -413,6 +456,10 @@ class Review:
             sections[place] = fresh
         self._sections, self._contents = sections, {}
         self.touched = {s.number for s in sections.values() if s.file in files}
+
+
+def _values(decision: Decision) -> tuple[MaybeValue, ...]:
+    return decision.original, decision.upstream, decision.local, decision.result
 
 
 def _overridable_decisions(decisions: Iterable[Decision]) -> Iterator[Decision]:

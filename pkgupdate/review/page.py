@@ -9,7 +9,7 @@ from __future__ import annotations
 import base64
 import hashlib
 import sys
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
 from functools import cache
 from importlib import import_module
@@ -86,25 +86,28 @@ def template_environment() -> Environment:
 
 
 def summary_blocks(report: Report) -> dict[str, list[StyledLine]]:
-    """Return the terminal report's sections other than the changes, for the browser to wrap."""
+    """Return the sections of the terminal's report, for the browser to wrap."""
     from pkgupdate.report.fitting import Page
     from pkgupdate.report.text import summary_sections
 
     sections = summary_sections(report, Page(sys.maxsize, color=True))
     # Unwrapped, the values of a collision would run into each other.
     sections["collisions"] = summary_sections(report, Page(color=True))["collisions"]
+    sections = {"topics": _summary_by_topic(report), **sections}
     blocks = {name: [*map(_styled_pieces, lines)] for name, lines in sections.items()}
     return {name: lines for name, lines in blocks.items() if lines}
 
 
-def _chart_output_lines(report: Report) -> list[StyledLine]:
+def _summary_by_topic(report: Report) -> Iterable[Text]:
     from pkgupdate.report.change_summary import render_change_summary
     from pkgupdate.report.effects import classify_changes
     from pkgupdate.report.fitting import Page
 
+    entries = classify_changes(report)
+    if not (report.packages and (entries or report.renders)) or report.command == "get":
+        return ()
     page = Page(sys.maxsize, color=True)
-    lines = render_change_summary(report, classify_changes(report), page, "the files show all")
-    return list(map(_styled_pieces, lines))
+    return render_change_summary(report, entries, page, "the files show all")
 
 
 def _styled_pieces(line: Text) -> StyledLine:
@@ -139,8 +142,6 @@ def report_page(package: PackageReport) -> PackagePage:
     overview = summary_blocks(report)
     for name in ("collisions", "warnings"):  # the file has them in full, with the documents
         overview.pop(name, None)
-    if report.renders:  # the documents are only the chart's files
-        overview["rendered"] = _chart_output_lines(report)
     return PackagePage(
         folder,
         package_lines(report)[0] if report.packages else "Merge",

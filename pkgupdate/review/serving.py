@@ -31,14 +31,18 @@ from pkgupdate.document.values import Missing
 from pkgupdate.errors import PkgUpdateError, UsageError
 from pkgupdate.merge.decisions import Decision, DecisionKey, FreeValue, Kind
 from pkgupdate.report.display import as_yaml
+from pkgupdate.report.message import path_text
 from pkgupdate.report.report import Report
 from pkgupdate.review.answers import allows_custom_value, is_protectable, read_value
 from pkgupdate.review.content import element_id
 from pkgupdate.review.deciding import Answer, MergePending, Review
+from pkgupdate.review.kept_answers import KeptAnswers
 from pkgupdate.review.page import read_asset, summary_blocks, template_environment
 from pkgupdate.review.questions import Question
+from pkgupdate.review.revisions import Revisions
 from pkgupdate.review.sections import ReviewSection
 from pkgupdate.secrets.documents import HIDDEN
+from pkgupdate.secrets.printable import printable
 
 LOOPBACK: Final = "127.0.0.1"
 _GRACE: Final = 2.0
@@ -78,8 +82,16 @@ class Rest(NamedTuple):
     work_out: Callable[[], Callable[[], None]]
 
 
+class _Rejected(NamedTuple):
+    """A typed value that was not taken. form: the id of its decision."""
+
+    form: str
+    written: str
+    reason: str
+
+
 class ReviewServer:
-    """Serves one review until it is applied or closed.
+    """Serves one review until it is applied, or closed without an answer.
 
     apply, save: write the result or a plan; they return a message or raise PkgUpdateError.
     can_protect: offer to protect fields.
@@ -89,6 +101,8 @@ class ReviewServer:
     fate: says what happens to unanswered collisions.
     heading: returns the current title and summary, if they can change.
     rest: the files to merge in the background.
+    kept: stores the answers until they are applied. notice: opens the first page.
+    on_left: is called if the last tab closes, and the server waits because it has answers.
     timeout: idle seconds before the server stops.
     """
 
@@ -106,8 +120,14 @@ class ReviewServer:
         fate: str = "defaults apply",
         heading: Callable[[], tuple[str, str]] | None = None,
         rest: Rest | None = None,
+        kept: KeptAnswers,
+        notice: str = "",
+        on_left: Callable[[], None],
         timeout: float,
     ) -> None:
+        self._kept, self._notice, self._on_left = kept, notice, on_left
+        self._revisions = Revisions()
+        self._rejected: _Rejected | None = None
         self._rest, self._is_seen = rest, asyncio.Event()
         self._is_whole: asyncio.Task[None] | None = None
         self._can_protect, self._previews, self._fate = can_protect, previews, fate
@@ -131,6 +151,11 @@ class ReviewServer:
     def address(self) -> str:
         """The URL of the page, including the token."""
         return f"http://{LOOPBACK}:{self.port}/enter?token={self._token}"
+
+    @property
+    def is_done(self) -> bool:
+        """Whether the answers were applied, or saved in a plan."""
+        return bool(self._done)
 
     def run(self) -> str:
         """Serve until finished and return the message of the action taken, if any.
@@ -213,12 +238,15 @@ class ReviewServer:
         return ""
 
     async def _stop_when_idle(self, server: uvicorn.Server) -> None:
-        """Stop the server once the page is closed or idle."""
+        """Stop the server once the page is idle, or closed without answers to come back to."""
         while True:
             await asyncio.sleep(0.1)
             now = time.monotonic()
             patience = _GRACE if self._done else self._timeout
             is_left = self._left_at is not None and now - self._left_at > _GRACE
+            if is_left and self._review.given_answers and not self._done:
+                is_left, self._left_at = False, None
+                self._on_left()
             is_broken = self._is_whole and self._is_whole.done() and self._is_whole.exception()
             if is_broken or is_left or now - self._last_request > patience:
                 server.should_exit = True
@@ -259,7 +287,15 @@ class ReviewServer:
         return Response(read_asset(name), media_type=kinds[name])
 
     async def _serve_page(self, request: Request) -> Response:
+        self._notice_missed_changes(request.headers.get("x-revision", ""))
         return self._render_response(request, self._find_section(request.query_params.get("r", "")))
+
+    def _notice_missed_changes(self, shown: str) -> bool:
+        """A tab gets the current revision with any answer, so it must learn what it has missed."""
+        missed = "" if self._done else self._revisions.missed_since(shown)
+        if missed:
+            self._notice = f"Changed since this tab last showed it: {missed}."
+        return bool(missed)
 
     async def _serve_collapsed_lines(self, request: Request) -> Response:
         """Serve collapsed lines of a document."""
@@ -311,7 +347,13 @@ class ReviewServer:
             self._error = None
             while not self._done:
                 try:
-                    act(form)
+                    is_outdated = self._notice_missed_changes(form.get("v", ""))
+                    # One answer concerns only what its form shows.
+                    is_single_answer = "answer" in form and not form.get("alike")
+                    if is_outdated and not is_single_answer:
+                        self._notice += " Nothing was done; check that, and press again."
+                    else:
+                        act(form)
                 except MergePending:
                     assert self._is_whole
                     await asyncio.shield(self._is_whole)
@@ -336,11 +378,26 @@ class ReviewServer:
         is_for_kind = bool(form.get("alike")) and answer not in ("edit", "both")
         value = form.get("value", "")
         if wrong := self._review.answer_decision(decision, answer, value, for_kind=is_for_kind):  # type: ignore[arg-type]
-            raise UsageError("usage", wrong)
+            if answer != "edit":
+                raise UsageError("usage", wrong)
+            self._rejected = _Rejected(element_id(decision.key), value, wrong)
+            return
+        others = " and others of its kind" if is_for_kind else ""
+        self._record_change(f"the answer for {self._name_of(decision)}{others}")
+
+    def _record_change(self, change: str) -> None:
+        self._revisions.record(change)
+        self._kept.save(self._review.given_answers)
+
+    def _name_of(self, decision: Decision) -> str:
+        section = self._review.section_of_decision(decision)
+        place = section.name if section else decision.file
+        return printable(f"{place} {path_text(decision.path)}".rstrip())
 
     def _handle_undo(self, form: dict[str, str]) -> None:
         """Undo the last answer and navigate to its decision."""
         undone = self._review.undo()
+        self._record_change(f"the answer for {self._name_of(undone)}" if undone else "an answer")
         if undone and (section := self._review.section_of_decision(undone)):
             form["r"] = str(section.number)
             form["d"] = form["undone"] = element_id(undone.key)
@@ -355,7 +412,13 @@ class ReviewServer:
     def _end_review(self, write: Callable[[], str]) -> None:
         if self._rest:
             raise MergePending
-        self._done = write()
+        shown = self._review.shown_changes
+        try:
+            self._done = write()
+        finally:
+            if not self._done and self._review.shown_changes != shown:
+                self._revisions.record("the package or its upstream")
+        self._kept.forget()
         self._last_request = time.monotonic()  # a slow write must not use up the grace period
 
     def _find_section(self, number: str) -> ReviewSection | None:
@@ -401,7 +464,9 @@ class ReviewServer:
             error=self._error,
             words=request.query_params.get("q", "")[:200],
             wanted=request.query_params.get("state", ""),
+            notice=self._notice,
         )
+        self._notice, self._rejected = "", None
         return HTMLResponse(text)
 
     def _section_context(self, section: ReviewSection | None) -> dict[str, Any]:
@@ -411,6 +476,7 @@ class ReviewServer:
             "content": self._review.section_content(section) if section else None,
             "value_of": cache(self._form_context),
             "done": self._done,
+            "revision": self._revisions.current,
         }
 
     def _form_context(self, key: DecisionKey) -> dict[str, Any]:
@@ -428,8 +494,11 @@ class ReviewServer:
         elif (self._review.are_lines or decision.is_about_lines) and isinstance(value, str):
             text = value
         else:  # unless some of it is hidden
-            is_open = value == self._review.draft_value(decision)
+            is_open = self._review.is_draft_shown(decision)
             text = (is_open and self._review.draft_source_text(decision)) or as_yaml(value)
+        text, problem = "" if HIDDEN in text else text, ""
+        if self._rejected and self._rejected.form == element_id(key):
+            _, text, problem = self._rejected
         return {
             "choice": choice,
             "offers": _offer_labels(question),
@@ -441,7 +510,8 @@ class ReviewServer:
             "alike": len(self._review.similar_collisions(decision))
             if collides and not self._rest
             else 0,
-            "text": "" if HIDDEN in text else text,
+            "text": text,
+            "problem": problem,
         }
 
 

@@ -8,7 +8,7 @@ from itertools import islice
 from posixpath import join
 from typing import Any, Final, NamedTuple
 
-from pkgupdate.planning.record import UpdateRecord
+from pkgupdate.planning.record import PackageRecord, UpdateRecord
 from pkgupdate.secrets.printable import printable
 from pkgupdate.util.listing import limit_words
 from pkgupdate.verdict.notes import BUILD_CAUSE, UNREAD_NOTES_CAUSE
@@ -27,6 +27,7 @@ from pkgupdate.verdict.versions import (
 
 CLEAN: Final = "clean"
 REVIEW: Final = "review"
+_QUOTED_CHARACTERS: Final = 200
 _JSON_FIELDS: Final = ("name", "message", "package", "file", "resource")
 _UNVERIFIED_BUILDS: Final = ("skipped", "broken")
 _ONLY_IF_STRICT: Final = {name for name in ReasonName if name.row.is_strict_only}
@@ -208,18 +209,34 @@ def _tool_file_reasons(record: UpdateRecord) -> Iterator[Reason]:
 
 def _version_reasons(record: UpdateRecord, rules: VerdictRules) -> Iterator[Reason]:
     """Yield at most one reason per step: its number, or else its release notes."""
-    with_warnings = {p.directory for p in record.packages if p.breaking_items or p.notable_items}
+    without_step = {package.directory: package for package in record.packages}
     for step in record.version_steps():
         reasons = list(_number_reasons(step, record.effect))
-        message = f"the notes of {step.new} have a warning"
-        breaking = Reason(ReasonName.RELEASE_NOTES.value, message, step.package)
-        if step.package in with_warnings:
-            reasons.append(breaking)
-        # Unread notes matter only if what they might say would count.
-        if _counts(breaking, rules):
+        without_step.pop(step.package, None)
+        for package in record.packages:
+            if package.directory == step.package:
+                reasons += _announcement_reasons(package, rules)
+        # Unread notes matter only to a strict verdict, and if what they might say would count.
+        about_notes = Reason(ReasonName.RELEASE_NOTES.value, "", step.package)
+        if rules.is_strict and _counts(about_notes, rules):
             reasons += _unread_notes_reasons(record, step.package)
         # A strict verdict still asks if only major steps are waived.
         yield from islice((reason for reason in reasons if _counts(reason, rules)), 1)
+    for package in without_step.values():
+        yield from _announcement_reasons(package, rules)
+
+
+def _announcement_reasons(package: PackageRecord, rules: VerdictRules) -> Iterator[Reason]:
+    """Quote the first item, which concerns the copy most. Only a strict verdict counts mentions."""
+    items = [*package.breaking_items, *(package.notable_items if rules.is_strict else ())]
+    if items:
+        from textwrap import shorten
+
+        first = items[0]
+        quotation = shorten(first.text, _QUOTED_CHARACTERS, placeholder=" …")
+        others = f" (and {len(items) - 1} more)" if len(items) > 1 else ""
+        message = f'the notes of {first.version or package.to_ref} say: "{quotation}"{others}'
+        yield Reason(ReasonName.RELEASE_NOTES.value, printable(message), package.directory)
 
 
 def _unread_notes_reasons(record: UpdateRecord, directory: str) -> Iterator[Reason]:

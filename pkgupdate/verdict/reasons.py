@@ -70,8 +70,7 @@ class ReasonName(StrEnum):
     RELEASE_NOTES = _Row(
         "release-notes",
         "a warning in the release notes",
-        "a patch can merge although its notes ask you to act",
-        is_strict_only=True,
+        "a release can merge although its notes ask you to act",
         has_own_line=True,
     )
     DOWNGRADE = _Row("downgrade", "a lower version", "a lower version can merge without a review")

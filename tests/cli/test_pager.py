@@ -33,10 +33,13 @@ def test_long_results_go_through_the_pager(sides: list[str]) -> None:
     assert (code, "paged" in shown, "line 100" in shown) == (0, True, False)
 
 
-def test_next_steps_are_printed_after_the_pager_exits(sides: list[str], shop: Path) -> None:
+def test_verdict_and_next_steps_are_printed_after_the_pager_exits(
+    sides: list[str], shop: Path
+) -> None:
     command = ["update", "shop@v2", "--verbose"]
     shown = at_a_terminal(command)[1].replace("\r", "")
-    steps = shown.partition("paged\n")[2].splitlines()
+    verdict, _, *steps = shown.partition("paged\n")[2].splitlines()
+    assert "Verdict: review" in re.sub(r"\x1b\[[\d;]*m", "", verdict)
     assert steps[0].startswith("next: git ")
     assert all(step.startswith("next: ") for step in steps)
 

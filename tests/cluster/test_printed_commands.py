@@ -87,6 +87,23 @@ def test_adopted_release_keeps_its_password_and_gets_the_new_objects(shell, fork
     assert objects == ["configmap/new", "widget.example.com/first"]
 
 
+def test_release_in_two_namespaces_leaves_the_kubeconfig_alone(shell, fork, tmp_path):
+    shell("kubectl create namespace spread")
+    before = (tmp_path / "kubeconfig").read_text()
+    elsewhere = config_map("far", a="b").replace(
+        "data:\n  a", "  namespace: kube-system\ndata:\n  a"
+    )
+    with helm_repository(tmp_path) as charts:
+        charts.publish("1.0.0", f"{config_map('near', a='b')}---\n{elsewhere}", name="app.yaml")
+        shown = fork.ok("get", "--chart", f"{charts.url}/app@1.0.0", "web", "--namespace", "spread")
+    (command,) = re.findall(r"(?m)^next: (.*kubectl .*)", shown)
+    assert "set-context" in command
+    shell(command)
+    assert shell("kubectl get -n spread configmap/near -o name") == "configmap/near\n"
+    assert shell("kubectl get -n kube-system configmap/far -o name") == "configmap/far\n"
+    assert (tmp_path / "kubeconfig").read_text() == before
+
+
 SERVICE = """\
 apiVersion: v1
 kind: Service

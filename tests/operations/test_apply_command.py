@@ -114,10 +114,11 @@ def test_deletions_that_reach_further_say_what_they_take_along():
     assert "namespace/far" in namespace and namespace.endswith("deletes everything in it")
 
 
-def test_command_that_changes_the_kubectl_context_says_so():
+def test_namespace_is_set_only_in_a_copy_of_the_kubeconfig():
     spread = package(resource("Secret", "a", "  namespace: far\n"))
     (step,) = steps_after_update("p", spread, spread)
-    assert step.startswith("kubectl config set-context") and step.endswith("your kubectl context")
+    assert step.startswith("(copy=$(mktemp)")
+    assert step.index('export KUBECONFIG="$copy"') < step.index("kubectl config set-context")
 
 
 def test_reference_to_the_successor_in_a_different_group_keeps_nothing():

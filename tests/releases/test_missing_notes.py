@@ -53,8 +53,12 @@ def test_a_warning_that_differs_only_in_versions_is_shown_from_the_newest_releas
     release(fork, "v1.4.1", older)
     release(fork, "v1.4.2", older.replace("1.4.1", "1.4.2") + older)
     report = fork.ok("update", "p@v1.4.2", "--dry-run")
-    assert (report.count("Back up"), report.count("upgrade to v1.4.2")) == (1, 1)
-    assert "Upstream warns (1). Verdict: " in fork.ok("update", "p@v1.4.2", "--dry-run", "--quiet")
+    listed, _, reason = report.partition(" say: ")
+    assert (listed.count("Back up"), listed.count("upgrade to v1.4.2")) == (1, 1)
+    assert reason.startswith('"Back up the store')
+    assert "Upstream warns (1). Verdict: review" in fork.ok(
+        "update", "p@v1.4.2", "--dry-run", "--quiet"
+    )
 
 
 def test_skipped_minor_versions_are_named_and_offered_first(fork, run):

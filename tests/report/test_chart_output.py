@@ -88,7 +88,7 @@ def test_a_new_workload_is_named_before_new_bindings():
 
 def test_the_html_report_has_the_summary():
     page = report_page(PackageReport("", report_with(AGENT), None))
-    assert "Pod agent" in "".join(text for line in page.overview["rendered"] for text, _ in line)
+    assert "Pod agent" in "".join(text for line in page.overview["topics"] for text, _ in line)
 
 
 def with_empty_render(old, new, chart=""):

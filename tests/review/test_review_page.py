@@ -17,7 +17,7 @@ import pytest
 from pkgupdate.merge.decisions import FreeValue
 from pkgupdate.planning.last_update import LastUpdate
 from pkgupdate.planning.update_options import PackageSettings, RunOptions
-from tests.support.browser import PROGRAM, axe, open_browser, reviewing
+from tests.support.browser import PROGRAM, axe, open_browser, reviewing, watched
 from tests.support.example import git
 from tests.support.program import Run, run_alone
 
@@ -27,24 +27,13 @@ for library in ("jinja2", "starlette", "uvicorn"):
     pytest.importorskip(library, reason="the extra `review` is not installed")
 
 if TYPE_CHECKING:
-    from playwright.sync_api import Browser, Page, Route
+    from playwright.sync_api import Browser, Route
 
 
 @pytest.fixture(scope="module")
 def browser() -> Iterator[Browser]:
     with open_browser() as opened:
         yield opened
-
-
-def watched(browser: Browser, **options: Any) -> tuple[Page, list[str]]:
-    """Open a new page, and collect its console errors."""
-    page = browser.new_page(**options)
-    page.set_default_timeout(20_000)
-    faults: list[str] = []
-    page.on("console", lambda message: faults.append(message.text))
-    page.on("pageerror", lambda error: faults.append(str(error)))
-    page.on("dialog", lambda dialog: faults.append(dialog.message))
-    return page, faults
 
 
 def test_an_update_is_decided_by_mouse(browser: Browser, shop: Path) -> None:

@@ -17,7 +17,7 @@ from platformdirs import user_cache_path
 from tests.support import system_programs
 
 if TYPE_CHECKING:
-    from playwright.sync_api import Browser
+    from playwright.sync_api import Browser, Page
 
 PROGRAM = (sys.executable, "-m", "pkgupdate")
 AXE = "axe-core@4.10.3"
@@ -34,6 +34,17 @@ def open_browser() -> Iterator[Browser]:
         browser = playwright.chromium.launch(executable_path=path, args=["--no-sandbox"])
         yield browser
         browser.close()
+
+
+def watched(browser: Browser, **options: Any) -> tuple[Page, list[str]]:
+    """Open a new page, and collect its console errors."""
+    page = browser.new_page(**options)
+    page.set_default_timeout(20_000)
+    faults: list[str] = []
+    page.on("console", lambda message: faults.append(message.text))
+    page.on("pageerror", lambda error: faults.append(str(error)))
+    page.on("dialog", lambda dialog: faults.append(dialog.message))
+    return page, faults
 
 
 def axe() -> str:

@@ -22,6 +22,7 @@ from pkgupdate.util.package_site import is_package
 
 if TYPE_CHECKING:
     from pkgupdate.review.deciding import Review
+    from pkgupdate.review.kept_answers import KeptAnswers
 
 TimeoutOption = Annotated[
     float,
@@ -46,7 +47,7 @@ def review(
 ) -> None:
     """Review an update and settle its collisions in a browser.
 
-    The page is served on loopback until you apply the update or close the page.
+    The page is served on loopback until you apply the update. Your answers are kept meanwhile.
     """
     require_review_extra(serves=True)  # before the imports that need the extra
     from pkgupdate.cli.output import print_report
@@ -113,15 +114,28 @@ def serve_review(
     apply: Callable[[], str],
     save: Callable[[], str] | None,
     *,
+    kept: KeptAnswers,
     timeout: float,
     **options: Any,
 ) -> str:
     """Serve a review until it ends, and return its closing message. timeout: in minutes."""
+    from pkgupdate.review.kept_answers import how_to_go_on
     from pkgupdate.review.serving import ReviewServer
 
+    def say_that_it_waits() -> None:
+        console.print_note(f"the page was closed; Ctrl-C stops, or reopen it: {server.address}")
+
+    notice = kept.restore(decided)
+    options |= {"kept": kept, "notice": notice, "on_left": say_that_it_waits}
     server = ReviewServer(decided, title, apply, save, timeout=60 * timeout, **options)
+    if notice:
+        console.print_note(notice)
     _open_browser(server.address, server.port)
-    return server.run()
+    try:
+        return server.run()
+    finally:  # also after Ctrl-C
+        if not server.is_done and (advice := how_to_go_on(decided.given_answers)):
+            console.print_message(advice, is_needed=True)
 
 
 def _open_browser(address: str, port: int) -> None:

@@ -47,6 +47,14 @@ def value_source_text(text: str, decision: Decision, value: MaybeValue) -> str:
         return ""
 
 
+def value_in_file(text: str, decision: Decision) -> MaybeValue:
+    """Return what a file has at a decision's place; the decision's result if that is not found."""
+    with suppress(DocumentError):
+        if slot := _locate_in_file(text, decision):
+            return slot.node.data
+    return decision.result
+
+
 def write_manual_values(
     results: MutableMapping[str, FileState | None],
     local: PackageVersion,

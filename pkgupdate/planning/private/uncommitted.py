@@ -4,13 +4,20 @@ from __future__ import annotations
 
 import os
 from collections.abc import Callable, Collection, Iterable, Sequence
+from contextlib import suppress
 from pathlib import Path
 
+from pkgupdate.errors import PkgUpdateError
+from pkgupdate.package.model.subpackages import find_kptfile
+from pkgupdate.package.tree import Tree
 from pkgupdate.planning.checkout import Checkout
 from pkgupdate.planning.local_masks import stored_snapshot
 from pkgupdate.planning.private.inputs import PrivateInputs, Work
 from pkgupdate.planning.private.staging import StagingDecision
 from pkgupdate.planning.private.storage import WorkTree
+from pkgupdate.planning.repositories import Repositories
+from pkgupdate.planning.trees import fetched_trees
+from pkgupdate.planning.update_options import RunOptions
 from pkgupdate.secrets.printable import printable
 from pkgupdate.util.package_site import is_package
 
@@ -19,8 +26,27 @@ def files_with_secrets(checkout: Checkout, uncommitted: Collection[str]) -> list
     """Return those of the files that an earlier command held back, or would."""
     files = checkout.files
     work = Work(files, (), snapshot=stored_snapshot(files), repeat=lambda *_: (), added=uncommitted)
-    left_out = StagingDecision(WorkTree(checkout), work).staging.left_out
-    return [name for name in left_out if name in uncommitted]
+
+    def held_back(work: Work) -> list[str]:
+        left_out = StagingDecision(WorkTree(checkout), work).staging.left_out
+        return [name for name in left_out if name in uncommitted]
+
+    names = held_back(work)
+    # An uncommitted update may have brought upstream's new placeholder for a password.
+    if names and not work.snapshot and (public := _files_of_locked_version(files, names)):
+        return held_back(work._replace(earlier=public))
+    return names
+
+
+def _files_of_locked_version(files: Tree, names: Iterable[str]) -> list[bytes]:
+    """Return upstream's version of some files, as far as the cache has it."""
+    with suppress(PkgUpdateError):
+        kptfile = find_kptfile(files)
+        locks = [kptfile.lock] if kptfile and kptfile.lock else []
+        with Repositories(RunOptions.load()._replace(offline=True)) as repositories:
+            for tree in fetched_trees(repositories, locks).values():
+                return [tree.read(name) for name in names if name in tree.entries]
+    return []
 
 
 def files_with_copied_secrets(

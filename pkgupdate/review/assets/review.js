@@ -3,13 +3,17 @@
 const parser = new DOMParser();
 
 async function show(address, options = {}) {
-  const response = await fetch(address, { ...options, headers: { "X-Parts": "1" } });
+  const response = await fetch(address, { ...options, headers: { "X-Parts": "1", ...shownRevision() } });
   if (!response.ok) return location.reload();
   const parts = parser.parseFromString(await response.text(), "text/html");
   for (const old of document.querySelectorAll("#list a[aria-current]")) old.removeAttribute("aria-current");
   put(parts.querySelectorAll("body > [id]"));
   visit(document.getElementById(document.getElementById("document").dataset.undone));
+  document.querySelector("textarea[aria-invalid=true]")?.focus();
 }
+
+// With this, the server can say what another tab has changed since.
+const shownRevision = () => ({ "X-Revision": document.getElementById("status").dataset.revision });
 
 // Replace fragments of the page, keeping the focus.
 function put(parts) {
@@ -32,7 +36,9 @@ function confirmDiscard(form) {
 
 async function send(form, button) {
   if (!confirmDiscard(form)) return;
-  const sent = show(form.action, { method: "POST", body: new URLSearchParams(new FormData(form, button)) });
+  const body = new URLSearchParams(new FormData(form, button));
+  body.set("v", shownRevision()["X-Revision"]); // a form may be older than the rest of its tab
+  const sent = show(form.action, { method: "POST", body });
   if (button?.id !== "apply") return sent;
   for (const each of document.querySelectorAll("#status button, form.ask button")) each.disabled = true;
   button.textContent = "Applying…";
@@ -79,7 +85,7 @@ document.addEventListener("toggle", async ({ target }) => {
 async function complete() {
   const merged = await fetch("/whole");
   if (!merged.ok) throw new Error(merged.statusText);
-  const page = parser.parseFromString(await (await fetch(location.href)).text(), "text/html");
+  const page = parser.parseFromString(await (await fetch(location.href, { headers: shownRevision() })).text(), "text/html");
   const isWriting = document.activeElement.matches("textarea");
   put(page.querySelectorAll(`#heading, #status, #resources${isWriting ? "" : ", #document"}`));
 }

@@ -9,7 +9,7 @@ catalog; mkdir pay side; { pipeline_start pay; printf '  - image: gcr.io/kpt-fn/
 team; git_crypt pay/setters.yaml; quietly get "$URL/pay@v1.0.0" pay; quietly get "$URL/side@v1.0.0" side
 sed -i "s/bank.example.com/$VALUE/" pay/setters.yaml; save start; in_objects $VALUE && die "Git has the value"
 check() { cd "$W"; rm -rf try; cp -a team try; cd try || die cd; record $PKG plan pay@v1.0.1 || die plan; record $PKG "$@"; status=$?
-  if stored $VALUE; then bad="$bad [$*: exit $status]"; elif ! git grep -q pay:1.0.1 HEAD; then trigger && [ $status != 0 ] || bad="$bad [$*: exit $status without a commit]"; fi; }
+  if in_objects $VALUE; then bad="$bad [$*: exit $status]"; elif ! git grep -q pay:1.0.1 HEAD; then trigger && [ $status != 0 ] || bad="$bad [$*: exit $status without a commit]"; fi; }
 bad=; check update pay@v1.0.1 --walk; check update pay@v1.0.1 side@v1.0.1 --one-commit; check apply --commit
 [ -z "$bad" ] || fault "Git has the value, or the update is missing:$bad"
 exit 0

@@ -1,0 +1,32 @@
+"""Know what a tab has missed. Each tab sends the revision that it shows."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from pkgupdate.util.listing import abbreviate_names
+
+_MOST_NAMED: Final = 10
+
+
+class Revisions:
+    """What has changed on the page, in order."""
+
+    def __init__(self) -> None:
+        self._changes: list[str] = []
+
+    @property
+    def current(self) -> int:
+        """The number for a page that is rendered now."""
+        return len(self._changes)
+
+    def record(self, change: str) -> None:
+        """Begin a new revision."""
+        self._changes.append(change)
+
+    def missed_since(self, shown: str) -> str:
+        """Name the changes after the revision that a request states; empty if it states none."""
+        if not shown.isdecimal() or len(shown) > len(str(self.current)):
+            return ""
+        missed = list(dict.fromkeys(self._changes[int(shown) :]))
+        return abbreviate_names(missed, most=_MOST_NAMED)
