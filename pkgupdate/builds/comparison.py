@@ -28,6 +28,8 @@ from pkgupdate.merge.warnings import MergeWarning, rules_enabling_only
 from pkgupdate.package.checks.dangling_names import data_keys
 from pkgupdate.package.checks.deployers import Deployers
 from pkgupdate.package.model.excerpts import without_block_schemas
+from pkgupdate.package.model.identity import Identity
+from pkgupdate.package.model.related_kinds import replacements
 from pkgupdate.package.package_merge import check_result
 from pkgupdate.package.tree import FileEntry, FileKind, Tree, blob_id
 from pkgupdate.references.fields import field_values
@@ -207,7 +209,7 @@ class BuildComparison:
         added = [new for new in self.after.built if new not in self.previous_resources]
         if not added:
             return
-        earlier = match_previous_resources(
+        earlier = _predecessors(
             self.before.bases.resources_from_nearest_layer,
             self.after.bases.resources_from_nearest_layer,
         )
@@ -220,9 +222,12 @@ class BuildComparison:
             upstream_built = self.upstreams()
             upstream_sources = map(self.before.bases.find_source_resource, upstream_built)
             was_deleted_by_upstream = bool(upstream_built) and old not in upstream_sources
-            if not was_deleted_by_upstream:
-                message = f"the build of {self.name} no longer removes this resource"
-                yield self._make_warning("stale-override", new, (), message)
+            if was_deleted_by_upstream:
+                continue
+            message = f"the build of {self.name} no longer removes this resource"
+            if old.kind != new.kind:
+                message = f"the build of {self.name} removed the {old.kind} that this replaces"
+            yield self._make_warning("stale-override", new, (), message)
 
     def resource_warnings(
         self,
@@ -305,6 +310,19 @@ class BuildComparison:
     def _make_warning(self, check: str, built: Manifest, path: Path, message: str) -> MergeWarning:
         source = self.after.files.find_source_resource(built) or built
         return MergeWarning(check, source.file, source.id, path, message)
+
+
+def _predecessors(
+    before: Sequence[Manifest], after: Sequence[Manifest]
+) -> dict[Manifest, Manifest]:
+    """Map resources to their earlier versions, or to those of a related kind that they replace."""
+    earlier = match_previous_resources(before, after)
+    matched = set(earlier.values())
+    removed = [old for old in before if old not in matched]
+    added = [new for new in after if new not in earlier]
+    for old, new in replacements(removed, added, lambda resource: Identity(*resource.key)):
+        earlier[new] = old
+    return earlier
 
 
 @lru_cache(maxsize=4096)
