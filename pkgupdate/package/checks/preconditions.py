@@ -240,6 +240,18 @@ def may_replace_unlisted(ctx: CheckContext) -> bool:
     return _has_edits(ctx, ctx.original.kustomization_files)
 
 
+def adds_key_to_edited_secret(ctx: CheckContext) -> bool:
+    """Require a Secret with a new key, and a file that both sides edited."""
+    has_new_key = any(new.kind == "Secret" for new in ctx.configs_with_new_keys)
+    return has_new_key and both_sides_edit_file(ctx)
+
+
+def may_add_generated_secret_key(ctx: CheckContext) -> bool:
+    """Require a changed file, a `secretGenerator` and local edits."""
+    has_generator = changes_files(ctx) and kustomization_contains("secretGenerator")(ctx)
+    return has_generator and bool(ctx.customized_files)
+
+
 def may_break_pipeline(ctx: CheckContext) -> bool:
     """Require a `configPath`, and a file of either side that the result lacks."""
     kptfiles = filter(is_kptfile, ctx.result.paths)
