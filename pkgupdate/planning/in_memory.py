@@ -206,7 +206,7 @@ def _plan_with(
 
     # Guard the policy after rendering, because a function could weaken it as a merge could.
     root_package = planner.package("")
-    settle_policy_files(plan, tree, root_package, has_policy=bool(settings.policy_files))
+    settle_policy_files(plan, tree, root_package, settings)
     plan.found = replace(plan.found, adopted_file=root_package.file_among_others)
 
     # The merge substitutes setters too, so this is needed even without a render.

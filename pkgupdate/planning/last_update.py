@@ -46,6 +46,7 @@ from pkgupdate.planning.in_memory import (
 )
 from pkgupdate.planning.origins import attach_origin
 from pkgupdate.planning.plan import Plan
+from pkgupdate.planning.policy.renamed_protections import protections_before
 from pkgupdate.planning.previous_files import PreviousFiles, find_last_update
 from pkgupdate.planning.rendering.unrendered import PENDING_CHECK, RENDER_ONCE
 from pkgupdate.planning.repositories import Repositories
@@ -102,6 +103,7 @@ class LastUpdate:
         recorded = dict(options or ())
         self.before = changed_tree(self._now, changes)
         kptfile = read_kptfile(self._now.read(KPTFILE))
+        settings = settings._replace(policy=protections_before(changes, settings.policy))
         self._settings = masking_function_errors(settings, Checkout(root))
         self._run = run._replace(offline=run.offline or not self.commit)
         self._request = UpdateRequest(
@@ -303,6 +305,7 @@ class LastUpdate:
 
         If that policy names a winning side, every collision gets an answer.
         """
+        policy = protections_before(self._previous.changes, policy)
         other = self._plan_with_policy(policy)
         places = (place for d in other.decisions for place in d.places)
         questions = [q for q in places if q.is_question or q.kind is Kind.WITHHELD]

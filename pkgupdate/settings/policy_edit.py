@@ -11,7 +11,14 @@ from pkgupdate.document.document import Document
 from pkgupdate.document.nodes import Mapping, Sequence
 from pkgupdate.document.values import NULL, Value, parse_plain_scalar
 from pkgupdate.document.write.apply import apply_edits
-from pkgupdate.document.write.edits import DeleteEntry, Edit, FromData, InsertEntry, SetValue
+from pkgupdate.document.write.edits import (
+    DeleteEntry,
+    Edit,
+    FromData,
+    InsertEntry,
+    SetComment,
+    SetValue,
+)
 from pkgupdate.errors import PackageError, PkgUpdateError
 from pkgupdate.field_paths import format_path
 from pkgupdate.merge.policy import Target
@@ -46,11 +53,14 @@ def _new_policy(folder: Path) -> str:
     return f"# yaml-language-server: $schema={place}\n{_NEW}"
 
 
-def with_protection(text: str, folder: Path, target: Target, *, is_shared: bool = False) -> str:
+def with_protection(
+    text: str, folder: Path, target: Target, *, is_shared: bool = False, comment: str = ""
+) -> str:
     """Return a policy file's text with a protection added.
 
     `text` must be a valid policy. If it is empty or has only comments, a new policy is created.
     is_shared: other packages inherit the file, and must not get this entry.
+    comment: marks an entry that the user did not ask for, which `added_protections` then ignores.
     Raises DocumentError `edit-failed`.
     """
     document, root = _parse_policy_text(_with_header(text, lambda: _new_policy(folder)))
@@ -69,7 +79,19 @@ def with_protection(text: str, folder: Path, target: Target, *, is_shared: bool 
             edit = InsertEntry(protect, len(protect.entries) - 1, None, FromData(item))
         else:
             edit = SetValue(root, index, FromData([item]))
-    return apply_edits(document, [edit])
+    text = apply_edits(document, [edit])
+    return _with_comment_on_last_protection(text, comment) if comment else text
+
+
+def _with_comment_on_last_protection(text: str, comment: str) -> str:
+    document, root = _parse_policy_text(text)
+    protect = root.get("protect")
+    assert isinstance(protect, Sequence)
+    if protect.flow:  # a list on one line has no room for it
+        return text
+    return apply_edits(
+        document, [SetComment(protect, len(protect.entries) - 1, "head", (comment,))]
+    )
 
 
 def with_follows(text: str, paths: Iterable[str]) -> str:
@@ -89,11 +111,11 @@ def _with_header(text: str, header: Callable[[], str]) -> str:
 
 
 def without_protection(
-    text: str, folder: Path, protected: tuple[Target, ...], target: Target
+    text: str, folder: Path | None, protected: tuple[Target, ...], target: Target
 ) -> str:
     """Return the text without the `protect` entries for `target`, dropping an empty list.
 
-    Returns an empty string if only the generated header would remain.
+    Returns an empty string if only the header that is generated in `folder` would remain.
     protected: the entries parsed from this text. Raises DocumentError `edit-failed`.
     """
     document, root = _parse_policy_text(text)
@@ -103,7 +125,7 @@ def without_protection(
     if len(edits) == len(protected):
         edits = [DeleteEntry(root, root.index("protect"))]
     left = apply_edits(document, edits)
-    return "" if f"{left}protect:\n" == _new_policy(folder) else left
+    return "" if folder and f"{left}protect:\n" == _new_policy(folder) else left
 
 
 def added_protections(before: str, after: str, folder: Path) -> tuple[Target, ...]:

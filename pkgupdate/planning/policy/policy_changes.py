@@ -6,6 +6,7 @@ A policy belongs to the team, so upstream must not weaken it:
     remove an entry from `protect`            the policy file stays as it is; `withheld`
     drop a waiver that upstream had shipped   the waiver is removed from the local file; a note
     infer a rule, with `--remember`           the rule is added to the file
+    rename a protected resource               the entry follows it; see `renamed_protections.py`
 
 `policy_guard.py` defines what weakens a policy.
 """
@@ -35,13 +36,20 @@ from pkgupdate.verdict.reasons import ReasonName
 
 if TYPE_CHECKING:
     from pkgupdate.planning.plan import Plan
+    from pkgupdate.planning.update_options import PackageSettings
 
 
-def settle_policy_files(plan: Plan, local: Tree, package: Package, *, has_policy: bool) -> None:
+def settle_policy_files(
+    plan: Plan, local: Tree, package: Package, settings: PackageSettings
+) -> None:
     """Guard the policy files against upstream, then make our own edits to them."""
-    _withhold_policy_changes(plan, local, has_policy=has_policy)
+    _withhold_policy_changes(plan, local, has_policy=bool(settings.policy_files))
     _remove_dropped_waivers(plan, local)
     _store_remembered_rules(plan, local, package)
+    if settings.policy.protected:
+        from pkgupdate.planning.policy.renamed_protections import follow_renames
+
+        follow_renames(plan, local, package, settings)
     plan.found = replace(plan.found, policy_file=_policy_location(local, package))
 
 
