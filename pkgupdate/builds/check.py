@@ -18,6 +18,7 @@ from pkgupdate.builds.inputs import REMOTE, BuildInputs, find_build_inputs
 from pkgupdate.builds.kustomize import Builder, BuildOutput, BuildSkipped
 from pkgupdate.builds.local_patches import LocalPatches
 from pkgupdate.builds.outcome import Build
+from pkgupdate.builds.own_crds import own_crds
 from pkgupdate.builds.remote_parts import add_stand_ins
 from pkgupdate.builds.resources import (
     Layers,
@@ -395,7 +396,9 @@ class _BuildCheck:
             return
         before, after = comparison.before.built, comparison.after.built
         # Only the output shows a privilege that a JSON patch or a newly listed file adds.
-        privileges = new_privileges(before, after, lambda: after)
+        privileges = new_privileges(
+            before, after, lambda: comparison.after.with_crds(own_crds(self._update))
+        )
         yield from privileges
         yield from undeployed_resources(comparison)
         yield from resources_outside_artifact(target, comparison, self._update.after)

@@ -277,6 +277,14 @@ def test_a_charts_documentation_needs_no_person() -> None:
     assert collisions(merge(original, upstream, local))
 
 
+def test_the_template_of_a_charts_readme_needs_no_person() -> None:
+    notes = ("Old", "Theirs", "Ours")
+    original, upstream, local = (chart("") | {"README.md.gotmpl": f"# {n}\n"} for n in notes)
+    result = merge(original, upstream, local)
+    assert not stops(result)
+    assert texts(local, result) == local
+
+
 @pytest.mark.parametrize("keeps_kustomization", [True, False])
 def test_a_workload_must_not_lose_its_selector(keeps_kustomization: bool) -> None:
     selector = "spec:\n  selector:\n    matchLabels: {app: web}\n"

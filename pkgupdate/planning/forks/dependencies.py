@@ -40,7 +40,12 @@ _LOCAL_REPOSITORY: Final = "file://"
 def dependencies_in(content: bytes) -> list[dict[str, Any]]:
     """Return the entries of a `Chart.yaml` or a lock."""
     entries = field_values(load_values(content), "dependencies.*")
-    return [entry for entry in entries if isinstance(entry, dict)]
+    return [_without_empty_fields(entry) for entry in entries if isinstance(entry, dict)]
+
+
+def _without_empty_fields(entry: dict[str, Any]) -> dict[str, Any]:
+    """`helm package` adds `repository: ""`, which changes neither an entry nor a lock's digest."""
+    return {key: value for key, value in entry.items() if value}
 
 
 def listed_dependencies(tree: Tree, folder: str) -> list[dict[str, Any]]:

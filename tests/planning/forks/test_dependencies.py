@@ -41,3 +41,14 @@ def chart(*constraints, archives=("1.0.0",)):
 def test_an_archive_that_no_longer_fits_is_named(before, after, problem):
     notes = list(subchart_notes(Package.in_memory(after), before, after, after, ""))
     assert [problem in note for note in notes] == ([True] if problem else [])
+
+
+@pytest.mark.parametrize(("repository", "is_outdated"), [('""', False), ("oci://mirror", True)])
+def test_only_a_changed_entry_outdates_the_lock(repository, is_outdated):
+    def locked(fields):
+        listing = f"dependencies:\n- {{name: db, {fields}}}\n".encode()
+        return MemoryTree({"Chart.yaml": listing, "Chart.lock": b""})
+
+    before, after = (locked(f"version: {v}, repository: {repository}") for v in ("1.0.0", "1.0.1"))
+    notes = subchart_notes(Package.in_memory(after), before, after, locked("version: 1.0.1"), "")
+    assert any("Chart.lock is outdated" in note for note in notes) == is_outdated

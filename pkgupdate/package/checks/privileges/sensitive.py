@@ -49,7 +49,7 @@ class Sensitivity:
             if row.get("only_for_everybody"):
                 if is_public:
                     yield row["what"], permission
-            elif self._applies_in(row, scope) and not self._is_on_own_crd(permission):
+            elif self._applies_in(row, scope) and not self.is_on_own_crd(permission):
                 for part in _intersection(permission, row):
                     yield row["what"], part
 
@@ -58,7 +58,8 @@ class Sensitivity:
             return scope == CLUSTER
         return row.get("scope") != "foreign" or scope not in self._namespaces
 
-    def _is_on_own_crd(self, permission: Permission) -> bool:
+    def is_on_own_crd(self, permission: Permission) -> bool:
+        """Return whether a permission concerns only resources that the package defines."""
         plural = permission.resource.partition("/")[0]
         is_defined = plural == ALL or f"{plural}.{permission.group}" in self._crds
         return is_defined and permission.group in self._groups
