@@ -339,7 +339,10 @@ def test_a_redirect_to_a_different_origin_is_not_followed():
 
 
 def test_endless_redirects_are_an_error():
-    with api(*[(307, "/again")] * 20) as (url, _), pytest.raises(PkgUpdateError, match="more than 10 redirects"):
+    with (
+        api(*[(307, "/again")] * 20) as (url, _),
+        pytest.raises(PkgUpdateError, match="more than 10 redirects"),
+    ):
         Gitea(url, "o/r", "t").open_requests()
 
 

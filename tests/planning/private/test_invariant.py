@@ -3,7 +3,7 @@
 Both take the same generated releases with the same commands, and follow the advice. Apart from
 ciphertext, commit ids, checksums and salted digests, every blob, message and pull request is equal.
 
-If no password is recognized by its looks, a command may commit one in a manifest. The base, the
+If no password is recognized by its looks, the team may commit one in a manifest. The base, the
 messages and the pull requests are still equal. A colleague who pulls keeps their ignored file.
 """
 
@@ -296,7 +296,8 @@ class History:
 
 
 def _is_refused(done):
-    return "secret-in-commit" in done.err or "moved-to-ignored-file" in done.err
+    codes = "secret-in-commit", "private-value-in-commit", "moved-to-ignored-file"
+    return any(code in done.err for code in codes)
 
 
 def _replace(name, pattern, text):
