@@ -33,7 +33,7 @@ from pkgupdate.journal.stopped_walk import StoppedWalk, load_stopped_walk, save_
 from pkgupdate.kptfile import KPTFILE, is_kptfile
 from pkgupdate.kptfile.kptfile import read_kptfile, read_package_kptfile
 from pkgupdate.merge.decisions import Kind
-from pkgupdate.merge.policy import Policy
+from pkgupdate.merge.policy import Policy, Target
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.model.ownership import ownership_on_disk
@@ -50,6 +50,7 @@ from pkgupdate.planning.in_memory import (
 )
 from pkgupdate.planning.on_disk import check_builds_in_checkout, plan_update
 from pkgupdate.planning.plan import Plan
+from pkgupdate.planning.policy.renamed_protections import renamed_targets
 from pkgupdate.planning.record import UpdateRecord
 from pkgupdate.planning.tracking.package import LocalPackage
 from pkgupdate.planning.trees import changed_tree
@@ -126,6 +127,8 @@ class Walk:
     _replay: StepReplay = field(init=False)
     """The function replay of the current step."""
     _from_version: str = field(init=False, default="")
+    _renamed_protections: tuple[Target, ...] = field(init=False, default=())
+    """For the resources that earlier steps renamed. The settings were read before those."""
 
     @property
     def has_commits(self) -> bool:
@@ -212,6 +215,7 @@ class Walk:
         )
 
     def _plan_step(self, request: UpdateRequest, policy: Policy) -> Plan:
+        policy = replace(policy, protected=(*policy.protected, *self._renamed_protections))
         settings, request = self.settings._replace(policy=policy), request._replace(root=self.root)
         if not self.dry_run:
             return plan_update(self.root, settings, request, self.repositories)
@@ -237,6 +241,8 @@ class Walk:
 
     def _commit_step(self, step: UpstreamStep, outcome: StepOutcome, result: UpdateResult) -> None:
         plan = result.plan
+        if protected := (*self.settings.policy.protected, *self._renamed_protections):
+            self._renamed_protections += tuple(renamed_targets(plan.decisions, protected))
         if self.dry_run:
             self.tree = changed_tree(self.tree or DiskTree(self.root), plan.changes)
             self.merged.append((step, plan, self._replay))

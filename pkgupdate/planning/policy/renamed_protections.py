@@ -68,11 +68,8 @@ def follow_renames(plan: Plan, local: Tree, root: Package, settings: PackageSett
     stored.update(parse_policy(local.read(own_file), own_file).protected if own_file else ())
     targets = [t for t in dict.fromkeys(settings.policy.protected) if t.directory or t in stored]
     successors: dict[str, dict[Target, Target]] = defaultdict(dict)
-    for old, new in _renames(plan.decisions):
-        covered = {target.path for target in targets if target.names(*new)}
-        for target in targets:
-            if target.names(*old) and covered.isdisjoint((target.path, ())):
-                successors[target.directory][_successor(target, old, new)] = target
+    for new, old in renamed_targets(plan.decisions, targets).items():
+        successors[new.directory][new._replace(directory="")] = old
     if not successors:
         return
     workspace = Workspace(local)
@@ -81,6 +78,19 @@ def follow_renames(plan: Plan, local: Tree, root: Package, settings: PackageSett
         if path_in(directory, KPTFILE) in workspace:
             plan.notes += _edit_policy(workspace, directory, former_targets, root)
     plan.changes = workspace.changes()
+
+
+def renamed_targets(
+    decisions: Iterable[Decision], targets: Sequence[Target]
+) -> dict[Target, Target]:
+    """Return each target that the new names need, with the one that it continues."""
+    former_targets = {}
+    for old, new in _renames(decisions):
+        covered = {target.path for target in targets if target.names(*new)}
+        for target in targets:
+            if target.names(*old) and covered.isdisjoint((target.path, ())):
+                former_targets[_successor(target, old, new)] = target
+    return former_targets
 
 
 def protections_before(update: Iterable[FileChange], policy: Policy) -> Policy:
@@ -127,7 +137,7 @@ def _successor(target: Target, old: _Name, new: _Name) -> Target:
         name = new.resource
     else:
         name = short_name(new.resource)
-    return Target(escape(name), target.path)
+    return target._replace(resource=escape(name))
 
 
 def _edit_policy(
