@@ -46,3 +46,12 @@ def held(site, local):
 
 def release_with(**values):
     return {"apps/web.yaml": helm_release(f"values: {json.dumps(values)}", "./base")}
+
+
+def pin_beside_mirror(fork, metadata=""):
+    """Fork v1.0.0 with its tag and a mirror. metadata: further lines in the template."""
+    template = {"templates/web.yaml": TEMPLATE.replace("spec:\n", f"{metadata}spec:\n")}
+    fork.release(chart("2.1.0", "0.5") | template, "v1.0.0")
+    fork.release(chart("2.1.4", "0.5") | template, "v1.0.1")
+    values = chart("2.1.0", "0.5")["values.yaml"].replace('""', "2.1.0")
+    fork.get("v1.0.0", {"values.yaml": values.replace("example.com/web", "mirror.example/web")})
