@@ -118,6 +118,15 @@ class BuildComparison:
         same = sum(old.text == new.text for new, old in self.previous_resources.items())
         return len(self.before.built) + len(self.after.built) - len(self.previous_resources) - same
 
+    @property
+    def changes_data(self) -> bool:
+        """Whether the update changes more than the layout and comments of the output."""
+        pairs = self.previous_resources
+        if not len(self.before.built) == len(self.after.built) == len(pairs):
+            return True
+        edited = ((old, new) for new, old in pairs.items() if old.text != new.text)
+        return any(old.data != new.data or old.has_duplicate_keys for old, new in edited)
+
     def override_warnings(self) -> Iterator[MergeWarning]:
         """Yield lost overrides, hidden local edits and hidden upstream changes."""
         for new, old in self.previous_resources.items():

@@ -122,7 +122,7 @@ class ForkUpdate:
     def _may_change_output(self, use: ChartUse) -> bool:
         """Without a render that shows it all, any change of what Helm reads may do so."""
         assert self._builds
-        if use.render and comparison_of(use.render).changed_resource_count:
+        if use.render and comparison_of(use.render).changes_data:
             return True
         inputs = list(filter(_is_read_by_helm, self._changed))
         if use.render is None or not use.user.is_complete:

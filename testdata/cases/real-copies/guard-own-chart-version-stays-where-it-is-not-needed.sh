@@ -1,7 +1,7 @@
 #!/bin/bash
 # A user expects: the team's own chart version stays as it is, and the update is clean, wherever the
 # deployer does not wait for a new version: Argo CD, Helm by hand, and Flux with reconcileStrategy: Revision,
-# also if only an overlay's patch sets that. Under Flux's default, so does an update that changes no output.
+# also if only an overlay's patch sets that. Under Flux's default, so does an update that changes no output, or only its layout.
 . "$(dirname "$0")/../prelude.sh" || exit 2
 . "$CHECKOUT/testdata/cases/real-copies/helpers.bash"
 need helm
@@ -20,6 +20,7 @@ application() {
 catalog; mkdir -p relay/templates; chart relay 0.0.0 3.4.0; echo 'port: 25' > relay/values.yaml; echo Relay > relay/README.md
 workload Deployment relay | sed 's|image: .*|image: "example.org/relay:{{ .Chart.AppVersion }}"|' > relay/templates/deployment.yaml
 release v3.4.0; echo 'Sends mail.' >> relay/README.md; release v3.4.1; chart relay 0.0.0 3.4.2; release v3.4.2
+chart relay 0.0.0 3.4.0; sed -i 's/^spec:$/spec: # of the relay/' relay/templates/deployment.yaml; release v3.4.3
 patched() { helm_release relay; printf 'resources:\n- source.yaml\n- release.yaml\npatches:\n- target:\n    kind: HelmRelease\n  patch: |\n    - {op: add, path: /spec/chart/spec/reconcileStrategy, value: Revision}\n' > clusters/prod/kustomization.yaml; }
 stays() {
   new_team; quietly get "$URL/relay@v3.4.0" relay; "${@:2}"
@@ -32,4 +33,5 @@ stays v3.4.2 application relay
 stays v3.4.2 helm_release relay '      reconcileStrategy: Revision\n'
 stays v3.4.2 patched
 stays v3.4.1 helm_release relay
+stays v3.4.3 helm_release relay
 exit 0
