@@ -39,7 +39,7 @@ from pkgupdate.builds.charts.gaps import (
 )
 from pkgupdate.builds.charts.overrides import lost_overrides, own_scalars
 from pkgupdate.builds.charts.paths import is_template_or_crd
-from pkgupdate.builds.charts.post_renderers import lost_patch_targets
+from pkgupdate.builds.charts.post_renderers import stale_post_renderers
 from pkgupdate.builds.charts.render import ChartUse, Render, Renderer, RenderFailure, Version
 from pkgupdate.builds.charts.rendered_chart import is_supporting_file
 from pkgupdate.builds.charts.stand_ins import working_renderer
@@ -198,7 +198,7 @@ class ChartCheck:
         defaults = renderer.with_defaults(original) if is_customized else None
         base = defaults or render.before
         results.warnings += render_warnings(render, self._policy, base, renderer.of_next_revision)
-        results.warnings += (shown_finding(w, render) for w in lost_patch_targets(render))
+        results.warnings += (shown_finding(w, render) for w in stale_post_renderers(render))
         # If the release's own values change, so may any field.
         if defaults and self._update.upstream and old.release == new.release:
             upstream = ChartCopy(render.chart, new.chart.files, self._update.upstream)
