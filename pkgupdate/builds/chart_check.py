@@ -60,6 +60,7 @@ from pkgupdate.util.file_names import CHART_FILE
 from pkgupdate.util.runner import NoAnswer
 
 _FAILURE_HINT: Final = "Adapt your values or your edits of the templates to the new version."
+_INVALID_SCHEMA: Final = "it is not valid JSON after the update, so Helm cannot check the values"
 _NO_LONGER_RENDERS: Final = "its chart no longer renders here"
 
 
@@ -129,6 +130,9 @@ class ChartCheck:
         is_package = folder == update.package or update.after(path_in(folder, KPTFILE))
         if not (users.known or users.others or is_package):
             return
+        for schema in sorted(new.invalid_schemas - old.invalid_schemas):
+            warning = MergeWarning("broken-file", path_in(folder, schema), "", (), _INVALID_SCHEMA)
+            self.results.warnings.append(warning)
         if not (self._is_enabled and shutil.which("helm")):
             why = "helm is not on PATH" if self._is_enabled else "`build` is off"
             self.results.notes.append(chart_notes.not_rendered(folder, why))

@@ -33,6 +33,7 @@ from pkgupdate.util.file_names import CHART_FILE, VALUES_FILE
 from pkgupdate.util.package_site import split_own_file
 from pkgupdate.util.regex import regex
 
+_NOT_JSON: Final = "is not valid JSON"
 _SCHEMA: Final = "values.schema.json"
 _ARCHIVE: Final = ".tgz"
 _ARCHIVE_VERSION: Final = regex(r"-v?\d+\.\d.*\.tgz\Z")
@@ -137,6 +138,13 @@ class ChartCopy:
                 obstacles.append(f"`{path}` {obstacle}")
         return obstacles
 
+    @property
+    def invalid_schemas(self) -> set[str]:
+        """The paths of the schemas that are not JSON. Helm takes an empty file for no schema."""
+        schemas = (path for path in self.files if posixpath.basename(path) == _SCHEMA)
+        written = (path for path in schemas if self.files[path])
+        return {path for path in written if _schema_obstacle(self.files[path]) == _NOT_JSON}
+
     def mentions(self, *words: str) -> bool:
         """Return whether a template has one of the words."""
         return any(word in text for text in self.templates.values() for word in words)
@@ -194,7 +202,7 @@ def _schema_obstacle(schema: bytes) -> str:
         # The hook gets the fields of every object, also those whose key is repeated.
         json.loads(decode_lenient(schema), object_pairs_hook=fields.extend)
     except (ValueError, RecursionError):  # Helm's parser may accept more
-        return "is not valid JSON"
+        return _NOT_JSON
     if any(_is_outside_reference(key, value) for key, value in fields):
         return "refers to another file or an address"
     return ""
