@@ -254,11 +254,11 @@ class ChartCheck:
             results.notes.append(chart_notes.not_rendered(chart.folder, why, users[0]))
             may_need_more = missing_parts(old) or old.chart.depends_on_cluster(failure.template)
             if not (failure.is_fixed or failure.is_inconclusive or may_need_more):
-                complete = [user for user in users if user.is_complete]
+                complete = [user for user in users if user.has_all_values]
                 results.builds += (Build(user.build_name, "broken", error) for user in complete)
             return "its chart did not render before the update"
         complete = [user for user in users if _has_all_values(user, failure)]
-        lacking = [] if complete else list(users[0].unknown or ["your values"])
+        lacking = [] if complete else users[0].unknown_values or ["your values"]
         lacking += [*missing_parts(new), *outdated_parts(old.chart, chart)]
         # `fail` and `required` may depend on the cluster, unlike a mistake in the syntax.
         is_refusal = failure.is_refusal and chart.depends_on_cluster(failure.template)
@@ -335,7 +335,7 @@ class ChartCheck:
 
 
 def _has_all_values(user: ChartUser, failure: RenderFailure) -> bool:
-    return user.is_complete or (user.has_all_keys and failure.has_all_values)
+    return user.has_all_values or (user.has_all_keys and failure.has_all_values)
 
 
 def _skipped_builds(users: Sequence[ChartUser], why: str) -> list[Build]:

@@ -1,24 +1,28 @@
-"""Report the patches in a HelmRelease's `postRenderers` that stop working.
+"""Apply a HelmRelease's `postRenderers` to its render, and report those that stop working.
 
-the update                                    Flux
-renames or removes what a `target` selects    silently deploys without the patch
-removes the path of a JSON patch              fails to upgrade the release
+the update                                         Flux
+renames what a `target` or `images` entry selects  silently deploys without that override
+adds an item to a list that a patch replaces       silently deploys without the item
+removes the path of a JSON patch                   fails to upgrade the release
 
-The other checks judge the render without these patches.
+Apart from `held-image`, the other checks judge the render without these patches.
 """
 
 from __future__ import annotations
 
 import json
+from collections import defaultdict
 from collections.abc import Iterator, Sequence
-from typing import Any, Final
+from typing import Any, Final, NamedTuple
 
 from pkgupdate.builds.charts.paths import is_in_crds_folder
 from pkgupdate.builds.charts.render import Render
 from pkgupdate.builds.charts.users import ChartUser
+from pkgupdate.builds.comparison import HIDDEN_CHANGE, BuildComparison, BuildVersion
 from pkgupdate.builds.inputs import find_build_inputs
 from pkgupdate.builds.kustomize import Builder, BuildSkipped
 from pkgupdate.builds.local_patches import selects
+from pkgupdate.builds.resources import Layers, built_resources
 from pkgupdate.builds.usage import RepositoryFile
 from pkgupdate.merge.warnings import MergeWarning
 from pkgupdate.package.model.manifests import split_manifests
@@ -27,25 +31,45 @@ from pkgupdate.references.files import relative_path
 from pkgupdate.references.index import Manifest
 from pkgupdate.sources.helm_hooks import hook_events
 
-_FOLDER: Final = "release"
-_RESOURCES: Final = "rendered.yaml"
+_FOLDER: Final = "#"
+_IMAGE_KEYS: Final = ("name", "newName", "newTag", "digest")
+
+
+class PostRendered(NamedTuple):
+    """What Flux makes of a render. The `file` of each resource is still its template."""
+
+    resources: Sequence[Manifest] = ()
+    error: str = ""
+
+
+def post_rendered(render: Render, user: ChartUser) -> tuple[PostRendered, PostRendered] | None:
+    """Return both versions; None without post-renderers, or if they did not work before."""
+    if not user.post_renderers:
+        return None
+    builder = Builder()
+    if not builder.command:
+        return None
+    try:
+        before, after = (
+            _apply_all(builder, user.post_renderers, _patched_resources(side, render.chart))
+            for side in (render.before, render.after)
+        )
+    except BuildSkipped:  # the runner has recorded it
+        return None
+    return None if before.error else (before, after)
 
 
 def stale_post_renderers(render: Render) -> Iterator[MergeWarning]:
-    """Yield warnings in the files of the HelmReleases."""
+    """Yield the warnings for each user. Only a lost target is found without kustomize."""
     for user in render.users:
-        patches = field_values(list(user.post_renderers), "*.kustomize.patches.*")
-        if lost := list(_lost_targets(render, user, patches)):
+        if lost := list(_lost_targets(render, user)):
             yield from lost
-        elif error := _new_error(render, patches):
-            message = f"a patch in `postRenderers` of {user.title} now fails: {error}"
-            yield MergeWarning("stale-override", user.file, "", (), message)
+        elif versions := post_rendered(render, user):
+            yield from _stale_overrides(render, user, *versions)
 
 
-def _lost_targets(
-    render: Render, user: ChartUser, patches: Sequence[Any]
-) -> Iterator[MergeWarning]:
-    for patch in patches:
+def _lost_targets(render: Render, user: ChartUser) -> Iterator[MergeWarning]:
+    for patch in field_values(list(user.post_renderers), "*.kustomize.patches.*"):
         for target in _targets(patch):
             old = next((old for old in render.before if selects(target, old)), None)
             if old and not any(selects(target, new) for new in render.after):
@@ -56,51 +80,74 @@ def _lost_targets(
 def _targets(patch: Any) -> list[Any]:
     if target := value_at_path(patch, "target"):
         return [target]
-    return [{"kind": document.kind, "name": document.name} for document in _documents(patch)]
+    documents = split_manifests("", str(value_at_path(patch, "patch") or ""))
+    return [{"kind": document.kind, "name": document.name} for document in documents]
 
 
-def _documents(patch: Any) -> Sequence[Manifest]:
-    return split_manifests("", str(value_at_path(patch, "patch") or ""))
+def _stale_overrides(
+    render: Render, user: ChartUser, before: PostRendered, after: PostRendered
+) -> Iterator[MergeWarning]:
+    if after.error:
+        message = f"a patch in `postRenderers` of {user.title} now fails: {after.error}"
+        yield MergeWarning("stale-override", user.file, "", (), message)
+        return
+    versions = []
+    for rendered, patched in ((render.before, before), (render.after, after)):
+        inputs = Layers([_patched_resources(rendered, render.chart)])
+        versions.append(BuildVersion(patched.resources, inputs, Layers([])))
+    name = f"{user.title} with its `postRenderers`"
+    comparison = BuildComparison(name, versions[0], versions[1], list, lambda _: [], None, False)
+    for warning in comparison.override_warnings():
+        if warning.check != HIDDEN_CHANGE:
+            yield warning._replace(file=user.file)
 
 
-def _new_error(render: Render, patches: Sequence[Any]) -> str:
-    """Return kustomize's error if it could apply the patches before the update."""
-    has_json_patch = any(_is_json_patch(patch) for patch in patches)
-    if not has_json_patch:
-        return ""
-    builder = Builder()
-    if not builder.command:
-        return ""
-    try:
-        error = _error_of(builder, patches, _patched_resources(render.after, render.chart))
-        if error and _error_of(builder, patches, _patched_resources(render.before, render.chart)):
-            return ""
-    except BuildSkipped:  # the runner has recorded it
-        return ""
-    return error
-
-
-def _is_json_patch(patch: Any) -> bool:
-    return any(isinstance(document.data, list) for document in _documents(patch))
-
-
-def _patched_resources(resources: Sequence[Manifest], chart: str) -> str:
+def _patched_resources(resources: Sequence[Manifest], chart: str) -> list[Manifest]:
     """Helm installs `crds/` as it is, and only some versions pass hooks to a post-renderer."""
-    texts = []
+    patched = []
     for resource in resources:
-        if not (
-            is_in_crds_folder(relative_path(resource.file, chart)) or hook_events(resource.text)
-        ):
-            texts.append(resource.text)
-    return "\n---\n".join(texts)
+        is_installed_apart = is_in_crds_folder(relative_path(resource.file, chart))
+        if not (is_installed_apart or hook_events(resource.text)):
+            patched.append(resource)
+    return patched
 
 
-def _error_of(builder: Builder, patches: Sequence[Any], resources: str) -> str:
-    # Flux has no other fields, and `path` would name a file.
-    entries = [{key: value_at_path(patch, key) for key in ("patch", "target")} for patch in patches]
-    kustomization = json.dumps({"resources": [_RESOURCES], "patches": entries}, default=str)
-    files = {
-        f"{_FOLDER}/kustomization.yaml": RepositoryFile(kustomization.encode()),
-        f"{_FOLDER}/{_RESOURCES}": RepositoryFile(resources.encode(errors="replace")),
+def _apply_all(
+    builder: Builder, post_renderers: Sequence[Any], resources: Sequence[Manifest]
+) -> PostRendered:
+    for settings in field_values(list(post_renderers), "*.kustomize"):
+        files = _build_files(settings, resources)
+        inputs = find_build_inputs(_FOLDER, files.get)
+        output = builder.build(inputs, is_unrestricted=True)
+        if output.error:
+            return PostRendered(error=output.error)
+        resources = built_resources(output, inputs)
+    return PostRendered(resources)
+
+
+def _build_files(settings: Any, resources: Sequence[Manifest]) -> dict[str, RepositoryFile]:
+    """Only the fields that Flux has are passed on, since others could name a file."""
+    by_template = defaultdict(list)
+    for resource in resources:
+        by_template[resource.file].append(resource.text)
+    texts = {template: "\n---\n".join(documents) for template, documents in by_template.items()}
+    kustomization = {
+        "resources": [f"../{template}" for template in texts],
+        "patches": list(map(_patch_entry, field_values(settings, "patches.*"))),
+        "images": list(map(_image_entry, field_values(settings, "images.*"))),
     }
-    return builder.build(find_build_inputs(_FOLDER, files.get), is_unrestricted=False).error
+    texts[f"{_FOLDER}/kustomization.yaml"] = json.dumps(
+        kustomization, default=str, ensure_ascii=False
+    )
+    return {path: RepositoryFile(text.encode(errors="replace")) for path, text in texts.items()}
+
+
+def _patch_entry(patch: Any) -> dict[str, Any]:
+    """Our render has the release's namespace everywhere, which a patch without a target lacks."""
+    targets = _targets(patch)
+    target = targets[0] if len(targets) == 1 else None
+    return {"patch": value_at_path(patch, "patch"), "target": target}
+
+
+def _image_entry(image: Any) -> dict[str, str]:
+    return {key: str(value) for key in _IMAGE_KEYS if (value := value_at_path(image, key))}

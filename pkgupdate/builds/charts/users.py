@@ -37,6 +37,7 @@ from pkgupdate.util.regex import regex
 
 HELM_RELEASE: Final = "HelmRelease"
 APPLICATION: Final = "Application"
+_POST_RENDERERS: Final = "`postRenderers`"
 _MAX_RELEASE_NAME: Final = 53
 _NAME: Final = regex(r"[a-z0-9](?:[-a-z0-9.]{0,51}[a-z0-9])?")
 _FLUX_VARIABLE: Final = regex(r"(?<!\$)\$\{")
@@ -99,8 +100,18 @@ class ChartUser(NamedTuple):
 
     @property
     def is_complete(self) -> bool:
-        """Whether these are all of its values."""
+        """Whether the render is all that decides what it deploys."""
         return bool(self.kind) and not self.unknown
+
+    @property
+    def unknown_values(self) -> list[str]:
+        """Those of the `unknown` that Helm gets. A post-renderer cannot make a chart render."""
+        return [what for what in self.unknown if what != _POST_RENDERERS]
+
+    @property
+    def has_all_values(self) -> bool:
+        """Whether Helm gets the same from us as from the deployer."""
+        return bool(self.kind) and not self.unknown_values
 
     @property
     def build_name(self) -> str:
@@ -204,8 +215,6 @@ class _UserReader:
                 if (patch.kind, patch.name) == (written.kind, written.name):
                     values = value_at_path(kubernetes_data(patch.value), "spec.values")
                     layers.append(Layer(Form.MAP, values))
-        if value_at_path(data, "spec.postRenderers"):
-            layers.append(unknown_layer("`postRenderers`"))
         merged = self._merged(layers, written, deployed)
         target = value_at_path(data, "spec.targetNamespace")
         name = value_at_path(data, "spec.releaseName") or _flux_name(target, deployed.resource.name)
@@ -217,6 +226,8 @@ class _UserReader:
             checks_schema=not value_at_path(data, "spec.upgrade.disableSchemaValidation"),
         )
         user = _user(HELM_RELEASE, written.name, written, release, merged)
+        if value_at_path(data, "spec.postRenderers"):
+            user = user._replace(unknown=(*user.unknown, _POST_RENDERERS))
         chart = value_at_path(data, "spec.chart.spec")
         follows_commits = value_at_path(chart, "reconcileStrategy") == "Revision"
         return user._replace(waits_for_version=bool(chart) and not follows_commits)

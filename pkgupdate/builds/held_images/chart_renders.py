@@ -7,19 +7,31 @@ rendered too, with the user's other values.
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable, Sequence
+from collections.abc import Collection, Iterable, Iterator, Sequence
 from functools import cached_property
 from typing import Any
 
 from pkgupdate.builds.charts.copy import ChartCopy
 from pkgupdate.builds.charts.render import Render, Renderer, RenderFailure, Version
-from pkgupdate.builds.held_images.containers import Container, containers_of, kept_containers
+from pkgupdate.builds.held_images.containers import (
+    Container,
+    containers_of,
+    kept_containers,
+    previous_containers,
+)
 from pkgupdate.builds.held_images.package import PackageFiles
 from pkgupdate.builds.held_images.rule import Held, Releases
-from pkgupdate.builds.held_images.versions import version_number, version_text
+from pkgupdate.builds.held_images.versions import (
+    Raise,
+    has_arrived,
+    keeps_version,
+    version_number,
+    version_text,
+)
 from pkgupdate.document.encoding import file_text
 from pkgupdate.package.model.sources import is_below
 from pkgupdate.references.files import relative_path
+from pkgupdate.references.image_ref import ImageRef
 from pkgupdate.references.index import Manifest
 from pkgupdate.util.lines import plain_lines
 from pkgupdate.util.runner import NoAnswer
@@ -75,6 +87,21 @@ class RenderedImages:
                 released = set(plain_lines(file_text(package.upstream(path))))
                 lines += set(plain_lines(file_text(package.after(path)))) - released
         return "\n".join(lines)
+
+
+def held_after_render(
+    render: Render, before: Sequence[Manifest], after: Sequence[Manifest]
+) -> Iterator[tuple[ImageRef, Raise]]:
+    """Yield the images that a render raises, and that a later step puts back.
+
+    before, after: the output of that step.
+    """
+    kept = {c.place: c.image for c in kept_containers(_containers(before), _containers(after))}
+    previous = previous_containers(_containers(render.before), _containers(render.after))
+    for new, old in previous.items():
+        running, raised = kept.get(new.place), Raise(old.image, new.image)
+        if running and not (keeps_version(*raised) or has_arrived(running, raised)):
+            yield running, raised
 
 
 def _containers(resources: Sequence[Manifest]) -> list[Container]:

@@ -11,7 +11,8 @@ from collections.abc import Iterator
 from functools import cached_property
 from typing import TYPE_CHECKING, Any, Final
 
-from pkgupdate.builds.charts.render import ChartUse
+from pkgupdate.builds.charts.post_renderers import post_rendered
+from pkgupdate.builds.charts.render import ChartUse, Render
 from pkgupdate.builds.charts.users import Release, default_user
 from pkgupdate.builds.held_images.chart_images import (
     ChartImage,
@@ -21,7 +22,7 @@ from pkgupdate.builds.held_images.chart_images import (
     has_value,
     raised_defaults,
 )
-from pkgupdate.builds.held_images.chart_renders import RenderedImages
+from pkgupdate.builds.held_images.chart_renders import RenderedImages, held_after_render
 from pkgupdate.builds.held_images.containers import Container
 from pkgupdate.builds.held_images.findings import HeldImage
 from pkgupdate.builds.held_images.package import PackageFiles
@@ -92,6 +93,17 @@ class _Chart:
         for container, found in rendered.held.items():
             if container not in explained:
                 yield self._pinned_template(use, container, found.missed.images)
+        yield from self._pinned_by_post_renderers(use, use.render)
+
+    def _pinned_by_post_renderers(self, use: ChartUse, render: Render) -> Iterator[HeldImage]:
+        versions = post_rendered(render, use.user)
+        if versions is None:
+            return
+        before, after = versions
+        where = f"`postRenderers` of {use.user.title} (`{use.user.file}`)"
+        for image, raised in held_after_render(render, before.resources, after.resources):
+            remedy = replace_version(where, image, raised)
+            yield self._finding(use, use.user.file, image, raised, remedy)
 
     def _pins(self, use: ChartUse) -> Iterator[tuple[ChartImage, Raise]]:
         if not self._raises:

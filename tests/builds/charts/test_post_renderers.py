@@ -1,6 +1,7 @@
 """A patch that Flux applies to the render must keep its target."""
 
 import json
+import shutil
 
 import pytest
 
@@ -22,7 +23,8 @@ RENAMED = OLD.replace("name: web", "name: shop")
         pytest.param({"target": {"name": "web"}}, MAP % "a: new", False, id="edited"),
     ],
 )
-def test_a_patch_that_loses_its_target_is_reported(patch, new, is_reported):
+def test_a_lost_target_is_reported_without_kustomize(monkeypatch, patch, new, is_reported):
+    monkeypatch.setattr(shutil, "which", lambda name: name if name == "helm" else None)
     release = helm_release(f"postRenderers: [{json.dumps({'kustomize': {'patches': [patch]}})}]")
     versions = ({"templates/a.yaml": text} for text in (OLD, new))
     warnings = results_of_update({"r.yaml": release}, *versions).warnings
