@@ -43,12 +43,13 @@ def infer_rules(original: Tree, local: Tree, known: Customization) -> Customizat
         moved = moved_identity(identity, all_moves)
         if counterpart := after.get(moved) or after.get(identity):
             pairs.append((manifest, counterpart))
+    old_images, new_images = all_images(original), all_images(local)
     return Customization(
         namespaces,
-        _registry_rules(_image_names(original), _image_names(local), known.registries),
+        _registry_rules(_image_names(old_images), _image_names(new_images), known.registries),
         _common_additions(pairs, "labels", known.labels),
         _common_additions(pairs, "annotations", known.annotations),
-        {} if known.digests else _digest_rules(all_images(original), all_images(local)),
+        {} if known.digests else _digest_rules(old_images, new_images),
     )
 
 
@@ -132,8 +133,8 @@ def _metadata_entries(manifest: Manifest, field: str) -> dict[str, str]:
     return {key: value for key, value in entries.items() if isinstance(value, str)}
 
 
-def _image_names(tree: Tree) -> set[str]:
-    return {image_name(image) for image in all_images(tree)}
+def _image_names(images: Set[str]) -> set[str]:
+    return set(map(image_name, images))
 
 
 def _registry_rules(before: Set[str], after: Set[str], known: Mapping[str, str]) -> dict[str, str]:

@@ -10,6 +10,7 @@ from shlex import quote
 from typing import Final, NamedTuple
 
 from pkgupdate.errors import ApplyError, PackageError, UsageError
+from pkgupdate.git.hooks.checked_package import open_checked_package
 from pkgupdate.git.hooks.checks import check_packages
 from pkgupdate.git.hooks.findings import PackageProblem
 from pkgupdate.git.repository.commit import check_commit, commit_updates
@@ -219,7 +220,8 @@ def set_up(options: SetupOptions) -> SetupResult:
             "otherwise patches wait whenever GitHub's rate limit hides their release pages"
         )
     options.show_task("checking the packages")
-    problems = check_packages(package_roots(_TOP), _TOP)
+    checked = (open_checked_package(root, _TOP) for root in package_roots(_TOP))
+    problems = check_packages(checked, _TOP)
     options.show_task("reading the host's settings")
     waits = waits_for_checks(requirement)
     steps = remaining_steps(

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Set
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
@@ -110,8 +110,12 @@ def check_result(
     policy: Policy,
     *,
     deployers_of: DeployersOf = unknown_deployers,
+    wanted: Set[str] | None = None,
 ) -> list[MergeWarning]:
-    """Run only the checks, on a result that Git or a whole-file strategy produced."""
+    """Run only the checks, on a result that Git or a whole-file strategy produced.
+
+    wanted: the names of the checks to run; None for all.
+    """
     options = MergeOptions((), True, False, True, None, Sides({}, {}, {}), reads_templates=False)
     loaded = Loaded(sides, policy, options)
     files = {
@@ -122,7 +126,7 @@ def check_result(
     }
     in_local = Successors(loaded, loaded.sources.local)
     draft = Draft(files, [], [], {})
-    return _run_post_merge_checks(loaded, in_local, draft, draft, [], deployers_of).warnings
+    return _run_post_merge_checks(loaded, in_local, draft, draft, [], deployers_of, wanted).warnings
 
 
 def _run_stages(trees: Sides[Tree], policy: Policy, options: MergeOptions) -> PackageMerge:
@@ -156,6 +160,7 @@ def _run_post_merge_checks(
     written: Draft,
     clashes: list[Decision],
     deployers_of: DeployersOf = unknown_deployers,
+    wanted: Set[str] | None = None,
 ) -> PackageMerge:
     """Check `result`, in which templates are still YAML. `written` has the final files."""
     context = CheckContext(
@@ -172,6 +177,7 @@ def _run_post_merge_checks(
         is_ignored=loaded.ignore.is_ignored,
         is_complete=loaded.options.writes,
         deployers_of=deployers_of,
+        wanted=wanted,
     )
     merge = run_checks(context, loaded.stats)
     if loaded.options.finds_neighbours and result.resources:

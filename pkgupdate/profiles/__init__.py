@@ -56,10 +56,7 @@ def generated_rows(subject: str) -> Sequence[Row]:
 
 
 def _read(name: str) -> str:
-    file = str(Path(__file__).with_name(name))
-    # The loader also reads from a zipapp, and is cheaper to use than importlib.resources.
-    content: bytes = __loader__.get_data(file)  # type: ignore[name-defined]
-    return content.decode().replace("\r\n", "\n")
+    return Path(__file__).with_name(name).read_text("utf-8")
 
 
 def rows(subject: str, table: str) -> Sequence[Row]:

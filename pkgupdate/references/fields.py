@@ -12,6 +12,7 @@ from pkgupdate.field_paths import ANY_DEPTH, Keyed, Path, Pattern, Segment, Wild
 from pkgupdate.profiles import Row
 
 _COLLECTIONS = (dict, list)
+_Fields = list[tuple[Path, Any]]
 
 
 def value_at_path(data: Any, path: str) -> Any:
@@ -23,7 +24,9 @@ def value_at_path(data: Any, path: str) -> Any:
 
 def find_fields(data: Any, pattern: str, at: Path = ()) -> Iterator[tuple[Path, Any]]:
     """Yield the non-null values that match a pattern, with their paths prefixed by `at`."""
-    return _select_recursively(data, parse_pattern(pattern), at)
+    fields: _Fields = []
+    _select(data, parse_pattern(pattern), at, fields)
+    return iter(fields)
 
 
 def field_values(data: Any, *patterns: str) -> list[Any]:
@@ -65,32 +68,38 @@ def rule_field_paths(row: Row) -> list[str]:
     return [at] if isinstance(at, str) else list(at)
 
 
-def _select_recursively(data: Any, pattern: Pattern, at: Path) -> Iterator[tuple[Path, Any]]:
-    if not pattern:
+def _select(data: Any, pattern: Pattern, at: Path, fields: _Fields) -> None:
+    """Append the matches. Nested generators would pass each one up through every level."""
+    depth = 0
+    for segment in pattern:
+        if not isinstance(segment, str):
+            break
+        if not isinstance(data, dict) or segment not in data:
+            return
+        data, at = data[segment], (*at, segment)
+        depth += 1
+    else:
         if data is not None:
-            yield at, data
+            fields.append((at, data))
         return
-    first, rest = pattern[0], pattern[1:]
-    if isinstance(first, str):
-        if isinstance(data, dict) and first in data:
-            yield from _select_recursively(data[first], rest, (*at, first))
-        return
-    if first is ANY_DEPTH:
-        yield from _select_at_any_depth(data, rest, at)
+    rest = pattern[depth + 1 :]
+    if segment is ANY_DEPTH:
+        _select_at_any_depth(data, rest, at, fields)
         return
     for key, child in _children(data):
-        if segment_selects(first, key, child):
-            yield from _select_recursively(child, rest, (*at, _address(key, child)))
+        if segment_selects(segment, key, child):
+            _select(child, rest, (*at, _address(key, child)), fields)
 
 
-def _select_at_any_depth(data: Any, pattern: Pattern, at: Path) -> Iterator[tuple[Path, Any]]:
+def _select_at_any_depth(data: Any, pattern: Pattern, at: Path, fields: _Fields) -> None:
     """Most checks walk whole documents this way, so it tries only the nodes that can match."""
     starts_with_key = pattern and isinstance(pattern[0], str)
     if not starts_with_key or (isinstance(data, dict) and pattern[0] in data):
-        yield from _select_recursively(data, pattern, at)
+        _select(data, pattern, at, fields)
     for key, child in _children(data):
         if isinstance(child, _COLLECTIONS):
-            yield from _select_at_any_depth(child, pattern, (*at, _address(key, child)))
+            segment = key if isinstance(key, str) else _address(key, child)
+            _select_at_any_depth(child, pattern, (*at, segment), fields)
 
 
 def segment_selects(segment: Segment | Wildcard, key: str | int, value: Any) -> bool:

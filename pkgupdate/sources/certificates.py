@@ -1,6 +1,6 @@
 """Read the lifetime and host names of X.509 certificates. Nothing is verified.
 
-pyasn1 is pure Python, so this also works in the zipapp. It loads only when there is a certificate.
+pyasn1 loads only when there is a certificate.
 """
 
 from __future__ import annotations

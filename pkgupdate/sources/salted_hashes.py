@@ -23,10 +23,8 @@ def hash_of_current_password(
 
     kept: maps a newly generated password to the one that the package keeps.
     """
-    try:
-        import bcrypt
-    except ImportError:  # the zipapp has no native extensions
-        return ""
+    import bcrypt
+
     if not (_BCRYPT.fullmatch(new) and _BCRYPT.fullmatch(old)):
         return ""
 

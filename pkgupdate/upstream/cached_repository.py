@@ -15,10 +15,10 @@ from pkgupdate.errors import UpstreamError
 from pkgupdate.secrets.printable import printable, sanitize_program_output
 from pkgupdate.upstream.cache import (
     LOCK_SECONDS,
-    Cache,
     CacheDamaged,
     cache_name,
     default_cache_dir,
+    usable_cache,
 )
 from pkgupdate.upstream.failures import (
     classify_failure,
@@ -64,7 +64,8 @@ class CachedRepository:
         self.repo = self._remote.public_url
         self._offline = offline
         self._lock_seconds = LOCK_SECONDS if timeout is None else timeout
-        self._cache = Cache((cache_dir or default_cache_dir()).absolute(), cache_name(self._remote))
+        cache_root = (cache_dir or default_cache_dir()).absolute()
+        self._cache = usable_cache(cache_root, cache_name(self._remote))
         self._is_checked = self._is_sha256 = False
         self._note = note
         self.git = Gateway(

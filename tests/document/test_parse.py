@@ -6,12 +6,9 @@ from pathlib import Path
 
 import pytest
 
-from pkgupdate.document import yaml_events
 from pkgupdate.document.document import Document
-from pkgupdate.document.encoding import decode
-from pkgupdate.document.nodes import Node, walk_nodes
+from pkgupdate.document.nodes import walk_nodes
 from pkgupdate.document.parse import MAX_DEPTH
-from pkgupdate.document.stream import Stream
 from pkgupdate.errors import DocumentError
 from pkgupdate.util.limits import LIMITS
 
@@ -74,48 +71,3 @@ def test_oversized_document_is_rejected() -> None:
 def test_duplicate_keys_have_their_lines() -> None:
     document = Document("a: 1\nb:\n  c: 1\n  c: 2\na: 3\n", first_line=5)
     assert document.duplicate_keys == [("c", 8), ("a", 9)]
-
-
-def _shape(root: Node | None) -> list[tuple[object, ...]]:
-    return [
-        (type(node).__name__, node.start, node.end, node.anchor, node.tag, repr(node.data))
-        for node in (walk_nodes(root) if root else ())
-    ]
-
-
-@pytest.mark.slow
-def test_pure_python_parser_builds_the_same_tree(monkeypatch: pytest.MonkeyPatch) -> None:
-    texts: list[str] = []
-    for path in sorted(TESTDATA.rglob("*")):
-        if not path.is_file() or path.suffix not in (".yaml", ".yml", "") or path.is_symlink():
-            continue
-        content = decode(path.read_bytes())
-        if content is not None and len(content) < 4000:
-            texts += [part.text for part in Stream(content).parts]
-    texts = sorted(set(texts))
-    with_libyaml = [_parsed(text) for text in texts]
-    monkeypatch.setattr(yaml_events, "SOURCE", yaml_events.pure_python_parser())
-    compared = 0
-    for text, expected in zip(texts, with_libyaml, strict=True):
-        if "\t#" in text:
-            continue  # ruamel.yaml refuses a tab before a comment
-        assert _parsed(text) == expected, text
-        compared += 1
-    assert compared > 200
-
-
-@pytest.mark.parametrize("text", ["a: &", "a: *", "a: !<x", "%", 'a: "\\u12'])
-def test_pure_python_parser_names_the_end_of_input_in_errors(
-    text: str, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    monkeypatch.setattr(yaml_events, "SOURCE", yaml_events.pure_python_parser())
-    with pytest.raises(DocumentError) as caught:
-        Document(text)
-    assert caught.value.why.endswith("but found the end")
-
-
-def _parsed(text: str) -> object:
-    try:
-        return _shape(Document(text).root)
-    except DocumentError as e:
-        return e.code

@@ -9,6 +9,7 @@ import pytest
 import yaml
 
 from pkgupdate.errors import PackageError
+from pkgupdate.git.hooks.checked_package import open_checked_package
 from pkgupdate.git.hooks.checks import check_packages, find_packages
 from tests.git.git_repository import Repository
 
@@ -34,7 +35,8 @@ def broken(repository: Repository, monkeypatch: pytest.MonkeyPatch) -> Repositor
 
 
 def found(*paths: str) -> list[tuple[str, str, int]]:
-    findings = check_packages(find_packages(map(Path, paths)), Path())
+    roots = find_packages(map(Path, paths))
+    findings = check_packages([open_checked_package(root, Path()) for root in roots], Path())
     return [(f.code.value, f.file, f.line) for f in findings]
 
 
@@ -122,7 +124,8 @@ def test_lock_may_name_the_resolved_tag(
         KPTFILE
         + f"upstream:\n  {upstream.format(follows)}\nupstreamLock:\n  {upstream.format(locked)}\n"
     )
-    codes = [finding.code.value for finding in check_packages([tmp_path], tmp_path)]
+    findings = check_packages([open_checked_package(tmp_path, tmp_path)], tmp_path)
+    codes = [finding.code.value for finding in findings]
     assert codes == ([] if fits else ["lock-mismatch"])
 
 

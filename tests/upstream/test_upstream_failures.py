@@ -458,6 +458,23 @@ def test_unwritable_cache_is_an_error(up: Repo, tmp_path: Path) -> None:
     assert caught.value.code == "cache-unwritable"
 
 
+@pytest.mark.parametrize("folder", ["", "not/yet/there"])
+def test_empty_read_only_cache_is_replaced_by_a_temporary_one(
+    up: Repo, tmp_path: Path, monkeypatch: pytest.MonkeyPatch, folder: str
+) -> None:
+    head = up.commit({"a": "1"})
+    read_only = tmp_path / "read-only"
+    read_only.mkdir()
+    access = os.access  # permissions do not hold for root, as whom tests may run
+    monkeypatch.setattr(
+        os, "access", lambda path, mode: (path, mode) != (read_only, os.W_OK) and access(path, mode)
+    )
+    with Upstream(up.url, cache_dir=read_only / folder) as upstream:
+        upstream.cache_commits([head], "/")
+        assert upstream.locked_commit(head) == head
+    assert list(read_only.iterdir()) == []
+
+
 def test_server_may_require_the_git_suffix(tmp_path: Path) -> None:
     up = Repo(tmp_path / "srv" / "up")
     head = up.commit({"a": "1"})

@@ -48,6 +48,7 @@ def check(
     Exits 1 if any are found.
     """
     from pkgupdate.git.hooks import findings
+    from pkgupdate.git.hooks.checked_package import open_checked_package
     from pkgupdate.git.hooks.checks import (
         check_packages,
         find_packages,
@@ -71,16 +72,17 @@ def check(
     )
     start = repository[0] if repository else Path()
     warnings: list[MergeWarning] = []
-    found = check_packages(roots, start, warnings=warnings, fail=fail_on_warning)
+    packages = [open_checked_package(root, start) for root in roots]
+    found = check_packages(packages, start, warnings=warnings, fail=fail_on_warning)
     broken = {finding.file for finding in found}
     warnings += [
         w
-        for root in roots
-        for w in package_warnings(root, start, fail_on_warning)
+        for package in packages
+        for w in package_warnings(package, fail_on_warning)
         if w.file not in broken
     ]
-    for root in roots:
-        for note in kpt_notes(root, start):
+    for package in packages:
+        for note in kpt_notes(package):
             console.print_note(f"note: {note}")
     if build and roots:
         from pkgupdate.git.hooks.branch_builds import broken_builds

@@ -17,8 +17,10 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator
 from typing import Any, Final, NamedTuple
 
+from yaml import YAMLError
+
 from pkgupdate import profiles
-from pkgupdate.document.yaml_events import SOURCE
+from pkgupdate.document.yaml_events import event_reader
 from pkgupdate.merge.sides import Sides
 
 _Path = tuple[str | int, ...]
@@ -44,7 +46,7 @@ def merge_separate_edits(contents: Sides[bytes]) -> bytes | None:
         return None
     try:
         base, theirs, ours = (_layout(content.decode()) for content in contents)
-    except (_NotPlain, RecursionError, SOURCE.error):
+    except (_NotPlain, RecursionError, YAMLError):
         return None
     if not (base.gaps == theirs.gaps == ours.gaps and base.paths == theirs.paths == ours.paths):
         return None
@@ -78,7 +80,7 @@ def _scope(path: _Path) -> _Path:
 
 
 def _layout(text: str) -> _Layout:
-    next_event, layout, position = SOURCE.read(text), _Layout([], [], []), 0
+    next_event, layout, position = event_reader(text), _Layout([], [], []), 0
     starts = (event for event in iter(next_event, None) if _kind(event) == "DocumentStart")
     for number, _ in enumerate(starts):
         for path, scalar in _scalars(next_event(), next_event, (number,)):

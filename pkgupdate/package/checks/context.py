@@ -72,6 +72,7 @@ class CheckContext:
     is_ignored: whether `.krmignore` covers a path.
     is_complete: false if the merge only made decisions, so that `results` lacks some edits.
     deployers_of: finds the Flux and Argo CD resources that deploy a resource of the result.
+    wanted: the names of the checks to run; None for all.
     reported: the detector and the file of each earlier finding.
     """
 
@@ -88,6 +89,7 @@ class CheckContext:
     is_ignored: Callable[[str], bool]
     is_complete: bool = True
     deployers_of: DeployersOf = unknown_deployers
+    wanted: Set[str] | None = None
     reported: set[tuple[Detector, str]] = field(default_factory=set)
 
     def __post_init__(self) -> None:

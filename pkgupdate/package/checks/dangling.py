@@ -54,6 +54,8 @@ class _ReferenceResolver:
 def dangling_ports_and_selectors(ctx: CheckContext) -> Iterator[Finding]:
     """Report ports and label selectors that lose their target, unless they dangle upstream too."""
     old, new = ctx.changed_documents
+    if not old:  # nothing can lose its target, as in a new copy
+        return
     if not _ports(old) - _ports(new) and not _is_any_selected(ctx, _labels(old) - _labels(new)):
         return
     before, after, upstream = map(_ReferenceResolver, (ctx.local, ctx.result, ctx.upstream))
@@ -72,7 +74,7 @@ def dangling_ports_and_selectors(ctx: CheckContext) -> Iterator[Finding]:
 def removes_ports_or_labels(ctx: CheckContext) -> bool:
     """Return whether a Service or pod template loses something that can be referenced."""
     old, new = ctx.changed_documents
-    return bool(_ports(old) - _ports(new) or _labels(old) - _labels(new))
+    return bool(old and (_ports(old) - _ports(new) or _labels(old) - _labels(new)))
 
 
 def _ports(documents: Iterable[Manifest]) -> set[tuple[str, str, str]]:

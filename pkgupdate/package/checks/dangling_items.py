@@ -92,6 +92,8 @@ def _index_items(manifests: Iterable[Manifest]) -> dict[Place, _Items]:
 
 def dangling_container_references(ctx: CheckContext) -> Iterator[Finding]:
     """Report local patches and autoscalers whose container the update removes or renames."""
+    if not any(map(_mentions_containers, ctx.changed_documents.before)):
+        return
     old, new = map(_containers_by_workload, ctx.changed_documents)
     if all(containers <= new.get(workload, containers) for workload, containers in old.items()):
         return

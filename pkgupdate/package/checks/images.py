@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import Counter, defaultdict
-from collections.abc import Callable, Iterable, Iterator, Mapping, Set
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence, Set
 from functools import cache, partial
 from typing import Any, Final, NamedTuple, Self
 
@@ -115,8 +115,14 @@ def _changed_texts(before: str, after: str) -> tuple[str, str]:
     """Reduce two versions of a file to the documents that differ. The others need no parse."""
     old, new = ([part.text for part in Stream(text).parts] for text in (before, after))
     kept = set(old) & set(new)
-    old_text, new_text = ("\n---\n".join(t for t in side if t not in kept) for side in (old, new))
+    old_text, new_text = (_joined([t for t in side if t not in kept]) for side in (old, new))
     return old_text, new_text
+
+
+def _joined(documents: Sequence[str]) -> str:
+    """Keep each document's text as it is if possible, since other checks share its parse."""
+    later = (text if text.startswith("---") else f"\n---\n{text}" for text in documents[1:])
+    return "".join([*documents[:1], *later])
 
 
 def _image_overrides(index: ReferenceIndex) -> Mapping[tuple[Place, str], Any]:
@@ -200,6 +206,8 @@ def unmirrored_images(ctx: CheckContext) -> Iterator[Finding]:
 
     The merge cannot know whether the mirror has the image, so it leaves upstream's name in place.
     """
+    if not ctx.customized_files:
+        return
     referenced = cache(_file_images)  # most files are the same in several versions
     paths = {path for path in ctx.changed_files if (stale_overrides, path) not in ctx.reported}
     files_by_image = _files_by_new_image(ctx, paths, referenced)

@@ -131,6 +131,37 @@ class ScalarIndex:
         return occurrences
 
 
+def paths_changed_in_both(original: Namesakes, one: Namesakes, other: Namesakes) -> list[Path]:
+    """Return paths outside which each scalar is in its place in one of two later versions.
+
+    Usually there are none, and comparing the values shows that much faster than indexing them.
+    """
+    versions = original, one, other
+    is_encoded = original.documents[0].kind == "Secret"
+    if is_encoded or any(len(version.documents) != 1 for version in versions):
+        return [()]
+    old, first, second = (version.documents[0].value for version in versions)
+    return list(_changed_in_both(old, first, second, ()))
+
+
+def _changed_in_both(old: Value, one: Value, other: Value, path: Path) -> Iterator[Path]:
+    if old in (one, other):
+        return
+    if isinstance(old, dict) and isinstance(one, dict) and isinstance(other, dict):
+        # The name is a part of the location of what is beside it.
+        has_one_name = old.get("name") == one.get("name") == other.get("name")
+        if has_one_name and old.keys() <= one.keys() and old.keys() <= other.keys():
+            for key, child in old.items():
+                yield from _changed_in_both(child, one[key], other[key], (*path, key_text(key)))
+            return
+    are_lists = isinstance(old, list) and isinstance(one, list) and isinstance(other, list)
+    if are_lists and len(old) == len(one) == len(other):
+        for items in zip(old, one, other, strict=True):
+            yield from _changed_in_both(*items, (*path, *_item_selector(items[0])))
+        return
+    yield path
+
+
 def _owner(document: Manifest) -> tuple[str, str]:
     """Identify a document across a local change of its namespace or name."""
     _, upstream_name = read_merge_comment(document.text) or ("", "")

@@ -33,7 +33,8 @@ def _run_detector(probe: Probe, ctx: CheckContext) -> list[Finding]:
 
 def _run_detectors(ctx: CheckContext) -> list[_Reported]:
     """Return each finding with its check and probe, in the order of the registry."""
-    checks = (check for check in CHECKS if not is_ignored_everywhere(check, ctx.policy))
+    wanted = (check for check in CHECKS if ctx.wanted is None or check in ctx.wanted)
+    checks = (check for check in wanted if not is_ignored_everywhere(check, ctx.policy))
     probes = [(check, probe) for check in checks for probe in CHECKS[check]]
     if not ctx.results and not ctx.merged:
         probes = [(check, probe) for check, probe in probes if not probe.needs_changes]

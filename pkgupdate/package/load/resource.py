@@ -12,7 +12,7 @@ from pkgupdate.errors import DocumentError
 from pkgupdate.matching.scores import Feature, Features
 from pkgupdate.merge.rules.setter_patterns import MARK, setter_pattern_at_path
 from pkgupdate.merge.rules.setters import Setters, substitute_into_upstream
-from pkgupdate.package.load.document_text import normalize_document_text
+from pkgupdate.package.load.document_text import normalize_document_text, split_after_metadata
 from pkgupdate.package.load.normalize import without_fetch_metadata
 from pkgupdate.package.model.file_types import KUSTOMIZE_GROUP, is_kustomization
 from pkgupdate.package.model.identity import Identity, document_identity, identity_when_fetched
@@ -74,7 +74,8 @@ class Resource:
         if not self.identity or not self.identity.is_named:
             return None
         name = namespace = ""
-        if MARK in self.part.text:
+        through_metadata, _ = split_after_metadata(self.part.text)
+        if MARK in through_metadata:
             name, namespace = (
                 setter_pattern_at_path(self.part.document, "metadata", key)
                 for key in ("name", "namespace")

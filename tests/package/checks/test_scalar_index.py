@@ -1,9 +1,13 @@
 """A scalar is recognized in any notation, and a resource in any file."""
 
+import json
+import random
+
 import pytest
 
-from pkgupdate.package.checks.scalar_index import ScalarIndex
+from pkgupdate.package.checks.scalar_index import ScalarIndex, paths_changed_in_both
 from pkgupdate.package.model.manifests import split_manifests
+from tests.support.seeds import rounds
 
 WEB = "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: web\ndata: {size: small}\n"
 RENAMED = WEB.replace("metadata:\n  name: web", "metadata: # kpt-merge: /web\n  name: shop")
@@ -48,3 +52,41 @@ def test_a_scalar_is_compared_without_its_notation(one, other, is_same):
 def test_a_location_follows_its_resource(files, has_it):
     original = index(a=WEB, variant=WEB)
     assert index(**files).has(last_scalar(original), original) == has_it
+
+
+def random_value(chance, depth=0):
+    shape = chance.random()
+    if depth > 2 or shape < 0.3:
+        return chance.choice(["north", "south", "--zone=east", "web:1.4", 8080, True, None])
+    children = [random_value(chance, depth + 1) for _ in range(chance.randint(1, 3))]
+    if shape < 0.55:
+        return children
+    return dict(zip(chance.sample(["name", "image", "value", "size"], 3), children, strict=False))
+
+
+def randomly_edited(chance, value):
+    if chance.random() < 0.15:
+        return random_value(chance, depth=2)
+    if isinstance(value, list):
+        items = [randomly_edited(chance, item) for item in value if chance.random() < 0.9]
+        return items if chance.random() < 0.8 else items[::-1]
+    if isinstance(value, dict):
+        kept = [key for key in value if chance.random() < 0.9]
+        return {key: randomly_edited(chance, value[key]) for key in kept}
+    return value
+
+
+def test_a_scalar_that_neither_side_has_in_place_is_below_a_path_that_both_changed():
+    chance, displaced = random.Random(7), 0
+    for _ in range(rounds(5000, default=500)):
+        spec = random_value(chance)
+        specs = spec, randomly_edited(chance, spec), randomly_edited(chance, spec)
+        original, *later = (index(a=f"{WEB}spec: {json.dumps(value)}\n") for value in specs)
+        [document] = original.documents
+        versions = (side.counterparts(document, original) for side in (original, *later))
+        paths = paths_changed_in_both(*versions)
+        for scalar in original.occurrences(document):
+            if not any(side.has(scalar, original) for side in later):
+                displaced += 1
+                assert any(scalar.path[: len(path)] == path for path in paths), specs
+    assert displaced > 100
