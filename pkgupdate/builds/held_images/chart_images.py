@@ -70,6 +70,16 @@ def raised_defaults(old: ChartDefaults, new: ChartDefaults) -> dict[Keys, Raise]
     return raises
 
 
+def is_own_image(pin: ChartImage, raised: Raise, upstream: ChartDefaults) -> bool:
+    """Return whether a user fills a slot for which upstream gives neither a name nor a tag.
+
+    external-dns has one for a webhook from any vendor, whose versions are not the `appVersion`.
+    """
+    is_empty_slot = not (raised.new.name or has_value(upstream.values, pin.version_keys))
+    had_app_version = version_text(pin.image) == version_text(raised.old)
+    return is_empty_slot and bool(pin.image.name) and not had_app_version
+
+
 def comes_from(rendered: ImageRef, pinned: ImageRef) -> bool:
     """Recognize the image of some values. A template may add a registry, a `v` or a variant."""
     if pinned.digest:

@@ -20,6 +20,7 @@ from pkgupdate.builds.held_images.chart_images import (
     chart_images,
     comes_from,
     has_value,
+    is_own_image,
     raised_defaults,
 )
 from pkgupdate.builds.held_images.chart_renders import RenderedImages, held_after_render
@@ -65,11 +66,8 @@ def held_in_charts(package: PackageFiles, builds: BuildReport | None) -> Iterato
 class _Chart:
     def __init__(self, package: PackageFiles, folder: str) -> None:
         self._package, self._folder = package, folder
-        original, upstream = (
-            _read_chart(package.original, folder),
-            _read_chart(package.upstream, folder),
-        )
-        self._raises = raised_defaults(original, upstream)
+        self._upstream = _read_chart(package.upstream, folder)
+        self._raises = raised_defaults(_read_chart(package.original, folder), self._upstream)
 
     @cached_property
     def _local(self) -> list[ChartDefaults]:
@@ -110,10 +108,13 @@ class _Chart:
             return
         before, after = (_images_of(use.user.release, chart) for chart in self._local)
         for keys, raised in self._raises.items():
-            if keys in before and keys in after:
-                is_kept = keeps_version(before[keys].image, after[keys].image)
-                if is_kept and not has_arrived(before[keys].image, raised):
-                    yield after[keys], raised
+            if keys not in before or keys not in after:
+                continue
+            if is_own_image(after[keys], raised, self._upstream):
+                continue
+            is_kept = keeps_version(before[keys].image, after[keys].image)
+            if is_kept and not has_arrived(before[keys].image, raised):
+                yield after[keys], raised
 
     def _pinned_value(
         self, use: ChartUse, pin: ChartImage, image: ImageRef, raised: Raise

@@ -14,6 +14,7 @@ from pkgupdate.builds.held_images.chart_images import (
     chart_images,
     comes_from,
     has_value,
+    is_own_image,
     raised_defaults,
 )
 from pkgupdate.builds.held_images.containers import kept_containers
@@ -47,7 +48,7 @@ def held_by_values(package: PackageFiles, old: ChartDefaults, new: Download) -> 
     kept = kept_containers(before, after)
     for keys, raised in raised_defaults(old, new.chart).items():
         pin = images.get(keys)
-        if pin is None or has_arrived(pin.image, raised):
+        if pin is None or has_arrived(pin.image, raised) or is_own_image(pin, raised, new.chart):
             continue
         running = [container for container in kept if comes_from(container.image, pin.image)]
         files = [name for name, text in new.values if has_value(load_values(text), pin.keys)]
