@@ -28,7 +28,6 @@ from pkgupdate.merge.warnings import MergeWarning, rules_enabling_only
 from pkgupdate.package.checks.dangling_names import data_keys
 from pkgupdate.package.checks.deployers import Deployers
 from pkgupdate.package.model.excerpts import without_block_schemas
-from pkgupdate.package.model.identity import Identity
 from pkgupdate.package.model.related_kinds import replacements
 from pkgupdate.package.package_merge import check_result
 from pkgupdate.package.tree import FileEntry, FileKind, Tree, blob_id
@@ -329,7 +328,7 @@ def _predecessors(
     matched = set(earlier.values())
     removed = [old for old in before if old not in matched]
     added = [new for new in after if new not in earlier]
-    for old, new in replacements(removed, added, lambda resource: Identity(*resource.key)):
+    for old, new in replacements(removed, added, lambda resource: resource):
         earlier[new] = old
     return earlier
 

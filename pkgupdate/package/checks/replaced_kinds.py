@@ -17,7 +17,6 @@ from pkgupdate.merge.decisions import Place, Rule
 from pkgupdate.package.checks.context import CheckContext, Finding
 from pkgupdate.package.checks.possible_renames import new_resources
 from pkgupdate.package.load.resource import Resource
-from pkgupdate.package.model.identity import Identity
 from pkgupdate.package.model.kustomization import kustomizations_in
 from pkgupdate.package.model.patches import is_patch
 from pkgupdate.package.model.related_kinds import replacements
@@ -34,7 +33,7 @@ def successors_of_deleted_resources(ctx: CheckContext) -> Iterator[Finding]:
 def successors_of_unlisted_resources(ctx: CheckContext) -> Iterator[Finding]:
     """Report upstream's successor of a resource whose file was taken out of a kustomization."""
     changes = ctx.changed_resources
-    for old, new in replacements(changes.removed, changes.added, lambda m: Identity(*m.key)):
+    for old, new in replacements(changes.removed, changes.added, lambda resource: resource):
         was_unlisted = _is_listed(old.file, ctx.original) and not _is_listed(old.file, ctx.local)
         if was_unlisted and _is_listed(new.file, ctx.result):
             message = f"is added in place of {old.kind} `{old.name}`, which you no longer list"
@@ -68,7 +67,7 @@ def _removed_by_both(ctx: CheckContext) -> list[Resource]:
     units = [merged.unit for merged in ctx.merged]
     removed = [unit.original for unit in units if unit.original and not any(unit[1:])]
     added_by_both = [u.upstream for u in units if u.upstream and u.local and not u.original]
-    agreed = {old for old, _ in replacements(removed, added_by_both, _identity)}
+    agreed = {old for old, _ in replacements(removed, added_by_both, _manifest)}
     return [old for old in removed if old not in agreed]
 
 
@@ -80,7 +79,7 @@ def _replaced(
     if not named:  # spares reading the side's new files
         return
     side = ctx.local if is_local else ctx.upstream
-    for old, new in replacements(named, new_resources(ctx, is_local), _identity):
+    for old, new in replacements(named, new_resources(ctx, is_local), _manifest):
         if ctx.finder.are_configs_of_other_packages(old, new, is_local=is_local):
             continue
         if not _is_patch(old, ctx.original) and not _is_patch(new, side):
@@ -88,7 +87,7 @@ def _replaced(
 
 
 def _is_patch(resource: Resource, index: ReferenceIndex) -> bool:
-    return is_patch(Manifest(resource.part, resource.identity), index)
+    return is_patch(_manifest(resource), index)
 
 
 def _is_listed(path: str, index: ReferenceIndex) -> bool:
@@ -96,8 +95,8 @@ def _is_listed(path: str, index: ReferenceIndex) -> bool:
     return any(path in kustomization.included_paths() for kustomization in kustomizations)
 
 
-def _identity(resource: Resource) -> Identity | None:
-    return resource.identity
+def _manifest(resource: Resource) -> Manifest:
+    return Manifest(resource.part, resource.identity)
 
 
 def _name(resource: Resource) -> str:

@@ -67,7 +67,7 @@ def superseded_resources(ctx: CheckContext) -> Iterator[Finding]:
             if not ctx.finder.are_configs_of_other_packages(old, new, is_local=is_local)
         ]
         if is_local and _differs_only_in_metadata(old, edited):  # such as a version label
-            candidates = [new for new in candidates if not _is_related_namesake(old, new)]
+            candidates = [new for new in candidates if not _is_related_successor(old, new)]
         for new in _find_successors(old, decision, candidates):
             warning = _replacement_warning(new, decision, _name_edits(old, edited, decision))
             # Whoever repeats upstream's new selector in a running workload cannot apply it.
@@ -78,8 +78,8 @@ def superseded_resources(ctx: CheckContext) -> Iterator[Finding]:
         yield from _superseded_containers(merged)
 
 
-def _is_related_namesake(old: Resource, new: Resource) -> bool:
-    return bool(old.identity and new.identity and may_replace(old.identity, new.identity))
+def _is_related_successor(old: Resource, new: Resource) -> bool:
+    return may_replace(Manifest(old.part, old.identity), Manifest(new.part, new.identity))
 
 
 def _differs_only_in_metadata(old: Resource, edited: Resource) -> bool:
@@ -128,12 +128,12 @@ def _find_successors(
 
 
 def _is_successor(old: Resource, new: Resource) -> bool:
-    """Heuristic: a related kind of the same name, or a resource mostly of the old one's strings.
+    """Heuristic: a successor of a related kind, or a resource mostly of the old one's strings.
 
     Another kind needs a name that contains the other name.
     """
     assert old.identity and new.identity
-    if _is_related_namesake(old, new):
+    if _is_related_successor(old, new):
         return True
     old_name, new_name = old.identity.name, new.identity.name
     before, after = _content_features(old), _content_features(new)

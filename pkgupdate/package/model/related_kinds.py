@@ -1,7 +1,15 @@
-"""Say whether a resource replaces one of the same name, as an HTTPRoute replaces an Ingress.
+"""Say whether a resource replaces one of a related kind, as an HTTPRoute replaces an Ingress.
 
 Their fields differ, so no merge carries a change from one to the other. The checks of a merge and
 of a build ask this to stop where such a change would be lost.
+
+    removed                  added                        a replacement
+    Ingress `web`            HTTPRoute `web`              yes
+    Ingress `web`, a.org     HTTPRoute `hook`, a.org      yes, unless a name matches either of them
+    Ingress `web`, a.org     HTTPRoute `hook`, b.org      no
+    ConfigMap `web`          Service `web`                no
+
+Namespaces are not compared, since a copy often changes them.
 """
 
 from __future__ import annotations
@@ -9,47 +17,66 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from functools import cache
-from typing import TypeVar
+from typing import TypeAlias, TypeVar
 
 from pkgupdate import profiles
-from pkgupdate.package.model.identity import Identity
+from pkgupdate.references.fields import field_values
+from pkgupdate.references.index import Manifest
 
 T = TypeVar("T")
+_Keys: TypeAlias = Callable[[Manifest], Iterable[str]]
+"""Returns the values of which a resource and its successor must share one."""
 
 
 @cache
-def _families() -> Mapping[str, int]:
+def _families() -> Mapping[str, profiles.Row]:
     rows = profiles.rows("matching", "related_kinds")
-    return {kind: number for number, row in enumerate(rows) for kind in row["names"]}
+    return {kind: row for row in rows for kind in row["names"]}
 
 
-def may_replace(old: Identity, new: Identity) -> bool:
-    """Return whether the names are equal, and the kinds are different but related.
-
-    Namespaces are not compared, since a copy often changes them.
-
-    >>> may_replace(Identity("", "ConfigMap", name="web"), Identity("", "Secret", name="web"))
-    True
-    >>> may_replace(Identity("", "ConfigMap", name="web"), Identity("", "Service", name="web"))
-    False
-    """
-    families = _families()
-    are_related = old.kind in families and families[old.kind] == families.get(new.kind)
-    return are_related and old.kind != new.kind and old.is_named and old.name == new.name
+def may_replace(old: Manifest, new: Manifest) -> bool:
+    """Return whether the kinds are different but related, and the name or a host is the same."""
+    return any(replacements([old], [new], lambda manifest: manifest))
 
 
 def replacements(
-    removed: Iterable[T], added: Iterable[T], identity_of: Callable[[T], Identity | None]
+    removed: Iterable[T], added: Iterable[T], manifest_of: Callable[[T], Manifest]
 ) -> Iterator[tuple[T, T]]:
     """Yield each added resource after a removed one that it replaces. Both are of one side."""
-    by_name: dict[str, list[tuple[T, Identity]]] = defaultdict(list)
+    olds, news = ({manifest_of(item): item for item in items} for items in (removed, added))
+    for keys in (_names, _hosts):
+        pairs = list(_pairs_with_same_key(olds, news, keys))
+        yield from ((olds[old], news[new]) for old, new in pairs)
+        for old, new in pairs:
+            olds.pop(old, None)
+            del news[new]
+
+
+def _pairs_with_same_key(
+    removed: Iterable[Manifest], added: Iterable[Manifest], keys: _Keys
+) -> Iterator[tuple[Manifest, Manifest]]:
+    by_key: dict[str, list[Manifest]] = defaultdict(list)
     for old in removed:
-        if before := identity_of(old):
-            by_name[before.name].append((old, before))
+        for key in keys(old):
+            by_key[key].append(old)
+    if not by_key:  # spares parsing the added ones
+        return
     for new in added:
-        if not (after := identity_of(new)):
-            continue
-        for old, before in by_name.get(after.name, ()):
-            if may_replace(before, after):
-                yield old, new
-                break
+        candidates = (old for key in keys(new) for old in by_key.get(key, ()))
+        if predecessor := next((old for old in candidates if _are_related(old, new)), None):
+            yield predecessor, new
+
+
+def _are_related(old: Manifest, new: Manifest) -> bool:
+    relatives = _families().get(old.kind, {}).get("names", ())
+    return new.kind != old.kind and new.kind in relatives
+
+
+def _names(resource: Manifest) -> list[str]:
+    return [resource.name] if resource.name else []
+
+
+def _hosts(resource: Manifest) -> list[str]:
+    """A migration to the Gateway API often gives a route a new name, but it keeps its hosts."""
+    fields = _families().get(resource.kind, {}).get("hosts")
+    return list(map(str, field_values(resource.data, *fields))) if fields else []
