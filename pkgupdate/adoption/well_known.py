@@ -28,6 +28,7 @@ from collections.abc import Collection, Iterable, Mapping
 from dataclasses import dataclass, field
 from fnmatch import fnmatchcase
 from functools import cache
+from itertools import chain
 from typing import Final, NamedTuple
 
 from pkgupdate import profiles
@@ -73,8 +74,7 @@ class KnownUpstream(NamedTuple):
 
     def has_image(self, image: str) -> bool:
         """Return whether an image is the add-on's. Some mirrors join a name's parts with `-`."""
-        flat = f"-{image.replace('/', '-')}"
-        return flat.endswith(_flat_endings(tuple(self.images)))
+        return _flat(image).endswith(_flat_endings(tuple(self.images)))
 
     def is_download(self, version: str) -> bool:
         """Return whether a release's manifests are downloads, and no files of the repository."""
@@ -98,7 +98,11 @@ class KnownUpstream(NamedTuple):
 
 @cache
 def _flat_endings(images: tuple[str, ...]) -> tuple[str, ...]:
-    return tuple(f"-{image.replace('/', '-')}" for image in images)
+    return tuple(map(_flat, images))
+
+
+def _flat(image: str) -> str:
+    return f"-{image.replace('/', '-')}"
 
 
 @dataclass(slots=True)
@@ -181,12 +185,29 @@ def recognize(texts: Mapping[str, str]) -> list[Recognition]:
     for path, text in texts.items():
         keys = resource_keys_in_text(text)
         resources, images = {"/".join(key) for key in keys}, container_images([text])
+        if not _has_any_trace(resources, images):
+            continue
         for recognition in traces.values():
             _add_traces(recognition, path, resources, images)
     add_ons = [trace for trace in traces.values() if trace.is_sure or trace.namesakes]
     for recognition in add_ons:
         recognition.versions = _versions(recognition, [texts[path] for path in recognition.files])
     return [inner for inner in add_ons if not any(_bundles(outer, inner) for outer in add_ons)]
+
+
+def _has_any_trace(resources: set[str], images: set[str]) -> bool:
+    """Most files have none, and one look at the whole table shows that."""
+    known_resources, image_endings = _all_traces()
+    has_image = any(_flat(image).endswith(image_endings) for image in images)
+    return has_image or not resources.isdisjoint(known_resources)
+
+
+@cache
+def _all_traces() -> tuple[set[str], tuple[str, ...]]:
+    rows = known_upstreams()
+    resources = set(chain.from_iterable(row.resources for row in rows))
+    images = tuple(chain.from_iterable(row.images for row in rows))
+    return resources, _flat_endings(images)
 
 
 def _bundles(outer: Recognition, inner: Recognition) -> bool:

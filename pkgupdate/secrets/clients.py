@@ -39,10 +39,13 @@ class _Client(NamedTuple):
     joined: str
     wraps: bool
 
+    def may_be_in(self, text: str) -> bool:
+        """Check cheaply whether a text, or a part of it, may name the program."""
+        return any(keyword in text for keyword in self.keywords)
+
     def is_in(self, text: str) -> bool:
         """Return whether a text names the program."""
-        has_keyword = any(keyword in text for keyword in self.keywords)
-        return has_keyword and re.search(self.name, text) is not None
+        return self.may_be_in(text) and re.search(self.name, text) is not None
 
     def is_flag(self, word: str) -> bool:
         """Return whether a password follows this argument."""
@@ -84,6 +87,10 @@ def names_client(text: str) -> bool:
 
 def password_positions(words: Sequence[str]) -> set[int]:
     """Return which words of a command are passwords, or have one joined to their flag."""
+    command = " ".join(words)
+    clients = [client for client in _clients() if client.may_be_in(command)]
+    if not clients:
+        return set()
     positions = set()
     running: set[_Client] = set()
     for position, word in enumerate(words):
@@ -96,7 +103,7 @@ def password_positions(words: Sequence[str]) -> set[int]:
         else:  # the further flags belong to the command that a wrapper runs
             running = {client for client in running if not client.wraps}
         if position not in positions:
-            running.update(client for client in _clients() if client.is_in(word))
+            running.update(client for client in clients if client.is_in(word))
     return positions
 
 

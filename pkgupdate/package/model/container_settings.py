@@ -115,6 +115,8 @@ class Container:
 
     def _flags(self, row: Row, syntax: FlagSyntax) -> Iterator[Assignment]:
         lists, field = self.command_lists(), row["at"]
+        if not lists[field]:
+            return
         shown = hide_secrets(lists)[field]
         for positions, word in _flags_in(lists[field], syntax.with_values):
             name, value = flag_setting(word)
