@@ -182,10 +182,12 @@ def recognize(texts: Mapping[str, str]) -> list[Recognition]:
     An image alone is no copy: a team's own CronJob may run `argocd`.
     """
     traces = {upstream.name: Recognition(upstream) for upstream in known_upstreams()}
+    any_add_on = _joined_row(known_upstreams())
     for path, text in texts.items():
         keys = resource_keys_in_text(text)
         resources, images = {"/".join(key) for key in keys}, container_images([text])
-        if not _has_any_trace(resources, images):
+        has_known_image = any(map(any_add_on.has_image, images))
+        if not has_known_image and resources.isdisjoint(any_add_on.resources):
             continue
         for recognition in traces.values():
             _add_traces(recognition, path, resources, images)
@@ -195,19 +197,11 @@ def recognize(texts: Mapping[str, str]) -> list[Recognition]:
     return [inner for inner in add_ons if not any(_bundles(outer, inner) for outer in add_ons)]
 
 
-def _has_any_trace(resources: set[str], images: set[str]) -> bool:
-    """Most files have none, and one look at the whole table shows that."""
-    known_resources, image_endings = _all_traces()
-    has_image = any(_flat(image).endswith(image_endings) for image in images)
-    return has_image or not resources.isdisjoint(known_resources)
-
-
-@cache
-def _all_traces() -> tuple[set[str], tuple[str, ...]]:
-    rows = known_upstreams()
+def _joined_row(rows: Collection[KnownUpstream]) -> KnownUpstream:
+    """Return a row with the traces of all. Most files have none, which one look then shows."""
     resources = set(chain.from_iterable(row.resources for row in rows))
     images = tuple(chain.from_iterable(row.images for row in rows))
-    return resources, _flat_endings(images)
+    return KnownUpstream("", "", resources, images)
 
 
 def _bundles(outer: Recognition, inner: Recognition) -> bool:

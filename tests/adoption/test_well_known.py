@@ -247,7 +247,7 @@ def test_adopt_without_an_address_takes_the_best_download(fork, known, monkeypat
     set_table([row])
     monkeypatch.setattr(
         "pkgupdate.sources.url.UrlSource._download",
-        lambda _, url, name: shop(url.split("/")[-2], *"b" * url.endswith("ha.yaml")).encode(),
+        lambda _, url, *rest: shop(url.split("/")[-2], *"b" * url.endswith("ha.yaml")).encode(),
     )
     write(fork, {"shop/all.yaml": shop("v1.0.0")})
     assert "Would adopt shop" in fork.ok("adopt", "--scan", "--all", "--dry-run")
