@@ -8,7 +8,7 @@ from dataclasses import dataclass, replace
 from functools import cached_property, lru_cache
 from typing import Any, Final, NamedTuple
 
-from pkgupdate.builds.fields import FieldVersions, MissedItem, overridden_fields
+from pkgupdate.builds.fields import FieldVersions, MissedItem, MissedValue, overridden_fields
 from pkgupdate.builds.inputs import BuildInputs
 from pkgupdate.builds.kustomize import BuildOutput
 from pkgupdate.builds.local_patches import LocalPatches, values_at
@@ -54,6 +54,11 @@ _VARIABLES: Final = "**.env.*.name"
 _HIDES_EDIT: Final = "Move the edit into the kustomization, or remove the override."
 _MISSES_ITEM: Final = "lacks upstream's new item, since a patch replaces the whole list"
 _ADD_ITEM: Final = "Add the item to your patch, or append your own items with a JSON patch."
+_MISSES_VALUE: Final = (
+    "keeps upstream's old value of this flag, since a patch replaces the whole list"
+)
+_COPY_VALUE: Final = "Give your patch the new value, or append your own items with a JSON patch."
+_LIST_HINTS: Final = {_MISSES_ITEM: _ADD_ITEM, _MISSES_VALUE: _COPY_VALUE}
 _ADD_KEY: Final = "Add the key to your generator or patch, or use `behavior: merge`."
 _HIDES_PATCH: Final = "Remove upstream's override. If it is a patch, you can list yours after it."
 
@@ -170,7 +175,7 @@ class BuildComparison:
                 warning = self._make_warning(
                     check, new, path, f"the build of {self.name} {problem}"
                 )
-                yield warning._replace(hint=_ADD_ITEM) if problem == _MISSES_ITEM else warning
+                yield warning._replace(hint=_LIST_HINTS.get(problem, warning.hint))
 
     @cached_property
     def _upstream_counterparts(self) -> Mapping[Manifest, Manifest]:
@@ -363,6 +368,8 @@ def _describe_override(field: FieldVersions, path: Path) -> str:
         return ""
     if isinstance(field, MissedItem):
         return _MISSES_ITEM
+    if isinstance(field, MissedValue):
+        return _MISSES_VALUE
     if field.stops_overriding:
         if field.old_built is None:
             return "no longer removes this"

@@ -75,6 +75,10 @@ class MissedItem(FieldVersions):
     """An item that the update adds to a list, of which the build has a copy without it."""
 
 
+class MissedValue(FieldVersions):
+    """A flag whose value the update changes, and which the build only repeats with the old one."""
+
+
 def overridden_fields(
     field: FieldVersions, schema: Schema, at: Path = ()
 ) -> Iterator[tuple[Path, FieldVersions]]:
@@ -98,9 +102,12 @@ def overridden_fields(
             if _is_missed(item, lists):
                 yield path, MissedItem(*item)
                 continue
+            if _keeps_old_flag(item, lists):
+                yield path, MissedValue(*item)
+                continue
             for inner_path, inner in overridden_fields(item, schema.items(), path):
                 # Without an earlier input, the two items may only share their position.
-                is_guess = item.old_source is None and isinstance(inner, MissedItem)
+                is_guess = item.old_source is None and isinstance(inner, MissedItem | MissedValue)
                 yield inner_path, FieldVersions(*inner) if is_guess else inner
 
 
@@ -123,6 +130,18 @@ def _is_missed(item: FieldVersions, lists: FieldVersions) -> bool:
     )
     is_copy = not old_source or any(key in old_built for key in old_source)
     return is_copy and _item_key(item.new_source) not in (*old_source, *new_built)
+
+
+def _keeps_old_flag(item: FieldVersions, lists: FieldVersions) -> bool:
+    """A patch must repeat upstream's flags to add one, so an equal value is not the team's choice.
+
+    metrics-server moved `--secure-port` with its `containerPort`. With the old flag, probes fail.
+    """
+    if not (_is_flag(item.old_source) and _is_flag(item.new_source)):
+        return False
+    is_same_flag = _item_key(item.old_source) == _item_key(item.new_source)
+    is_repeated = item.old_source == item.old_built == item.new_built
+    return is_same_flag and is_repeated and item.new_source not in lists.new_built
 
 
 def _is_flag(item: Any) -> bool:
