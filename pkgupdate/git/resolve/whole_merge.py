@@ -30,6 +30,8 @@ from pkgupdate.merge.warnings import MOVED_VALUE, MergeWarning, rules_enabling_o
 from pkgupdate.package.load.normalize import count_comments
 from pkgupdate.package.model.file_types import is_kustomization
 from pkgupdate.package.model.identity import Identity
+from pkgupdate.package.model.kustomization import Kustomization
+from pkgupdate.package.model.manifests import split_manifests
 from pkgupdate.package.model.sources import FilteredTree, is_below, path_in
 from pkgupdate.package.model.subpackages import package_dirs, without_directories
 from pkgupdate.package.package_merge import merge_trees
@@ -40,7 +42,8 @@ from pkgupdate.util.package_site import site_among
 
 Files: TypeAlias = Mapping[str, FileState | None]
 _GUESS: Final = "heuristic-match"
-_SUCCESSORS: Final = ("deleted-returns", "possible-rename")
+_RETURNS: Final = "deleted-returns"
+_SUCCESSORS: Final = (_RETURNS, "possible-rename")
 _DECIDE_GUESS: Final = "If they are not the same, do not take that change along."
 
 
@@ -201,9 +204,38 @@ class WholeMerge:
         if warning.check == _GUESS:
             return self._with_linked_files({own_file})
         if warning.related:
-            return {path for path in by_file if warning.related in map(str, by_file[path])}
+            files = {path for path in by_file if warning.related in map(str, by_file[path])}
+            return files | self._kustomizations_dropping(files)
         # The warning is at the old location, or the value came from a file without resources.
         return {own_file, *(path for path in self._changed_paths if not by_file.get(path))}
+
+    @cached_property
+    def _entries_dropped_by_both(self) -> Mapping[str, set[str]]:
+        """The paths that both branches removed from each kustomization that has a conflict."""
+        entries = {}
+        for path in filter(is_kustomization, self._current.open_paths & self._changed_paths):
+            original, theirs, ours = (_listed_in(tree, path) for tree in self._sides)
+            if dropped := original - theirs - ours:
+                entries[path] = dropped
+        return entries
+
+    def _kustomizations_dropping(self, files: Set[str]) -> set[str]:
+        """Git merges the deletion of a file by both, so only its entry is left to ask about."""
+        return {
+            path
+            for path, entries in self._entries_dropped_by_both.items()
+            if any(entry == file or is_below(file, entry) for entry in entries for file in files)
+        }
+
+    def _with_their_doubts(self, doubts: list[MergeWarning]) -> list[MergeWarning]:
+        """The checks look for files that only local unlisted, but either branch may have."""
+        if not self._entries_dropped_by_both:
+            return doubts
+        original, theirs, ours = self._sides.map(self._own_files)
+        swapped = _merge_both_ways(Sides(original, ours, theirs), self._policy).doubts
+        reported = {warning.related for warning in doubts}
+        returning = (warning for warning in swapped if warning.check == _RETURNS)
+        return [*doubts, *(warning for warning in returning if warning.related not in reported)]
 
     def _former_path(self, path: str) -> str:
         return self._former_folder + path.removeprefix(self._site.folder)
@@ -313,9 +345,9 @@ class WholeMerge:
         paths |= if_settled & settled
         if self.preferred_side:
             theirs = ours = theirs if self.preferred_side == "theirs" else ours
-        elif doubts and not self._needs_all_files:
+        elif not self._needs_all_files:
             # Git's conflict is all that is left of a change which this merge may lose or misplace.
-            for warning in doubts:
+            for warning in self._with_their_doubts(doubts):
                 if conflicts := self._files_of_doubt(warning) & current.open_paths:
                     hint = _DECIDE_GUESS if warning.check == _GUESS else warning.hint
                     self.doubts.append(warning._replace(hint=hint))
@@ -378,6 +410,12 @@ def _is_same_clean_result(
 
 def _comments(text: str) -> Counter[str]:
     return sum(map(count_comments, parse_documents(text)), Counter())
+
+
+def _listed_in(tree: Tree, path: str) -> set[str]:
+    documents = split_manifests(path, read_text(tree, path))
+    kustomizations = (Kustomization(path, document.data) for document in documents)
+    return {entry for kustomization in kustomizations for entry in kustomization.listed_paths()}
 
 
 class _BothWays(NamedTuple):

@@ -33,10 +33,11 @@ def successors_of_deleted_resources(ctx: CheckContext) -> Iterator[Finding]:
 def successors_of_unlisted_resources(ctx: CheckContext) -> Iterator[Finding]:
     """Report upstream's successor of a resource whose file was taken out of a kustomization."""
     changes = ctx.changed_resources
+    who = "one branch no longer lists" if ctx.policy.merges_branches else "you no longer list"
     for old, new in replacements(changes.removed, changes.added, lambda resource: resource):
         was_unlisted = _is_listed(old.file, ctx.original) and not _is_listed(old.file, ctx.local)
         if was_unlisted and _is_listed(new.file, ctx.result):
-            message = f"is added in place of {old.kind} `{old.name}`, which you no longer list"
+            message = f"is added in place of {old.kind} `{old.name}`, which {who}"
             yield Finding(Place(new.file, new.id), message, related=old.id)
 
 

@@ -124,7 +124,7 @@ def relisted_resources(ctx: CheckContext) -> Iterator[Finding]:
     for new in ctx.arriving_resources:
         if new.name and new.id in moved_out and new.file in listed:
             message = "its file was taken out of a kustomization locally, but this one is listed"
-            yield Finding(Place(new.file, new.id), message, hint=_UNLIST_AGAIN)
+            yield Finding(Place(new.file, new.id), message, hint=_UNLIST_AGAIN, related=new.id)
 
 
 def manifests_omitted_by_upstream(ctx: CheckContext) -> Iterator[Finding]:
