@@ -65,6 +65,13 @@ runs:
         python -m pip install --quiet -- "${WANTED:-$GITHUB_ACTION_PATH}"
         # The installed version satisfies this, so pip only adds what policy rules and scripts need.
         python -m pip install --quiet "pkgupdate[rules,starlark]"
+    - name: Check the version of pkgupdate
+      shell: bash
+      run: |
+        case $(pkgupdate --version) in "pkgupdate 0."[0-9].*)
+          echo "::error::This action needs pkgupdate 0.10 or newer. In the job $GITHUB_JOB, raise or remove the input 'version'."
+          exit 1
+        esac
     - name: Find the programs that the packages need
       id: missing
       shell: bash
@@ -97,7 +104,7 @@ runs:
         PKGUPDATE_VERDICT: ${{ inputs.verdict }}
         GH_TOKEN: ${{ inputs.token }}
       run: >-
-        python "$GITHUB_ACTION_PATH/tools/update_packages.py"
+        pkgupdate bot
         --range="$RANGE" --branch="$BRANCH" --requests="$REQUESTS"
         --auto-merge="$AUTO_MERGE" --minimum-release-age="$MINIMUM_AGE"
         $(case "$DASHBOARD" in [Tt]rue | TRUE) echo --dashboard ;; esac) -- "$PACKAGES"

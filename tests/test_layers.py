@@ -46,8 +46,6 @@ LAYERS = (
     ("bot",),
     ("fleet", "onboarding"),
     ("api", "cli"),
-    # The action's script imports this name from every release. It only calls the command line.
-    ("bot.main",),
 )
 # Modules that are not listed form the data model, which every stage may import.
 STAGES = {

@@ -1,8 +1,8 @@
 """Print the public surface of the installed pkgupdate, one fact per line.
 
-    python tools/public_surface.py CHECKOUT > testdata/releases/NAME.surface
+    python tools/public_surface.py CHECKOUT > testdata/releases/surface.txt
 
-A later release may add lines, but not lose any.
+A later release may add lines. It loses one only with an upgrade step in the changelog.
 """
 
 from __future__ import annotations
@@ -36,9 +36,23 @@ def surface(checkout: Path) -> set[str]:
     for file in checkout.glob("pkgupdate/**/schemas/*.json"):
         schema = json.loads(file.read_text())
         facts.update(_schema(schema, schema, f"json {file.stem}"))
-    for name in _python_names(checkout):
-        facts.update(python_facts(name))
+    pages = [page.read_text() for page in (checkout / "README.md", *checkout.glob("docs/*.md"))]
+    about_python = "\n".join(text for text in pages if re.search("(from|import) pkgupdate", text))
+    words = _words_in_code(about_python)
+    for name in _python_names(about_python):
+        facts.update(fact for fact in python_facts(name) if _is_documented(fact, words))
     return facts
+
+
+def _words_in_code(markdown: str) -> set[str]:
+    code = re.findall(r"(?s)```.*?```|`[^`\n]+`", markdown)
+    return set(re.findall(r"\w+", " ".join(code)))
+
+
+def _is_documented(fact: str, words: set[str]) -> bool:
+    """Every exported name is. Of its parameters and members, only those that the manual names."""
+    _, _, *detail = fact.split()
+    return not detail or detail[-1].partition("=")[0] in words
 
 
 def python_facts(name: str) -> Iterator[str]:
@@ -61,13 +75,11 @@ def python_facts(name: str) -> Iterator[str]:
             yield f"python {name} member {member}"
 
 
-def _python_names(checkout: Path) -> Iterator[str]:
+def _python_names(markdown: str) -> Iterator[str]:
     for module in ("pkgupdate", "pkgupdate.patch"):
         yield from (f"{module}.{name}" for name in resolve_name(module).__all__)
-    for page in (checkout / "README.md", *checkout.glob("docs/*.md")):
-        text = page.read_text()
-        for module, names in re.findall(r"from (pkgupdate[\w.]*) import ([\w, ]+)", text):
-            yield from (f"{module}.{name.strip()}" for name in names.split(","))
+    for module, names in re.findall(r"from (pkgupdate[\w.]*) import ([\w, ]+)", markdown):
+        yield from (f"{module}.{name.strip()}" for name in names.split(","))
 
 
 def _command(command: Any, name: str) -> Iterator[str]:

@@ -58,8 +58,6 @@ def runs_command(script: Any, command: str) -> bool:
         starts = [index for index, name in enumerate(names) if name in _PROGRAM_NAMES]
         if any(command in names[start + 1 :] for start in starts):
             return True
-        if command == "bot" and "update_packages.py" in names:  # the entry point before 0.5
-            return True
     return False
 
 

@@ -30,14 +30,9 @@ _GIT_SETTINGS: Final = "GIT_CONFIG_PARAMETERS"
 _NO_MAINTENANCE: Final = "'maintenance.auto=false' 'gc.auto=0'"
 
 
-def is_in_actions() -> bool:
-    """Return whether an Actions runner reads the output."""
-    return "GITHUB_ACTIONS" in os.environ
-
-
 def run_job(options: JobOptions) -> int:
     """Run the job, and print its reports. Return 1 if anything failed."""
-    quoting = without_workflow_commands() if is_in_actions() else nullcontext()
+    quoting = _without_workflow_commands() if "GITHUB_ACTIONS" in os.environ else nullcontext()
     # A hook may run a generator over upstream's files.
     with quoting, _without_git_maintenance(), hiding_from_hooks(token_variables()):
         try:
@@ -48,7 +43,7 @@ def run_job(options: JobOptions) -> int:
 
 
 @contextmanager
-def without_workflow_commands() -> Iterator[None]:
+def _without_workflow_commands() -> Iterator[None]:
     """Reports quote upstream text, and an Actions runner runs lines that start with `::`."""
     token = secrets.token_hex(16)
     print(f"::stop-commands::{token}", flush=True)

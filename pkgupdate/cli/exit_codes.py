@@ -82,7 +82,7 @@ def _report_other_exception(e: Exception) -> int:
         return _report_error(no_home_error())
     import typer
 
-    if usage_error := as_usage_error(e):
+    if usage_error := _as_usage_error(e):
         return _report_error(usage_error)
     if isinstance(e, typer.Abort):  # Typer's wrapper for Ctrl-C
         return _report_interruption(e.__cause__ or e)
@@ -137,7 +137,7 @@ def _convert_os_error(error: OSError) -> PkgUpdateError:
     )
 
 
-def as_usage_error(error: Exception) -> UsageError | None:
+def _as_usage_error(error: Exception) -> UsageError | None:
     """Return a usage error, ours or Typer's, in our form; None for any other error."""
     import typer
 

@@ -177,8 +177,3 @@ def _steps(result: SetupResult, is_dry_run: bool) -> Iterator[str]:
     yield from _indented(f"{number}. {step}" for number, step in enumerate(steps, 1))
     for text in filter(None, (host.optional, host.remark)):
         yield console.wrap_for_terminal(printable(redact(text)))
-    if host.merges_unchecked:
-        warning = (
-            "warning: no check is required, so a clean update merges at once, even if tests fail"
-        )
-        yield _title(warning, "warning")

@@ -37,8 +37,6 @@ class HostSteps(NamedTuple):
     first_run: str
     remark: str
     optional: str | None = None
-    merges_unchecked: bool = False
-    """The host has confirmed that no check is required, and the job's release does not wait."""
 
 
 def choose_host(given: str | None, origin: str, top: Path) -> str:
@@ -78,13 +76,8 @@ def find_default_branch(top: Path) -> str:
     return git.run("branch", "--show-current").text or _USUAL_BRANCHES[0]
 
 
-def remaining_steps(
-    host: str, origin: str, *, is_offline: bool, check: CheckName, waits_for_checks: bool = True
-) -> HostSteps:
-    """Return the steps, without those that the host confirms if there is a token.
-
-    waits_for_checks: the release that the job installs needs no required check.
-    """
+def remaining_steps(host: str, origin: str, *, is_offline: bool, check: CheckName) -> HostSteps:
+    """Return the steps, without those that the host confirms if there is a token."""
     ci, token_variables = HOSTS[host].ci, HOSTS[host].api.token_variables
     is_done: Mapping[Prerequisite, bool] = {}
     again = f"pkgupdate setup --host {host}"
@@ -105,11 +98,10 @@ def remaining_steps(
     name = ci.check_name.format(**check._asdict())
     steps = {s: text.format(check=name) for s, text in ci.steps.items() if not is_done.get(s)}
     optional = None
-    if waits_for_checks and Prerequisite.REQUIRED_CHECK in steps:
+    if Prerequisite.REQUIRED_CHECK in steps:
         optional = f"{_OPTIONAL} {steps.pop(Prerequisite.REQUIRED_CHECK)}"
     first = list(_BEFORE_PUSH)
     if ci.workflow_folders:  # that step turns workflows on, and the push should start one
         first.append(Prerequisite.SCHEDULE)
     before_push = [steps.pop(step) for step in first if step in steps]
-    is_unchecked = is_done.get(Prerequisite.REQUIRED_CHECK) is False and not waits_for_checks
-    return HostSteps(before_push, [*steps.values()], ci.first_run, remark, optional, is_unchecked)
+    return HostSteps(before_push, [*steps.values()], ci.first_run, remark, optional)

@@ -39,7 +39,6 @@ PROGRAMS: Final = {
         ("kustomize", "kubectl"),
     ),
 }
-BUILD_OPTION: Final = " --build"
 _NO_PIPELINE: Final = Placement()
 
 
@@ -53,7 +52,6 @@ def render_template(
     programs: Sequence[str],
     *,
     default_branch: str = "main",
-    build_option: str = BUILD_OPTION,
     actions_server: str = "",
     placement: Placement = _NO_PIPELINE,
     helm_version: str | None = None,
@@ -76,7 +74,6 @@ def render_template(
     values = {
         "build_step": steps(builders),
         "check_packages": packages(builders),
-        "build_option": build_option,
         "requirement": requirement,
         "program_steps": steps(tools),
         "conda_packages": packages(tools),

@@ -17,8 +17,7 @@ from pkgupdate.onboarding.ci_files import CiFiles
 from pkgupdate.onboarding.generated import has_mark, marked, split_around_block
 from pkgupdate.onboarding.gitlab.pipeline import UnclearPipeline, read_pipeline
 from pkgupdate.onboarding.gitlab.placement import Placement, place_jobs
-from pkgupdate.onboarding.job_templates import BUILD_OPTION, PROGRAMS, render_template
-from pkgupdate.onboarding.requirement import address_of, is_pinned, pinned_version
+from pkgupdate.onboarding.job_templates import PROGRAMS, render_template
 from pkgupdate.references.fields import field_values
 from pkgupdate.upstream.hosts import (
     GITLAB,
@@ -91,13 +90,11 @@ def plan_jobs(
     """Plan the files. Jobs that a person wrote or edited stay as they are."""
     files, plan = CiFiles(top), JobPlan()
     existing = _existing_jobs(files, host)
-    option = _build_option(requirement, "".join(existing.values()))
     render = partial(
         render_template,
         requirement=requirement,
         programs=programs,
         default_branch=default_branch,
-        build_option=option,
         helm_version=helm_version,
         has_forked_chart=has_forked_chart,
         actions_server=HOSTS[host].ci.actions_server,
@@ -114,19 +111,7 @@ def plan_jobs(
     for path in sorted(plan.texts.keys() & files.hidden):
         del plan.texts[path]
         plan.notes.append(f"{path} is outdated, but outside your sparse checkout; add it there")
-    if plan.texts and not option and "kustomize" in programs:
-        plan.notes.append(
-            "the check cannot test builds with this pkgupdate; give --install-from a newer one"
-        )
     return plan
-
-
-def _build_option(requirement: str, jobs: str) -> str:
-    """The jobs keep their pin, and 0.6 would fail on `check --build`."""
-    if version := pinned_version(requirement):
-        return BUILD_OPTION if version >= (0, 7) else ""
-    is_earlier_pin = is_pinned(requirement) and address_of(requirement) in jobs
-    return "" if is_earlier_pin and f"check{BUILD_OPTION}" not in jobs else BUILD_OPTION
 
 
 def _workflow_folder(files: CiFiles, host: str) -> str:

@@ -6,7 +6,7 @@ The name `pkgupdate` on a package index is not ours, so a requirement always has
 from __future__ import annotations
 
 import json
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from contextlib import suppress
 from importlib import metadata
 from pathlib import Path
@@ -28,6 +28,8 @@ _ADDRESS: Final = regex(r"(?:https?|git\+(?:https?|ssh))://[A-Za-z0-9_.~:/@+=&#%
 """These characters mean nothing to YAML, to an Actions expression or to a shell's double quotes."""
 _IN_JOB: Final = regex(rf'pip install .*"{_NAMED.pattern}(?P<address>{_ADDRESS.pattern})"')
 _VERSION: Final = regex(r"(?:@v?|/pkgupdate-)(\d+)\.(\d+)\.\d+[^/]*$")
+_OLDEST_FOR_JOBS: Final = (0, 10)
+_OLD_SCRIPT: Final = "tools/update_packages.py"
 _SCP_STYLE: Final = regex(r"([\w.-]+@[\w.-]+):(?!//)(.+)")
 _ARCHIVES: Final = (".whl", ".tar.gz", ".tgz", ".tar.bz2", ".tar.xz", ".zip")
 _EXAMPLE: Final = "git+https://git.example.com/tools/pkgupdate.git@TAG"
@@ -74,16 +76,29 @@ def requirement_notes(requirement: str) -> Iterator[str]:
         yield "CI needs an SSH key and the host's key before `pip install`; add both, or use https"
 
 
-def pinned_version(requirement: str) -> tuple[int, ...]:
-    """Return the first two numbers in a tag or an archive's name; empty for a commit or branch."""
-    version = _VERSION.search(requirement)
-    return tuple(map(int, version.groups())) if version else ()
+def refuse_outdated_jobs(requirement: str, jobs: Mapping[str, str]) -> None:
+    """Raise UsageError `install-source` if the jobs would run a release that is too old.
 
-
-def waits_for_checks(requirement: str) -> bool:
-    """Return False if it pins a release whose bot relies on the host to require checks."""
-    version = pinned_version(requirement)
-    return not version or version >= (0, 10)
+    Before 0.10, the bot merges without waiting for checks. A commit or a branch shows no version.
+    jobs: the text of each existing file.
+    """
+    for path, text in jobs.items():
+        if _OLD_SCRIPT in text:
+            raise UsageError(
+                "install-source",
+                f"{path} runs {_OLD_SCRIPT}, which no longer exists",
+                hint="install pkgupdate 0.10 or newer there, and run `pkgupdate bot` instead",
+            )
+    address = address_of(requirement)
+    version = _VERSION.search(address)
+    if version and tuple(map(int, version.groups())) < _OLDEST_FOR_JOBS:
+        pinning = next((path for path, text in jobs.items() if address in text), "--install-from")
+        raise UsageError(
+            "install-source",
+            "the jobs need pkgupdate 0.10 or newer",
+            why=f"{pinning} installs {address}",
+            hint="run setup again, and give --install-from the address of a newer release",
+        )
 
 
 def _checked_address(text: str) -> str:

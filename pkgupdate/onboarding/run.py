@@ -38,8 +38,8 @@ from pkgupdate.onboarding.renovate import RenovateAdvice, renovate_advice
 from pkgupdate.onboarding.requirement import (
     EXAMPLE_REQUIREMENT,
     choose_requirement,
+    refuse_outdated_jobs,
     requirement_notes,
-    waits_for_checks,
 )
 from pkgupdate.onboarding.stages import plan_stages, unstaged_notes
 from pkgupdate.onboarding.unfinished import UnfinishedSetup
@@ -163,8 +163,10 @@ def set_up(options: SetupOptions) -> SetupResult:
     host = choose_host(options.host, origin, _TOP)
     unfinished = UnfinishedSetup(_TOP)
     left_over = [] if options.is_dry_run else unfinished.revert(_uncommitted_files())
-    jobs_text = "".join(existing_jobs(_TOP, host).values())
+    job_files = existing_jobs(_TOP, host)
+    jobs_text = "".join(job_files.values())
     requirement, install_notes = _requirement_and_notes(options, jobs_text)
+    refuse_outdated_jobs(requirement, job_files)
     has_policy = read_policy_file(_TOP) is not None
     uncommitted = _uncommitted_files()
     prefix = _subject_prefix()
@@ -223,10 +225,7 @@ def set_up(options: SetupOptions) -> SetupResult:
     checked = (open_checked_package(root, _TOP) for root in package_roots(_TOP))
     problems = check_packages(checked, _TOP)
     options.show_task("reading the host's settings")
-    waits = waits_for_checks(requirement)
-    steps = remaining_steps(
-        host, origin, is_offline=options.run.offline, check=jobs.check, waits_for_checks=waits
-    )
+    steps = remaining_steps(host, origin, is_offline=options.run.offline, check=jobs.check)
     renovate = renovate_advice(_TOP, packages)
     result = SetupResult(
         packages, left, files, notes, problems, renovate, steps, commit, jobs.printed, written

@@ -9,8 +9,6 @@ from typing import Final
 from pkgupdate.document.values import MaybeValue
 from pkgupdate.matching.in_place import replace_name
 from pkgupdate.matching.scores import Feature, Features, leaf_features, similarity
-from pkgupdate.matching.thresholds import MAX_CANDIDATES as MAX_CANDIDATES  # documented here
-from pkgupdate.matching.thresholds import MAX_WORK as MAX_WORK
 from pkgupdate.matching.thresholds import SIMILAR_CONTENT
 from pkgupdate.references.image_ref import image_name
 from pkgupdate.util.lines import lines_of

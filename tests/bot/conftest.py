@@ -5,7 +5,7 @@ import os
 import pytest
 
 from pkgupdate.bot import job
-from pkgupdate.bot.main import main
+from tests.support.bot_command import run_bot
 from tests.support.command_fixtures import isolated_home, run  # noqa: F401
 from tests.support.example import git
 from tests.support.forks import Fork, config_map
@@ -25,7 +25,7 @@ class Runner(Fork):
         """Run one step in the checkout as it is, and return its summary."""
         summary = self.local.parent / "summary"
         summary.write_text("")
-        assert main(["--branch=up", "--requests=each", *words]) == code, summary.read_text()
+        assert run_bot(["--branch=up", "--requests=each", *words]) == code, summary.read_text()
         return summary.read_text().replace("\\", "")
 
     def job(self, *words, code=0):

@@ -203,10 +203,10 @@ def test_without_pull_requests_the_job_reports_or_pushes(runner, host):
         [AUTO, "--requests=none"],
     ],
 )
-def test_bad_inputs_are_refused(runner, words, capsys):
-    with pytest.raises(SystemExit, match="2"):
-        runner.job(*words)
-    assert words[0][2:].partition("=")[0] in capsys.readouterr().err.splitlines()[0]
+def test_bad_inputs_are_refused(runner, words):
+    refused = runner.run("bot", "--branch=up", "--requests=each", *words)
+    assert refused.code == 2
+    assert words[0][2:].partition("=")[0] in refused.err.splitlines()[0]
 
 
 def test_a_bare_kptfile_is_fetched(runner):

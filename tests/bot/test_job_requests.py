@@ -233,7 +233,7 @@ def test_the_summary_says_if_auto_merge_relies_on_the_default_verdict(runner):
     assert "verdict" not in runner.job(AUTO)
 
 
-def test_the_command_takes_the_options_of_the_script(runner, host):
+def test_the_command_takes_a_package_and_options(runner, host):
     runner.publish("v1.1.0")
     assert "1 merging" in runner.ok("bot", "p", "--branch=up", "--requests=each", AUTO)
     refused = runner.run("bot", "--minimum-release-age=3")

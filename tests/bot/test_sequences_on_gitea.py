@@ -10,9 +10,9 @@ from itertools import cycle, product
 import pytest
 
 from pkgupdate.bot.hosts import rest
-from pkgupdate.bot.main import main
 from pkgupdate.fleet import engine
 from tests.bot.sequences import REVIEW_LABEL, Seen, World, events
+from tests.support.bot_command import run_bot
 from tests.support.example import git
 from tests.support.forks import POLICY
 from tests.support.gitea_server import running_gitea
@@ -235,7 +235,7 @@ def test_the_rule_holds_on_a_real_host(server, runner, tmp_path, monkeypatch, bo
     def start_bot():
         if bot != "fleet":
             mode = f"--requests={world.mode}"
-            return main(["--branch=up", mode, "--auto-merge=squash", "--dashboard"])
+            return run_bot(["--branch=up", mode, "--auto-merge=squash", "--dashboard"])
         result = runner.run("fleet", "update", "--fleet", inventory)
         print(result)  # pytest shows it if the status is wrong
         return result.code

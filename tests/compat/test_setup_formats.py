@@ -4,11 +4,11 @@ from pathlib import Path
 
 import pytest
 
+from pkgupdate.errors import UsageError
 from pkgupdate.kptfile.kptfile import read_kptfile
 from pkgupdate.kptfile.rewrite import set_tracking
-from pkgupdate.onboarding.generated import marked
 from pkgupdate.onboarding.jobs import plan_jobs
-from pkgupdate.onboarding.requirement import choose_requirement
+from pkgupdate.onboarding.requirement import choose_requirement, refuse_outdated_jobs
 from tests.support.adoption import resource
 from tests.support.command_fixtures import fork, isolated_home, run  # noqa: F401
 from tests.support.generated_copies import charts, crd, documents  # noqa: F401
@@ -73,22 +73,19 @@ def test_a_charts_stored_output_limits_what_an_update_adds(
     assert {name for _, name in documents(fork.read("all.yaml"))} - {"a"} == added
 
 
-@pytest.mark.parametrize(
-    ("old", "new", "builds"),
-    [
-        ("v0.6.0", "v0.6.0", False),
-        ("v0.6.0", "v0.7.0", True),
-        ("v0.6.0", "v0.10.0", True),
-        ("3f2a91c", "3f2a91c", False),
-        ("3f2a91c", "77b01de", True),
-    ],
-)
-def test_the_check_builds_only_with_a_release_that_can(tmp_path, old, new, builds):
-    address = "pkgupdate[rules] @ git+https://git.example.com/p.git@"
-    job = f'- run: pip install "{address}{old}"\n- run: pkgupdate check\n'
+def test_a_job_with_too_old_a_pin_is_named_and_can_be_raised(tmp_path):
+    jobs = {CHECK: JOB}
+    with pytest.raises(UsageError, match=f"{CHECK} installs .*v0.6.0"):
+        refuse_outdated_jobs(choose_requirement(None, JOB), jobs)
+    requirement = choose_requirement("git+https://git.example.com/p.git@v0.10.0", JOB)
+    refuse_outdated_jobs(requirement, jobs)
     (tmp_path / CHECK).parent.mkdir(parents=True)
-    (tmp_path / CHECK).write_text(marked(job))
-    text = plan_jobs(tmp_path, "github", address + new, ["kustomize"]).texts[CHECK]
-    assert ("check --build" in text) == builds
-    (tmp_path / CHECK).write_text(text)
-    assert CHECK not in plan_jobs(tmp_path, "github", address + new, ["kustomize"]).texts
+    (tmp_path / CHECK).write_text(JOB)
+    text = plan_jobs(tmp_path, "github", requirement, ["kustomize"]).texts[CHECK]
+    assert "v0.10.0" in text and "check --build" in text
+
+
+def test_a_job_with_the_removed_script_is_named():
+    jobs = {"own.yml": "run: python pkgupdate/tools/update_packages.py --branch=up\n"}
+    with pytest.raises(UsageError, match=r"own\.yml runs tools/update_packages\.py"):
+        refuse_outdated_jobs("pkgupdate @ git+https://git.example.com/p.git@v1.0.0", jobs)

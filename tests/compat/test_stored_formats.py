@@ -14,7 +14,7 @@ import pytest
 from pkgupdate.patch import Annotator
 
 RELEASES = Path(__file__).parents[2] / "testdata/releases"
-NAMES = sorted(file.stem for file in RELEASES.glob("*.surface"))
+NAMES = sorted(file.name.removesuffix(".tar.xz") for file in RELEASES.glob("*.tar.xz"))
 later_formats = pytest.mark.parametrize("top", sorted({*NAMES} - {"e1f1ac9"}), indirect=True)
 with_sources = pytest.mark.parametrize(
     "top", sorted({*NAMES} - {"e1f1ac9", "b37b15aa"}), indirect=True

@@ -205,8 +205,7 @@ def test_requests_target_the_current_branch_and_a_rerun_pushes_nothing(job: Job)
     pushed = []
     for date in ("1767225600 +0000", "1767225700 +0000"):
         job.run("git", "switch", "--quiet", "release-1")
-        script = str(ROOT / "tools" / "update_packages.py")
-        job.run("python3", script, "--branch=up", "--requests=each", GIT_COMMITTER_DATE=date)
+        job.run("pkgupdate", "bot", "--branch=up", "--requests=each", GIT_COMMITTER_DATE=date)
         pushed.append(job.run("git", "ls-remote", "origin", "up-apps-cart*").splitlines())
     assert pushed[0] == pushed[1] and len(pushed[0]) == 2
     assert (job.home / "requests").read_text().count("--base release-1\n") == 2
@@ -287,10 +286,9 @@ def test_merge_requests_are_opened_on_gitlab(
         "CI_COMMIT_BRANCH": "release-1",
         "PUSH_TOKEN": "secret",
     }
-    script = str(ROOT / "tools" / "update_packages.py")
     for _ in range(2):
         job.run("git", "switch", "--quiet", "--detach", "main")
-        job.run("python3", script, "--branch=updates", "--requests=one", "shop", **env)
+        job.run("pkgupdate", "bot", "--branch=updates", "--requests=one", "shop", **env)
     assert [(method, path) for method, path, _ in seen] == [
         ("POST", "/projects/5/merge_requests"),
         *[("PUT", "/projects/5/merge_requests/3")] * 3,  # label, description, label

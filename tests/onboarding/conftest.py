@@ -9,7 +9,7 @@ from tests.support.example import git
 from tests.support.known_upstreams import known, shop  # noqa: F401
 from tests.support.scanning import write
 
-ADDRESS = "git+https://git.example.com/tools/pkgupdate.git@v0.6.0"
+ADDRESS = "git+https://git.example.com/tools/pkgupdate.git@v1.0.0"
 SETUP = ("setup", "--install-from", ADDRESS)
 
 

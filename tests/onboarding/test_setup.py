@@ -103,8 +103,8 @@ def test_an_edited_workflow_is_kept_and_its_gaps_are_named(cluster):
     cluster.ok(*SETUP)
     edited = UPDATES.read_text().replace("17 6", "0 4")
     commit_files(cluster, {str(UPDATES): edited, "kustomization.yaml": "resources: [shop]\n"})
-    output = words(cluster.ok("setup", "--install-from", ADDRESS.replace("0.6.0", "0.7.0")))
-    assert UPDATES.read_text() == edited and "v0.7.0" in CHECK.read_text()
+    output = words(cluster.ok("setup", "--install-from", ADDRESS.replace("1.0.0", "1.1.0")))
+    assert UPDATES.read_text() == edited and "v1.1.0" in CHECK.read_text()
     assert "make sure that it has kustomize" in output and "it does not install" in output
 
 

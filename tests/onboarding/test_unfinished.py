@@ -56,6 +56,6 @@ def test_a_job_outside_a_sparse_checkout_is_not_overwritten(cluster):
     edited = Path(UPDATES).read_text().replace(" --auto-merge squash", "")
     commit_files(cluster, {UPDATES: edited})
     git(cluster.local, "sparse-checkout", "set", "shop")
-    output = cluster.ok("setup", "--install-from", SETUP[-1].replace("0.6.0", "0.7.0"))
+    output = cluster.ok("setup", "--install-from", SETUP[-1].replace("1.0.0", "1.1.0"))
     assert git(cluster.local, "show", f"HEAD:{UPDATES}") == edited
     assert "outside your sparse checkout" in " ".join(output.split())

@@ -6,8 +6,8 @@ import pytest
 
 import pkgupdate
 from pkgupdate.bot import job
-from pkgupdate.bot.main import main as bot
 from pkgupdate.cli import console
+from tests.support import bot_command
 from tests.support.command_fixtures import fork, isolated_home, run
 from tests.support.example import git, last_commit
 from tests.support.forks import POLICY, config_map
@@ -58,7 +58,7 @@ def run_bot(fork, monkeypatch, *words):
     git(fork.local, "clone", "-q", "--bare", ".", "../origin.git")
     git(fork.local, "remote", "add", "origin", str(fork.local.parent / "origin.git"))
     monkeypatch.setattr(job, "host_of_job", lambda: host)
-    return bot(["--branch=up", "--requests=each", *words]), host.requests
+    return bot_command.run_bot(["--branch=up", "--requests=each", *words]), host.requests
 
 
 def test_the_bot_opens_a_pull_request_for_the_review(releases, monkeypatch):

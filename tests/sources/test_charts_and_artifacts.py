@@ -154,7 +154,7 @@ def test_fleet_and_action_update_charts(fork, charts, tmp_path, monkeypatch):
     get(fork, charts.url)
     monkeypatch.setenv("PATH", str(Path(sys.executable).parent), prepend=os.pathsep)
     job = subprocess.run(
-        [sys.executable, Path(__file__).parents[2] / "tools/update_packages.py"],
+        ["pkgupdate", "bot"],
         capture_output=True,
         text=True,
     )

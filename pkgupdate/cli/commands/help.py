@@ -18,9 +18,6 @@ if TYPE_CHECKING:
     from rich.console import RenderableType
 
 _PAGES: Final = ("errors.md", "merge-rules.md", "warnings.md", "verdict.md")
-_FORMER_NAMES: Final = dict.fromkeys(
-    ("blob-too-large", "directory-too-large", "yaml-too-deep", "yaml-too-large"), "too-large"
-)
 _SECTION: Final = regex(r"^### `([a-z-]+)`\n(.*?)(?=^##+ |\Z)", re.MULTILINE | re.DOTALL)
 _TERM: Final = regex(r"^- \*\*(.+?)\*\*: (.*\n(?:  .*\n)*)", re.MULTILINE)
 _BLOCK: Final = r'^```\w+(?: title="(\w+)")?\n(.*?)^```\n'
@@ -68,7 +65,6 @@ def explain(
 
     sections = _read_help_sections()
     name = _slugify(name).removeprefix("error[").strip("[]:")
-    name = _FORMER_NAMES.get(name, name)
     if name not in sections:
         hint = did_you_mean(name, tuple(sections)) or "use the NAME from error[NAME], or `glossary`"
         raise UsageError("usage", f"no term, error, warning or rule is named {name!r}", hint=hint)

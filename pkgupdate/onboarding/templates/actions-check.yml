@@ -11,4 +11,4 @@ jobs:
       - run: pip install --quiet "%{requirement}"
       - uses: actions/checkout@fbc6f3992d24b796d5a048ff273f7fcc4a7b6c09 # v5.1.0
         with: {fetch-depth: 0, persist-credentials: false}
-      - run: pkgupdate check%{build_option} --format github
+      - run: pkgupdate check --build --format github

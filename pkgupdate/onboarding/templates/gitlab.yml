@@ -9,7 +9,7 @@ check-packages:
     - conda create --quiet --yes --prefix /tmp/tools %{check_packages}
     - export PATH="/tmp/tools/bin:$PATH"
     - env -u PUSH_TOKEN pip install --quiet "%{requirement}"
-    - pkgupdate check%{build_option}
+    - pkgupdate check --build
 
 update-packages:
   stage: %{stage}

@@ -9,7 +9,7 @@ from itertools import count
 from pathlib import Path
 
 from pkgupdate.bot import job
-from pkgupdate.bot.main import main
+from tests.support.bot_command import run_bot
 from tests.support.conda_programs import program
 from tests.support.copies import deployment
 from tests.support.forks import POLICY
@@ -143,7 +143,7 @@ class Team:
         self.git("clone", "-q", "--depth=1", self.origin, str(self.clone))
         words = ["--branch=up", f"--requests={self.mode}", "--auto-merge=squash", "--dashboard"]
         with chdir(self.clone):
-            assert main(words) == code
+            assert run_bot(words) == code
         return self.requests()
 
     def requests(self):

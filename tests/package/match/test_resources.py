@@ -9,8 +9,9 @@ import yaml
 
 from pkgupdate.matching.engine import Matcher
 from pkgupdate.matching.scores import Features, match_by_score, similarity
+from pkgupdate.matching.thresholds import MAX_CANDIDATES
 from pkgupdate.merge.decisions import Rule
-from pkgupdate.package.similarity import MAX_CANDIDATES, line_features
+from pkgupdate.package.similarity import line_features
 from tests.package.support import Files, collisions, merge, resource, texts
 
 

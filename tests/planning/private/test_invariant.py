@@ -19,8 +19,8 @@ from random import Random
 import pytest
 
 from pkgupdate.bot import job
-from pkgupdate.bot.main import main as bot
 from tests.support import private_upstreams as upstreams
+from tests.support.bot_command import run_bot
 from tests.support.example import git
 from tests.support.forks import Fork
 from tests.support.helm_repository import helm_repository
@@ -248,7 +248,7 @@ class History:
         with pytest.MonkeyPatch.context() as patch, self._copy_with_origin():
             patch.setattr(job, "host_of_job", lambda: host)
             patch.setenv("PKGUPDATE_RENDER", "false" if self.has_chart else "true")
-            bot(["--branch=up", "--requests=each", f"p@{version}"])
+            run_bot(["--branch=up", "--requests=each", f"p@{version}"])
             team.record(*(f"{request.title}\n{request.body}" for request in host.requests))
         self._with_update(version)
 
