@@ -171,7 +171,7 @@ def print_instructions(steps: list[Step]) -> str:
     lines = [
         "You are in a repository of your own. Upstream there is",
         f"  {UPSTREAM}",
-        "Type what README.md or a page of docs/ shows. `exit` leaves",
+        "Type what a page of docs/ shows. `exit` leaves",
         "and removes everything.",
     ]
     for hidden, following in pairwise(steps[1:]):
