@@ -4,7 +4,8 @@
     newName: mirror.example.com/web, newTag: 1.0.0   1.0.1              the same
     tag: v1.0.0-arm64, beside a mirror's name        v1.0.1-arm64       the same
     newTag: 1.0.0 alone, or a rebuild's name         1.0.1              nothing
-    newTag: 0.9.0, or a digest                       nothing            nothing
+    newTag: 1.0.0-r3, with the number of a build     1.0.1-r3           nothing
+    newTag: 0.9.0, 1.0.0-rc.1, or a digest           nothing            nothing
 
 A pin beside a mirror's name is there because the entry needed a tag. Any other may be meant.
 """
@@ -19,7 +20,13 @@ from typing import TYPE_CHECKING, Final, NamedTuple
 
 from pkgupdate.builds.held_images.findings import HeldImage
 from pkgupdate.builds.held_images.remedies import tag_like
-from pkgupdate.builds.held_images.versions import Raise, tag_of, version_number, version_text
+from pkgupdate.builds.held_images.versions import (
+    Raise,
+    is_variant_of,
+    tag_of,
+    version_number,
+    version_text,
+)
 from pkgupdate.document.encoding import decode
 from pkgupdate.document.stream import Stream
 from pkgupdate.document.values import to_plain
@@ -38,6 +45,7 @@ from pkgupdate.planning.plan import FileEdit
 from pkgupdate.references.fields import field_values, find_fields, value_at_path
 from pkgupdate.references.image_ref import base_name, full_name, is_mirror_of
 from pkgupdate.secrets.encryption import mentions_ciphertext
+from pkgupdate.util.regex import regex
 
 if TYPE_CHECKING:
     from pkgupdate.builds.held_images.check import HeldImages
@@ -45,6 +53,7 @@ if TYPE_CHECKING:
     from pkgupdate.package.tree import Tree
 
 _NOTE: Final = "the pin had upstream's previous version"
+_BUILD_NUMBER: Final = regex(r"[-.]r?\d+(?:-|\Z)")
 
 
 class Field(NamedTuple):
@@ -67,6 +76,8 @@ class Pin(NamedTuple):
     @property
     def only_serves_mirror(self) -> bool:
         """Whether upstream's own program runs from a mirror, and its major version stays."""
+        if any(map(_has_own_build_number, self.held)):
+            return False
         return all(_is_mirrored(held) and _is_minor_step(held) for held in self.held)
 
     def decide(self, policy: Policy) -> Decision:
@@ -112,9 +123,7 @@ def _raised_text(old: str, held: HeldImage) -> str:
         return ""
     name, colon, tag = old.rpartition(":")
     pinned, previous = held.image._replace(tag=f":{tag}"), version_text(held.previous)
-    is_previous = version_text(pinned) == previous or version_text(pinned).startswith(
-        f"{previous}-"
-    )
+    is_previous = version_text(pinned) == previous or is_variant_of(version_text(pinned), previous)
     if not (previous and is_previous and held.wanted.tag) or "@" in old:
         return ""
     return name + colon + tag_like(pinned, Raise(held.previous, held.wanted))
@@ -154,6 +163,13 @@ def _is_mirrored(held: HeldImage) -> bool:
     upstream_names = {full_name(held.previous.name), full_name(held.wanted.name)}
     is_renamed = full_name(held.image.name) not in upstream_names
     return bool(held.wanted.name) and is_renamed and is_mirror_of(held.image.name, held.wanted.name)
+
+
+def _has_own_build_number(held: HeldImage) -> bool:
+    """The count in `1.0.0-r3` or `1.0.0-acme.2` starts again, so the next tag is unknown."""
+    assert held.previous
+    suffix = version_text(held.image).removeprefix(version_text(held.previous))
+    return bool(_BUILD_NUMBER.search(suffix))
 
 
 def _is_minor_step(held: HeldImage) -> bool:

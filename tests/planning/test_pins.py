@@ -28,6 +28,8 @@ def pins(tag, old="1.0.0", new="1.0.1", name=MIRROR, is_waived=False):
         pytest.param("v1.0.0-arm64", "1.0.0", "1.0.1", ["v1.0.1-arm64"], id="a v and a suffix"),
         pytest.param("1.0.0", "v1.0.0", "v1.0.1", ["1.0.1"], id="without upstream's v"),
         pytest.param("0.9.0", "1.0.0", "1.0.1", [], id="an older version"),
+        pytest.param("1.0.0-rc.1", "1.0.0", "1.0.1", [], id="a prerelease of the old version"),
+        pytest.param("1.0.0-rc.1", "1.0.0-rc.1", "1.0.0", ["1.0.0"], id="upstream's prerelease"),
         pytest.param("1.0.0@sha256:0a", "1.0.0", "1.0.1", [], id="a digest"),
     ],
 )
@@ -39,6 +41,10 @@ def test_a_pin_at_the_old_version_can_follow(tag, old, new, raised):
     ("fields", "serves_mirror"),
     [
         pytest.param({}, True, id="a mirror"),
+        pytest.param({"tag": "1.0.0-arm64"}, True, id="a variant"),
+        pytest.param({"tag": "1.0.0-debian-12-r3"}, False, id="a revision"),
+        pytest.param({"tag": "1.0.0-acme.2"}, False, id="the team's own build"),
+        pytest.param({"tag": "1.0.0-1", "old": "1.0.0-1", "new": "1.0.1-0"}, True, id="upstream's"),
         pytest.param({"name": "docker.io/acme/web"}, False, id="upstream's name"),
         pytest.param({"name": "someone/web"}, False, id="a rebuild"),
         pytest.param({"new": "2.0.0"}, False, id="a major version"),

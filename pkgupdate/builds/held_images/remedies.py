@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 from pkgupdate.builds.held_images.containers import Container
 from pkgupdate.builds.held_images.rule import Held
 from pkgupdate.builds.held_images.scan import image_mentions
-from pkgupdate.builds.held_images.versions import Raise, tag_of, version_text
+from pkgupdate.builds.held_images.versions import Raise, is_variant_of, tag_of, version_text
 from pkgupdate.builds.usage import RepositoryFile
 from pkgupdate.document.encoding import file_text
 from pkgupdate.field_paths import format_path
@@ -89,4 +89,4 @@ def tag_like(pinned: ImageRef, raised: Raise) -> str:
         tag, old = f"v{tag}", f"v{old}"
     elif pin[:1].isdigit() and old.startswith("v") and pin.startswith(old[1:]):
         tag, old = tag.removeprefix("v"), old[1:]
-    return tag + pin.removeprefix(old) if tag and old and pin.startswith(f"{old}-") else tag
+    return tag + pin.removeprefix(old) if tag and old and is_variant_of(pin, old) else tag

@@ -54,8 +54,7 @@ def has_arrived(running: ImageRef, raised: Raise) -> bool:
     if version in (new, old):
         return version == new
     if version.startswith(f"{new}-"):
-        first_word = version.removeprefix(f"{new}-").partition("-")[0]
-        return _compare_tags(f"{new}-{first_word}", new) >= 0  # unless it is a prerelease
+        return is_variant_of(version, new)
     number, old_number, new_number = map(version_number, (version, old, new))
     if not (number and new_number):
         return False
@@ -68,6 +67,18 @@ def has_arrived(running: ImageRef, raised: Raise) -> bool:
     # In the same variant, as in `-debian-12-r5`, the rest of the tag is a version too.
     is_other_build = number == new_number and _variant(version) == _variant(new)
     return old_number != new_number and not is_other_build
+
+
+def is_variant_of(version: str, release: str) -> bool:
+    """Return whether a tag is that of a release with a suffix, and not one of its prereleases.
+
+    >>> [is_variant_of(tag, "1.1.0") for tag in ("1.1.0-arm64", "1.1.0-rc.1-arm64", "1.1.0")]
+    [True, False, False]
+    """
+    if not version.startswith(f"{release}-"):
+        return False
+    first_word = version.removeprefix(f"{release}-").partition("-")[0]
+    return _compare_tags(f"{release}-{first_word}", release) >= 0
 
 
 def version_number(version: str) -> str:
