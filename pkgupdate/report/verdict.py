@@ -58,16 +58,23 @@ def decide_verdict(report: Report) -> UpdateVerdict:
 
 
 def is_settled(collision: Decision) -> bool:
-    """Return whether both sides raised a version, and `preferNewer` took the higher one.
+    """Return whether `preferNewer` took the higher version, and so undid no local decision.
 
     A local version below the original is a deliberate step back, so replacing it needs a review.
     """
     if collision.is_unsettled:
         return False
-    from pkgupdate.merge.versions import compare_versions
-
     places = (place for place in collision.places if place.kind is Kind.COLLISION)
-    return all(compare_versions(place.local, place.original, place.path) > 0 for place in places)
+    return all(map(_is_step_forward, places))
+
+
+def _is_step_forward(place: Decision) -> bool:
+    from pkgupdate.merge.versions import compare_versions, is_respelled
+
+    if compare_versions(place.local, place.original, place.path) > 0:
+        return True
+    follows_upstream = place.result != place.local
+    return follows_upstream and is_respelled(place.original, place.local)
 
 
 def needs_review_error(report: Report, way_out: str) -> PkgUpdateError | None:

@@ -82,6 +82,17 @@ def test_a_mirror_gets_the_higher_tag(tags: tuple[int, int]) -> None:
     assert merge_yaml(*sides, policy=NEWER).text == "image: mirror.corp/a/b:3\n"
 
 
+@pytest.mark.parametrize("form", ["image: {}", "args:\n- --image={}"])
+@pytest.mark.parametrize("mirror", ["mirror.corp", "mirror.corp:5000"])
+@pytest.mark.parametrize(("theirs", "ours"), [("", "v"), ("v", "")])
+def test_a_mirror_keeps_its_spelling_of_tags(
+    form: str, mirror: str, theirs: str, ours: str
+) -> None:
+    released = f"quay.io/a/b:{theirs}1.0.0 quay.io/a/b:{theirs}1.0.2"
+    sides = texts(form, f"{released} {mirror}/a/b:{ours}1.0.1")
+    assert [merge_yaml(*sides, policy=NEWER).text] == texts(form, f"{mirror}/a/b:{ours}1.0.2")
+
+
 def test_protection_and_one_sided_changes_are_unaffected() -> None:
     one, two, three = texts("tag: {}", "v1 v2 v3")
     protecting = Policy(prefer_newer=True, protected=[Target("*", "tag")])

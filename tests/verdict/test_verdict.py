@@ -241,7 +241,13 @@ def test_a_run_has_the_reasons_of_all_packages(risky):
 
 @pytest.mark.parametrize(
     ("local", "result", "expected"),
-    [("7.2.3", "7.2.3", []), ("7.0.12", "7.0.14", []), ("7.0.9", "7.0.14", ["collision"])],
+    [
+        ("7.2.3", "7.2.3", []),
+        ("7.0.12", "7.0.14", []),
+        ("v7.0.11", "v7.0.14", []),
+        ("7.0.9", "7.0.14", ["collision"]),
+        ("v7.0.9", "v7.0.14", ["collision"]),
+    ],
 )
 def test_prefer_newer_needs_a_review_only_if_it_undoes_a_step_back(fork, local, result, expected):
     old, new, edits = ({"a.yaml": pod(image=f"redis:{v}")} for v in ("7.0.11", "7.0.14", local))
@@ -252,6 +258,12 @@ def test_prefer_newer_needs_a_review_only_if_it_undoes_a_step_back(fork, local, 
     assert quiet.endswith("Verdict: review (collision).\n" if expected else "Verdict: clean.\n")
     fork.ok("update", "p@latest", "--prefer-newer", "--allow-dirty")
     assert f"redis:{result}" in Path("p/a.yaml").read_text()
+
+
+def test_a_respelled_version_that_misses_upstreams_rollback_needs_a_review(fork):
+    versions = ("7.0.11", "7.0.9", "v7.0.11")
+    prepare(fork, *({"a.yaml": pod(image=f"redis:{version}")} for version in versions))
+    assert "collision" in names(fork, "--prefer-newer")
 
 
 @pytest.mark.parametrize(
