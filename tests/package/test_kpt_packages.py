@@ -277,6 +277,26 @@ def test_a_charts_documentation_needs_no_person() -> None:
     assert collisions(merge(original, upstream, local))
 
 
+@pytest.mark.parametrize(
+    "fields",
+    [
+        pytest.param(("home: a", "home: b", "home: c"), id="both edit it"),
+        pytest.param(("", "icon: b", "icon: c"), id="both add it"),
+        pytest.param(("icon: a", "", "icon: c"), id="upstream removes it"),
+        pytest.param(
+            [f"maintainers:\n- name: {entry}" for entry in ("ann", "ann\n  url: b", "our-team")],
+            id="upstream edits a maintainer whom the fork replaced",
+        ),
+    ],
+)
+def test_a_fork_keeps_its_own_description_of_the_chart(fields: list[str]) -> None:
+    original, upstream, local = ({"Chart.yaml": f"name: shop\n{field}\n"} for field in fields)
+    result = merge(original, upstream, local)
+    assert not stops(result)
+    assert texts(local, result) == local
+    assert collisions(merge(original, upstream, local, is_root=False))
+
+
 def test_the_template_of_a_charts_readme_needs_no_person() -> None:
     notes = ("Old", "Theirs", "Ours")
     original, upstream, local = (chart("") | {"README.md.gotmpl": f"# {n}\n"} for n in notes)

@@ -7,7 +7,8 @@ describe the same release, nor if `--on-conflict` names the other side.
 from __future__ import annotations
 
 import posixpath
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
+from typing import Final
 
 from pkgupdate import profiles
 from pkgupdate.field_paths import Path, parse_pattern
@@ -15,6 +16,8 @@ from pkgupdate.merge.decisions import Decision, Kind, Rule
 from pkgupdate.merge.policy import OnConflict
 from pkgupdate.package.load.stage import Loaded
 from pkgupdate.package.model.sources import path_in
+
+_BOTH_CHANGED: Final = (Rule.EDIT_EDIT, Rule.EDIT_DELETE, Rule.DELETE_EDIT)
 
 
 def descriptive_fields(loaded: Loaded, file: str, winner: str) -> dict[Path, str]:
@@ -25,7 +28,8 @@ def descriptive_fields(loaded: Loaded, file: str, winner: str) -> dict[Path, str
     fields: dict[Path, str] = {}
     for row in profiles.rows("descriptions", "field"):
         if row["winner"] == winner and row.get("file", name) == name:
-            fields[tuple(map(str, parse_pattern(row["at"])))] = row["note"]
+            for pattern in row["at"]:
+                fields[tuple(map(str, parse_pattern(pattern)))] = row["note"]
     return fields
 
 
@@ -35,15 +39,19 @@ def settle_descriptive_fields(
     """Withhold upstream's side of a field that local wins, and explain a replaced local one."""
     kept, replaced = (descriptive_fields(loaded, file, side) for side in ("local", "upstream"))
     for decision in decisions:
-        is_undecided = decision.kind is Kind.COLLISION and decision.rule is Rule.EDIT_EDIT
-        if is_undecided and decision.path in kept:
-            note = kept[decision.path]
+        is_undecided = decision.kind is Kind.COLLISION and decision.rule in _BOTH_CHANGED
+        if is_undecided and (note := _note_for(decision.path, kept)):
             yield decision._replace(kind=Kind.WITHHELD, result=decision.local, edits=(), note=note)
         elif decision.path in replaced and decision.local != decision.original:
             is_replaced = decision.kind is Kind.APPLIED
             yield decision._replace(note=replaced[decision.path]) if is_replaced else decision
         else:
             yield decision
+
+
+def _note_for(path: Path, fields: Mapping[Path, str]) -> str:
+    """Return the note of the field that is or contains a value; empty if there is none."""
+    return next((note for field, note in fields.items() if path[: len(field)] == field), "")
 
 
 def settle_documentation(
