@@ -413,6 +413,10 @@ def common_options(
     """Global options."""
 
 
+SeparateRefArgument = Annotated[str | None, typer.Argument(metavar="@REF", hidden=True)]
+"""The second word of `PKG @REF`, as completion leaves it."""
+
+
 def target_argument(help_text: str) -> Any:
     """Declare an argument for `pkgupdate.operations.target.split_target`."""
     return typer.Argument(metavar="PKG@REF", help=help_text, autocompletion=complete_target)

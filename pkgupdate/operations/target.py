@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import re
 from collections.abc import Sequence
 from pathlib import Path
 from typing import NamedTuple
@@ -71,24 +72,38 @@ def find_targets(words: Sequence[str], *, everywhere: bool = False) -> Targets:
     return Targets(tuple(target for target, _ in found.values()), are_many)
 
 
+def single_target(package: str, version: str | None) -> str:
+    """Return ``PKG@REF`` for a command that takes one package. Raises `usage`."""
+    words = _with_version_joined([package] if version is None else [package, version])
+    if len(words) > 1:
+        raise UsageError("usage", "this command takes only one package")
+    return words[0]
+
+
 def _with_version_joined(words: Sequence[str]) -> Sequence[str]:
     """Completion leaves a space after a package. A version is never taken for a second one."""
     if len(words) < 2:
         return words
     if len(words) == 2 and words[1].startswith("@") and split_target(words[0])[1] is None:
         return ("".join(words),)
-    from pkgupdate.upstream.versions import parse_version
-
     for word in words:
-        may_be_package = "@" in word or "/" in word or Path(word).exists()
-        is_bare_version = not may_be_package and bool(parse_version(word))
-        if word.startswith("@") or is_bare_version:
+        if word.startswith("@") or _is_bare_version(word):
             raise UsageError(
                 "usage",
                 f"the version {printable(word)} belongs to no package",
                 hint=f"write PKG@{printable(word.removeprefix('@'))}, without a space",
             )
     return words
+
+
+def _is_bare_version(word: str) -> bool:
+    """The name of a branch cannot be distinguished from that of a missing package."""
+    if "@" in word or "/" in word or Path(word).exists():
+        return False
+    from pkgupdate.upstream.versions import is_constraint, parse_version
+
+    may_be_commit = re.fullmatch(r"[0-9a-f]{7,}", word)
+    return bool(parse_version(word) or is_constraint(word) or may_be_commit)
 
 
 def search_folders(paths: Sequence[Path], *, everywhere: bool) -> Sequence[Path]:

@@ -21,8 +21,19 @@ def test_package_and_version_are_joined(two_packages):
     assert git(two_packages.local, "status", "--short", "q") == ""
 
 
-@pytest.mark.parametrize("words", ["p q @v2.0.0", "@v2.0.0 p", "p@v2.0.0 @v3.0.0", "p v2.0.0"])
+@pytest.mark.parametrize(
+    "words",
+    ["p q @v2.0.0", "@v2.0.0 p", "p@v2.0.0 @v3.0.0", "p v2.0.0", "p latest", "p ^2", "p 4f7e299"],
+)
 def test_any_other_lone_version_is_refused(two_packages, words):
     done = two_packages.run("update", *words.split())
     assert done.code and "belongs to no package" in done.err
     assert git(two_packages.local, "status", "--short") == ""
+
+
+@pytest.mark.parametrize("command", ["log", "review --last"])
+def test_commands_for_one_package_join_the_version_too(two_packages, command):
+    apart = two_packages.run(*command.split(), "p", "@v2.0.0")
+    joined = two_packages.run(*command.split(), "p@v2.0.0")
+    assert (apart.code, apart.out, apart.err) == (joined.code, joined.out, joined.err)
+    assert "only one package" in two_packages.run(*command.split(), "p", "q").err

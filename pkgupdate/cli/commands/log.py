@@ -9,12 +9,13 @@ import typer
 
 from pkgupdate.cli import console
 from pkgupdate.cli.options import (
+    SeparateRefArgument,
     package_settings,
     run_options,
     target_argument,
     warn_if_interrupted,
 )
-from pkgupdate.operations.target import split_target
+from pkgupdate.operations.target import single_target, split_target
 
 
 class LogFormat(StrEnum):
@@ -30,6 +31,7 @@ def log(
     package: Annotated[
         str, target_argument("The package, and the upstream ref where the log ends.")
     ] = ".",
+    separate_ref: SeparateRefArgument = None,
     oneline: Annotated[
         bool, typer.Option("--oneline", help="One line for each commit (text only).")
     ] = False,
@@ -43,7 +45,7 @@ def log(
     """
     from pkgupdate.inspect.log import package_log, render_log, render_log_json, render_log_markdown
 
-    root, ref = split_target(package)
+    root, ref = split_target(single_target(package, separate_ref))
     warn_if_interrupted(root)
     found = package_log(root, ref, package_settings(context, root), run_options(context))
     if form is LogFormat.JSON:

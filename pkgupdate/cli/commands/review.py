@@ -12,10 +12,16 @@ from typing import TYPE_CHECKING, Annotated, Any
 import typer
 
 from pkgupdate.cli import console
-from pkgupdate.cli.options import Format, given_flags, load_settings, target_argument
+from pkgupdate.cli.options import (
+    Format,
+    SeparateRefArgument,
+    given_flags,
+    load_settings,
+    target_argument,
+)
 from pkgupdate.cli.plan_place import PLAN_FILE, PlanOutputOption, resolve_plan_path
 from pkgupdate.errors import UsageError
-from pkgupdate.operations.target import split_target
+from pkgupdate.operations.target import single_target, split_target
 from pkgupdate.package.model.ownership import package_address
 from pkgupdate.review.page import require_review_extra
 from pkgupdate.util.package_site import is_package
@@ -38,6 +44,7 @@ def review(
     package: Annotated[
         str, target_argument("The package and the ref to update to, or a plan.")
     ] = ".",
+    separate_ref: SeparateRefArgument = None,
     last: Annotated[
         bool, typer.Option("--last", help="Revisit the collisions of the last update.")
     ] = False,
@@ -54,6 +61,7 @@ def review(
     from pkgupdate.cli.terminal import Terminal
     from pkgupdate.operations.review import read_single_plan, review_last_update, review_update
 
+    package = single_target(package, separate_ref)
     plan = resolve_plan_path(Path(package))
     is_plan = plan.is_file() and not is_package(package_address(plan))
     stored = read_single_plan(plan) if is_plan else None
