@@ -3,16 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
-from itertools import accumulate
 from typing import Final
 
 from pkgupdate.planning.record import PackageRecord
 from pkgupdate.releases.project import BreakingItem
-from pkgupdate.releases.repetition import sentences
-from pkgupdate.report.quoted_notes import without_links
+from pkgupdate.releases.quotation import excerpt
 from pkgupdate.report.report import Report
 from pkgupdate.report.verdict import decide_verdict, shows_verdict
-from pkgupdate.util.regex import regex
 from pkgupdate.verdict.reasons import ReasonName
 
 _SHOWN_ITEMS: Final = 3
@@ -26,8 +23,6 @@ _MAX_SHOWN_ITEMS: Final = 8
 _FURTHER_ITEM_WORDS: Final = 25
 _LINE_WORDS: Final = 15
 """An item takes a line, however short it is."""
-_CREDITS = regex(r"<!--.{0,200}?-->|\([#@][\w@#, -]{1,60}\)")
-"""`(#9200, @name)`, and the comments in which CloudNativePG lists its backports."""
 
 
 def shortened_items(items: Sequence[BreakingItem], spare_words: int = 0) -> list[BreakingItem]:
@@ -53,7 +48,7 @@ def shortened_items(items: Sequence[BreakingItem], spare_words: int = 0) -> list
 
 
 def _with_most(item: BreakingItem, words: int) -> BreakingItem:
-    return item._replace(text=_shorten(item.text, words))
+    return item._replace(text=excerpt(item.text, words))
 
 
 def _room_for(item: BreakingItem) -> int:
@@ -87,17 +82,3 @@ def relation_to_copy(
     if item.used_name:
         return f" ({bold('You use')} {code(item.used_setting)} in {code(item.used_in)}.)"
     return ""
-
-
-def _shorten(text: str, most: int) -> str:
-    whole = " ".join(_CREDITS.sub("", without_links(text)).split())
-    start = _first_sentences(whole, most)
-    return whole if start == whole else f"{start} …"
-
-
-def _first_sentences(text: str, most: int) -> str:
-    """Shorten a text to `most` words. A sentence has its point at the end, so avoid cutting one."""
-    starts = accumulate(sentences(text), lambda start, more: f"{start} {more}")
-    if fitting := [start for start in starts if len(start.split()) <= most]:
-        return fitting[-1]
-    return " ".join(text.split()[:most])

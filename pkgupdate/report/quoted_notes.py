@@ -7,15 +7,11 @@ from collections.abc import Iterator
 from textwrap import dedent
 
 from pkgupdate.releases.blocks import code_blocks
+from pkgupdate.releases.quotation import BOLD, without_markup
 from pkgupdate.report.markup import escape, escape_prose
 from pkgupdate.secrets.printable import printable
 from pkgupdate.util.regex import regex
 
-_LINK = regex(r"!?\[([^\[\]]*)\]\([^()]*\)")
-_BADGE = regex(r"!\[[^\[\]]*\]\([^()]*\)")
-_BOLD = regex(r"\*\*(?=\S)([^*]+)\*\*")
-_CODE_OR_ESCAPE = regex(r"`[^`]*`|\\\\|\\([!-/:-@\[\]^_{-~])")
-"""A backslash in a code span is text. An escaped backtick must not come to open one."""
 _ITEM = regex(r"( *)([-*+]|\d{1,3}[.)]) +(.*)")
 _LIVE_IN_CODE = regex(r"#(?=\d)|\b(?i:GH)-(?=\d)|/issues(?=/\d)|<(?=!--|/?details)")
 """GitLab closes issues even from code, and the bot's own markers are HTML comments."""
@@ -23,13 +19,7 @@ _LIVE_IN_CODE = regex(r"#(?=\d)|\b(?i:GH)-(?=\d)|/issues(?=/\d)|<(?=!--|/?detail
 
 def plain_prose(text: str) -> str:
     """Escape one line, keeping its code spans and dropping its emphasis and link targets."""
-    return escape_prose(_break_references(without_links(text)))
-
-
-def without_links(text: str) -> str:
-    """Keep only the words of links and of bold text, and drop upstream's own escapes."""
-    words = _BOLD.sub(r"\1", _LINK.sub(r"\1", _BADGE.sub("", text))).strip()
-    return _CODE_OR_ESCAPE.sub(lambda match: match[1] or match[0], words)
+    return escape_prose(_break_references(without_markup(text)))
 
 
 def quote(text: str) -> str:
@@ -65,6 +55,6 @@ def _prose_line(line: str) -> str:
         marker = item[2] if item[2][0].isdigit() else "-"
         return f"{'   ' if item[1] else ''}{marker} {plain_prose(item[3])}"
     is_heading = text.startswith("#") and text.lstrip("#").startswith(" ")
-    if (is_heading or _BOLD.fullmatch(text)) and (title := without_links(text.lstrip("#"))):
+    if (is_heading or BOLD.fullmatch(text)) and (title := without_markup(text.lstrip("#"))):
         return f"**{escape(title.replace('`', ''))}**"
     return plain_prose(text.lstrip("> "))

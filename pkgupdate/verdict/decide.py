@@ -27,7 +27,7 @@ from pkgupdate.verdict.versions import (
 
 CLEAN: Final = "clean"
 REVIEW: Final = "review"
-_QUOTED_CHARACTERS: Final = 200
+_QUOTED_WORDS: Final = 35
 _JSON_FIELDS: Final = ("name", "message", "package", "file", "resource")
 _UNVERIFIED_BUILDS: Final = ("skipped", "broken")
 _ONLY_IF_STRICT: Final = {name for name in ReasonName if name.row.is_strict_only}
@@ -230,10 +230,10 @@ def _announcement_reasons(package: PackageRecord, rules: VerdictRules) -> Iterat
     """Quote the first item, which concerns the copy most. Only a strict verdict counts mentions."""
     items = [*package.breaking_items, *(package.notable_items if rules.is_strict else ())]
     if items:
-        from textwrap import shorten
+        from pkgupdate.releases.quotation import excerpt
 
         first = items[0]
-        quotation = shorten(first.text, _QUOTED_CHARACTERS, placeholder=" …")
+        quotation = excerpt(first.text, _QUOTED_WORDS)
         others = f" (and {len(items) - 1} more)" if len(items) > 1 else ""
         message = f'the notes of {first.version or package.to_ref} say: "{quotation}"{others}'
         yield Reason(ReasonName.RELEASE_NOTES.value, printable(message), package.directory)

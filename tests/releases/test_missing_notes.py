@@ -70,3 +70,10 @@ def test_skipped_minor_versions_are_named_and_offered_first(fork, run):
     assert not pkgupdate.plan("p", "v1.5.1").notes
     hints = [line.split()[3] for line in run("outdated").err.splitlines()]
     assert hints == ["p@v1.5.1", "p@latest"]
+
+
+def test_the_reason_quotes_an_announcement_without_its_links(fork):
+    link = f"[the guide](https://example.org/{'long/' * 40})"
+    release(fork, "v1.4.1", warning("v1.4.1", f"Read {link}, and **back up** the store."))
+    reason = fork.ok("update", "p@v1.4.1", "--dry-run").partition(" say: ")[2]
+    assert " ".join(reason.split()).startswith('"Read the guide, and back up the store."')
