@@ -25,6 +25,7 @@ _EARLIER_ARGUMENTS: Final = (
 _SPACE: Final = r"(?:[ \t]|\\\r?\n){1,99}+"
 _EARLIER_OPTIONS: Final = rf"{_SPACE}(?:-\S{{1,99}}{_SPACE}){{0,9}}?"
 """The same for a program that runs the rest of its arguments as another command."""
+_USER: Final = r"""['"]?[^\s:'"]{1,99}:"""
 _NO_PASSWORD: Final = r"""['"]?(?:[$<{(`]|\d+:\d|-)|[|;&>\\]"""
 """A variable, a template, a published port, the next flag or the end of the command."""
 _PASSWORD: Final = rf"""(?!{_NO_PASSWORD})(\\?'[^'\n]+'|\\?"[^"\n]+"|[^\s'"]+)"""
@@ -38,6 +39,7 @@ class _Client(NamedTuple):
     flags: str
     joined: str
     wraps: bool
+    has_user: bool
 
     def may_be_in(self, text: str) -> bool:
         """Check cheaply whether a text, or a part of it, may name the program."""
@@ -50,6 +52,11 @@ class _Client(NamedTuple):
     def is_flag(self, word: str) -> bool:
         """Return whether a password follows this argument."""
         return bool(self.flags and re.fullmatch(self.flags, word))
+
+    def is_password(self, flag: str, word: str) -> bool:
+        """Return whether the argument after a flag is, or has, a literal password."""
+        password = word.partition(":")[2] if self.has_user else word
+        return self.is_flag(flag) and _may_be_password(password)
 
     def has_joined_password(self, arguments: str) -> bool:
         """Return whether some arguments have a password as in `-pSECRET`."""
@@ -65,6 +72,7 @@ def _clients() -> list[_Client]:
             "|".join(row.get("flags", ())),
             row.get("joined", ""),
             row.get("wraps", False),
+            row.get("has_user", False),
         )
         for row in rows("credentials", "client")
     ]
@@ -77,7 +85,9 @@ def command_patterns() -> Iterator[tuple[Sequence[str], re.Pattern[str]]]:
         if client.joined:
             yield client.keywords, regex(start + client.joined)
         if client.flags:
-            yield client.keywords, regex(rf"""{start}(?:{client.flags})['"]?{_SPACE}{_PASSWORD}""")
+            flag = rf"""(?:{client.flags})['"]?{_SPACE}"""
+            user = _USER if client.has_user else ""
+            yield client.keywords, regex(start + flag + user + _PASSWORD)
 
 
 def names_client(text: str) -> bool:
@@ -98,7 +108,7 @@ def password_positions(words: Sequence[str]) -> set[int]:
             if any(client.has_joined_password(word) for client in running):
                 positions.add(position)
         elif any(client.is_flag(words[position - 1]) for client in running):
-            if _may_be_password(word):
+            if any(client.is_password(words[position - 1], word) for client in running):
                 positions.add(position)
         else:  # the further flags belong to the command that a wrapper runs
             running = {client for client in running if not client.wraps}
@@ -127,10 +137,10 @@ class UnparsedCommands:
         """Return whether a list item, or a flow list, has a password. previous: the item before."""
         if item.startswith(("-", "[")):
             return any(client.has_joined_password(item) for client in self._clients)
-        follows_flag = any(client.is_flag(previous) for client in self._clients)
+        follows_flag = any(client.is_password(previous, item) for client in self._clients)
         # It is not known whose flag that is, and `-p` usually gives a port.
         is_port = item.isdecimal() and len(item) <= len("65535")
-        return follows_flag and _may_be_password(item) and not is_port
+        return follows_flag and not is_port
 
 
 def _may_be_password(word: str) -> bool:

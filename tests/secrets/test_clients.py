@@ -17,6 +17,11 @@ COMMANDS = [
     f"mysql -P 6379 -p{SECRET}",
     f"ldapsearch -p 6379 -w {SECRET}",
     f"mosquitto_pub -p 6379 -P {SECRET}",
+    f"mongodump --port 6379 -u root -p{SECRET}",
+    f"keytool -genkeypair -validity 6379 -storepass {SECRET}",
+    f"influx -port 6379 -password {SECRET}",
+    f"curl -s -u admin:{SECRET} localhost:6379",
+    f"etcdctl --user root:{SECRET} get 6379",
 ]
 HARMLESS = [
     "server -p 8080",
@@ -27,6 +32,10 @@ HARMLESS = [
     "mongosh -p --port 8080",
     "docker run mongo -p 8080:27017",
     "cp -a 8080 /data",
+    "curl -u admin localhost:8080",
+    "curl -u admin:$(PASSWORD) localhost:8080",
+    "keytool -storepass:env STORE -validity 8080",
+    "openssl pkcs12 -passout env:STORE -iter 8080",
 ]
 
 
@@ -58,6 +67,13 @@ def test_the_password_is_hidden_and_the_port_is_not(command, form):
 def test_other_arguments_stay_visible(command, form):
     text = FORMS[form](command.split())
     assert Mask().mask_text(text) == text
+
+
+@pytest.mark.parametrize(
+    "command", ["REDISCLI_AUTH={} redis-cli ping", "openssl pkcs12 -export -passout pass:{} -in a"]
+)
+def test_a_script_hides_a_password_in_a_form_of_its_program(command):
+    assert hide_secrets(command.format(SECRET)) == command.format("(hidden)")
 
 
 def test_a_quoted_password_is_hidden_whole():
