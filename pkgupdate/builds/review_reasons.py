@@ -72,7 +72,7 @@ def resources_outside_artifact(
 
 def unknown_tags(build: BuildComparison) -> Iterator[str]:
     """Describe the images that a build renames to no mirror, and that follow upstream's version."""
-    for earlier, now in _raised_images(build):
+    for earlier, now in _version_changes(build):
         deployed, wanted = now.deployed, now.wanted
         follows = deployed.version == wanted.version and deployed != earlier.deployed
         if follows and not is_mirror_of(deployed.name, wanted.name):
@@ -85,8 +85,8 @@ class _ImageOverride(NamedTuple):
     deployed: ImageRef
 
 
-def _raised_images(build: BuildComparison) -> Iterator[tuple[_ImageOverride, _ImageOverride]]:
-    """Yield each image whose version changes in a build's base, before and after."""
+def _version_changes(build: BuildComparison) -> Iterator[tuple[_ImageOverride, _ImageOverride]]:
+    """Yield each image whose version changes in a build's base, also to a lower one."""
     for new, old in build.previous_resources.items():
         # The nearest base has applied upstream's own `images`, which often hold the version.
         old_base = build.before.bases.find_source_resource(old)

@@ -29,7 +29,14 @@ from pkgupdate.fleet.requests import (
     read_requests,
 )
 from pkgupdate.kptfile import KPTFILE
-from pkgupdate.kptfile.kptfile import GIT_FILES, Kptfile, LockSection, UpstreamSection, read_kptfile
+from pkgupdate.kptfile.kptfile import (
+    GIT_FILES,
+    HELM,
+    Kptfile,
+    LockSection,
+    UpstreamSection,
+    read_kptfile,
+)
 from pkgupdate.package.model.ownership import Ownership
 from pkgupdate.package.model.sources import ancestors
 from pkgupdate.package.tree import Tree, translated_tree
@@ -272,7 +279,7 @@ def _find_forks(member: Member, repository: Downstream, tip: str) -> Iterator[Fo
 
 def _input_paths(site: PackageSite, kptfile: Kptfile | None) -> tuple[str, ...]:
     paths = Ownership.of(kptfile, site).paths
-    if kptfile and kptfile.source_type == "helm":
+    if kptfile and kptfile.source_type == HELM:
         from pkgupdate.sources.helm import parse_options
 
         with suppress(PkgUpdateError):  # the update reports it

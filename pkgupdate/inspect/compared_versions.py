@@ -9,7 +9,7 @@ from enum import StrEnum
 from pathlib import Path
 from typing import TYPE_CHECKING, Literal, TypeAlias
 
-from pkgupdate.kptfile.kptfile import Kptfile
+from pkgupdate.kptfile.kptfile import GENERATOR, Kptfile
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.tree import EMPTY_TREE, Tree
 from pkgupdate.planning.customizing.package_rules import has_rule_steps
@@ -212,7 +212,7 @@ def _versions_from_source(
     if kind is DiffType.LOCAL:
         return {"original": read_base_tree(local, kptfile)}, None, None
     ref = request.ref
-    if kptfile.source_type != "generator":  # its version is only a label
+    if kptfile.source_type != GENERATOR:  # its version is only a label
         ref = _choose_target(kptfile, local, settings, request, repositories).ref
     snapshot = fetch_non_git_versions(local, kptfile, ref, settings, request, repositories)
     target = ResolvedRef(snapshot.new.content_hash, snapshot.new.version, "tag")

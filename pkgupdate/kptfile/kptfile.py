@@ -78,6 +78,9 @@ TRACKING_KEYS: Final = (
     *("file", "files", "paths", PENDING, "policy-file", "where", SELECT, CUSTOMIZED),
 )
 """All annotations that belong to the local package and are never merged from upstream."""
+HELM: Final = "helm"
+GENERATOR: Final = "generator"
+"""The package is what a chart renders, or what a program prints."""
 GIT_FILE: Final = "git-file"
 GIT_FILES: Final = "git-files"
 GIT_JOINED: Final = "git-joined"
@@ -183,7 +186,7 @@ class Kptfile:
     def _lock_from_annotations(self) -> LockSection:
         get = self.tracking.get
         source, version = get("source", ""), get("version", "")
-        if self.source_type not in (*GIT_TYPES, "generator", "url", "helm", "oci"):
+        if self.source_type not in (*GIT_TYPES, GENERATOR, "url", HELM, "oci"):
             why = f"{TRACKING_PREFIX}type {self.source_type!r} is unknown to this release"
             raise _broken_kptfile_error(self.file, self.section_line_number("metadata"), why)
         if self.stores_base:

@@ -285,6 +285,11 @@ class Decision(NamedTuple):
         return self.overruled or self.rule
 
     @property
+    def merge_kind(self) -> Kind:
+        """What happened to the value. A deleted version is `withheld` only for the report."""
+        return Kind.KEPT if self.rule is Rule.DELETED_VERSION else self.kind
+
+    @property
     def as_merged(self) -> Decision:
         """The decision with the resource id that answers and protections have to use."""
         return self._replace(resource=self.merged_id, merged_id="") if self.merged_id else self

@@ -14,7 +14,7 @@ from typing import Any, Final, NamedTuple
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.functions.steps import steps_in_order
 from pkgupdate.kptfile import KPTFILE
-from pkgupdate.kptfile.kptfile import GIT_FILES, Kptfile, read_kptfile
+from pkgupdate.kptfile.kptfile import GIT_FILES, HELM, Kptfile, read_kptfile
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.tree import DiskTree, Tree
 from pkgupdate.planning.repositories import Repositories, for_each_upstream, public_repo
@@ -103,7 +103,7 @@ def needed_programs(packages: Iterable[TrackedPackage]) -> set[str]:
     """Return the programs that fetch these packages, or render them for the verdict."""
     programs = set()
     for package in packages:
-        if package.kptfile.source_type == "helm" or package.has_chart:
+        if package.kptfile.source_type == HELM or package.has_chart:
             programs.add("helm")
         if package.kptfile.tracking.get("source", "").startswith("oci://"):
             programs.add("oras")
@@ -131,7 +131,7 @@ def _has_mutators(tree: Tree) -> bool:
 
 def helm_version_for_jobs(packages: Iterable[TrackedPackage]) -> str | None:
     """Return the Helm that rendered most of the charts, or else the one that is installed."""
-    charts = [package.kptfile for package in packages if package.kptfile.source_type == "helm"]
+    charts = [package.kptfile for package in packages if package.kptfile.source_type == HELM]
     if not charts:
         return None
     versions: Counter[str] = Counter()

@@ -1,26 +1,60 @@
-"""Recover the facts that the plans of earlier releases have only as sentences."""
+"""Open the plans of earlier releases, which lack some facts or have them only as sentences."""
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from pathlib import Path
 from typing import Any, Final
 
 from pkgupdate.kptfile import BASE_FILE, KPTFILE
-from pkgupdate.package.tree import MemoryTree
+from pkgupdate.merge.decisions import Rule
+from pkgupdate.merge.policy import Policy
+from pkgupdate.merge.sides import Sides
+from pkgupdate.package.changes import FileChange
+from pkgupdate.package.tree import DiskTree, MemoryTree
 from pkgupdate.planning.private.moves import moves_of
 from pkgupdate.planning.private.staging import decide_without_inputs
 from pkgupdate.planning.record import Staging
 from pkgupdate.references.rbac import PolicyRule
 from pkgupdate.report.report import Item, Report
 from pkgupdate.report.verdict import decide_verdict
+from pkgupdate.settings.policy_file import policy_path, read_policy_files
+from pkgupdate.util.package_site import is_package
 from pkgupdate.util.regex import regex
 from pkgupdate.verdict.decide import Reason, UpdateVerdict
 from pkgupdate.verdict.reasons import ReasonName, not_checked
 from pkgupdate.verdict.versions import VersionStep
 
 _GRANT: Final = regex(r"allow (.+?) on (.+?)(?: named (.+?))?(?: \(([^()]*)\))?")
+
+
+def folder_of_first_release(data: Mapping[str, Any]) -> Path | None:
+    """Return the package of a plan whose `folder` is relative to the working directory."""
+    folder = Path(data["folder"])
+    return folder if is_package(folder) else None
+
+
+def violates_parent_policy(folder: Path, changes: Sequence[FileChange]) -> bool:
+    """Return whether a plan without `policyHash` changes what a parent folder protects."""
+    from pkgupdate.package.package_merge import merge_trees
+    from pkgupdate.planning.trees import changed_tree
+
+    inherited = [file for file in read_policy_files(folder) if file.path != policy_path(folder)]
+    policy = Policy(protected=tuple(target for file in inherited for target in file.protected))
+    if not policy.protected:
+        return False
+    tree = DiskTree(folder)
+    merge = merge_trees(Sides(tree, changed_tree(tree, changes), tree), policy=policy)
+    return any(place.rule is Rule.PROTECTED for d in merge.decisions for place in d.places)
+
+
+def with_secret_texts(data: Mapping[str, Any]) -> Mapping[str, Any]:
+    """Complete a plan of 0.13.0. It has only the private texts, of which any may be a secret."""
+    facts = data.get("facts", {})
+    if "private_texts" not in facts:
+        return data
+    return {**data, "facts": {"secret_texts": facts["private_texts"], **facts}}
 
 
 def with_recovered_facts(report: Report, data: Mapping[str, Any]) -> Report:

@@ -19,10 +19,13 @@ from pkgupdate.document.encoding import decode_lenient, decode_utf8
 from pkgupdate.errors import DocumentError, Location, PackageError, UsageError, newer_format_error
 from pkgupdate.journal.state import make_state_directory
 from pkgupdate.kptfile import KPTFILE
-from pkgupdate.merge.decisions import Rule
-from pkgupdate.merge.policy import Policy
-from pkgupdate.merge.sides import Sides
-from pkgupdate.operations.old_plans import with_recovered_facts, with_staging
+from pkgupdate.operations.old_plans import (
+    folder_of_first_release,
+    violates_parent_policy,
+    with_recovered_facts,
+    with_secret_texts,
+    with_staging,
+)
 from pkgupdate.operations.target import default_plan_path, enclosing_package
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.model.ownership import without_neighbours
@@ -32,7 +35,7 @@ from pkgupdate.planning.checkout import Checkout
 from pkgupdate.planning.local_masks import local_masks
 from pkgupdate.planning.write_file import write_file
 from pkgupdate.report.as_json import API_VERSION, read_report, report_json
-from pkgupdate.settings.policy_file import folder_and_parents, policy_path, read_policy_files
+from pkgupdate.settings.policy_file import folder_and_parents, policy_path
 from pkgupdate.util.lines import plain_lines
 from pkgupdate.util.package_site import is_package, package_folder, site_on_disk
 from pkgupdate.util.repository import path_in_repository
@@ -79,7 +82,7 @@ def _check_policy(
 ) -> None:
     """Raise PackageError `plan-outdated` if the inherited policy has changed."""
     if (
-        _violates_parent_policy(folder, changes)
+        violates_parent_policy(folder, changes)
         if planned is None
         else planned != _policy_hash(folder)
     ):
@@ -90,20 +93,6 @@ def _check_policy(
             why="a policy file in a parent folder changed since",
             hint=hint,
         )
-
-
-def _violates_parent_policy(folder: Path, changes: Sequence[FileChange]) -> bool:
-    """Return whether a plan without `policyHash` changes what a parent folder protects."""
-    from pkgupdate.package.package_merge import merge_trees
-    from pkgupdate.planning.trees import changed_tree
-
-    inherited = [file for file in read_policy_files(folder) if file.path != policy_path(folder)]
-    policy = Policy(protected=tuple(target for file in inherited for target in file.protected))
-    if not policy.protected:
-        return False
-    tree = DiskTree(folder)
-    merge = merge_trees(Sides(tree, changed_tree(tree, changes), tree), policy=policy)
-    return any(place.rule is Rule.PROTECTED for d in merge.decisions for place in d.places)
 
 
 def serialize_plan(root: Path, report: Report, plan: Path) -> dict[str, Any]:
@@ -174,14 +163,9 @@ def read_plans(path: Path, root: Path | None) -> tuple[list[StoredPlan], bool]:
 
 
 def _package_folder_of_plan(path: Path, data: dict[str, Any]) -> Path:
-    """Locate the package of a plan.
-
-    `folder` is relative to the plan file. In plans of the first release it is relative to the
-    working directory, which is tried if there is no package beside the plan.
-    """
-    places = [Path(os.path.relpath(path.parent.resolve() / data["folder"])), Path(data["folder"])]
-    packages = [place for place in dict.fromkeys(places) if is_package(place)]
-    return next(iter(packages), places[0])
+    """Locate the package of a plan, whose `folder` is relative to the plan file."""
+    beside = Path(os.path.relpath(path.parent.resolve() / data["folder"]))
+    return beside if is_package(beside) else folder_of_first_release(data) or beside
 
 
 def _parse_stored_plan(path: Path, data: dict[str, Any], root: Path | None) -> StoredPlan:
@@ -202,7 +186,9 @@ def _parse_stored_plan(path: Path, data: dict[str, Any], root: Path | None) -> S
     _check_policy(folder, data.get("policyHash"), changes, plan_again)
     directory = path_in_repository(folder)
     masks = local_masks(Checkout(folder), changes=changes)
-    report = read_report(data, changes, command="plan", directory=directory, on_disk=masks)
+    report = read_report(
+        with_secret_texts(data), changes, command="plan", directory=directory, on_disk=masks
+    )
     report = replace(report, shares_folder=bool(site_on_disk(folder).file))
     report = with_staging(with_recovered_facts(report, data), folder)
     return StoredPlan(folder, changes, report.readdressed(folder))

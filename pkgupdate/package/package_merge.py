@@ -20,7 +20,7 @@ from pkgupdate.package.checks.stage import run_checks
 from pkgupdate.package.combine.stage import Draft, merge_files_and_resources
 from pkgupdate.package.load.kpt_comments import without_comments_lost_by_kpt
 from pkgupdate.package.load.stage import Loaded, MergeOptions, load_package
-from pkgupdate.package.match.directories import Successors
+from pkgupdate.package.match.directories import PathPairing
 from pkgupdate.package.match.stage import (
     align_directories,
     align_subpackages,
@@ -124,7 +124,7 @@ def check_result(
         for entries in [(sides.local.entries.get(path), result.entries.get(path))]
         if entries[0] != entries[1] and all(entry.kind.is_file for entry in entries if entry)
     }
-    in_local = Successors(loaded, loaded.sources.local)
+    in_local = PathPairing(loaded, loaded.sources.local)
     draft = Draft(files, [], [], {})
     return _run_post_merge_checks(loaded, in_local, draft, draft, [], deployers_of, wanted).warnings
 
@@ -155,7 +155,7 @@ def _run_stages(trees: Sides[Tree], policy: Policy, options: MergeOptions) -> Pa
 
 def _run_post_merge_checks(
     loaded: Loaded,
-    in_local: Successors,
+    in_local: PathPairing,
     result: Draft,
     written: Draft,
     clashes: list[Decision],

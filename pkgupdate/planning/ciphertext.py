@@ -22,6 +22,7 @@ from pkgupdate.document.encoding import decode_lenient, file_text
 from pkgupdate.errors import Location, PackageError
 from pkgupdate.field_paths import format_path
 from pkgupdate.kptfile import BASE_FILE
+from pkgupdate.kptfile.kptfile import HELM
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.model.subpackages import find_kptfile
 from pkgupdate.package.tree import FileState, Tree
@@ -119,7 +120,7 @@ def _is_source(content: bytes, copied: set[str]) -> bool:
 def _values_files(package: Tree, root: Path | None) -> tuple[ValuesFiles, list[bytes]]:
     """Return a chart's recorded values files, and the content of those that can be read."""
     kptfile = find_kptfile(package)
-    if kptfile is None or kptfile.source_type != "helm":
+    if kptfile is None or kptfile.source_type != HELM:
         return ValuesFiles(), []
     from pkgupdate.planning.source_adapters import read_recorded_values
     from pkgupdate.sources.encrypted_values import encrypted_file_names

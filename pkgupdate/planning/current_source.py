@@ -6,7 +6,7 @@ of what the stored base was rendered from, so a scheduled run can decide without
 
 from __future__ import annotations
 
-from pkgupdate.kptfile.kptfile import INPUTS, Kptfile
+from pkgupdate.kptfile.kptfile import HELM, INPUTS, Kptfile
 from pkgupdate.package.tree import MemoryTree, Tree
 from pkgupdate.planning.repositories import Repositories
 from pkgupdate.planning.source_adapters import chart_source
@@ -32,7 +32,7 @@ def snapshot_of_current_source(
         return None
     if version not in repositories.open(follows.repo).refs().tags:
         return None
-    if kptfile.source_type == "helm":
+    if kptfile.source_type == HELM:
         chart = chart_source(kptfile.tracking, request, repositories)
         has_same_inputs = has_recorded_inputs(base, kptfile.tracking, chart.values.values())
         is_replaced = chart.listed_digest(version) not in ("", kptfile.tracking.get("digest"))

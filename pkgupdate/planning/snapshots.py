@@ -12,7 +12,7 @@ from pkgupdate.advice import PKG, REF, command
 from pkgupdate.document.encoding import decode
 from pkgupdate.errors import Location, PackageError, UpstreamError
 from pkgupdate.kptfile import ATTRIBUTES_FILE, BASE_FILE, GENERATED_BASE, KPTFILE
-from pkgupdate.kptfile.kptfile import Kptfile, read_kptfile
+from pkgupdate.kptfile.kptfile import GENERATOR, HELM, Kptfile, read_kptfile
 from pkgupdate.kptfile.rewrite import set_tracking
 from pkgupdate.merge.warnings import MergeWarning, apply_warning_rules
 from pkgupdate.package.changes import FileChange
@@ -70,11 +70,7 @@ def fetch_non_git_versions(
         before, now = (masker.restore_secrets(b.files, request.recorded, local) for b in (old, new))
         before = _export_converter(before, local)(before, old.version)
         return Snapshot(MemoryTree(before), MemoryTree(now), old, new, after.tracking, [])
-    if (
-        kptfile.source_type == "generator"
-        and not given.paths
-        and ref in (None, LATEST, old.version)
-    ):
+    if kptfile.source_type == GENERATOR and not given.paths and ref in (None, LATEST, old.version):
         same = MemoryTree(masker.restore_secrets(old.files, local))
         note = NamedNote(Note.NEEDS_GENERATOR, "this package is generated; update it with --from")
         return Snapshot(same, same, old, old, tracking, [note])
@@ -117,7 +113,7 @@ def fetch_non_git_versions(
     notes = [*findings.notes, *_version_warnings(old, new, given)] if new != old else []
     notes += _replaced_release_notes(old, new, tracking.get("digest"), download.digest)
     warnings, locked_chart = findings.warnings, None
-    if kptfile.source_type == "helm":
+    if kptfile.source_type == HELM:
         from pkgupdate.planning.dropped_options import dropped_option_notes
         from pkgupdate.planning.other_helm import other_helm_notes, recorded_options
         from pkgupdate.sources.helm_findings import edited_hook_warnings, upgrade_only_warnings
@@ -193,7 +189,7 @@ def _private_fragments(
 ) -> list[PrivateText]:
     """unrotated: with `--rotate`, the files as they would be without it."""
     has_generated = download.second is not None and download.second != download.files
-    is_single_run = source_type == "generator" and download.second is None
+    is_single_run = source_type == GENERATOR and download.second is None
     if not (has_generated or is_single_run or download.trials):
         return []
     from pkgupdate.sources import private_output
@@ -392,7 +388,7 @@ def start_tracking(
 ) -> str | None:
     """Write a new source into the Kptfile, and return the version or constraint to resolve."""
     version = address.version
-    if not version and (address.type == "helm" or VERSION in address.source):
+    if not version and (address.type == HELM or VERSION in address.source):
         version = LATEST
     # In a registry, `latest` is an ordinary tag.
     start = LATEST if address.type == "oci" else UNVERSIONED

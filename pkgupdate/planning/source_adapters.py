@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Final, Protocol, cast
 
 from pkgupdate.advice import PKG, command
 from pkgupdate.errors import Location, PackageError, UpstreamError, UsageError
-from pkgupdate.kptfile.kptfile import Kptfile
+from pkgupdate.kptfile.kptfile import GENERATOR, HELM, Kptfile
 from pkgupdate.planning.update_options import RunOptions, SourceInput, UpdateRequest
 from pkgupdate.releases.project import Release
 from pkgupdate.sources.addresses import VERSION, SourceAddress
@@ -47,7 +47,7 @@ class _Repositories(Protocol):
 def open_version_list(repo: str, repositories: _Repositories) -> Upstream:
     """Open ``TYPE::SOURCE`` for questions about its versions."""
     address = SourceAddress(*repo.split("::", 1))
-    if address.type == "generator":
+    if address.type == GENERATOR:
         return VersionList(repo, list)
     adapter = cache(partial(_make_adapter, address, repositories))
     lookup = repositories.lookup
@@ -78,7 +78,7 @@ def open_version_list(repo: str, repositories: _Repositories) -> Upstream:
         )
 
     def program_of(version: str) -> str:
-        if address.type == "helm":
+        if address.type == HELM:
             with suppress(UpstreamError):  # the update reports a source that it needs
                 return cast("HelmSource", adapter()).app_version(version)
         return version
@@ -100,7 +100,7 @@ def has_other_versions(kptfile: Kptfile) -> bool:
     """Return whether a source other than Git can supply any version by its name."""
     if kptfile.source_type == "url":
         return VERSION in kptfile.tracking.get("source", "")
-    return kptfile.source_type in ("helm", "oci")
+    return kptfile.source_type in (HELM, "oci")
 
 
 def fetch_source(
@@ -108,9 +108,9 @@ def fetch_source(
 ) -> Download:
     """Fetch one version of the source that a Kptfile's annotations describe."""
     given = request.source or SourceInput()
-    if tracking["type"] == "helm":
+    if tracking["type"] == HELM:
         return chart_source(tracking, request, repositories).fetch(version)
-    if tracking["type"] != "generator":
+    if tracking["type"] != GENERATOR:
         address = SourceAddress(tracking["type"], tracking.get("source", ""), "", given.userinfo)
         return _download_once(address, version, repositories)
     from pkgupdate.sources.content import read_input

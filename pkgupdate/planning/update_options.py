@@ -7,6 +7,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from pkgupdate.errors import UsageError
+from pkgupdate.kptfile.kptfile import GENERATOR, HELM
 from pkgupdate.merge.policy import Policy
 from pkgupdate.settings.config import Config, MergeOptions, VersionSettings, load_config
 from pkgupdate.settings.customization import Customization, inherited_rules
@@ -46,9 +47,9 @@ class SourceInput:
 
     def require_applicable_options(self, source_type: str) -> None:
         """Refuse options that a package of this type would ignore."""
-        if self.paths and source_type != "generator":
+        if self.paths and source_type != GENERATOR:
             raise UsageError("usage", "--from needs a package that was created with --from")
-        if self.helm and source_type != "helm":
+        if self.helm and source_type != HELM:
             raise UsageError("usage", "Helm options need a package that was created with --chart")
 
 

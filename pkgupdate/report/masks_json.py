@@ -44,11 +44,9 @@ def _texts_in_plan(masks: Masks, plan: object, changes: Iterable[FileChange]) ->
 
 
 def _read_masks(facts: Mapping[str, Any]) -> Masks:
-    """A plan of 0.13.0 has only the texts, of which any may be a secret."""
-    texts = facts.get("private_texts", ())
     return Masks(
-        frozenset(map(str, texts)),
-        frozenset(map(str, facts.get("secret_texts", texts))),
+        frozenset(map(str, facts.get("private_texts", ()))),
+        frozenset(map(str, facts.get("secret_texts", ()))),
         frozenset(map(str, facts.get("private_files", ()))),
         frozenset(map(str, facts.get("public_names", ()))),
     )

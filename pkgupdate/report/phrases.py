@@ -9,7 +9,6 @@ from typing import Final
 from pkgupdate import profiles
 from pkgupdate.document.values import MaybeValue, to_plain
 from pkgupdate.merge.decisions import Decision, Subject
-from pkgupdate.references.fields import value_at_path
 from pkgupdate.references.rbac import format_rule_items
 from pkgupdate.report.affinity import affinity_labels
 from pkgupdate.report.alerts import rule_changes
@@ -65,20 +64,21 @@ def resource_phrases(entries: Sequence[Entry], notation: Notation) -> Iterator[P
         if entry.change.grant or entry.change.grants:
             continue
         is_gain = entry.topic is Topic.PERMISSIONS and _may_allow_more(entry.decision)
-        is_gain = is_gain or bool(_privileged_names(entry))
+        is_gain = is_gain or bool(_added_privileged_containers(entry))
         must_show, can_wait = is_essential(entry), is_minor(entry)
         for phrase in _entry_phrases(entry, notation):
             yield Phrase(phrase.head, phrase.text, is_gain, must_show, can_wait or phrase.is_minor)
 
 
-def _privileged_names(entry: Entry) -> list[str]:
+def _added_privileged_containers(entry: Entry) -> list[str]:
     """Name the privileged ones among the containers that an entry adds."""
     if entry.topic is not Topic.CONTAINERS:
         return []
+    from pkgupdate.package.checks.privileges.fields import is_privileged
+
     added = to_plain(entry.decision.result) if entry.change.sign == ADDED else []
     containers = added if isinstance(added, list) else [added]
-    privileged = (c for c in containers if value_at_path(c, "securityContext.privileged") is True)
-    return [str(container.get("name")) for container in privileged]
+    return [str(container.get("name")) for container in filter(is_privileged, containers)]
 
 
 def _may_allow_more(decision: Decision) -> bool:
@@ -107,7 +107,7 @@ def _entry_phrases(entry: Entry, notation: Notation) -> Iterator[Phrase]:
     elif change.lines:
         settings = [line for line in change.lines if not _is_comment_or_space(line)]
         yield from (line_phrase(line, notation) for line in settings or change.lines)
-    elif privileged := _privileged_names(entry):
+    elif privileged := _added_privileged_containers(entry):
         phrase = field_phrase(entry, notation)
         names = "" if isinstance(decision.result, dict) else f": {', '.join(privileged)}"
         remark = f"{notation.strong('privileged')}{notation.text(redact(names))}"

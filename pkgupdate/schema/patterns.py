@@ -1,8 +1,8 @@
 """Match the `pattern` of a CRD in bounded time.
 
 The API server uses RE2, whose time is linear. Python backtracks, so that `^([a-z0-9]+[-.]?)+$`
-never finishes on a long name with a final `_`. RE2's binding has no wheels for musl, which the
-container image uses. The timeout of the `regex` package does not cover compiling, where
+never finishes on a long name with a final `_`. RE2's binding has no wheels for musl, so Alpine
+would need a compiler. The timeout of the `regex` package does not cover compiling, where
 `((a{1000}){1000}){10}` takes over a gigabyte, and an interval timer works only in the main thread.
 So Python only parses the pattern and matches single characters, and this module follows all
 positions in the text at once, as the bits of an integer.

@@ -28,6 +28,7 @@ from pkgupdate.git.repository.process import Git
 from pkgupdate.git.resolve.chart_values import read_merged_values
 from pkgupdate.git.resolve.merge_search import MergeSearch, UncheckedMerge
 from pkgupdate.kptfile import BASE_FILE
+from pkgupdate.kptfile.kptfile import HELM
 from pkgupdate.merge.policy import OnConflict, Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.changes import FileChange
@@ -105,7 +106,7 @@ def chart_merge_of(
     has_new_values: one branch has only edited the values, which counts as its render.
     """
     kptfiles = packages.map(find_kptfile)
-    is_chart = all(kptfile and kptfile.source_type == "helm" for kptfile in kptfiles)
+    is_chart = all(kptfile and kptfile.source_type == HELM for kptfile in kptfiles)
     if not (is_chart and (has_new_values or both_branches_updated(kptfiles))):
         return None
     from pkgupdate.git.resolve.chart_merge import find_chart_merge

@@ -329,7 +329,7 @@ def _line_key(line: str) -> str:
 def _blocks_comment_line_merge(decision: Decision) -> bool:
     """Return whether a line merge of comments could override this decision."""
     is_open = decision.kind is not Kind.COLLISION and decision.rule not in _DECIDED
-    is_protected = decision.kind is Kind.WITHHELD and decision.rule is not Rule.DELETED_VERSION
+    is_protected = decision.merge_kind is Kind.WITHHELD
     return is_protected or (decision.subject in BLOCKS and not is_open)
 
 

@@ -123,12 +123,13 @@ def row_slots(sides: SlotSides, row: Row) -> SlotSides:
 
 def row_order_by_side(rows: Sequence[Row]) -> Sides[list[int]]:
     """Return the row numbers in the order of each side."""
+    return Sides(ORIGINAL, UPSTREAM, LOCAL).map(lambda side: row_order(rows, side))
 
-    def rows_in_order(side: int) -> list[int]:
-        numbers = {i: number for number, row in enumerate(rows) if (i := row[side]) is not None}
-        return [numbers[i] for i in sorted(numbers)]
 
-    return Sides(ORIGINAL, UPSTREAM, LOCAL).map(rows_in_order)
+def row_order(rows: Sequence[Row], side: int) -> list[int]:
+    """Return the numbers of the rows that one side has, in its order."""
+    numbers = {i: number for number, row in enumerate(rows) if (i := row[side]) is not None}
+    return [numbers[i] for i in sorted(numbers)]
 
 
 def list_items(slot: Slot | Missing) -> list[Value]:

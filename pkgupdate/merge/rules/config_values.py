@@ -40,7 +40,7 @@ def merge_config_keys(node: Node, format: str) -> Combined | None:
 
     merged = merge_keys(Sides(*texts), format, judge_config_key, node.context.options.merge_data)
     decisions = merged.decisions if merged else ()
-    kinds = {decision.kind for decision in decisions if decision.rule is not Rule.DELETED_VERSION}
+    kinds = {decision.merge_kind for decision in decisions}
     # Reports omit the parts of a Secret, so a withheld key has to withhold the entire string.
     if merged is None or (is_secret and Kind.WITHHELD in kinds):
         return None

@@ -318,8 +318,7 @@ def _added_documents(rows: list[Row], upstream: Stream) -> Iterator[tuple[int, s
 
 
 def _drops_change(decision: Decision) -> bool:
-    keeps_local = decision.kind is Kind.KEPT or decision.rule is Rule.DELETED_VERSION
-    return keeps_local and decision.original != decision.upstream
+    return decision.merge_kind is Kind.KEPT and decision.original != decision.upstream
 
 
 def _wrap_merged_string(text: str, rule: Rule, decisions: list[Decision]) -> Combined:

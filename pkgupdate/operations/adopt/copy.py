@@ -27,7 +27,7 @@ from pkgupdate.customize.trees import customized_tree
 from pkgupdate.errors import PackageError, UsageError
 from pkgupdate.git.repository.process import Git
 from pkgupdate.kptfile import BASE_FILE, KPTFILE
-from pkgupdate.kptfile.kptfile import CUSTOMIZED, NEW_KPTFILE, Kptfile, read_kptfile
+from pkgupdate.kptfile.kptfile import CUSTOMIZED, GENERATOR, NEW_KPTFILE, Kptfile, read_kptfile
 from pkgupdate.kptfile.rewrite import set_name, set_tracking
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
@@ -370,7 +370,7 @@ class LocalCopy:
 
 
 def _update_command(package: Path, kptfile: Kptfile, source: str, base: Candidate) -> str:
-    if kptfile.source_type == "generator":
+    if kptfile.source_type == GENERATOR:
         return command("update", package, "--from", "-", ref="LABEL")
     if kptfile.source_type == "url" and not release_repository(source):  # it lists no versions
         return command("update", package, ref="VERSION")

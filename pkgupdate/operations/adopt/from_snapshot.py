@@ -15,7 +15,7 @@ from pkgupdate.adoption.well_known import rendered_chart
 from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.errors import PackageError, UpstreamError, UsageError
 from pkgupdate.kptfile import ATTRIBUTES_FILE, BASE_FILE, GENERATED_BASE, KPTFILE
-from pkgupdate.kptfile.kptfile import read_kptfile
+from pkgupdate.kptfile.kptfile import HELM, read_kptfile
 from pkgupdate.operations.adopt.copy import Adoption, LocalCopy, require_good_match
 from pkgupdate.planning.repositories import Repositories
 from pkgupdate.planning.update_options import PackageSettings, UpdateRequest
@@ -71,7 +71,7 @@ def adopt_snapshot(
     recorded = copy.kptfile.tracking
     tracked = SourceAddress(recorded.get("type", ""), recorded.get("source", ""))
     address = address or tracked
-    is_same_chart = address.type == tracked.type == "helm" and address.name == tracked.name
+    is_same_chart = address.type == tracked.type == HELM and address.name == tracked.name
     if address is tracked or is_same_chart:
         layout = {key: recorded[key] for key in ("helm", "where") if key in recorded}
     address = address._replace(version=request.original or address.version)
@@ -81,10 +81,10 @@ def adopt_snapshot(
             f"{copy.root} follows a Git folder",
             hint="remove `upstream` and `upstreamLock` from its Kptfile first",
         )
-    if address.type == "helm" and "helm" not in layout and (options := _layout_options(copy)):
+    if address.type == HELM and "helm" not in layout and (options := _layout_options(copy)):
         layout["helm"] = json.dumps(options)
     ref = start_tracking(copy.workspace, address, layout)
-    searches_chart = address.type == "helm" and not address.version
+    searches_chart = address.type == HELM and not address.version
     if ref and not searches_chart and not address.version:
         raise UsageError(
             "usage", "this source has no history to search", hint="add the @VERSION that you copied"

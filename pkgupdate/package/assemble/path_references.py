@@ -33,7 +33,7 @@ from pkgupdate.package.combine.apply import apply_decisions
 from pkgupdate.package.combine.kustomizations import RenamedEntries, delete_entry
 from pkgupdate.package.combine.stage import Draft
 from pkgupdate.package.load.stage import Loaded
-from pkgupdate.package.match.directories import Successors
+from pkgupdate.package.match.directories import PathPairing
 from pkgupdate.package.match.stage import Matched
 from pkgupdate.package.model.file_types import is_kustomization
 from pkgupdate.package.model.identity import document_identity
@@ -51,7 +51,7 @@ _RESOURCE_LISTS: Final = profiles.names("file_references", "resource_field")
 class Side:
     """One version, whose entries may reference files that the other version moved."""
 
-    def __init__(self, renamed: Mapping[str, str], own: Successors, other: Successors) -> None:
+    def __init__(self, renamed: Mapping[str, str], own: PathPairing, other: PathPairing) -> None:
         """`renamed` maps directories to their merged names; the others locate original files."""
         self.source = own.other
         self.renamed = renamed

@@ -30,7 +30,7 @@ if TYPE_CHECKING:
     from pkgupdate.package.combine.resources import Merged
     from pkgupdate.package.load.resource_index import LocalFinder
     from pkgupdate.package.load.setters import PackageSetters
-    from pkgupdate.package.match.directories import Successors
+    from pkgupdate.package.match.directories import PathPairing
     from pkgupdate.package.model.sources import PackageVersions
     from pkgupdate.package.tree import FileState
 
@@ -85,7 +85,7 @@ class CheckContext:
     finder: LocalFinder
     renamed_folders: Mapping[str, str]
     setters: Callable[[], PackageSetters]
-    local_successors: Callable[[], Successors]
+    local_successors: Callable[[], PathPairing]
     is_ignored: Callable[[str], bool]
     is_complete: bool = True
     deployers_of: DeployersOf = unknown_deployers

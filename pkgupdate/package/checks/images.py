@@ -153,8 +153,7 @@ def moved_containers(ctx: CheckContext) -> Iterator[Finding]:
     The team may have renamed it or made it a Job, and no update reaches it there.
     """
     for decision in ctx.decisions:
-        is_kept = decision.kind is Kind.KEPT or decision.rule is Rule.DELETED_VERSION
-        if not is_kept or not isinstance(decision.local, Missing):
+        if decision.merge_kind is not Kind.KEPT or not isinstance(decision.local, Missing):
             continue
         from pkgupdate.merge.versions import raised_container_images
 
@@ -206,7 +205,7 @@ def unmirrored_images(ctx: CheckContext) -> Iterator[Finding]:
 
     The merge cannot know whether the mirror has the image, so it leaves upstream's name in place.
     """
-    if not ctx.customized_files:
+    if not ctx.sources.local.paths:  # a new copy has no mirror
         return
     referenced = cache(_file_images)  # most files are the same in several versions
     paths = {path for path in ctx.changed_files if (stale_overrides, path) not in ctx.reported}

@@ -22,7 +22,7 @@ from pkgupdate.merge.sides import Sides
 from pkgupdate.package.load.resource import Resource
 from pkgupdate.package.load.resource_index import file_documents
 from pkgupdate.package.load.stage import Loaded
-from pkgupdate.package.match.directories import Successors
+from pkgupdate.package.match.directories import PathPairing
 from pkgupdate.package.match.resources import Unit
 from pkgupdate.package.match.stage import Matched
 from pkgupdate.package.model.file_types import is_kustomization
@@ -45,7 +45,7 @@ class _FinalPaths(NamedTuple):
 
     folders: Mapping[str, str]
     files: Mapping[str, str | None]
-    in_local: Successors
+    in_local: PathPairing
 
     def final_path(self, path: str) -> str | None:
         """Return the final path of a file or directory."""

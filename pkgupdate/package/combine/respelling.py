@@ -34,7 +34,7 @@ from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.three_way import Outcome, forced_collision
 from pkgupdate.package.combine.resource_changes import extend_targets, resource_location
 from pkgupdate.package.load.resource import Resource
-from pkgupdate.package.match.directories import Successors
+from pkgupdate.package.match.directories import PathPairing
 from pkgupdate.package.match.resources import Unit
 from pkgupdate.package.match.stage import Matched
 from pkgupdate.package.model.spellings import (
@@ -110,7 +110,7 @@ def _with_document(resource: Resource | None, document: Document) -> Resource | 
 
 
 def _former_keys(
-    original: Resource | None, side: Resource, successors: Successors
+    original: Resource | None, side: Resource, successors: PathPairing
 ) -> Mapping[EntryKey, EntryKey]:
     """Map the entries of the files that a side renamed to the original's entries."""
     if original is None:

@@ -44,17 +44,17 @@ class Pairings:
 
     def __init__(self, loaded: Loaded) -> None:
         self.loaded = loaded
-        self._successors: dict[tuple[int, bool], Successors] = {}
+        self._successors: dict[tuple[int, bool], PathPairing] = {}
         self._text_files = set(loaded.as_text)
 
-    def of_side(self, side: int, *, guesses: bool = True) -> Successors:
+    def of_side(self, side: int, *, guesses: bool = True) -> PathPairing:
         """Return where the original's files are upstream or locally."""
         if self._text_files != self.loaded.as_text.keys():  # these now pair by their lines
             self._text_files = set(self.loaded.as_text)
             self._successors.clear()
         if (side, guesses) not in self._successors:
             version = self.loaded.sources[side]
-            self._successors[side, guesses] = Successors(self.loaded, version, guesses=guesses)
+            self._successors[side, guesses] = PathPairing(self.loaded, version, guesses=guesses)
         return self._successors[side, guesses]
 
 
@@ -131,7 +131,7 @@ def find_local_renames(pairings: Pairings) -> LocalRenames:
     return LocalRenames(renamed, dict(side.guesses), frozenset(side.certain_files))
 
 
-def _pairs_two_additions(path: str, renamed: Mapping[str, str], side: Successors) -> bool:
+def _pairs_two_additions(path: str, renamed: Mapping[str, str], side: PathPairing) -> bool:
     """Return whether a folder's rename is too weak a reason to merge two files that were added.
 
     A team that sorted upstream's manifests into subfolders wrote its own kustomization for each.
@@ -143,8 +143,11 @@ def _pairs_two_additions(path: str, renamed: Mapping[str, str], side: Successors
     return is_top_kustomization or enclosing_directory_match(target, side.guesses) is not None
 
 
-class Successors:
-    """Tracks where the original's files and directories are in another version."""
+class PathPairing:
+    """Pairs the original's files and directories with those of one side, by their renames.
+
+    `FileSuccessors` needs matched resources, and so also follows files that were joined.
+    """
 
     def __init__(self, loaded: Loaded, other: PackageVersion, *, guesses: bool = True) -> None:
         self._sources, self._finder, self._is_plain = (
@@ -325,7 +328,7 @@ class DirectoryMatcher(Matcher[str]):
     """Matches one vacated directory. Each has its own matcher, since several may be combined."""
 
     def __init__(
-        self, side: Successors, directory: str, files: Set[str], successors: Mapping[str, Set[str]]
+        self, side: PathPairing, directory: str, files: Set[str], successors: Mapping[str, Set[str]]
     ) -> None:
         self.side, self.successors = side, successors
         self.names = {path: "/" + path.removeprefix(f"{directory}/") for path in files}

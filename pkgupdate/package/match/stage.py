@@ -15,7 +15,7 @@ from pkgupdate.package.load.resource import Resource
 from pkgupdate.package.load.resource_index import file_documents, unnamed_kinds
 from pkgupdate.package.load.stage import Loaded, load_package
 from pkgupdate.package.load.templates import templates_replacing_yaml
-from pkgupdate.package.match.directories import Pairings, Successors, find_local_renames
+from pkgupdate.package.match.directories import Pairings, PathPairing, find_local_renames
 from pkgupdate.package.match.files import (
     NO_RENAMES,
     Move,
@@ -55,8 +55,8 @@ class Matched(NamedTuple):
     moves: list[Move]
     units: list[Sides[Resource | None]]
     notes: list[Decision]
-    in_upstream: Successors
-    in_local: Successors
+    in_upstream: PathPairing
+    in_local: PathPairing
     pairings: Pairings
     unit_guesses: dict[int, MatchedBy]
     file_guesses: dict[str, MatchedBy]

@@ -31,7 +31,7 @@ def unlisted_side_files(paths: Iterable[str], *versions: Callable[[], Tree]) -> 
     candidates = list(filter(_is_side_file, paths))
     if not candidates:
         return ()
-    listed = {path for version in versions for path in _listed_paths(version())}
+    listed = {path for version in versions for path in _used_paths(version())}
     folders = tuple(f"{path}/" for path in listed if _is_side_file(f"{path}/"))
     return tuple(p for p in candidates if p not in listed and not p.startswith(folders))
 
@@ -44,16 +44,11 @@ def _matches(table: str, path: str) -> bool:
     return any(fnmatchcase(f"/{path}", pattern) for pattern in profiles.names("deployment", table))
 
 
-def _listed_paths(tree: Tree) -> Iterator[str]:
-    """Take every string for a path, which covers resources, patches and a generator's files."""
+def _used_paths(tree: Tree) -> Iterator[str]:
+    """Yield what the kustomizations list, except for those that are side files themselves."""
     from pkgupdate.package.model.kustomization import kustomizations_in
     from pkgupdate.package.model.manifests import index_of_tree
-    from pkgupdate.references.fields import nested_values
-    from pkgupdate.references.files import join_path
 
     for kustomization in kustomizations_in(index_of_tree(tree)):
-        if _is_side_file(kustomization.path):
-            continue
-        for _, value in nested_values(kustomization.data):
-            if isinstance(value, str):
-                yield join_path(kustomization.folder, value.rpartition("=")[2])
+        if not _is_side_file(kustomization.path):
+            yield from kustomization.listed_paths()

@@ -12,7 +12,7 @@ from functools import cached_property, cmp_to_key
 from typing import TYPE_CHECKING, Final
 
 from pkgupdate.errors import PkgUpdateError, UpstreamError
-from pkgupdate.kptfile.kptfile import LockSection
+from pkgupdate.kptfile.kptfile import GENERATOR, HELM, LockSection
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.tree import EMPTY_TREE, Tree
@@ -67,7 +67,7 @@ def examine_copy(
     """
     follows = copy.kptfile.require_upstream()
     is_comparable = lock and same_repo(lock.repo, follows.repo)
-    if not (lock and is_comparable) or copy.kptfile.source_type == "generator":
+    if not (lock and is_comparable) or copy.kptfile.source_type == GENERATOR:
         return AS_LOCKED
     upstream, scanned = repositories.open(follows.repo), scan_copy(copy.kptfile, copy.folder)
     examination = _Examination(copy, lock, upstream, repositories, request)
@@ -348,7 +348,7 @@ class _Examination:
 
     def _may_be_later(self, named: Version, signs: set[Sign]) -> bool:
         """Several charts ship one program, and some projects raise their image late."""
-        if self._kptfile.source_type == "helm":
+        if self._kptfile.source_type == HELM:
             return not any(sign.is_chart for sign in signs)
         return not signs & self._signs_of(named)
 

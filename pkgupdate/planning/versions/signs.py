@@ -8,7 +8,7 @@ from typing import Final, NamedTuple
 
 from pkgupdate.document.encoding import decode
 from pkgupdate.errors import PkgUpdateError
-from pkgupdate.kptfile.kptfile import Kptfile
+from pkgupdate.kptfile.kptfile import HELM, Kptfile
 from pkgupdate.package.model.file_types import is_kustomization
 from pkgupdate.package.model.ownership import Ownership, without_neighbours
 from pkgupdate.package.model.sources import FilteredTree
@@ -73,7 +73,7 @@ def scan_copy(kptfile: Kptfile, tree: Tree) -> ScannedCopy:
     own = filter(Ownership.of(kptfile).owns, texts)
     has_manifests = any(has_content(tree, path) for path in own)
     numbers = scan_numbers(texts)
-    if kptfile.source_type == "helm" and numbers <= _numbers_in_stored_base(kptfile, tree):
+    if kptfile.source_type == HELM and numbers <= _numbers_in_stored_base(kptfile, tree):
         numbers = frozenset()  # spares asking which program each later chart has
     if not kptfile.listed_files or _has_own_image(kptfile, texts.values()):
         return ScannedCopy(numbers, has_manifests)
@@ -86,7 +86,7 @@ def scan_copy(kptfile: Kptfile, tree: Tree) -> ScannedCopy:
 def _has_own_image(kptfile: Kptfile, texts: Iterable[str]) -> bool:
     """Any image counts if the lock does not have the program's number."""
     locked = version_of(kptfile.tracking.get("version", ""))
-    is_chart = kptfile.source_type == "helm"
+    is_chart = kptfile.source_type == HELM
     words = (f":{locked.number}", f":v{locked.number}") if locked and not is_chart else ("image:",)
     return any(word in text for text in texts for word in words)
 

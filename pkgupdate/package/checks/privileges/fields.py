@@ -78,9 +78,14 @@ def _selected_workloads(service: Manifest, resources: Sequence[Manifest]) -> set
 
 
 def privileged_containers(resource: Manifest) -> set[str]:
-    """Return the names of the privileged containers, which have every capability."""
+    """Return the names of the privileged containers."""
     containers = containers_by_name(resource).items()
-    return {n for n, c in containers if value_at_path(c, "securityContext.privileged") is True}
+    return {name for name, container in containers if is_privileged(container)}
+
+
+def is_privileged(container: Any) -> bool:
+    """Return whether a container has every capability."""
+    return value_at_path(container, "securityContext.privileged") is True
 
 
 def _settings(resource: Manifest, row: Row, skipped: Collection[str] = ()) -> Iterator[_Setting]:
