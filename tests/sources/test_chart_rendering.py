@@ -137,7 +137,7 @@ def test_action_merges_a_version_that_renovate_wrote(fork, charts, monkeypatch):
 
 @pytest.mark.parametrize(
     ("other", "command"),
-    [("ns", "apply -n ns -R -f p"), ("far", "--namespace ns && kubectl apply -R -f p")],
+    [("ns", "apply -n ns -R -f p"), ("far", "ns >/dev/null || exit; kubectl apply -R -f p")],
 )
 def test_apply_command_sets_the_release_namespace(fork, charts, other, command):
     placed = config_map(f"b\n  namespace: {other}", a=1)
