@@ -104,10 +104,12 @@ class _Hops(HTTPRedirectHandler):
         assert isinstance(req, _Hop)
         if code == _SEE_OTHER and req.get_method() != "GET":
             return None  # the host has done the work, so the request must not be repeated
+        if not headers.get("Location"):
+            return None  # urllib raises the answer as an HTTPError
         fp.close()
         if len(req.addresses) > MAX_REDIRECTS:
             raise TooManyRedirects(f"more than {MAX_REDIRECTS} redirects")
-        target = urljoin(req.full_url, headers.get("Location", ""))
+        target = urljoin(req.full_url, headers["Location"])
         self._check(req.addresses[0], target)
         hop = _Hop(target, req.content, req.own_headers, req.get_method(), req.addresses)
         return self.parent.open(hop, timeout=req.timeout)

@@ -2,6 +2,7 @@
 
 import threading
 from http.server import BaseHTTPRequestHandler, HTTPServer
+from urllib.error import HTTPError
 from urllib.parse import quote, unquote
 
 import pytest
@@ -20,7 +21,8 @@ def servers():
             requests.append((self.command, self.headers["Authorization"], body))
             _, is_redirect, target = self.path.partition("/to/")
             self.send_response(301 if is_redirect else 200)
-            self.send_header("Location", unquote(target) or self.path)
+            if target != "nowhere":
+                self.send_header("Location", unquote(target) or self.path)
             self.end_headers()
 
         def do_POST(self):
@@ -55,6 +57,14 @@ def test_a_write_is_repeated_whole_at_a_renamed_repository(servers):
     with client.open(via(api, "/renamed"), {}, 10, method="POST", content=b"{}") as answer:
         assert answer.url == f"{api}/renamed"
     assert requests == [("POST", "api", b"{}")] * 2
+
+
+def test_a_redirect_without_a_target_does_not_repeat_a_write(servers):
+    api, _, requests = servers
+    with pytest.raises(HTTPError, match="301") as raised:
+        WebClient({}).open(via(api, "nowhere"), {}, 10, method="POST", content=b"{}")
+    raised.value.close()
+    assert len(requests) == 1
 
 
 def test_an_api_is_not_followed_to_another_origin_or_in_a_circle(servers):
