@@ -93,12 +93,22 @@ def _with_version_joined(words: Sequence[str]) -> Sequence[str]:
                 f"the version {printable(word)} belongs to no package",
                 hint=f"write PKG@{printable(word.removeprefix('@'))}, without a space",
             )
+    if len(words) == 2 and split_target(words[0])[1] is None and _may_be_ref(words[1]):
+        package, branch = map(printable, words)
+        raise UsageError(
+            "usage",
+            f"there is no package {branch}",
+            hint=f"if that is a branch, write {package}@{branch}",
+        )
     return words
 
 
+def _may_be_ref(word: str) -> bool:
+    return "@" not in word and "/" not in word and not Path(word).exists()
+
+
 def _is_bare_version(word: str) -> bool:
-    """The name of a branch cannot be distinguished from that of a missing package."""
-    if "@" in word or "/" in word or Path(word).exists():
+    if not _may_be_ref(word):
         return False
     from pkgupdate.upstream.versions import is_constraint, parse_version
 

@@ -31,6 +31,12 @@ def test_any_other_lone_version_is_refused(two_packages, words):
     assert git(two_packages.local, "status", "--short") == ""
 
 
+def test_a_branch_after_a_package_is_refused_before_anything_is_written(two_packages):
+    refused = two_packages.run("update", "p", "main")
+    assert refused.code == 2 and "write p@main" in refused.err
+    assert refused.out == ""
+
+
 @pytest.mark.parametrize("command", ["log", "review --last"])
 def test_commands_for_one_package_join_the_version_too(two_packages, command):
     apart = two_packages.run(*command.split(), "p", "@v2.0.0")

@@ -338,3 +338,12 @@ def test_a_capability_is_no_gain_for_a_container_that_was_privileged():
     assert messages(old, pod_with(agent=PRIVILEGED, web=net_admin)) == [
         "a: a Linux capability (NET_ADMIN)"
     ]
+
+
+def test_an_account_in_a_templated_namespace_is_named_as_written():
+    everything = {"apiGroups": ["*"], "resources": ["*"], "verbs": ["*"]}
+    subject = {"kind": "ServiceAccount", "name": "web", "namespace": "NAMESPACE"}
+    documents = map(json.dumps, [role("r", everything), binding("b", "r", subject)])
+    text = "\n---\n".join(documents).replace('"NAMESPACE"', "{{ .Release.Namespace }}")
+    (finding,) = privilege_findings([], text)
+    assert "ServiceAccount/{{.Release.Namespace}}/web" in finding.message

@@ -178,13 +178,21 @@ def _read_binding(resource: Manifest) -> Binding:
 
 
 def _read_subject(data: Any, scope: str) -> Subject:
-    kind, namespace, name = (str(value_at_path(data, key) or "") for key in Subject._fields)
+    kind, namespace, name = (_as_written(value_at_path(data, key)) for key in Subject._fields)
     if kind == ACCOUNT:
         return Subject(kind, namespace or ("" if scope == CLUSTER else scope), name)
     if kind == "User" and name.startswith(_ACCOUNT_USER):
         namespace, _, name = name.removeprefix(_ACCOUNT_USER).partition(":")
         return Subject(ACCOUNT, namespace, name)
     return Subject(kind, "", name)
+
+
+def _as_written(value: Any) -> str:
+    """YAML reads a template's unquoted `{{ .Release.Namespace }}` as a map with one key."""
+    if isinstance(value, dict) and len(value) == 1:
+        [key] = value
+        return f"{{{key}}}"
+    return str(value or "")
 
 
 @cache
