@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections import Counter, defaultdict
 from collections.abc import Iterable, Mapping, Set
 from dataclasses import replace
-from functools import cached_property
+from functools import cached_property, partial
 from pathlib import Path
 from typing import Final, NamedTuple, TypeAlias
 
@@ -24,8 +24,9 @@ from pkgupdate.git.resolve.readings import Readings
 from pkgupdate.git.resolve.two_updates import BaseChanges, TwoUpdates, find_two_updates
 from pkgupdate.kptfile import BASE_FILE, KPTFILE
 from pkgupdate.merge.decisions import Decision
-from pkgupdate.merge.policy import Policy
+from pkgupdate.merge.policy import OnConflict, Policy
 from pkgupdate.merge.sides import Sides
+from pkgupdate.merge.text.diff3 import merge_lines
 from pkgupdate.merge.warnings import MOVED_VALUE, MergeWarning, rules_enabling_only
 from pkgupdate.package.load.normalize import count_comments
 from pkgupdate.package.model.file_types import is_kustomization
@@ -209,12 +210,16 @@ class WholeMerge:
         # The warning is at the old location, or the value came from a file without resources.
         return {own_file, *(path for path in self._changed_paths if not by_file.get(path))}
 
+    @property
+    def _from_new_base(self) -> Sides[GitTree]:
+        return self._sides._replace(original=self.base)
+
     @cached_property
     def _entries_dropped_by_both(self) -> Mapping[str, set[str]]:
         """The paths that both branches removed from each kustomization that has a conflict."""
         entries = {}
         for path in filter(is_kustomization, self._current.open_paths & self._changed_paths):
-            original, theirs, ours = (_listed_in(tree, path) for tree in self._sides)
+            original, theirs, ours = (_listed_in(tree, path) for tree in self._from_new_base)
             if dropped := original - theirs - ours:
                 entries[path] = dropped
         return entries
@@ -231,7 +236,7 @@ class WholeMerge:
         """The checks look for files that only local unlisted, but either branch may have."""
         if not self._entries_dropped_by_both:
             return doubts
-        original, theirs, ours = self._sides.map(self._own_files)
+        original, theirs, ours = self._from_new_base.map(self._own_files)
         swapped = _merge_both_ways(Sides(original, ours, theirs), self._policy).doubts
         reported = {warning.related for warning in doubts}
         returning = (warning for warning in swapped if warning.check == _RETURNS)
@@ -352,6 +357,8 @@ class WholeMerge:
                     hint = _DECIDE_GUESS if warning.check == _GUESS else warning.hint
                     self.doubts.append(warning._replace(hint=hint))
                     paths -= self._with_linked_files(conflicts & settled)
+        elif self.updates:
+            theirs, ours = self._with_entries_in_conflict(_BothWays(theirs, ours, doubts), settled)
         before = [tree.only(paths) for tree in current]
         names = [
             name
@@ -364,6 +371,27 @@ class WholeMerge:
         ]
         changes = ({name: files[name] for name in names} for files in (theirs, ours))
         return Readings(*map(self._with_files, current, changes))
+
+    def _with_entries_in_conflict(
+        self, merged: _BothWays, settled: Set[str]
+    ) -> tuple[Files, Files]:
+        """After two updates, Git's conflict is from the wrong base. So merge those lines again."""
+        theirs, ours = {**merged.theirs}, {**merged.ours}
+        for warning in self._with_their_doubts(merged.doubts):
+            paths = self._files_of_doubt(warning) & self._entries_dropped_by_both.keys() & settled
+            for name, state in merged.ours.items():
+                path = self._site.path(name)
+                if not state or path not in paths:
+                    continue
+                texts = self._from_new_base.map(partial(read_text, path=path))
+                by_lines = merge_lines(*texts, on_conflict=OnConflict.LOCAL)
+                if by_lines.collisions:
+                    their_text = merge_lines(*texts, on_conflict=OnConflict.UPSTREAM).text
+                    theirs[name] = with_text(state, their_text)
+                    ours[name] = with_text(state, by_lines.text)
+            if paths:
+                self.doubts.append(warning)
+        return theirs, ours
 
     def _merge_from_each(self, bases: Readings, branches: Readings) -> _BothWays:
         def merge_from(base: GitTree) -> _BothWays:

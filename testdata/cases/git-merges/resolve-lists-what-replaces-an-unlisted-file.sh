@@ -5,6 +5,7 @@
 upstream; D=$W/app/deploy; workload Deployment web > "$D/web.yaml"
 object networking.k8s.io/v1 Ingress web > "$D/ingress.yaml"
 printf 'resources:\n- web.yaml\n- ingress.yaml\n' > "$D/kustomization.yaml"; release v1.0.0
+workload Deployment web web:1.0.1 > "$D/web.yaml"; release v1.0.1-rc.1
 rm "$D/ingress.yaml"; sed -i s/ingress/new/ "$D/kustomization.yaml"
 object gateway.networking.k8s.io/v1 HTTPRoute web > "$D/new.yaml"; release v1.0.1
 { map settings 'size: small'; echo ---; object networking.k8s.io/v1 Ingress web; } > "$D/new.yaml"; release v1.0.2
@@ -22,6 +23,9 @@ says 'in place of Ingress'
 [ -z "$(open_after v1.0.3)" ] || fault "a deletion by both branches stops"
 git reset -q --hard; git switch -q to-v1.0.1; record git merge main; run resolve
 says 'in place of Ingress'; [ -n "$(git ls-files -u)" ] || fault "the other direction does not ask"
+git reset -q --hard; git switch -qc both main; quietly update app@v1.0.1-rc.1; save update
+[ "$(open_after v1.0.1)" = app/kustomization.yaml ] || fault "after two updates, the successor is listed"
+[ -z "$(open_after v1.0.3)" ] || fault "after two updates, a deletion by both branches stops"
 git reset -q --hard; git switch -q main; rm app/ingress.yaml; save deleted
 [ "$(open_after v1.0.1)" = app/kustomization.yaml ] || fault "the successor of a deleted file is listed"
 exit 0
