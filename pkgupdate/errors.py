@@ -1,8 +1,7 @@
 """User-facing errors: what failed, where, why, and what to do next.
 
 Every expected failure is a `PkgUpdateError` with a stable `code`. `docs/errors.md` gives the cause
-and remedy for each code, and a test keeps it complete. The CLI reports any other exception as a
-bug.
+of each code, and a test keeps it complete. The CLI reports any other exception as a bug.
 """
 
 from __future__ import annotations

@@ -15,7 +15,7 @@ def codes_in_program() -> set[str]:
     A code is a string in the place of a parameter named ``code`` of an error class, or of a
     function that builds errors; or it is the first column of a table that such a call goes through.
     """
-    modules = [ast.parse(file.read_text()) for file in PROGRAM.rglob("*.py")]
+    modules = _modules()
     classes = dict.fromkeys(_error_classes(modules), 0)
     everywhere = {name: place for module in modules for name, place in _builders(module).items()}
     found: set[str] = set()
@@ -35,6 +35,26 @@ def codes_in_program() -> set[str]:
                     tables.get(code.id, set()) if isinstance(code, ast.Name) else _results(code)
                 )
     return found
+
+
+def codes_that_always_have_a_hint() -> set[str]:
+    """Return the codes whose errors get a `hint` wherever an error class is called with them."""
+    classes = _error_classes(_modules())
+    with_hint: set[str] = set()
+    without_hint: set[str] = set()
+    for module in _modules():
+        for call in _calls(module):
+            if _name(call.func) not in classes or not call.args:
+                continue
+            has_hint = any(keyword.arg == "hint" for keyword in call.keywords)
+            codes = with_hint if has_hint else without_hint
+            codes.update(_results(call.args[0]))
+    return with_hint - without_hint
+
+
+@cache
+def _modules() -> list[ast.Module]:
+    return [ast.parse(file.read_text()) for file in PROGRAM.rglob("*.py")]
 
 
 @cache

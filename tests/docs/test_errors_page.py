@@ -11,13 +11,11 @@ from pkgupdate.merge.decisions import Rule
 from pkgupdate.merge.warnings import HINTS
 from pkgupdate.settings.check_settings import FINDINGS
 from pkgupdate.verdict.reasons import ReasonName
-from tests.docs.error_codes import PROGRAM, codes_in_program
+from tests.docs.error_codes import PROGRAM, codes_in_program, codes_that_always_have_a_hint
 
 PAGE = (PROGRAM.parent / "docs" / "errors.md").read_text()
 GLOSSARY = (PROGRAM.parent / "docs" / "glossary.md").read_text()
-SECTION = re.compile(
-    r"^### `([a-z0-9-]+)`\n\n(.+?)\n\n\*What to do:\* (.+?)\n(?:\n|\Z)", re.M | re.S
-)
+SECTION = re.compile(r"^### `([a-z0-9-]+)`\n\n(?!#)((?:.+\n)+)(\n\*What to do:\* )?", re.M)
 AREAS = PAGE.split("\n## ")[2:]
 
 
@@ -33,6 +31,12 @@ def test_every_error_is_documented_and_every_documented_error_exists() -> None:
     documented = [code for code, _, _ in SECTION.findall(PAGE)]
     assert len(documented) == len(set(documented))
     assert set(documented) == codes_in_program()
+
+
+@pytest.mark.integration
+def test_every_error_has_a_hint_or_a_documented_remedy() -> None:
+    without_remedy = {code for code, _, remedy in SECTION.findall(PAGE) if not remedy}
+    assert without_remedy - codes_that_always_have_a_hint() == set()
 
 
 def test_each_area_is_in_alphabetical_order() -> None:

@@ -1,4 +1,4 @@
-"""docs/security.md states the actual limits, and names only tests that exist."""
+"""docs/security.md states the actual limits, and the README here names only tests that exist."""
 
 from __future__ import annotations
 
@@ -10,6 +10,7 @@ from pkgupdate.settings.table import SETTINGS
 
 ROOT = Path(__file__).parents[2]
 PAGE = (ROOT / "docs/security.md").read_text(encoding="utf-8")
+README = Path(__file__).with_name("README.md").read_text(encoding="utf-8")
 
 
 def test_documented_limits_match_the_code() -> None:
@@ -25,8 +26,8 @@ def test_documented_limits_match_the_code() -> None:
     }
 
 
-def test_page_lists_every_security_test_file() -> None:
+def test_readme_lists_every_security_test_file() -> None:
     here = {path.name for path in Path(__file__).parent.glob("test_*.py")} - {Path(__file__).name}
-    assert here <= set(re.findall(r"`(test_\w+\.py)`", PAGE))
-    for path in re.findall(r"`(tests/[\w/.]+)`", PAGE):
+    assert here <= set(re.findall(r"`(test_\w+\.py)`", README))
+    for path in re.findall(r"`(tests/[\w/.]+)`", README):
         assert (ROOT / path).exists(), path

@@ -1,5 +1,15 @@
 """Find out what Git is merging, and whether that is certain.
 
+    operation         theirs                                  base
+    merge             MERGE_HEAD, or the squash message       the merge base; unknown for a package
+                                                              in which several differ
+    pick              CHERRY_PICK_HEAD, REBASE_HEAD           its parent; of a merge's parents,
+                                                              only one may fit
+    revert            the parent of REVERT_HEAD               the reverted commit
+    stash             the one that explains the result        its parent
+    finished rebase   the originals, by reflog and author,    their parent
+    or pick           without dropped and skipped ones
+
 Every hook starts here, so this imports very little.
 """
 

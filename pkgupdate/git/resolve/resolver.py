@@ -1,4 +1,16 @@
-"""Repair the packages of a merge in memory. docs/architecture.md gives the order of the repairs."""
+"""Repair the packages of a merge in memory.
+
+The index is read as two *readings*, in which each side wins the open conflicts. Both are repaired
+in this order, and the user is asked wherever they still differ:
+
+1. Wait for the answers about a file's name, a policy, a lock or Helm values.
+2. Merge the package as a whole, or let the planner update each branch of a chart, and merge the
+   results (`chart_update.py`).
+3. Merge duplicate resources, and restore lost functions. Only duplicates need no known sides.
+4. Repeat deletions that a move undid.
+5. Update kept resources to the locked version.
+6. Give the answer about a setter to the conflicting fields that it fills.
+"""
 
 from __future__ import annotations
 
