@@ -16,6 +16,7 @@ from pkgupdate.operations.keyword_frontend import KeywordFrontend
 from pkgupdate.operations.target import PackageTarget, Targets
 from pkgupdate.operations.update import PackageUpdates
 from pkgupdate.util.package_site import package_path
+from pkgupdate.util.repository import site_in_repository
 from pkgupdate.verdict.notes import Note
 
 if TYPE_CHECKING:
@@ -65,11 +66,11 @@ class JobUpdates:
             return
         targets = [(Path(o.folder), o.choice.target.ref) for o in moving.values() if o.choice]
         self._repositories.fetch_in_advance(targets, lambda root: False)
-        earlier = {
-            outcome: [Path(other.folder) for other in group[:position]]
-            for group in group_updates(mode, moving.values())
-            for position, outcome in enumerate(group)
-        }
+        earlier: dict[Outcome, list[str]] = {}
+        for group in group_updates(mode, moving.values()):
+            addresses = [site_in_repository(Path(outcome.folder)).address for outcome in group]
+            for position, outcome in enumerate(group):
+                earlier[outcome] = addresses[:position]
 
         def inputs(key: tuple[str, bool]) -> PlanInputs | None:
             updates, target = self._updates_of(moving[key])

@@ -83,7 +83,7 @@ def check_builds(
     known: the warnings about the package's files. All warnings have paths from the package.
     builds_all: also build the package's kustomizations that the repository does not use.
     is_strict: also find the changes that only a strict verdict asks about. steps: see `Scope`.
-    pending: the addresses of `UpdateRequest.pending`. A build that uses one would be repeated.
+    pending: see `UpdateRequest`. A build that uses one would be repeated.
     notes_all_rejections: see `_BuildCheck.note_rejections`.
     charts: renders the package's charts; None if it has none.
     """

@@ -203,8 +203,8 @@ class UpdateRequest(NamedTuple):
     recorded: the package after this update, whose stored base replaces a download.
     after_merge: when rendering, amends the root package's merge. See `StepReplay`.
     planned: the unwritten changes to other packages in this run, by folder, which builds include.
-    pending: the packages that are updated first, but are not planned yet. If a build uses one,
-        planning ends with `OnlyInParent`.
+    pending: the addresses of the packages that are updated first, but are not planned yet. If a
+        build uses one, planning ends with `OnlyInParent`.
     is_one_of_several: the run has other packages, to which a protection may belong.
     trace_kept: attribute kept local values to commits, in addition to collisions.
     trace_all: attribute every decision. trace_sources: also identify values from upstream.
@@ -238,7 +238,7 @@ class UpdateRequest(NamedTuple):
     trace_all: bool = False
     trace_sources: bool = False
     package: Package | None = None
-    pending: Sequence[Path] = ()
+    pending: Sequence[str] = ()
     deferred: DeferredRender | None = None
     snapshot: Snapshot | None = None
     is_intermediate: bool = False

@@ -78,7 +78,7 @@ def check_deployment(
     planned: PlannedFiles,
     settings: PackageSettings,
     others: Mapping[Path, Sequence[FileChange]],
-    pending: Sequence[Path] = (),
+    pending: Sequence[str] = (),
 ) -> BuildReport | None:
     """Build and search what uses the package. Return None if nothing does.
 
@@ -92,10 +92,9 @@ def check_deployment(
             other_site = site_in_repository(other)
             tree = translated_tree(changed_tree(DiskTree(other), changes), other_site)
             disk = reader_with_tree(disk, other_site.folder, tree)
-    addresses = [site_in_repository(other).address for other in pending]
     find_private = partial(_private_files, checkout)
     files = files._replace(read=disk)
-    return check_in_repository(checkout.site, files, settings, planned, addresses, find_private)
+    return check_in_repository(checkout.site, files, settings, planned, pending, find_private)
 
 
 def _private_files(checkout: Checkout, paths: Collection[str]) -> list[str]:
