@@ -350,15 +350,19 @@ class WholeMerge:
         paths |= if_settled & settled
         if self.preferred_side:
             theirs = ours = theirs if self.preferred_side == "theirs" else ours
-        elif not self._needs_all_files:
+        elif self.updates or not self._needs_all_files:
             # Git's conflict is all that is left of a change which this merge may lose or misplace.
             for warning in self._with_their_doubts(doubts):
-                if conflicts := self._files_of_doubt(warning) & current.open_paths:
-                    hint = _DECIDE_GUESS if warning.check == _GUESS else warning.hint
-                    self.doubts.append(warning._replace(hint=hint))
-                    paths -= self._with_linked_files(conflicts & settled)
-        elif self.updates:
-            theirs, ours = self._with_entries_in_conflict(_BothWays(theirs, ours, doubts), settled)
+                conflicts = self._files_of_doubt(warning) & current.open_paths
+                if not conflicts:
+                    continue
+                hint = _DECIDE_GUESS if warning.check == _GUESS else warning.hint
+                self.doubts.append(warning._replace(hint=hint))
+                if self.updates:  # Git merged from the wrong base, so its conflict is second best
+                    by_lines = self._line_conflicts(conflicts & settled, ours)
+                    theirs, ours = {**theirs, **by_lines.theirs}, {**ours, **by_lines.ours}
+                    conflicts -= set(map(self._site.path, by_lines.ours))
+                paths -= self._with_linked_files(conflicts & settled)
         before = [tree.only(paths) for tree in current]
         names = [
             name
@@ -372,26 +376,22 @@ class WholeMerge:
         changes = ({name: files[name] for name in names} for files in (theirs, ours))
         return Readings(*map(self._with_files, current, changes))
 
-    def _with_entries_in_conflict(
-        self, merged: _BothWays, settled: Set[str]
-    ) -> tuple[Files, Files]:
-        """After two updates, Git's conflict is from the wrong base. So merge those lines again."""
-        theirs, ours = {**merged.theirs}, {**merged.ours}
-        for warning in self._with_their_doubts(merged.doubts):
-            paths = self._files_of_doubt(warning) & self._entries_dropped_by_both.keys() & settled
-            for name, state in merged.ours.items():
-                path = self._site.path(name)
-                if not state or path not in paths:
-                    continue
-                texts = self._from_new_base.map(partial(read_text, path=path))
-                by_lines = merge_lines(*texts, on_conflict=OnConflict.LOCAL)
-                if by_lines.collisions:
-                    their_text = merge_lines(*texts, on_conflict=OnConflict.UPSTREAM).text
-                    theirs[name] = with_text(state, their_text)
-                    ours[name] = with_text(state, by_lines.text)
-            if paths:
-                self.doubts.append(warning)
-        return theirs, ours
+    def _line_conflicts(self, paths: Set[str], merged: Files) -> _BothWays:
+        """Return those of some files whose lines conflict from the new base too."""
+        theirs, ours = {}, {}
+        for name, state in merged.items():
+            path = self._site.path(name)
+            if not state or path not in paths:
+                continue
+            if not all(path in tree.entries for tree in self._from_new_base):
+                continue
+            texts = self._from_new_base.map(partial(read_text, path=path))
+            by_lines = merge_lines(*texts, on_conflict=OnConflict.LOCAL)
+            if by_lines.collisions:
+                their_text = merge_lines(*texts, on_conflict=OnConflict.UPSTREAM).text
+                theirs[name] = with_text(state, their_text)
+                ours[name] = with_text(state, by_lines.text)
+        return _BothWays(theirs, ours, [])
 
     def _merge_from_each(self, bases: Readings, branches: Readings) -> _BothWays:
         def merge_from(base: GitTree) -> _BothWays:
