@@ -22,7 +22,7 @@ def test_latest_download_is_adopted_at_the_release_that_its_image_names(fork, mo
     monkeypatch.setenv("GIT_CONFIG_VALUE_0", "https://github.com/o/r")
     monkeypatch.setattr(
         "pkgupdate.sources.url.UrlSource._download",
-        lambda _, url, name: app(url.split("/")[-2]).encode(),
+        lambda _, url, *rest: app(url.split("/")[-2]).encode(),
     )
     address = "https://github.com/o/r/releases/latest/download/a.yaml"
     fork.edit({"a.yaml": app("v0.9.0")})

@@ -70,10 +70,32 @@ def test_other_arguments_stay_visible(command, form):
 
 
 @pytest.mark.parametrize(
-    "command", ["REDISCLI_AUTH={} redis-cli ping", "openssl pkcs12 -export -passout pass:{} -in a"]
+    "command",
+    [
+        "REDISCLI_AUTH={} redis-cli ping",
+        "openssl pkcs12 -export -passout pass:{} -in a",
+        "rabbitmqctl add_user shop {}; echo done",
+        "htpasswd -bc /etc/auth shop {}",
+        "htpasswd -nbB -C 10 shop {} > auth",
+        "mc alias set store http://minio:9000 shop {} --api s3v4",
+    ],
 )
 def test_a_script_hides_a_password_in_a_form_of_its_program(command):
     assert hide_secrets(command.format(SECRET)) == command.format("(hidden)")
+
+
+@pytest.mark.parametrize(
+    "command",
+    [
+        'rabbitmqctl add_user shop "$PASSWORD"',
+        "rabbitmqctl add_user shop && echo done",
+        "htpasswd -c /etc/auth shop",
+        "htpasswd -nb shop $PASSWORD | tee auth",
+        "mc alias set store http://minio:9000 $USER $PASSWORD",
+    ],
+)
+def test_a_script_without_a_literal_password_stays_visible(command):
+    assert hide_secrets(command) == command
 
 
 def test_a_quoted_password_is_hidden_whole():

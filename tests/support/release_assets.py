@@ -12,7 +12,7 @@ def assets(fork, monkeypatch):
     """Maps each release of `RELEASES` to the text of its download, or to an HTTP status."""
     published = {}
 
-    def download(_, url, name):
+    def download(_, url, *rest):
         answer = published.get(url.split("/")[-2], 404)
         if isinstance(answer, int):
             raise HTTPError(url, answer, "refused", None, None)
