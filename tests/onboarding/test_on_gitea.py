@@ -31,7 +31,7 @@ def test_a_patch_merges_itself_once_the_listed_steps_are_done(cluster, tmp_path,
         token = gitea.new_token()
         monkeypatch.setenv("GITEA_TOKEN", token)
         output = cluster.ok(*SETUP, "--host", "gitea")
-        assert "warning: no check is required" in output and "UPDATE_TOKEN" in output
+        assert "What only you can do" in output and "UPDATE_TOKEN" in output
         git(cluster.local, "push", "-q", "origin", "main")
         gitea.require_check("config")
         gitea.ask("config/actions/secrets/UPDATE_TOKEN", "PUT", data=token)

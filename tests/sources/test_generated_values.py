@@ -5,7 +5,6 @@ import json
 import random
 import re
 import string
-import sys
 from pathlib import Path
 
 import bcrypt
@@ -166,13 +165,6 @@ def test_salted_hash_follows_its_password(generator, fork, password):
     assert bcrypt.checkpw(after["client"].encode(), after["server"].removeprefix("user:").encode())
     assert after["cookie"] == before["cookie"]
     assert (after == before) == (password != "Second-Passw0rd")
-
-
-def test_changed_password_is_a_warning_if_bcrypt_is_unavailable(generator, monkeypatch):
-    monkeypatch.setitem(sys.modules, "bcrypt", None)
-    generator.get(secret(client="First-1", server="bcrypt(First-1)"))
-    new = secret(client="Second-2", server="bcrypt(Second-2)")
-    assert "generated-value" in generator.update(new, "--fail-on-warning").err
 
 
 @pytest.mark.parametrize("version", ["1", "2"])

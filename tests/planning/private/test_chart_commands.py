@@ -140,7 +140,6 @@ def test_a_stored_plan_is_not_committed(fork, charts, tmp_path):
         pytest.param(USES["plain"], "", id="tracked-values"),
         pytest.param(USES["plain"], "private.yaml\nnew.yaml\n", id="ignored-result"),
         pytest.param(GENERATED, "new.yaml\n", id="ignored-generated"),
-        pytest.param(config_map("new", host="{{ .Values.host }}"), "private.yaml\n", id="host"),
         pytest.param(SECRET + "stringData:\n  mode: fixed\n", "private.yaml\n", id="constant"),
     ],
 )
@@ -246,7 +245,7 @@ def test_a_generated_host_name_in_a_config_text_is_no_secret(fork, charts):
     text = config_map("new") + "  app.conf: |\n    port 1\n    {{ .Values.config }}\n"
     prepare_update(fork, charts, text)
     Path("private.yaml").write_text("config: proxy to lb-a1b2c3d4e5f6a7b8.elb.example.com now\n")
-    assert "plain-text-secret" not in reasons(fork, "--commit")
+    assert reasons(fork) == ["private-value"]
 
 
 @pytest.mark.parametrize(
@@ -263,20 +262,23 @@ def test_a_generated_host_name_in_a_config_text_is_no_secret(fork, charts):
         ),
     ],
 )
-def test_an_ignored_values_file_without_a_secret_stops_no_commit(
+def test_an_ignored_values_file_stops_a_commit_only_for_a_private_value(
     fork, charts, values, template, expected
 ):
     prepare_update(fork, charts, config_map("new", a=f"'{template}'"))
     Path("private.yaml").write_text(values)
-    assert reasons(fork, "--commit") == expected
-    assert git(fork.local, "ls-files", "p/new.yaml")
+    assert reasons(fork, "--dry-run") == expected
+    done = fork.run("update", "p@1.0.1", "--commit")
+    assert ("private-value-in-commit" in done.err) == bool(expected)
+    assert bool(git(fork.local, "ls-files", "p/new.yaml")) != bool(expected)
 
 
 def test_a_host_name_is_reviewed_once_and_both_files_are_named(fork, charts):
     template = config_map("new", url="https://{{ .Values.host }}/v{{ .Chart.Version }}")
     prepare_update(fork, charts, template)
-    shown = " ".join(fork.ok("update", "p@1.0.1", "--commit").split())
+    shown = " ".join(fork.ok("update", "p@1.0.1").split())
     assert "note: new.yaml has a value from ../private.yaml" in shown
+    fork.edit({})
     charts.publish("1.0.2", template, name="new.yaml")
     assert "Verdict: clean" in fork.ok("update", "p@1.0.2", "--commit")
 
@@ -374,7 +376,7 @@ def test_a_value_that_the_chart_validates_makes_no_other_one_a_secret(fork, char
     )
     prepare_update(fork, charts, USES["other-name"], "private.yaml\nnew.yaml\n")
     Path("private.yaml").write_text(VALUES + "at: 12:30\nzone: subnet-0a1b2c3d4e5f60718\n")
-    shown = " ".join(fork.ok("update", "p@1.0.1", "--commit").split())
+    shown = " ".join(fork.ok("update", "p@1.0.1").split())
     assert "note: copy.yaml has a value from ../private.yaml" in shown
     assert "See data.zone." in shown
 

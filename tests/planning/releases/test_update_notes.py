@@ -28,13 +28,13 @@ def preview(fork, *words):
     return fork.ok("update", "p@v2.4.0", "--dry-run", *words)
 
 
-def test_every_format_shows_the_notes_and_the_verdict_ignores_them(fork):
+def test_every_format_shows_the_notes_and_a_breaking_change_needs_a_review(fork):
     fork.release({"a.yaml": config_map(a=2), GUIDE: BREAKING}, "v2.4.0")
     report = json.loads(preview(fork, "--format=json"))
     assert report["packages"][0]["releaseNotes"] == [
         {"path": "docs/upgrade.md", "text": BREAKING.strip(), "url": "", "program": ""}
     ]
-    assert report["verdict"]["status"] == "clean"
+    assert [reason["name"] for reason in report["verdict"]["reasons"]] == ["release-notes"]
     assert "upstream's release notes: docs/upgrade.md" in preview(fork)
     markdown = preview(fork, "--format=markdown")
     assert "> - Empty every kettle." in markdown

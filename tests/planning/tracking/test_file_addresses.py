@@ -40,7 +40,7 @@ choose PKG --on-conflict local
 undo PKG
 replay HEAD --onto PKG
 eval PKG -i {SET_LABELS} --commit -- team=blue
-adopt PKG --original v1.0.0
+adopt PKG --original v1.0.0 --no-remember
 bot PKG --branch=updates --requests=none
 """
 
