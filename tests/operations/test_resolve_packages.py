@@ -266,12 +266,13 @@ def move_before_a_collision(fork, theirs=()):
 
 
 @pytest.mark.parametrize("command", ["rebase other", "rebase --apply other"])
-def test_deletion_undone_before_a_stop_is_asked_about_once(fork, user, command):
+def test_deletion_follows_a_move_in_a_pick_before_a_stop(fork, user, command):
     move_before_a_collision(fork)
     user.answer = "u"
     user.git(*command.split())
     assert manifests() == {"all.yaml": config_map("a", k="theirs")}
-    assert ["moved.yaml" in question for question in user.questions] == [False, True]
+    [question] = user.questions
+    assert "moved.yaml" not in question
 
 
 def test_question_after_an_earlier_pick_shows_the_edit_of_the_moved_resource(fork, user):

@@ -62,9 +62,11 @@ def both_removed_something(texts: Sides[str]) -> bool:
     >>> both_removed_something(Sides("{a: 1, b: 1}", "{a: 2, b: 1}", "{a: 2}"))
     False
     """
-    if not _both_lack_a_line(texts):  # spares the parser
+    if not _both_lack_one(texts.map(plain_lines)):  # spares the parser
         return False
     parts = texts.map(lambda text: Stream(text).parts)
+    if not _both_lack_one(parts.map(lambda side: [part.text for part in side])):
+        return False  # equal values in different documents are not the same thing
     unchanged = set.intersection(*({part.text for part in side} for side in parts))
     try:
         base, theirs, ours = (_count_settings(side, unchanged) for side in parts)
@@ -75,8 +77,9 @@ def both_removed_something(texts: Sides[str]) -> bool:
     return bool(removed - edited)
 
 
-def _both_lack_a_line(texts: Sides[str]) -> bool:
-    base, theirs, ours = (Counter(plain_lines(text)) for text in texts)
+def _both_lack_one(texts: Sides[list[str]]) -> bool:
+    """Return whether neither branch has one of the base's lines or documents unchanged."""
+    base, theirs, ours = map(Counter, texts)
     return bool((base - theirs) & (base - ours))
 
 

@@ -141,7 +141,7 @@ def test_a_patch_with_required_actions_asks_and_says_why(fork):
     notes = "## v1.4.1\n\n### Actions required before upgrading\n\n- Give each queue a size.\n"
     fork.release({"a.yaml": pod("r.example/web:1.4.1"), "../CHANGELOG.md": notes}, "v1.4.1")
     assert reasons(fork, "p@v1.4.1") == ["release-notes"]
-    assert "the notes of v1.4.1 have" in fork.ok("update", "p@v1.4.1")
+    assert 'notes of 1.4.1 say: "Give each queue a size."' in fork.ok("update", "p@v1.4.1")
 
 
 @pytest.mark.parametrize("is_pinned", [False, True])
