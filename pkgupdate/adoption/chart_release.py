@@ -21,6 +21,7 @@ from pkgupdate.upstream.chart_tags import is_numbered_like_chart, may_release_ch
 from pkgupdate.upstream.refs import ResolvedRef
 from pkgupdate.upstream.repository import Upstream
 from pkgupdate.upstream.versions import Version, parse_version
+from pkgupdate.util.lines import to_lf
 
 
 def earlier_chart_release(
@@ -74,4 +75,5 @@ def _lines_at(upstream: Upstream, commit: str, path: str) -> set[tuple[str, byte
 
 
 def _lines(files: Mapping[str, bytes]) -> set[tuple[str, bytes]]:
-    return {(name, line) for name, content in files.items() for line in content.splitlines()}
+    lines = {name: to_lf(content).split(b"\n") for name, content in files.items()}
+    return {(name, line) for name in lines for line in lines[name]}

@@ -25,13 +25,8 @@ def kubernetes_data(value: Value, *, keeps_words: bool = False) -> Any:
 
     keeps_words: those four stay strings, as kpt's functions read them.
     """
-    if isinstance(value, Typed) and value.tag in ("int", "float") and value.text:
-        return number_as_written(value)
-    if isinstance(value, Typed) and value.tag == "float":
-        return float(value.value)
-    if isinstance(value, Typed) and value.tag == "bool11":
-        word = WrittenWord(value.value)
-        return word if keeps_words else word.boolean
+    if isinstance(value, str):  # the most frequent case
+        return value
     if isinstance(value, dict):
         own = {
             plain_key(key): kubernetes_data(item, keeps_words=keeps_words)
@@ -43,6 +38,13 @@ def kubernetes_data(value: Value, *, keeps_words: bool = False) -> Any:
         )
     if isinstance(value, list):
         return [kubernetes_data(item, keeps_words=keeps_words) for item in value]
+    if isinstance(value, Typed) and value.tag in ("int", "float") and value.text:
+        return number_as_written(value)
+    if isinstance(value, Typed) and value.tag == "float":
+        return float(value.value)
+    if isinstance(value, Typed) and value.tag == "bool11":
+        word = WrittenWord(value.value)
+        return word if keeps_words else word.boolean
     return to_plain(value)
 
 
