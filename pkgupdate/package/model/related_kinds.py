@@ -55,14 +55,14 @@ def replacements(
 def _pairs_with_same_key(
     removed: Iterable[Manifest], added: Iterable[Manifest], keys: _Keys
 ) -> Iterator[tuple[Manifest, Manifest]]:
-    by_key: dict[str, list[Manifest]] = defaultdict(list)
+    by_key: dict[str, dict[str, Manifest]] = defaultdict(dict)
     for old in removed:
         for key in keys(old):
-            by_key[key].append(old)
+            by_key[key].setdefault(old.kind, old)  # only the first of a kind can be chosen
     if not by_key:  # spares parsing the added ones
         return
     for new in added:
-        candidates = (old for key in keys(new) for old in by_key.get(key, ()))
+        candidates = (old for key in keys(new) for old in by_key.get(key, {}).values())
         if predecessor := next((old for old in candidates if _are_related(old, new)), None):
             yield predecessor, new
 

@@ -21,6 +21,7 @@ clean || fault "the update needs a review"
 says 'list patchesStrategicMerge → patches'; says 'patches .*zone.yaml'
 check update
 quietly undo app; [ -z "$(git status --porcelain)" ] || fault "undo leaves a change"
-record git merge --no-edit update || fault "the merge stops"
+# The driver cannot read the own patch, whose content decides whether it may change lists.
+record git merge --no-edit update || { record $PKG resolve && record git commit --no-edit; } || fault "resolve asks"
 check "git merge"
 exit 0

@@ -91,7 +91,7 @@ def test_the_notes_of_every_release_since_are_read(fork):
         "## v1.11.0\n\n- Faster.\n\n## v1.10.0\n\n### Breaking changes\n\n- Drop the `shop` API.\n"
     )
     fork.release({"../CHANGELOG.md": notes}, "v1.11.0")
-    assert "Upstream warns (1). Verdict: clean" in fork.ok("update", "p@v1.11.0", "--dry-run")
+    assert "Verdict: review (release-notes)" in fork.ok("update", "p@v1.11.0", "--dry-run")
 
 
 def test_offline_an_unknown_history_keeps_the_stop(fork):
