@@ -37,7 +37,8 @@ def working_renderer(old: Version, new: Version) -> Renderer:
     plain = Renderer(old, new)
     plain_failure = _failure_of(plain)
     failures = []
-    for stand_in in _STAND_INS if new.release.open_values else ():
+    stand_ins = _STAND_INS if new.release.open_values else ()
+    for stand_in in stand_ins:
         filled = (_with_stand_ins(version, (old, new), stand_in) for version in (old, new))
         try:
             renderer = _without_schema_for_stand_ins(*filled)

@@ -226,11 +226,12 @@ class WholeMerge:
 
     def _kustomizations_dropping(self, files: Set[str]) -> set[str]:
         """Git merges the deletion of a file by both, so only its entry is left to ask about."""
-        return {
-            path
-            for path, entries in self._entries_dropped_by_both.items()
-            if any(entry == file or is_below(file, entry) for entry in entries for file in files)
-        }
+        kustomizations = set()
+        for path, entries in self._entries_dropped_by_both.items():
+            for entry in entries:
+                if entry in files or any(is_below(file, entry) for file in files):
+                    kustomizations.add(path)
+        return kustomizations
 
     def _with_their_doubts(self, doubts: list[MergeWarning]) -> list[MergeWarning]:
         """The checks look for files that only local unlisted, but either branch may have."""

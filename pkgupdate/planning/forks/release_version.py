@@ -11,7 +11,7 @@ what the chart renders, and would leave its version alone:
 from __future__ import annotations
 
 import posixpath
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from functools import partial
 from typing import TYPE_CHECKING, Final
 
@@ -32,6 +32,7 @@ from pkgupdate.planning.forks.dependencies import dependent_chart_notes, subchar
 from pkgupdate.planning.forks.merge_view import README, VERSION, edited_readme
 from pkgupdate.planning.forks.numbering import raised_fork_version
 from pkgupdate.planning.plan import FileEdit
+from pkgupdate.references.index import Manifest
 from pkgupdate.secrets.printable import printable
 from pkgupdate.settings.policy_file import is_policy_file
 from pkgupdate.util.file_names import CHART_FILE
@@ -139,13 +140,16 @@ class ForkUpdate:
         # A tag cannot have a `+`, and may equal the version by chance, but then not twice.
         old, new = (version.partition("+")[0] for version in (self._old, self._new))
         for render in renders:
-            tags_before, tags_after = (
-                " ".join(c.image.tag for resource in resources for c in containers_of(resource))
-                for resources in (render.before, render.after)
-            )
-            if old in tags_before and new in tags_after:
+            if old in _image_tags(render.before) and new in _image_tags(render.after):
                 return True
         return False
+
+
+def _image_tags(resources: Iterable[Manifest]) -> str:
+    tags: list[str] = []
+    for resource in resources:
+        tags += (container.image.tag for container in containers_of(resource))
+    return " ".join(tags)
 
 
 def _version_in(tree: Tree) -> str:

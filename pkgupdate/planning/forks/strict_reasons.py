@@ -45,7 +45,10 @@ def judge_fork_strictly(
     if not files:
         return
     templates = _templates(before) | _templates(after)
-    built = {path for target in builds.checked for path in target.after.files} if builds else set()
+    built: set[str] = set()
+    if builds:
+        for target in builds.checked:
+            built.update(target.after.files)
     unbuilt = (path for path in files if path_in(folder, path) not in built)
     unread = {path for path in unbuilt if _is_unread(path, templates)}
     shown = {path for path in files if builds and _is_shown(path, templates, after, builds)}

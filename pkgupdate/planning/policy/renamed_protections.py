@@ -131,9 +131,10 @@ def _renames(decisions: Iterable[Decision]) -> Iterator[tuple[_Name, _Name]]:
 
 def _successor(target: Target, old: _Name, new: _Name) -> Target:
     """Spell the new entry as the old one is. A file's entry would cover its new neighbours too."""
+    has_full_name = target.resource == old.resource and old.resource != short_name(old.resource)
     if not parse_resource_id(new.resource).name:
         name = new.file.removeprefix(path_in(target.directory, ""))
-    elif target.resource == old.resource != short_name(old.resource):
+    elif has_full_name:
         name = new.resource
     else:
         name = short_name(new.resource)
