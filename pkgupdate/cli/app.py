@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import sys
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Mapping
 from contextlib import suppress
 from functools import cache
 from importlib import import_module
@@ -34,44 +34,26 @@ _WITHOUT_VALUE = {"update": ("--walk", "--render"), "plan": ("--render",), "choo
 def build_root_command() -> Any:
     """Return the root command, whose `main(args=…)` runs the program."""
     console.reset_output_options()
-    command = _build_group("", _ABOUT)
-    command.shared = ("common",)
-    return command
+    return _build_group("", _ABOUT)
 
 
-class _WithShared:
-    """Adds shared options to a command or group.
+class _CommandBase:
+    """What a command and a group have in common."""
 
-    Building them is slow, so it is skipped if no argument looks like an option.
-    """
-
-    params: list[Any]
-    shared: tuple[str, ...] = ()
     is_brief = False
     """Whether help is the summary for `-h`."""
-    _has_shared = False
-    _skips_shared = False
 
     def parse_args(self, ctx: Any, args: list[str]) -> Any:
         """Parse the arguments."""
-        own = args[:1] if isinstance(self, TyperGroup) else args  # the rest is for its commands
         self.is_brief = "--help" not in args
-        self._skips_shared = not any(word.startswith("-") for word in own)
-        try:
-            return super().parse_args(ctx, args)  # type: ignore[misc]
-        finally:
-            self._skips_shared = False
+        return super().parse_args(ctx, args)  # type: ignore[misc]
 
     def get_params(self, ctx: Any) -> Any:
-        """Return all parameters, building the shared ones on first use."""
-        if not (self._has_shared or self._skips_shared):
-            self._has_shared = True
-            for group in self.shared:
-                self.params.extend(_shared_options(group))
+        """Return all parameters."""
         return [skip_validation(parameter) for parameter in super().get_params(ctx)]  # type: ignore[misc]
 
 
-class Command(_WithShared, TyperCommand):
+class Command(_CommandBase, TyperCommand):
     """A command of the registry."""
 
     def parse_args(self, ctx: Any, args: list[str]) -> Any:
@@ -136,7 +118,7 @@ def _name_package_in_hint(error: PkgUpdateError, arguments: Mapping[str, Any]) -
             fill_in(error, *split_target(str(named[0])))
 
 
-class LazyGroup(_WithShared, TyperGroup):
+class LazyGroup(_CommandBase, TyperGroup):
     """A group whose commands are those of the registry under `prefix`."""
 
     prefix = ""
@@ -205,7 +187,10 @@ def _build_group(prefix: str, help_text: str) -> Any:
     )
     replace_bash_script()
     app.callback()(_root_callback if not prefix else _require_command)
-    return typer.main.get_command(app)
+    group = typer.main.get_command(app)
+    if not prefix:
+        group.params.extend(_shared_options("common"))
+    return group
 
 
 def _print_version(wanted: bool) -> None:
@@ -233,22 +218,26 @@ def _require_command(context: typer.Context) -> None:
         raise typer.Exit(2)
 
 
+@cache
 def _build_command(name: str) -> Any:
     """Build a command from its function, with the options that it shares with others."""
     entry = COMMANDS[name]
     command = _build_click_command(_import_function(entry.target), name.split(" ")[-1])
-    command.shared = (*entry.options, "common")
+    for group in (*entry.options, "common"):
+        command.params.extend(_shared_options(group))
     return command
 
 
-def _shared_options(group: str) -> Iterator[Any]:
-    """Yield a group of shared options. Its function's docstring is the heading in the help."""
+@cache
+def _shared_options(group: str) -> tuple[Any, ...]:
+    """Return a group of shared options. Its function's docstring is the heading in the help."""
     module = "source_options" if group == "source" else "options"
     function = _import_function(f"pkgupdate.cli.{module}:{group}_options")
-    for parameter in _build_click_command(function, group).params:
-        if not parameter.expose_value:
-            parameter.rich_help_panel = (function.__doc__ or "").rstrip(".")
-            yield parameter
+    parameters = _build_click_command(function, group).params
+    options = tuple(parameter for parameter in parameters if not parameter.expose_value)
+    for option in options:
+        option.rich_help_panel = (function.__doc__ or "").rstrip(".")
+    return options
 
 
 def _import_function(target: str) -> Callable[..., None]:
@@ -257,7 +246,6 @@ def _import_function(target: str) -> Callable[..., None]:
     return loaded
 
 
-@cache
 def _build_click_command(function: Callable[..., None], name: str) -> Any:
     app = typer.Typer(rich_markup_mode=None, add_completion=False, context_settings=_CONTEXT)
     app.command(name, cls=Command)(function)
