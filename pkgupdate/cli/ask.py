@@ -18,6 +18,8 @@ from itertools import dropwhile
 from pathlib import Path
 from typing import Final, NamedTuple, Protocol, TypeVar
 
+from rich.text import Text
+
 from pkgupdate.advice import command
 from pkgupdate.cli import console
 from pkgupdate.document.values import MaybeValue, Missing
@@ -40,7 +42,6 @@ from pkgupdate.report.display import as_yaml, count, divide_width, shorten_middl
 from pkgupdate.report.fitting import Page
 from pkgupdate.report.message import format_location
 from pkgupdate.report.report import Item, ItemCache
-from pkgupdate.report.styled import Text
 from pkgupdate.report.text import collision_heading, value_rows
 from pkgupdate.review.answers import (
     advice_to_protect_list,

@@ -8,6 +8,8 @@ from functools import partial
 from pathlib import Path
 from typing import Final
 
+from rich.text import Text
+
 from pkgupdate.cli.ask import (
     Dialog,
     Outcome,
@@ -24,7 +26,6 @@ from pkgupdate.merge.policy import Target
 from pkgupdate.report.brief import Names, short_field_name
 from pkgupdate.report.fitting import Page
 from pkgupdate.report.report import Item, ItemCache
-from pkgupdate.report.styled import Text
 from pkgupdate.report.text import VALUES, decision_lines
 from pkgupdate.review.answers import initial_edit_value
 from pkgupdate.review.questions import Question, questions_about

@@ -7,6 +7,8 @@ from collections import Counter, defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import TYPE_CHECKING, Final
 
+from rich.text import Text
+
 from pkgupdate.bot.states import UpdateState
 from pkgupdate.field_paths import Path as FieldPath
 from pkgupdate.field_paths import format_path
@@ -17,7 +19,6 @@ from pkgupdate.report.brief import Names
 from pkgupdate.report.display import align_columns, count, fit_table
 from pkgupdate.report.fitting import Page
 from pkgupdate.report.report import NAMES, short_ref
-from pkgupdate.report.styled import Text
 from pkgupdate.report.text import collision_block, render_text_details, warning_lines
 from pkgupdate.secrets.printable import printable
 from pkgupdate.util.listing import abbreviate_names

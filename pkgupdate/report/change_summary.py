@@ -5,6 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from typing import Final
 
+from rich.text import Text
+
 from pkgupdate.merge.decisions import Kind, Rule
 from pkgupdate.package.model.side_files import is_documentation_or_test
 from pkgupdate.report.applied import applied_title
@@ -14,7 +16,6 @@ from pkgupdate.report.fitting import Page
 from pkgupdate.report.image_inventory import image_set_changes
 from pkgupdate.report.notation import PLAIN, PLAIN_WITH_VALUES
 from pkgupdate.report.report import Report
-from pkgupdate.report.styled import Text
 from pkgupdate.report.topic_lines import render_topics
 from pkgupdate.report.topics import summarize_by_topic
 from pkgupdate.secrets.printable import printable

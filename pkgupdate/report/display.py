@@ -9,6 +9,8 @@ from contextlib import suppress
 from itertools import combinations, groupby, takewhile, zip_longest
 from unicodedata import combining, is_normalized
 
+from rich.cells import cell_len
+
 from pkgupdate.document.alignment import align
 from pkgupdate.document.geometry import SpliceError
 from pkgupdate.document.values import (
@@ -28,7 +30,6 @@ from pkgupdate.report.images import (
     split_at_changed_images,
     versions_of_one_image,
 )
-from pkgupdate.report.styled import cell_len
 from pkgupdate.secrets.printable import printable
 from pkgupdate.util.lines import plain_lines
 from pkgupdate.util.regex import regex

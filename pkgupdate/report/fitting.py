@@ -3,13 +3,13 @@
 from __future__ import annotations
 
 import io
-from bisect import bisect
 from collections.abc import Iterable, Iterator
 from functools import cached_property
-from itertools import pairwise
 from typing import TYPE_CHECKING, Final
 
-from pkgupdate.report.styled import StyleSpan, Text, cell_len
+from rich.cells import cell_len
+from rich.text import Text
+
 from pkgupdate.util.lines import indent_width
 from pkgupdate.util.regex import regex
 
@@ -64,23 +64,16 @@ class Page:
             return
         rest = max(self.width - indent, _SHORTEST)
         cuts = list(_line_breaks(line.plain, words, max(self.width, 1), rest))
-        parts = [Text(line.plain, line.style) for _ in range(len(cuts) + 1)]
-        for span in line.spans:  # a list of thousands of names has as many spans
-            for part in parts[bisect(cuts, span.start) : bisect(cuts, span.end) + 1]:
-                part.spans.append(span)
-        for number, (start, end) in enumerate(pairwise([0, *cuts, len(line.plain)])):
-            part = parts[number].trimmed_slice(start, end)
+        for number, part in enumerate(line.divide(cuts)):
+            part.rstrip()
             yield Text(" " * indent) + part if number else part
 
     def render_line(self, line: Text) -> str:
         """Render a line, with colour codes if enabled."""
         if not self.color:
             return line.plain
-        from rich import text
-
-        styled = text.Text(line.plain, line.style, spans=[text.Span(*s) for s in line.spans])
         with self._rich_console.capture() as capture:
-            self._rich_console.print(styled, soft_wrap=True, end="")
+            self._rich_console.print(line, soft_wrap=True, end="")
         return capture.get()
 
     def wrap_colored_line(self, line: str) -> str:
@@ -88,7 +81,7 @@ class Page:
         if len(line) <= self.width:
             return line
         indent = indent_width(line) + 4
-        return "\n".join(map(self.render_line, self.wrap(_from_ansi(line), indent, COPIED)))
+        return "\n".join(map(self.render_line, self.wrap(Text.from_ansi(line), indent, COPIED)))
 
     def title(self, text: str) -> str:
         """Render text in bold."""
@@ -99,13 +92,6 @@ class Page:
         listed = [list(block) for block in blocks]
         texts = (Text.assemble(*(p for line in b for p in (line, "\n"))) for b in listed if b)
         return "\n".join(map(self.render_line, texts)) or "\n"
-
-
-def _from_ansi(line: str) -> Text:
-    from rich import text
-
-    parsed = text.Text.from_ansi(line)
-    return Text(parsed.plain, spans=(StyleSpan(*span) for span in parsed.spans))
 
 
 def _joints(text: str, first: int, last: int, word_end: int) -> set[int]:

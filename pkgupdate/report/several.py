@@ -11,6 +11,8 @@ from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 from typing import Any, Final, NamedTuple, TypeAlias
 
+from rich.text import Text
+
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.field_paths import Path
 from pkgupdate.kptfile import is_kptfile
@@ -38,7 +40,6 @@ from pkgupdate.report.sections.choices import render_choices
 from pkgupdate.report.sections.collisions import revise_collisions_hint
 from pkgupdate.report.sections.summary import render_verdict
 from pkgupdate.report.short_text import render_short_body, where_to_find_more
-from pkgupdate.report.styled import Text
 from pkgupdate.report.text import BY_VERBOSE, render_text_details
 from pkgupdate.report.verdict import (
     closing_words,

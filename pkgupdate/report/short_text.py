@@ -9,6 +9,9 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Iterable, Iterator
 
+from rich.cells import cell_len
+from rich.text import Text
+
 from pkgupdate.merge.decisions import Kind
 from pkgupdate.report import text
 from pkgupdate.report.brief import Names
@@ -17,7 +20,6 @@ from pkgupdate.report.effects import classify_changes
 from pkgupdate.report.fitting import COPIED, WIDTH, Page
 from pkgupdate.report.kept_edits import describe_edit, kept_edits
 from pkgupdate.report.report import Report, package_lines, release_notes_lines
-from pkgupdate.report.styled import Text, cell_len
 from pkgupdate.report.verdict import (
     has_verdict,
     needs_action,

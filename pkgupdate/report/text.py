@@ -10,6 +10,9 @@ from functools import partial
 from itertools import chain
 from typing import Final
 
+from rich.cells import cell_len
+from rich.text import Text
+
 from pkgupdate.document.values import MISSING
 from pkgupdate.merge.decisions import Decision, Kind, Rule
 from pkgupdate.merge.warnings import MergeWarning
@@ -68,7 +71,6 @@ from pkgupdate.report.report import (
     status_letter,
     step_text,
 )
-from pkgupdate.report.styled import Text, cell_len
 from pkgupdate.report.verdict import (
     closing_words,
     decide_verdict,
@@ -478,7 +480,7 @@ def _append_words(lines: Iterable[Text], words: Text, page: Page) -> list[Text]:
     *others, last = lines
     if cell_len(last.plain) + cell_len(words.plain) <= page.width:
         return [*others, last + words]
-    return [*others, last, *page.wrap(words.trimmed_slice(1, len(words.plain)))]
+    return [*others, last, *page.wrap(words[1:])]
 
 
 def decision_lines(item: Item, names: Names, page: Page, *, is_dense: bool) -> Iterator[Text]:

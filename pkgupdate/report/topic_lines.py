@@ -9,11 +9,12 @@ from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from typing import Final, NamedTuple
 
+from rich.text import Text
+
 from pkgupdate.report.entries import Topic
 from pkgupdate.report.fitting import Page
 from pkgupdate.report.notation import PLAIN, Phrase
 from pkgupdate.report.phrases import join_phrases
-from pkgupdate.report.styled import Text
 from pkgupdate.report.topics import TopicRow, TopicSummary
 from pkgupdate.util.regex import regex
 

@@ -8,7 +8,8 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import Final
 
-from pkgupdate.report.styled import Text
+from rich.text import Text
+
 from pkgupdate.verdict.decide import CLEAN, REVIEW, UpdateVerdict
 
 VERDICT_STYLES: Final = {CLEAN: "bold green", REVIEW: "bold yellow"}

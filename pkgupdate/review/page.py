@@ -21,11 +21,11 @@ from pkgupdate.errors import UsageError, install_hint
 
 if TYPE_CHECKING:
     from jinja2 import Environment
+    from rich.text import Text
 
     from pkgupdate.inspect.compared_versions import ComparedVersions, DiffType
     from pkgupdate.merge.warnings import MergeWarning
     from pkgupdate.report.report import PackageReport, Report
-    from pkgupdate.report.styled import Text
     from pkgupdate.review.content import SectionContent
     from pkgupdate.review.sections import ReviewSection
 

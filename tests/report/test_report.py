@@ -9,6 +9,7 @@ from itertools import pairwise
 import jsonschema
 import pytest
 import yaml
+from rich.text import Text
 
 from pkgupdate import merge_package
 from pkgupdate.document.document import Document
@@ -26,7 +27,6 @@ from pkgupdate.report.display import as_yaml, cut_at_same_offsets, one_line, wit
 from pkgupdate.report.fitting import COPIED, Page
 from pkgupdate.report.markdown import render_markdown
 from pkgupdate.report.report import Item, Report, StepLine, make_report
-from pkgupdate.report.styled import Text
 from pkgupdate.report.text import collision_block, render_text
 from pkgupdate.report.unified import render_diff
 from pkgupdate.verdict.notes import NamedNote, Note

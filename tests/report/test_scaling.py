@@ -1,6 +1,7 @@
 """The work of an update and its report is proportional to its warnings, collisions and CRDs."""
 
 import pytest
+from rich.text import Text
 
 from pkgupdate.document.parse import MAX_DEPTH
 from pkgupdate.document.stream import Stream
@@ -8,7 +9,6 @@ from pkgupdate.errors import DocumentError
 from pkgupdate.report import effects, entries
 from pkgupdate.report.fitting import Page
 from pkgupdate.report.report import make_report
-from pkgupdate.report.styled import Text
 from pkgupdate.report.text import render_text
 from pkgupdate.secrets import credentials
 from pkgupdate.secrets.printable import redact

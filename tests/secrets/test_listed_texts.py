@@ -9,11 +9,11 @@ import yaml
 from hypothesis import given
 from hypothesis import strategies as st
 from markdown_it import MarkdownIt
+from rich.text import Text
 
 from pkgupdate.report.display import excerpt_at_position, one_line
 from pkgupdate.report.fitting import Page
 from pkgupdate.report.markup import escape, escape_html, escape_name, fold, inline_code
-from pkgupdate.report.styled import Text
 from pkgupdate.secrets.listed_texts import ListedTexts
 from pkgupdate.secrets.printable import printable
 
