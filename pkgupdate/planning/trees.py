@@ -185,10 +185,10 @@ class Workspace:
         path = path_in(directory, KPTFILE)
         return read_kptfile(self.read(path), path)
 
-    @property
+    @cached_property
     def on_disk(self) -> Tree:
         """The package before any planned change."""
-        return self._base
+        return self._view("", {})
 
     def read_from_disk(self, path: str) -> bytes | None:
         """Return a file's content before any planned change; None if it did not exist."""
@@ -237,8 +237,11 @@ class Workspace:
 
     def tree(self, directory: str) -> Tree:
         """Return the files in a directory as planned so far; an empty name means the root."""
+        return self._view(directory, dict(self._planned))
+
+    def _view(self, directory: str, planned: dict[str, FileState | None]) -> Tree:
         snapshot = Workspace(self._base)
-        snapshot._planned, snapshot._contents = dict(self._planned), self._contents
+        snapshot._planned, snapshot._contents = planned, self._contents
         return _Subtree(snapshot, f"{directory}/" if directory else "")
 
     def changes(self) -> list[FileChange]:

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import html
 from collections.abc import Iterable, Iterator, Sequence
 
 from pkgupdate.secrets.printable import printable
@@ -80,4 +79,6 @@ def escape_prose(text: str) -> str:
 
 def escape_html(text: str) -> str:
     """Escape text for an HTML element such as `<summary>`, where Markdown escapes do not work."""
+    import html
+
     return _LINKS.sub(r"\g<0>&#8203;", html.escape(printable(text), quote=False))

@@ -39,10 +39,16 @@ class Limits:
 
 LIMITS = Limits()
 
+_USUAL_FILE_SIZE = 64 << 10
+
 
 def read_limited(file: BinaryIO, name: str) -> bytes:
     """Read a file or pipe. Raises PkgUpdateError `too-large` as soon as it exceeds the limit."""
-    content = file.read(LIMITS.max_file_size + 1)
+    # A read allocates all that it asks for, which takes longer than reading a usual file.
+    content = file.read(_USUAL_FILE_SIZE)
+    check_size_limit(len(content), name)
+    if len(content) == _USUAL_FILE_SIZE:
+        content += file.read(LIMITS.max_file_size + 1 - len(content))
     check_size_limit(len(content), name)
     return content
 
