@@ -296,17 +296,14 @@ def _add_builds(
     if not report:
         return None
     # A build sees the overlays' patches, so it may clear a warning about the files, or add one.
-    for package in plan.packages:
-        package.warnings = [
-            w for w in package.warnings if w.below(package.directory) in report.warnings
-        ]
+    plan.withdraw(warnings=lambda warning: warning not in report.warnings)
     plan.packages[0].warnings += [w for w in report.warnings if w not in planned.warnings]
     plan.notes += report.notes
     if report.users is None:  # only the searches found something
         return None
     # The note only lists the users of a changed CRD; a warning says which of them break.
     if any(warning.check == "schema-violation" for warning in report.warnings):
-        plan.notes = [note for note in plan.notes if note.name is not Note.CRD_USERS]
+        plan.withdraw(notes=lambda note: note.name is Note.CRD_USERS)
     of_builds = report.review_reasons
     of_files = plan.review_reasons
     if report.renders:

@@ -37,6 +37,8 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Iterable, Iterator
 from enum import Enum, auto
+from functools import partial
+from operator import eq
 from typing import Final, NamedTuple
 
 from pkgupdate.builds.deployed import Deployed, Deployment, ResourceChange, Use, parsed_resource
@@ -106,7 +108,7 @@ def compare_with_earlier_stages(
             old, new = before.files(), after.files()
         update = LaterStageUpdate(old, new, after.use, package.has_new_rules)
         name = printable(package.directory)
-        plan.notes = [note for note in plan.notes if note != NOT_COMPARED.in_package(name)]
+        plan.withdraw(notes=partial(eq, NOT_COMPARED.in_package(name)))
         plan.notes += (note.in_package(name) for note in _notes(promotion, update))
 
 

@@ -116,8 +116,7 @@ class LastRender:
         if self._plan.skipped_functions:
             advise_on_pending_render(self._plan, _RENDER_ELSEWHERE)
         elif self._plan.is_rendered:
-            for package in self._plan.packages:
-                package.warnings = [w for w in package.warnings if w.check != PENDING_CHECK]
+            self._plan.withdraw(warnings=lambda warning: warning.check == PENDING_CHECK)
         if self._log.sides:
             stale = self._merge.stale_fields(result, self._render.mirrors)
             self._warn([field.warning(CHECK) for field in stale])
@@ -207,9 +206,7 @@ class LastRender:
         def is_outdated(warning: MergeWarning) -> bool:
             return (warning.check == _REMOVAL or warning in of_merges) and warning not in final
 
-        for package in self._plan.packages:
-            directory = package.directory
-            package.warnings = [w for w in package.warnings if not is_outdated(w.below(directory))]
+        self._plan.withdraw(warnings=is_outdated)
         known = of_merges.union(self._plan.warnings)
         self._plan.packages[0].warnings += (warning for warning in final if warning not in known)
 

@@ -229,13 +229,13 @@ def report_outer_pipelines(
     if not (warnings or untried):
         return
 
+    plan.withdraw(warnings=outer.is_undone_by_render)
     # The other overwritten values are hand edits, or the output of a step that was not tried.
     if_output = f"If a parent package's step wrote it, only run `{outer.render_command}`."
     for package in plan.packages:
         package.warnings = [
             warning._replace(hint=warning.hint.replace(OVERWRITTEN, f"{if_output} {OVERWRITTEN}"))
             for warning in package.warnings
-            if not outer.is_undone_by_render(warning.below(package.directory))
         ]
     objects = outer.lasting_objects(plan.found.objects, is_certain=not untried)
     plan.found = replace(plan.found, objects=objects)
