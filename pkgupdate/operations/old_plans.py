@@ -17,12 +17,14 @@ from pkgupdate.planning.private.moves import moves_of
 from pkgupdate.planning.private.staging import decide_without_inputs
 from pkgupdate.planning.record import Staging
 from pkgupdate.references.rbac import PolicyRule
+from pkgupdate.report.record_json import note_names_json
 from pkgupdate.report.report import Item, Report
 from pkgupdate.report.verdict import decide_verdict
 from pkgupdate.settings.policy_file import policy_path, read_policy_files
 from pkgupdate.util.package_site import is_package
 from pkgupdate.util.regex import regex
 from pkgupdate.verdict.decide import Reason, UpdateVerdict
+from pkgupdate.verdict.notes import NamedNote, Note
 from pkgupdate.verdict.reasons import ReasonName, not_checked
 from pkgupdate.verdict.versions import VersionStep
 
@@ -49,12 +51,15 @@ def violates_parent_policy(folder: Path, changes: Sequence[FileChange]) -> bool:
     return any(place.rule is Rule.PROTECTED for d in merge.decisions for place in d.places)
 
 
-def with_secret_texts(data: Mapping[str, Any]) -> Mapping[str, Any]:
-    """Complete a plan of 0.13.0. It has only the private texts, of which any may be a secret."""
-    facts = data.get("facts", {})
-    if "private_texts" not in facts:
-        return data
-    return {**data, "facts": {"secret_texts": facts["private_texts"], **facts}}
+def with_current_facts(data: Mapping[str, Any]) -> Mapping[str, Any]:
+    """Give a stored plan the `facts` that `read_report` expects, as far as its data has them."""
+    unnamed_notes = [NamedNote(Note.STORED, text) for text in data.get("notes", ())]
+    facts = dict(data.get("facts", {"note_names": note_names_json(tuple(unnamed_notes))}))
+    if "verdict" in data:
+        facts.setdefault("reasons", data["verdict"]["reasons"])
+    if "private_texts" in facts:  # 0.13.0 stored only these, of which any may be a secret
+        facts.setdefault("secret_texts", facts["private_texts"])
+    return {**data, "facts": facts}
 
 
 def with_recovered_facts(report: Report, data: Mapping[str, Any]) -> Report:

@@ -22,8 +22,8 @@ from pkgupdate.kptfile import KPTFILE
 from pkgupdate.operations.old_plans import (
     folder_of_first_release,
     violates_parent_policy,
+    with_current_facts,
     with_recovered_facts,
-    with_secret_texts,
     with_staging,
 )
 from pkgupdate.operations.target import default_plan_path, enclosing_package
@@ -187,7 +187,7 @@ def _parse_stored_plan(path: Path, data: dict[str, Any], root: Path | None) -> S
     directory = path_in_repository(folder)
     masks = local_masks(Checkout(folder), changes=changes)
     report = read_report(
-        with_secret_texts(data), changes, command="plan", directory=directory, on_disk=masks
+        with_current_facts(data), changes, command="plan", directory=directory, on_disk=masks
     )
     report = replace(report, shares_folder=bool(site_on_disk(folder).file))
     report = with_staging(with_recovered_facts(report, data), folder)

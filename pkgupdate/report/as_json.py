@@ -93,15 +93,15 @@ def read_report(
     if not data["packages"]:
         raise ValueError("it has no packages")
     record = replace(read_record(UpdateRecord, data), changes=tuple(changes), directory=directory)
-    if "facts" in data:
-        record = replace(record, notes=read_note_names(record.notes, data["facts"]["note_names"]))
+    facts = data["facts"]
+    record = replace(record, notes=read_note_names(record.notes, facts["note_names"]))
     record = replace(record, masks=completed_masks(data, changes, on_disk))
     items = tuple(map(read_decision, data["decisions"]))
     report = Report(command, **vars(record), items=items, dry_run=True)
-    if "verdict" not in data:
+    if "reasons" not in facts:
         return report
-    stored = data.get("facts", {}).get("reasons", data["verdict"]["reasons"])
-    return replace(report, stored_verdict=UpdateVerdict(read_value(tuple[Reason, ...], stored)))
+    reasons = read_value(tuple[Reason, ...], facts["reasons"])
+    return replace(report, stored_verdict=UpdateVerdict(reasons))
 
 
 def error_json(error: PkgUpdateError | None) -> dict[str, str] | None:

@@ -118,7 +118,7 @@ def _styled_pieces(line: Text) -> StyledLine:
             line.style,
             *(span.style for span in line.spans if span.start <= start < span.end),
         ]
-        pieces.append((line.plain[start:end], " ".join(filter(None, styles))))
+        pieces.append((line.plain[start:end], " ".join(str(style) for style in styles if style)))
     return pieces
 
 

@@ -6,7 +6,7 @@ from dataclasses import replace
 import pytest
 
 from pkgupdate.merge.warnings import MergeWarning
-from pkgupdate.operations.old_plans import with_recovered_facts
+from pkgupdate.operations.old_plans import with_current_facts, with_recovered_facts
 from pkgupdate.package.checks.privileges import privileges_of_changes
 from pkgupdate.report.as_json import read_report, report_json
 from pkgupdate.report.markdown import render_markdown
@@ -55,7 +55,8 @@ def stored(report):
 
 
 def read(data, report):
-    loaded = read_report(data, report.changes, command="update", directory=report.directory)
+    current = with_current_facts(data)
+    loaded = read_report(current, report.changes, command="update", directory=report.directory)
     return replace(with_recovered_facts(loaded, data), dry_run=False)
 
 
