@@ -8,6 +8,7 @@ from __future__ import annotations
 import re
 from typing import Any, Final
 
+from pkgupdate.cli.second_ways import is_in_help, without_second_values
 from pkgupdate.settings.table import SETTINGS
 
 EXAMPLES: Final[dict[str, tuple[tuple[str, str], ...]]] = {
@@ -38,9 +39,8 @@ EXAMPLES: Final[dict[str, tuple[tuple[str, str], ...]]] = {
         ("plan show plan.json --format diff", "show its diff"),
     ),
     "review": (
-        ("review shop --last", "revisit the collisions of the last update"),
         ("review shop@v2", "review the update before applying it"),
-        ("review shop@v2 --on-conflict ask", "require an answer to every collision"),
+        ("review plan.json", "review a saved plan"),
     ),
     "apply": (
         ("apply plan.json --dry-run", "preview the plan"),
@@ -268,12 +268,15 @@ def write_examples(name: str, formatter: Any) -> None:
 def write_options(command: Any, context: Any, formatter: Any) -> None:
     """Write the arguments, then one section per option group."""
     sections: dict[str, list[tuple[str, str]]] = {"Arguments": [], "Options": []}
+    command_name = context.command_path.partition(" ")[2]
     for parameter in _in_help_order(command.get_params(context)):
+        if not is_in_help(command_name, parameter.opts[0], is_shared=not parameter.expose_value):
+            continue
         record = parameter.get_help_record(context)
         if not record or (command.is_brief and not _is_common_option(parameter)):
             continue
         title = _EVERYWHERE if parameter.name == "help" else parameter.rich_help_panel
-        name, text = format_parameter(parameter, context), record[1]
+        name, text = without_second_values(format_parameter(parameter, context)), record[1]
         if command.is_brief:
             title, name = "", name.replace("[no-]", "")
             text = re.sub(r"(?<=\.) +[A-Z[].*", "", text)
@@ -289,7 +292,7 @@ def write_options(command: Any, context: Any, formatter: Any) -> None:
                 formatter.write_dl([(f"{n:{column}}", text) for n, text in rows], col_max=column)
     if command.is_brief:
         formatter.write_paragraph()
-        formatter.write_text(f"`{context.command_path} --help` lists everything.")
+        formatter.write_text(f"`{context.command_path} --help` lists more.")
     elif sum(map(len, sections.values())) > _LONG_PAGE:  # the end is what stays on the screen
         formatter.write_paragraph()
         formatter.write_text(f"`{context.command_path} -h` lists only the common options.")

@@ -146,7 +146,7 @@ def policy_options(
             "Who wins a collision. With `rules` (the default), upstream wins if both sides edited, "
             "also in the Kptfile's pipeline; local wins in Secrets, config files and setters "
             "files, or if one side deleted. "
-            "`fail` writes nothing; `ask` prompts.",
+            "`fail` writes nothing.",
         ),
     ] = None,
     protect: Annotated[
@@ -325,7 +325,7 @@ def version_options(
         str | None,
         _declare_flag(
             "--range",
-            "latest or major, minor, patch, kptfile, or a constraint such as ^1.",
+            "latest, minor, patch, kptfile, or a constraint such as ^1.",
             metavar="RANGE",
             callback=_store_parsed,
         ),

@@ -180,6 +180,6 @@ SECTIONS: dict[str, tuple[str, ...]] = {
     "Merge in Git": ("git", "check", "resolve"),
     "Run KRM functions": ("render", "eval", "fn"),
     "Work on files and resources": ("init", "merge", "patch", "match"),
-    "More": ("explain", "help", "cache"),
+    "More": ("explain", "cache"),
 }
-"""The commands that `pkgupdate --help` lists. The others are called by Git."""
+"""The commands that `pkgupdate --help` lists. The others are Git's, or second ways."""

@@ -34,7 +34,7 @@ def bot(
         typer.Option(
             "--range",
             metavar="RANGE",
-            help="latest or major, minor, patch, kptfile, or a constraint such as ^1.",
+            help="latest, minor, patch, kptfile, or a constraint such as ^1.",
         ),
     ] = "",
     auto_merge: Annotated[

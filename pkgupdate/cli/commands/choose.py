@@ -69,7 +69,7 @@ def choose(
 
     Prompts for new answers, unless an option such as --on-conflict or --protect supplies them.
     Without a terminal or such an option, it only lists the collisions. Your later edits are kept.
-    The update is repeated with its own options, such as --render and --scope. One that was
+    The update is repeated with its own options, such as --render and --where. One that was
     committed elsewhere, such as in CI, is rebuilt from Git history: add --render if it had that.
     """
     root = enclosing_package(package)
