@@ -207,7 +207,9 @@ class ChartCheck:
         if defaults and self._update.upstream and old.release == new.release:
             upstream = ChartCopy(render.chart, new.chart.files, self._update.upstream)
             own = own_scalars(old, original.files) & own_scalars(new, upstream.files)
-            lost = lost_overrides(render, defaults, renderer.with_defaults(upstream) or (), own)
+            new_defaults = renderer.with_defaults(upstream) or ()
+            versions = old.chart.version, new.chart.version
+            lost = lost_overrides(render, defaults, new_defaults, own, versions)
             results.warnings += (shown_finding(warning, render) for warning in lost)
 
         def unedited(template: str) -> list[Manifest]:

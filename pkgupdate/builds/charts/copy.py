@@ -60,6 +60,11 @@ class ChartCopy:
             elif file:
                 self.files[name] = file.content
 
+    @property
+    def version(self) -> str:
+        """The `version` in `Chart.yaml`."""
+        return str(load_values(self.files.get(CHART_FILE, b"")).get("version", ""))
+
     @cached_property
     def dependencies(self) -> list[Any]:
         """The entries of the chart's own list."""

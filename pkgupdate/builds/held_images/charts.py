@@ -28,10 +28,12 @@ from pkgupdate.builds.held_images.containers import Container
 from pkgupdate.builds.held_images.findings import HeldImage
 from pkgupdate.builds.held_images.package import PackageFiles
 from pkgupdate.builds.held_images.remedies import replace_value, replace_version
+from pkgupdate.builds.held_images.rule import Held
 from pkgupdate.builds.held_images.versions import (
     Raise,
     has_arrived,
     keeps_version,
+    tag_of,
 )
 from pkgupdate.builds.usage import Reader
 from pkgupdate.document.encoding import file_text
@@ -86,7 +88,8 @@ class _Chart:
             running = [c for c in rendered.kept if comes_from(c.image, pin.image)]
             explained.update(running)
             if held := list(filter(rendered.may_be_held, running)):
-                finding = self._pinned_value(use, pin, held[0].image, raised)
+                wanted = _as_rendered(raised, pin, rendered.held.get(held[0]))
+                finding = self._pinned_value(use, pin, held[0].image, wanted)
                 yield finding._replace(containers=tuple(container.place for container in held))
         for container, found in rendered.held.items():
             if container not in explained:
@@ -153,6 +156,14 @@ class _Chart:
             remedy=remedy,
             is_private=use.is_private or has_secret,
         )
+
+
+def _as_rendered(raised: Raise, pin: ChartImage, held: Held | None) -> Raise:
+    """A template may put `v` before `appVersion`, but use a pinned tag as it is."""
+    if held is None or held.container.image.tag != pin.image.tag:
+        return raised
+    with_prefix = Raise(*(image._replace(tag=f":v{tag_of(image)}") for image in raised))
+    return with_prefix if with_prefix.new.tag == held.missed.images.new.tag else raised
 
 
 def _images_of(release: Release, chart: ChartDefaults) -> dict[Keys, ChartImage]:
