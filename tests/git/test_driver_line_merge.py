@@ -1,6 +1,5 @@
 """The driver keeps Git's clean merge if it is sound, and never bypasses protection."""
 
-from itertools import permutations, starmap
 from pathlib import Path
 
 import pytest
@@ -264,32 +263,3 @@ def test_an_entry_follows_a_respelled_list_although_the_lines_merge():
     theirs = "patches:\n- path: size.yaml\n# more patches\n"
     status, text = drive(base, theirs, f"{base}- own.yaml\n", "shop/kustomization.yaml")
     assert (status, text) == (0, f"{theirs}- path: own.yaml\n")
-
-
-def similar_pod(name: str, memory: str) -> str:
-    head = f"---\napiVersion: v1\nkind: Pod\nmetadata:\n  name: {name}\nspec:\n  containers:\n"
-    return head + similar_container("main", memory)
-
-
-def similar_container(name: str, memory: str) -> str:
-    return (
-        f"    - name: {name}\n      stdin: true\n      tty: true\n      resources:\n"
-        f"        limits:\n          memory: {memory}\n          cpu: 1\n      workingDir: /app\n"
-    )
-
-
-@pytest.mark.parametrize("order", list(permutations("abc"))[1:], ids="".join)
-@pytest.mark.parametrize("edited", "abc")
-@pytest.mark.parametrize("level", ["documents", "containers"])
-def test_an_edit_stays_with_its_owner_if_the_other_branch_reorders_similar_ones(
-    order, edited, level
-):
-    def text(names, larger=""):
-        sizes = [(name, "2Gi" if name == larger else "1Gi") for name in names]
-        if level == "documents":
-            return "".join(starmap(similar_pod, sizes))
-        head = "apiVersion: v1\nkind: Pod\nmetadata:\n  name: web\nspec:\n  containers:\n"
-        return head + "".join(starmap(similar_container, sizes))
-
-    status, merged = drive(text("abc"), text(order), text("abc", edited))
-    assert (status, merged) == (0, text(order, edited))

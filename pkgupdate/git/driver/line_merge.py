@@ -17,6 +17,7 @@ from pkgupdate.document.stream import Stream
 from pkgupdate.document.values import MISSING, MaybeValue, Value, key_text
 from pkgupdate.errors import DocumentError
 from pkgupdate.git.driver.branch_merge import TwoWays, is_comment_or_order_conflict, lost_moves_in
+from pkgupdate.git.driver.misplaced_edits import count_misplaced
 from pkgupdate.kptfile.kptfile import STATUS, without_fields
 from pkgupdate.merge.decisions import Decision, Kind, Rule, Subject
 from pkgupdate.merge.match import cli_flags
@@ -49,7 +50,7 @@ def is_safe_line_merge(text: str, texts: Sides[str], merged: TwoWays, path: str)
         original = parse_documents(texts.original)
         renamed = {d.resource for d in edits_placed_only_by_git(merged.decisions) if d.is_whole}
         # The edit of a resource that one branch replaced may be in one that existed before.
-        if _count_disputed(result, Sides(original, *structural)) > len(renamed):
+        if count_misplaced(result, Sides(original, *structural)) > len(renamed):
             return False
         if renamed and renamed & _subject_or_tenant_resources(original):
             return False
@@ -58,38 +59,6 @@ def is_safe_line_merge(text: str, texts: Sides[str], merged: TwoWays, path: str)
     except DocumentError:  # acceptable only if it was invalid before, and just whitespace differs
         is_same = text.split() == merged.local.split() == merged.upstream.split()
         return is_same and not _is_valid_yaml(merged.local)
-
-
-def _count_disputed(by_lines: list[Document], structural: Sides[list[Document]]) -> int:
-    """Count the resources that merge without a collision, but differ in Git's result.
-
-    If one branch reorders similar Deployments or containers, a diff may read that as renames. The
-    other branch's edit then stays on its line, which now belongs to a different one.
-    """
-    result = _values_by_resource(by_lines)
-    original, one_wins, other_wins = map(_values_by_resource, structural)
-    settled = (name for name in original if one_wins.get(name) == other_wins.get(name))
-    return sum(result.get(name) != one_wins.get(name) for name in settled)
-
-
-def _values_by_resource(documents: list[Document]) -> dict[Hashable, Counter[Hashable]]:
-    """Documents that are not resources share one entry."""
-    values: dict[Hashable, Counter[Hashable]] = {}
-    for document in documents:
-        of_resource = values.setdefault(parse_identity(document.data), Counter())
-        of_resource[_without_order(document.data)] += 1
-    return values
-
-
-def _without_order(value: Value) -> Hashable:
-    """Where two branches added list items, Git's order is as good as ours. So is a repeat."""
-    if isinstance(value, dict):
-        return frozenset((key, _without_order(part)) for key, part in value.items())
-    if isinstance(value, list):
-        return frozenset(map(_without_order, value))
-    if isinstance(value, str) and (data := _data_in_string(value)):
-        return str, _without_order(data)
-    return to_hashable(value)
 
 
 def as_line_merge(text: str, texts: Sides[str], merged: TwoWays, path: str) -> TwoWays:
