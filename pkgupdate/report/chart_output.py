@@ -16,6 +16,7 @@ from functools import lru_cache
 from typing import Final
 
 from pkgupdate.builds.charts.rendered_chart import RenderedChart, is_supporting_file
+from pkgupdate.merge.decisions import Rule
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.warnings import rules_enabling_only
@@ -38,6 +39,8 @@ _ANCHOR: Final = "apiVersion: pkgupdate.dev/v1alpha1\nkind: Output\nmetadata:\n 
 """Is in both versions, so that the merge adds and removes resources instead of the whole file."""
 _UNRENDERED_FIELDS: Final = (("dependencies",), ("kubeVersion",), ("deprecated",))
 """What `Chart.yaml` says that no render shows."""
+_OWN_EDITS: Final = (Rule.CHART_VERSION, Rule.PIN)
+"""The update makes these to the team's values, so the output would pass them off as upstream's."""
 
 
 class ChartOutput:
@@ -76,7 +79,8 @@ class ChartOutput:
             is_unrendered = (
                 posixpath.basename(file) == CHART_FILE and path[:1] in _UNRENDERED_FIELDS
             )
-            return self._path_in_chart(file) is not None and not is_unrendered
+            is_raised_by_us = bool(path) and entry.decision.rule in _OWN_EDITS
+            return self._path_in_chart(file) is not None and not (is_unrendered or is_raised_by_us)
 
         others = (_with_own_topic(entry) for entry in of_files if not is_replaced(entry))
         return sorted([*self.entries, *others], key=lambda entry: entry.name.text)

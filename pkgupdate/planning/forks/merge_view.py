@@ -3,6 +3,7 @@
 the fork has                        the merge sees
 the version 1.4.0-acme.2            upstream going from 1.4.0-acme.2 to 1.4.1-acme.2
 the version 6.2.0                   upstream leaving the version alone
+a lower version and `appVersion`    the versions as they are, which collide
 a README that repeats its version   the same there
 a `Chart.lock` of its own           a change of that file on one side only
 """
@@ -14,6 +15,7 @@ from typing import Final
 
 from pkgupdate.document.encoding import decode, detect_encoding, encode
 from pkgupdate.merge.sides import Sides
+from pkgupdate.merge.versions import compare_versions
 from pkgupdate.package.tree import FileState, MemoryTree, Overlay, Tree
 from pkgupdate.planning.field_edits import field_text, with_field
 from pkgupdate.planning.forks.dependencies import LOCK_FILES, dependencies_in, listed_dependencies
@@ -36,7 +38,7 @@ def with_fork_version(sides: Sides[Tree]) -> Sides[Tree]:
         return sides
     old, new, own = (field_text(tree.read(CHART_FILE), VERSION) for tree in sides)
     result = next_fork_version(old, new, own)
-    if result is None:
+    if result is None or _may_be_older_release(sides):
         return sides
     original, upstream, local = sides
     if result == own:
@@ -47,6 +49,15 @@ def with_fork_version(sides: Sides[Tree]) -> Sides[Tree]:
         original = _with_file(original, README, edited_readme(original.read(README), old, own))
         upstream = _with_file(upstream, README, edited_readme(upstream.read(README), new, result))
     return Sides(original, upstream, local)
+
+
+def _may_be_older_release(sides: Sides[Tree]) -> bool:
+    """A chart may have moved to its repository after it was copied. Its base is then too new."""
+    original, local = sides.original.read(CHART_FILE), sides.local.read(CHART_FILE)
+    for field in (VERSION, ("appVersion",)):
+        if compare_versions(field_text(local, field), field_text(original, field), field) >= 0:
+            return False
+    return True
 
 
 def edited_readme(content: bytes, old: str, new: str) -> bytes:

@@ -15,10 +15,12 @@ from collections.abc import Iterable, Iterator, Sequence
 from functools import partial
 from typing import TYPE_CHECKING, Final
 
+from pkgupdate.builds.charts.copy import ChartCopy
 from pkgupdate.builds.charts.findings import comparison_of
 from pkgupdate.builds.charts.paths import is_template_or_crd
 from pkgupdate.builds.charts.rendered_chart import is_supporting_file
 from pkgupdate.builds.held_images.containers import containers_of
+from pkgupdate.builds.usage import reader_of_tree
 from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.kptfile import is_kptfile
 from pkgupdate.merge.decisions import Kind, Place, Rule, Subject
@@ -126,10 +128,15 @@ class ForkUpdate:
         if use.render and comparison_of(use.render).changes_data:
             return True
         inputs = list(filter(_is_read_by_helm, self._changed))
-        if use.render is None or not use.user.is_complete:
+        if use.render is None or not use.user.is_complete or self._lacks_dependencies():
             return bool(inputs)
         templates = (path for path in inputs if path.startswith("templates/"))
         return not self._builds.rendered_templates.issuperset(templates)
+
+    def _lacks_dependencies(self) -> bool:
+        """Flux downloads them, but no render here shows what they make of an update."""
+        chart = ChartCopy("", self._after.entries, reader_of_tree(self._after))
+        return bool(chart.absent_dependencies)
 
     def _has_image_with_version(self) -> bool:
         renders = [use.render for use in self._uses if use.render]
@@ -137,12 +144,19 @@ class ForkUpdate:
             templates = filter(is_template_or_crd, self._after.entries)
             texts = (decode_lenient(self._after.read(path)) for path in templates)
             return any(map(_IMAGE_WITH_VERSION.search, texts))
-        # A tag cannot have a `+`, and may equal the version by chance, but then not twice.
-        old, new = (version.partition("+")[0] for version in (self._old, self._new))
-        for render in renders:
-            if old in _image_tags(render.before) and new in _image_tags(render.after):
-                return True
+        # A tag may equal the version by chance, but then not twice.
+        for old, new in zip(_as_tags(self._old), _as_tags(self._new), strict=True):
+            if new == self._released:  # upstream has published that tag
+                continue
+            for render in renders:
+                if old in _image_tags(render.before) and new in _image_tags(render.after):
+                    return True
         return False
+
+
+def _as_tags(version: str) -> tuple[str, ...]:
+    """A tag cannot have a `+`, so a template replaces that, or cuts the version there."""
+    return version.replace("+", "_"), version.replace("+", "-"), version.partition("+")[0]
 
 
 def _image_tags(resources: Iterable[Manifest]) -> str:

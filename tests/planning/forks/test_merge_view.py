@@ -58,3 +58,16 @@ def test_a_lock_comes_whole_from_one_side(upstream, local, winner):
     files, collisions = merged(*sides)
     assert not collisions
     assert files.read("Chart.lock") == sides[winner].read("Chart.lock")
+
+
+@pytest.mark.parametrize(
+    ("own", "collides"),
+    [
+        pytest.param(chart("2.13.0", "1.9.2"), True, id="both numbers are lower"),
+        pytest.param(chart("2.13.0", "1.11.0"), False, id="only the version is lower"),
+        pytest.param(chart("7.0.0", "1.9.2"), False, id="only appVersion is lower"),
+    ],
+)
+def test_a_copy_that_may_be_older_than_its_base_gets_a_review(own, collides):
+    _, collisions = merged(chart("4.0.1", "1.11.0"), chart("4.0.2", "1.11.0"), own)
+    assert ("Chart.yaml" in collisions) is collides
