@@ -96,6 +96,12 @@ def releases_of_version(
     return _make_adapter(address, repositories).releases(version)
 
 
+def changes_of_versions(repo: str, repositories: _Repositories) -> Mapping[str, str]:
+    """Return what each version of the chart ``helm::SOURCE`` lists. Raises UpstreamError."""
+    address = SourceAddress(*repo.split("::", 1))
+    return cast("HelmSource", _make_adapter(address, repositories)).listed_changes()
+
+
 def has_other_versions(kptfile: Kptfile) -> bool:
     """Return whether a source other than Git can supply any version by its name."""
     if kptfile.source_type == "url":

@@ -43,7 +43,7 @@ def kept_edits(report: Report) -> KeptEdits:
         if item.edited_text:
             fields.append(item)
         elif is_noted and (decision.subject in COMMENTS or is_note_only(decision)):
-            others["remark under Notes", "remarks under Notes"] += 1
+            others["finding under Notes", "findings under Notes"] += 1
         elif nouns := _counted_as(decision):
             others[nouns] += 1
         else:

@@ -16,6 +16,7 @@ import yaml
 from pkgupdate import profiles
 from pkgupdate.releases.project import Release
 from pkgupdate.releases.project_tags import holds_charts
+from pkgupdate.sources.helm_index import CHANGES
 from pkgupdate.upstream.hosts import PUBLIC_SERVERS
 from pkgupdate.util.regex import regex
 
@@ -63,11 +64,14 @@ def chart_releases(source: str, metadata: Mapping[Any, Any]) -> tuple[Release, .
 
 
 def _listed_changes(metadata: Mapping[Any, Any]) -> str:
-    """Write Artifact Hub's changes, which are strings or have a `description`, as Markdown."""
     annotations = metadata.get("annotations")
     if not isinstance(annotations, dict):
         return ""
-    changes = str(annotations.get("artifacthub.io/changes") or "")
+    return changes_as_markdown(str(annotations.get(CHANGES) or ""))
+
+
+def changes_as_markdown(changes: str) -> str:
+    """Write Artifact Hub's changes, which are strings or have a `description`, as a list."""
     with suppress(yaml.YAMLError, RecursionError, KeyError):
         listed = yaml.load(changes, yaml.BaseLoader)
         texts = [c["description"] if isinstance(c, dict) else c for c in listed or ()]

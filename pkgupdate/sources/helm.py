@@ -197,6 +197,11 @@ class HelmSource:
         entry = self._listed_versions().get(version)
         return f"sha256:{entry.digest.removeprefix('sha256:')}" if entry and entry.digest else ""
 
+    def listed_changes(self) -> dict[str, str]:
+        """Return each version's `artifacthub.io/changes` in the index. A registry has none."""
+        listed = self._listed_versions().items()
+        return {version: entry.changes for version, entry in listed if entry.changes}
+
     def app_version(self, version: str) -> str:
         """Return a chart's `appVersion`. A registry has no index, so there it is a download."""
         if self._is_in_registry:

@@ -18,15 +18,20 @@ from pkgupdate.util.durations import unix_time
 
 _ENTRY_DEPTH: Final = 4
 """An entry is a map in the list of a chart, in the map `entries`, in the document."""
+CHANGES: Final = "artifacthub.io/changes"
 
 
 class IndexEntry(NamedTuple):
-    """One version of a chart. created: Unix time; 0 if it is unknown. digest: of the archive."""
+    """One version of a chart.
+
+    created: Unix time; 0 if it is unknown. digest: of the archive. changes: that annotation.
+    """
 
     created: int
     digest: str
     is_deprecated: bool
     app_version: str = ""
+    changes: str = ""
 
 
 ChartVersions = Mapping[str, IndexEntry]
@@ -40,8 +45,9 @@ def read_index(index: bytes) -> Mapping[str, ChartVersions]:
             if version := fields.get("version"):
                 created = unix_time(fields.get("created", ""))
                 is_deprecated = fields.get("deprecated") == "true"
+                digest, app_version = fields.get("digest", ""), fields.get("appVersion", "")
                 charts[chart][version] = IndexEntry(
-                    created, fields.get("digest", ""), is_deprecated, fields.get("appVersion", "")
+                    created, digest, is_deprecated, app_version, fields.get(CHANGES, "")
                 )
     except yaml.YAMLError as error:
         raise UpstreamError(
@@ -68,11 +74,14 @@ def _json_entries(index: bytes) -> list[tuple[str, dict[str, str]]]:
 
 def _scalars(entry: Mapping[str, object]) -> dict[str, str]:
     texts = {key: value for key, value in entry.items() if isinstance(value, str)}
+    annotations = entry.get("annotations")
+    if isinstance(annotations, dict) and isinstance(annotations.get(CHANGES), str):
+        texts[CHANGES] = annotations[CHANGES]
     return texts | {key: "true" for key, value in entry.items() if value is True}
 
 
 def _yaml_entries(index: bytes) -> Iterator[tuple[str, dict[str, str]]]:
-    """Yield the chart's name and the scalar fields of each entry."""
+    """Yield the chart's name and the scalar fields of each entry, with its list of changes."""
     path: list[str] = []  # the key of each open collection
     is_map = [False]
     key: str | None = None
@@ -97,6 +106,6 @@ def _yaml_entries(index: bytes) -> Iterator[tuple[str, dict[str, str]]]:
             if key is None:
                 key = text if is_map[-1] else None
                 continue
-            if len(path) == _ENTRY_DEPTH:
+            if len(path) == _ENTRY_DEPTH or key == CHANGES:
                 fields[key] = text
             key = None

@@ -74,3 +74,12 @@ def test_the_events_give_what_the_whole_document_has(seed):
         name: {e["version"]: IndexEntry(0, e["digest"], False) for e in entries}
         for name, entries in charts.items()
     }
+
+
+@pytest.mark.parametrize("dump", [yaml.safe_dump, json.dumps])
+def test_each_version_has_its_own_list_of_changes(dump):
+    annotations = {"artifacthub.io/changes": "- Fix a typo\n", "version": "9"}
+    entries = [{"version": "2.0.0", "annotations": annotations}, {"version": "1.0.0"}]
+    versions = read_index(dump({"entries": {"web": entries}}).encode())["web"]
+    changes = {version: entry.changes for version, entry in versions.items()}
+    assert changes == {"2.0.0": "- Fix a typo\n", "1.0.0": ""}

@@ -65,6 +65,7 @@ def explain(
 
     sections = _read_help_sections()
     name = _slugify(name).removeprefix("error[").strip("[]:")
+    name = name.partition("/")[0]  # the entry of `not-checked` lists its causes
     if name not in sections:
         hint = did_you_mean(name, tuple(sections)) or "use the NAME from error[NAME], or `glossary`"
         raise UsageError("usage", f"no term, error, warning or rule is named {name!r}", hint=hint)

@@ -10,7 +10,7 @@ from collections import Counter, defaultdict
 from collections.abc import Hashable, Iterator
 
 from pkgupdate.document.document import Document
-from pkgupdate.document.values import Value
+from pkgupdate.document.values import Value, key_text
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.slots import to_hashable
 from pkgupdate.package.model.identity import parse_identity
@@ -42,12 +42,13 @@ def _by_resource(documents: list[Document]) -> defaultdict[Hashable, list[Value]
     return values
 
 
-def _field_paths(value: Value, parent: tuple[Hashable, ...] = ()) -> Iterator[Hashable]:
+def _field_paths(value: Value, parent: tuple[str, ...] = ()) -> Iterator[tuple[str, ...]]:
     """Yield the keys that lead to each field, without the positions in lists."""
     if isinstance(value, dict):
         for key, part in value.items():
-            yield (*parent, key)
-            yield from _field_paths(part, (*parent, key))
+            path = (*parent, key_text(key))
+            yield path
+            yield from _field_paths(part, path)
     elif isinstance(value, list):
         for item in value:
             yield from _field_paths(item, parent)

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from contextlib import suppress
 from functools import cache
 from typing import TYPE_CHECKING, Final
@@ -87,10 +87,12 @@ class UpdateNotes:
         new_version: str,
         download: Download,
         old_releases: Callable[[], Sequence[Release]],
+        all_changes: Callable[[], Mapping[str, str]] = dict,
     ) -> None:
         """Add the step of a release asset or a chart.
 
         old_releases: may download the old version, and raise PkgUpdateError.
+        all_changes: those that a chart repository's index lists, by version.
         """
         if not download.releases:
             return
@@ -99,7 +101,12 @@ class UpdateNotes:
         own, *programs = download.releases
         old_releases = cache(old_releases)
         if step and own.changes and not included:
-            included = [_chart_changes(own, old_releases)]
+            skipped: Mapping[str, str] = {}
+            try:
+                skipped = _skipped_changes(old_version, new_version, all_changes())
+            except PkgUpdateError as error:
+                self._unread.append(UnreadNotes(CHART_CHANGES, error.what))
+            included = [_chart_changes(own, skipped, old_releases)]
         if step and self._lookup and not programs:
             programs = _well_known_programs(own, download)
         self._is_chart = documents is not None
@@ -292,9 +299,24 @@ def _releases_of_step(old: str, new: str, upstream: Upstream) -> list[Version]:
     return [v for v in tags_of_step(old, new, tags) if v.tag == new or not v.is_prerelease]
 
 
-def _chart_changes(chart: Release, old_releases: Callable[[], Sequence[Release]]) -> NotesDocument:
+def _skipped_changes(old: str, new: str, listed: Mapping[str, str]) -> dict[str, str]:
+    """Return the changes of the releases between two versions, the newest first."""
+    from pkgupdate.sources.chart_projects import changes_as_markdown
+
+    releases = tags_of_step(old, new, listed)
+    skipped = (release for release in releases if release.tag != new and not release.is_prerelease)
+    return {release.tag: changes_as_markdown(listed[release.tag]) for release in skipped}
+
+
+def _chart_changes(
+    chart: Release, skipped: Mapping[str, str], old_releases: Callable[[], Sequence[Release]]
+) -> NotesDocument:
     """Without the old chart, every change counts as new."""
-    document = NotesDocument(CHART_CHANGES, None, f"## {chart.version}\n\n{chart.changes}")
+    by_version = {chart.version: chart.changes, **skipped}
+    # Some charts keep their list for several versions. It belongs to the first of those.
+    first_version = {changes: version for version, changes in by_version.items()}
+    sections = (f"## {version}\n\n{changes}" for changes, version in first_version.items())
+    document = NotesDocument(CHART_CHANGES, None, "\n\n".join(sections))
     with suppress(PkgUpdateError):
         return document._replace(previous=next((old.changes for old in old_releases()), ""))
     return document

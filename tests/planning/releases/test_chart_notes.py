@@ -59,3 +59,18 @@ def test_an_add_on_at_another_version_is_not_the_program():
     old, lookup = chart("1.0.0", app_version="2.0.0"), RecordingLookup()
     record_of(old, chart("1.0.1", app_version="2.0.1"), lookup)
     assert lookup.asked == []
+
+
+def test_the_changes_of_skipped_versions_count_too():
+    listed = {
+        "0.9.0": "- 'Breaking change: an earlier one'",
+        "1.1.0": "- {kind: changed, description: 'Breaking change: migrate the database'}",
+        "1.1.1-rc.1": "- 'Breaking change: only in a candidate'",
+        "1.1.1": "- Fix a typo",
+        "1.2.0": "- 'Breaking change: a later one'",
+    }
+    download = Download({}, documents={}, releases=chart("1.1.1", listed["1.1.1"]))
+    notes = UpdateNotes(None)
+    notes.add_source_step("1.0.0", "1.1.1", download, lambda: chart("1.0.0"), lambda: listed)
+    record = notes.added_to(PackageRecord("", "p", "", "", ""), (), ())
+    assert [item.version for item in record.breaking_items] == ["1.1.0"]
