@@ -6,9 +6,13 @@ import subprocess
 import pytest
 
 from pkgupdate.builds.usage import RepositoryFile
-from pkgupdate.errors import PackageError
+from pkgupdate.errors import PackageError, UpstreamError
+from pkgupdate.package.model.ownership import Ownership
 from pkgupdate.planning.findings.repository_files import files_of_work_tree, repository_files
 from pkgupdate.planning.tracking.team_repository import PastCommit, WorkTree
+from pkgupdate.util.package_site import PackageSite
+from tests.package.support import link
+from tests.planning.stand_ins import MemoryRepository
 from tests.support.upstream_repo import Repo
 
 FLUX = "apiVersion: kustomize.toolkit.fluxcd.io/v1\n"
@@ -75,3 +79,62 @@ def test_a_file_that_cannot_be_read_is_named(repo, monkeypatch):
     strict = repository_files(WorkTree(repo.path, repo.path / ".git"), goes_on=False)
     with pytest.raises(PackageError):
         strict.read("z/kustomization.yaml")
+
+
+def test_kustomizations_symlinks_and_deployers_are_recognized():
+    files = repository_files(
+        MemoryRepository(
+            {
+                "prod/kustomization.yaml": "resources: []\n",
+                "prod/base": link("../base"),
+                "flux/kustomization-prod.yaml": FLUX,
+                "docs/flux.md": FLUX,
+            }
+        )
+    )
+    assert sorted(files.kustomizations) == ["prod/base", "prod/kustomization.yaml"]
+    assert files.deployer_files() == ["flux/kustomization-prod.yaml"]
+    assert (files.read("absent.yaml"), files.notes()) == (None, [])
+
+
+def test_a_deployer_beside_the_package_is_one_of_its_users():
+    spec = "spec: {path: ./web, sourceRef: {kind: GitRepository, name: flux-system}}\n"
+    deployer = f"{FLUX}kind: Kustomization\nmetadata: {{name: web}}\n{spec}"
+    files = repository_files(MemoryRepository({"web/a.yaml": "a: 1\n", "flux.yaml": deployer}))
+    users = files.users(Ownership(PackageSite("web")), files.read, files.read, may_build=False)
+    assert {deployer.file for deployer, _ in users.deployers()} == {"flux.yaml"}
+
+
+def test_outside_a_repository_there_are_no_files():
+    files = repository_files(None)
+    assert (list(files.paths), files.read("a.yaml"), files.deployer_files()) == ([], None, [])
+
+
+GONE = PackageError("git-failed", "the server is gone")
+
+
+@pytest.mark.parametrize(
+    ("error", "is_named"),
+    [
+        pytest.param(GONE, True, id="a partial clone is offline"),
+        pytest.param(PermissionError(), True, id="no permission"),
+        pytest.param(PackageError("too-large", "it is too large"), False, id="too large"),
+    ],
+)
+def test_the_checks_go_on_without_an_unreadable_file(error, is_named):
+    files = repository_files(MemoryRepository({"flux.yaml": FLUX}, error=error))
+    assert files.deployer_files() == []
+    assert ["`flux.yaml`" in note for note in files.notes()] == ([True] if is_named else [])
+
+
+@pytest.mark.parametrize(
+    ("error", "goes_on"),
+    [
+        pytest.param(GONE, False, id="the caller needs all files"),
+        pytest.param(UpstreamError("network", "the host is gone"), True, id="a fleet's server"),
+    ],
+)
+def test_some_failures_stop_the_checks(error, goes_on):
+    files = repository_files(MemoryRepository({"flux.yaml": FLUX}, error=error), goes_on=goes_on)
+    with pytest.raises(type(error)):
+        files.read("flux.yaml")

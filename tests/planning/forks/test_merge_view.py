@@ -7,8 +7,14 @@ import pytest
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.tree import MemoryTree
+from pkgupdate.planning.forks.merge_view import (
+    edited_readme,
+    with_fork_version,
+    with_one_sided_locks,
+)
 from pkgupdate.planning.resource_merge import MergeSettings, resource_merge
 from pkgupdate.planning.trees import changed_tree
+from tests.package.support import link, tree
 
 
 def chart(version, app="1.0.0", wanted="1.x", locked="1.0.0"):
@@ -51,6 +57,8 @@ def test_the_version_of_a_subpackage_collides():
         pytest.param({"wanted": "2.x"}, {"locked": "1.1.0"}, 1, id="upstream's dependencies"),
         pytest.param({"locked": "1.1.0"}, {"wanted": "2.x"}, 2, id="the fork's dependencies"),
         pytest.param({"locked": "1.1.0"}, {"locked": "1.2.0"}, 2, id="both only refresh it"),
+        pytest.param({"locked": "1.1.0"}, {}, 1, id="the fork only has a new digest"),
+        pytest.param({"wanted": "1.x"}, {"wanted": "2.x"}, 2, id="upstream only has a new digest"),
     ],
 )
 def test_a_lock_comes_whole_from_one_side(upstream, local, winner):
@@ -71,3 +79,45 @@ def test_a_lock_comes_whole_from_one_side(upstream, local, winner):
 def test_a_copy_that_may_be_older_than_its_base_gets_a_review(own, collides):
     _, collisions = merged(chart("4.0.1", "1.11.0"), chart("4.0.2", "1.11.0"), own)
     assert ("Chart.yaml" in collisions) is collides
+
+
+def versioned(version, readme=None):
+    files = {"Chart.yaml": f"name: web\nversion: {version}\n"}
+    return tree(files | ({"README.md": readme} if readme else {}))
+
+
+def test_a_raised_patch_number_is_left_to_the_merge():
+    sides = Sides(versioned("1.0.0"), versioned("1.1.0"), versioned("1.0.7"))
+    assert with_fork_version(sides) == sides
+
+
+@pytest.mark.parametrize(
+    "readme",
+    [
+        pytest.param("Version: 1.0.0\n", id="it has upstream's version"),
+        pytest.param(None, id="it is deleted"),
+        pytest.param(link("docs/version-7.0.0"), id="it is a symlink"),
+    ],
+)
+def test_upstreams_readme_stays_unless_the_forks_repeats_its_own_version(readme):
+    old, new = (versioned(version, f"Version: {version}\n") for version in ("1.0.0", "1.0.1"))
+    view = with_fork_version(Sides(old, new, versioned("7.0.0", readme)))
+    assert view.upstream.read("README.md") == b"Version: 1.0.1\n"
+
+
+def test_a_binary_readme_is_not_edited():
+    content = b"\xff\x00\xfeVersion: 1.0.0"
+    assert edited_readme(content, "1.0.0", "2.0.0") == content
+
+
+def test_a_lock_that_the_fork_deleted_is_left_to_the_merge():
+    sides = Sides(chart("1.0.0"), chart("1.0.1"), versioned("1.0.0"))
+    assert with_one_sided_locks(sides) == sides
+
+
+def test_upstreams_lock_arrives_if_the_fork_never_touched_its_own():
+    local = chart("1.0.0")
+    edited = tree({"Chart.yaml": "name: web\n", "Chart.lock": local.read("Chart.lock")})
+    upstream = chart("1.0.1", locked="1.1.0")
+    view = with_one_sided_locks(Sides(local, upstream, edited))
+    assert view.upstream.read("Chart.lock") == upstream.read("Chart.lock")

@@ -19,6 +19,7 @@ from pkgupdate.planning.forks.numbering import (
         pytest.param("1.5.0", "1.4.1", None, id="a raised patch"),
         pytest.param("1.5.0", "1.5.0", None, id="the new version"),
         pytest.param("1.5.0", "${VERSION}", None, id="a placeholder"),
+        pytest.param("${VERSION}", "1.4.0-bb.2", None, id="a placeholder upstream"),
     ],
 )
 def test_a_fork_keeps_its_numbering(new, own, version):
@@ -33,3 +34,20 @@ def test_only_a_version_of_the_fork_is_raised():
 @pytest.mark.parametrize("text", ["appVersion: 1.4.0", "version 1.4.0.1", "since 1.4.0"])
 def test_other_numbers_of_a_readme_stay(text):
     assert with_repeated_version(text, "1.4.0", "2.0.0") == text
+
+
+def test_a_placeholder_is_neither_continued_nor_raised():
+    assert next_fork_version("${VERSION}", "1.4.1", "6.2.0") is None
+    assert raised_fork_version("${VERSION}", "1.4.0") is None
+
+
+@pytest.mark.parametrize(
+    ("own", "raised"),
+    [
+        pytest.param("6.2.9", "6.2.10", id="an own number"),
+        pytest.param("1.4.0-acme.2", "1.4.0-acme.3", id="a counted suffix"),
+        pytest.param("1.4.0-acme", "1.4.0-acme.1", id="a suffix without a count"),
+    ],
+)
+def test_the_last_number_of_the_fork_rises(own, raised):
+    assert raised_fork_version(own, "1.4.0") == raised

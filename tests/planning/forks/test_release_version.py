@@ -1,44 +1,137 @@
-"""A HelmRelease that waits for a new version of a forked chart."""
+"""When a forked chart gets a new version, and what then needs a review."""
 
 import pytest
 
-from tests.support.chart_renders import helm_on_path
-from tests.support.command_fixtures import fork, isolated_home, run
-from tests.support.pinned_charts import chart
-from tests.support.team_files import helm_release
+from pkgupdate.builds.charts.render import ChartUse
+from pkgupdate.builds.findings import BuildReport
+from pkgupdate.merge.policy import Policy, Target
+from pkgupdate.planning.forks.release_version import ForkUpdate
+from pkgupdate.verdict.notes import Note
+from tests.package.support import link, tree
+from tests.planning.stand_ins import MemoryRepository, chart_user, deployment, package_at, render
 
-__all__ = ["fork", "helm_on_path", "isolated_home", "run"]
-pytestmark = pytest.mark.usefixtures("helm_on_path")
-OLD = chart("2.1.0", "0.5")
-NEW_IMAGE, NEW_README = chart("2.1.4", "0.5"), {"README.md": "# Web\n"}
-REVISION = "reconcileStrategy: Revision"
+TEMPLATE = "templates/web.yaml"
+WAITING = chart_user(waits_for_version=True)
+NEW_OUTPUT = ChartUse(WAITING, render(deployment("web:1"), deployment("web:2")))
+SAME_OUTPUT = ChartUse(WAITING, render(deployment("web:1"), deployment("web:1")))
+NO_RENDER = ChartUse(WAITING)
 
 
-def update(fork, own_version, release, chart_fields=""):
-    fork.release(OLD, "v1.0.0")
-    fork.release(release, "v1.0.1")
-    metadata = OLD["Chart.yaml"].replace("1.0.0", own_version)
-    user = helm_release("interval: 5m", "./p", chart_fields=chart_fields)
-    fork.get("v1.0.0", {"Chart.yaml": metadata, "../apps/web.yaml": user})
-    return " ".join(fork.ok("update", "p@v1.0.1", "--build").split())
+def chart(version):
+    return {"Chart.yaml": f"name: web\nversion: {version}\n"}
+
+
+def update(
+    use=NEW_OUTPUT, changed=(TEMPLATE,), *, old="6.2.0", new=None, files=None, repository=None
+):
+    """Upstream has released 1.0.1. old, new: the fork's version before and after the merge."""
+    before, after = chart(old), chart(new or old) | (files or {})
+    builds = BuildReport([], rendered_templates={TEMPLATE}, chart_uses=lambda folder: [use])
+    package = package_at("web", after, repository)
+    return ForkUpdate(package, tree(before), tree(after), tree(chart("1.0.1")), changed, builds)
+
+
+def edited_files(fork, policy=None):
+    return [edit.decision.file for edit in fork.version_edits(policy or Policy())]
+
+
+def note_names(fork):
+    return [note.name for note in fork.notes()]
 
 
 @pytest.mark.parametrize(
-    ("own_version", "release", "chart_fields", "version"),
+    ("use", "changed", "is_raised"),
     [
-        pytest.param("6.2.0", NEW_IMAGE, "", "6.2.1", id="an own number"),
-        pytest.param("1.0.0-acme.9", NEW_IMAGE, "", "1.0.0-acme.10", id="a suffix"),
-        pytest.param("6.2.0", NEW_README, "", "6.2.0", id="the output stays"),
-        pytest.param("6.2.0", NEW_IMAGE, REVISION, "6.2.0", id="Flux follows commits"),
+        pytest.param(NEW_OUTPUT, TEMPLATE, True, id="the output changes"),
+        pytest.param(SAME_OUTPUT, TEMPLATE, False, id="the output stays"),
+        pytest.param(SAME_OUTPUT, "values.yaml", False, id="a value without effect"),
+        pytest.param(SAME_OUTPUT, "templates/b.yaml", True, id="a template that no render shows"),
+        pytest.param(
+            SAME_OUTPUT._replace(user=WAITING._replace(unknown=("a Secret",))),
+            "values.yaml",
+            True,
+            id="some values are unknown",
+        ),
+        pytest.param(NEW_OUTPUT._replace(user=chart_user()), TEMPLATE, False, id="nobody waits"),
+        pytest.param(NO_RENDER, "values.yaml", True, id="no render: values"),
+        pytest.param(NO_RENDER, "README.md", False, id="no render: documentation"),
+        pytest.param(NO_RENDER, "Kptfile", False, id="no render: the Kptfile"),
+        pytest.param(NO_RENDER, "pkgupdate.yaml", False, id="no render: the policy"),
     ],
 )
-def test_the_version_rises_only_if_flux_waits(fork, own_version, release, chart_fields, version):
-    assert "Verdict: clean" in update(fork, own_version, release, chart_fields)
-    assert f"\nversion: {version}\n" in fork.read("Chart.yaml")
+def test_the_version_rises_if_flux_would_miss_a_change(use, changed, is_raised):
+    assert edited_files(update(use, [changed])) == (["Chart.yaml"] if is_raised else [])
 
 
-def test_upstreams_own_version_stays_and_needs_a_review(fork):
-    report = update(fork, "1.0.0", NEW_IMAGE)
-    assert "Verdict: review (not-applied)" in report
-    assert REVISION in report
-    assert "\nversion: 1.0.0\n" in fork.read("Chart.yaml")
+def test_a_dependency_that_only_flux_downloads_may_read_any_value():
+    files = {"requirements.yaml": "dependencies: [{name: db}]\n"}
+    assert edited_files(update(SAME_OUTPUT, ["values.yaml"], files=files)) == ["Chart.yaml"]
+
+
+def test_a_version_that_the_merge_changed_needs_nothing_more():
+    fork = update(old="1.0.0-acme.1", new="1.0.1-acme.1")
+    assert (edited_files(fork), note_names(fork)) == ([], [])
+
+
+@pytest.mark.parametrize(
+    ("version", "policy"),
+    [
+        pytest.param("1.0.1", Policy(), id="upstream's own version"),
+        pytest.param("6.2.0", Policy(protected=(Target("Chart.yaml", "version"),)), id="protected"),
+    ],
+)
+def test_a_version_that_must_stay_needs_a_review(version, policy):
+    fork = update(old=version)
+    assert edited_files(fork, policy) == []
+    [note] = fork.notes()
+    assert note.name is Note.CHART_VERSION_STAYS
+    assert "apps/web.yaml" in note
+
+
+def test_the_readme_follows_the_raised_version():
+    in_chart, in_readme = update(files={"README.md": "Version: 6.2.0\n"}).version_edits(Policy())
+    assert in_chart.rewrite(b"version: 6.2.0\n") == b"version: 6.2.1\n"
+    assert in_readme.rewrite(b"Version: 6.2.0\n") == b"Version: 6.2.1\n"
+
+
+@pytest.mark.parametrize(
+    ("readme", "policy"),
+    [
+        pytest.param(link("../README.md"), Policy(), id="a symlink"),
+        pytest.param("Version: 6.2.0\n", Policy(protected=(Target("README.md"),)), id="protected"),
+    ],
+)
+def test_some_readmes_are_left_alone(readme, policy):
+    assert edited_files(update(files={"README.md": readme}), policy) == ["Chart.yaml"]
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "old_tag", "new_tag", "is_reported"),
+    [
+        pytest.param("6.2.0", "6.2.1", "6.2.0", "6.2.1", True, id="the tag follows"),
+        pytest.param("6.2.0", "6.2.1", "6.2.0", "6.2.0", False, id="equal before, by chance"),
+        pytest.param("6.2.0", "6.2.1", "6.2.1", "6.2.1", False, id="equal after, by chance"),
+        pytest.param("6.2.0", "6.2.0", "6.2.0", "6.2.0", False, id="the version stays"),
+        pytest.param("1.0.0", "1.0.1", "1.0.0", "1.0.1", False, id="upstream's version"),
+        pytest.param("1.0.0+a", "1.0.1+a", "1.0.0_a", "1.0.1_a", True, id="the + is replaced"),
+        pytest.param("1.0.0+a", "1.0.1+a", "1.0.0", "1.0.1", False, id="cut to upstream's tag"),
+    ],
+)
+def test_an_image_tag_that_upstream_never_published_is_reported(
+    old, new, old_tag, new_tag, is_reported
+):
+    use = ChartUse(chart_user(), render(deployment(f"web:{old_tag}"), deployment(f"web:{new_tag}")))
+    assert (Note.UNKNOWN_IMAGE_TAG in note_names(update(use, old=old, new=new))) is is_reported
+
+
+@pytest.mark.parametrize(("field", "is_reported"), [("Version", True), ("AppVersion", False)])
+def test_without_a_render_the_templates_show_where_a_tag_comes_from(field, is_reported):
+    files = {TEMPLATE: f"image: web:{{{{ .Chart.{field} }}}}\n", "templates/b.yaml": "a: b\n"}
+    names = note_names(update(NO_RENDER, new="6.2.1", files=files))
+    assert (Note.UNKNOWN_IMAGE_TAG in names) is is_reported
+
+
+def test_a_chart_that_wants_the_earlier_version_is_named():
+    listing = "dependencies: [{name: web, version: 6.2.0, repository: 'file://../web'}]\n"
+    [note] = update(new="6.2.1", repository=MemoryRepository({"mail/Chart.yaml": listing})).notes()
+    assert note.startswith("mail/Chart.yaml depends on web 6.2.0")

@@ -1,55 +1,100 @@
-"""Which changes to a fork's files the strict verdict leaves to the render."""
+"""Which changed files of a forked chart keep their own reason under the strict verdict."""
 
 import pytest
 
-from tests.support.chart_renders import helm_on_path
-from tests.support.command_fixtures import fork, isolated_home, run
-from tests.support.forks import config_map
-from tests.support.team_files import helm_release
+from pkgupdate.builds.findings import BuildReport
+from pkgupdate.planning.forks.strict_reasons import judge_fork_strictly
+from pkgupdate.planning.record import UpdateRecord
+from pkgupdate.verdict.reasons import ReasonName, review_finding
+from tests.package.support import tree
+from tests.planning.stand_ins import deployment, render
+from tests.support.memory_storage import plan_of
 
-__all__ = ["fork", "helm_on_path", "isolated_home", "run"]
-pytestmark = pytest.mark.usefixtures("helm_on_path")
+WEB, HELPER, OTHER = "templates/web.yaml", "templates/_helpers.tpl", "templates/other.yaml"
+CHART = {
+    WEB: "kind: Deployment\n",
+    HELPER: '{{- define "name" }}web{{ end }}\n',
+    OTHER: "kind: Service\n",
+    "templates/job.yaml": "kind: Job\n",
+}
 
 
-def only_if(condition, value):
-    return f"{{{{- if {condition} }}}}\n{config_map('extra', mode=value)}{{{{- end }}}}\n"
+def judged(reasons, files=CHART, builds=None):
+    plan = plan_of()
+    plan.found = UpdateRecord(review_reasons=tuple(reasons))
+    judge_fork_strictly(plan, "", tree(files), tree(files), builds)
+    return plan.review_reasons
 
 
-HELPER = '{{- define "mode" }}WORD{{ end }}'
-USES_HELPER = "x{{ include `mode` . }}"
-HAS_API = '.Capabilities.APIVersions.Has "example.com/v1"'
+def not_routine(file):
+    return review_finding(ReasonName.NOT_ROUTINE, "its text changes", file)
 
 
 @pytest.mark.parametrize(
-    ("files", "is_clean"),
+    ("file", "template", "needs_review"),
     [
-        pytest.param({"templates/a.yaml": only_if("false", "WORD")}, True, id="switched off"),
-        pytest.param({"templates/a.yaml": only_if("true", "WORD")}, False, id="a changed value"),
+        pytest.param("README.md", "", False, id="documentation"),
+        pytest.param("ci/a.yaml", "", False, id="values for upstream's CI"),
+        pytest.param("values.yaml", "", True, id="the values"),
+        pytest.param("templates/tests/a.yaml", "", True, id="a test that Helm renders"),
+        pytest.param("ci/a.yaml", 'data:\n  a: {{ .Files.Get "ci/a.yaml" }}', True, id="read"),
+        pytest.param("README.md", '{{ .Files.Glob "*.md" }}', True, id="read by a pattern"),
         pytest.param(
-            {"templates/_a.tpl": HELPER, "templates/a.yaml": only_if("false", USES_HELPER)},
-            True,
-            id="a helper without effect",
+            "ci/a.yaml", '{{ .Files.Get "files/a" }}', False, id="a different one is read"
         ),
         pytest.param(
-            {"templates/_a.tpl": HELPER, "templates/a.yaml": only_if(HAS_API, USES_HELPER)},
-            False,
-            id="a helper of a template that asks the cluster",
-        ),
-        pytest.param({"ci/a.yaml": "mode: WORD\n"}, True, id="values for upstream's CI"),
-        pytest.param(
-            {"ci/a": "WORD", "templates/a.yaml": only_if('.Files.Get "ci/a"', "on")},
-            False,
-            id="a template reads it",
+            "ci/a.yaml", 'team: "ci"\na: {{ .Files.Get "files/a" }}', False, id="a mere mention"
         ),
     ],
 )
-def test_a_patch_is_clean_if_what_it_deploys_is_routine(fork, monkeypatch, files, is_clean):
-    for version, word in (("1.0.0", "keep"), ("1.0.1", "purge")):
-        chart = {"Chart.yaml": f"apiVersion: v2\nname: web\nversion: {version}\n"}
-        chart["templates/base.yaml"] = config_map(size="small")
-        changed = {name: text.replace("WORD", word) for name, text in files.items()}
-        fork.release(chart | changed, f"v{version}")
-    fork.get("v1.0.0", {"../release.yaml": helm_release("values: {}", "./p")})
-    monkeypatch.setenv("PKGUPDATE_VERDICT", "strict")
-    report = fork.ok("update", "p@v1.0.1", "--build")
-    assert ("Verdict: clean" if is_clean else "Verdict: review (not-routine)") in report
+def test_a_supporting_file_counts_only_if_a_template_reads_it(file, template, needs_review):
+    assert bool(judged([not_routine(file)], CHART | {OTHER: template})) is needs_review
+
+
+def test_an_example_in_the_documentation_reads_nothing():
+    files = CHART | {"README.md": '{{ .Files.Get "ci/a.yaml" }}'}
+    assert judged([not_routine("ci/a.yaml")], files) == []
+
+
+def test_other_reasons_about_a_supporting_file_stay():
+    other = review_finding(ReasonName.NOT_CHECKED, "it is too large", "README.md")
+    assert judged([not_routine("README.md"), other]) == [other]
+
+
+@pytest.mark.parametrize(
+    ("file", "hidden", "other_text", "needs_review"),
+    [
+        pytest.param(WEB, [], "", False, id="a template that is shown"),
+        pytest.param(WEB, [WEB], "", True, id="a template that is hidden"),
+        pytest.param(WEB, [OTHER], "", False, id="an unrelated one is hidden"),
+        pytest.param(
+            WEB,
+            [OTHER, "templates/job.yaml"],
+            '{{ include (print $.Template.BasePath "/web.yaml") . }}',
+            True,
+            id="a hidden one includes it",
+        ),
+        pytest.param(HELPER, [], "", False, id="a helper, and all are shown"),
+        pytest.param(HELPER, [OTHER], "", True, id="a helper that a hidden one may use"),
+    ],
+)
+def test_a_template_is_left_to_renders_that_show_all_its_effects(
+    file, hidden, other_text, needs_review
+):
+    builds = BuildReport([], rendered_templates=CHART.keys() - hidden)
+    assert bool(judged([not_routine(file)], CHART | {OTHER: other_text}, builds)) is needs_review
+
+
+def builds_that_change_the_output():
+    changed = render(deployment("web:1"), deployment("web:1") + "  paused: true\n")
+    return BuildReport([], renders=[changed], rendered_templates=set(CHART))
+
+
+def test_the_change_in_the_output_replaces_that_in_the_template():
+    [reason] = judged([not_routine(WEB)], builds=builds_that_change_the_output())
+    assert (reason.file, reason.resource) == (WEB, "apps/Deployment/web")
+
+
+def test_a_changed_value_is_not_reported_again_for_its_output():
+    reasons = [not_routine("values.yaml")]
+    assert judged(reasons, builds=builds_that_change_the_output()) == reasons

@@ -7,12 +7,17 @@ import pytest
 
 from pkgupdate.merge.policy import Policy, Target
 from pkgupdate.planning.plan import Plan
-from pkgupdate.planning.policy.renamed_protections import follow_renames, protections_before
+from pkgupdate.planning.policy.renamed_protections import (
+    follow_renames,
+    protections_before,
+    renamed_targets,
+)
 from pkgupdate.planning.update_options import PackageSettings
 from pkgupdate.settings.policy_edit import added_protections
-from pkgupdate.settings.policy_file import NEW_POLICY, POLICY_FILE, parse_policy
+from pkgupdate.settings.policy_file import NEW_POLICY, POLICY_FILE, UNDEPLOYED_POLICY, parse_policy
 from pkgupdate.util.package_site import PackageSite
 from tests.package.support import collisions, merge, resource, tree
+from tests.support.memory_storage import changes
 
 KPTFILE = {"Kptfile": "apiVersion: kpt.dev/v1\nkind: Kptfile\nmetadata:\n  name: shop\n"}
 DATA = "data:\n  size: small\n  host: shop.example.org\n  zone: north\n  pool: main\n"
@@ -79,3 +84,55 @@ def test_a_pattern_that_still_matches_needs_no_entry():
 
 def test_an_option_is_not_stored():
     assert not planned("ConfigMap/web", RENAMED, is_stored=False)[0]
+
+
+def test_a_protection_of_a_different_resource_does_not_follow():
+    assert renamed_targets(merge(OLD, RENAMED, OLD).decisions, [Target("ConfigMap/db")]) == {}
+
+
+def test_a_name_that_you_changed_needs_no_new_entry():
+    decisions = merge(OLD, {"web.yaml": OLD["web.yaml"] + "  new: key\n"}, RENAMED).decisions
+    assert renamed_targets(decisions, [Target("ConfigMap/site"), Target("ConfigMap/web")]) == {}
+
+
+@pytest.mark.parametrize(
+    ("files", "site", "name"),
+    [
+        pytest.param({}, PackageSite("shop"), UNDEPLOYED_POLICY, id="kubectl may read the folder"),
+        pytest.param(
+            {"kustomization.yaml": "resources: [web.yaml]\n"},
+            PackageSite("shop"),
+            POLICY_FILE,
+            id="a kustomization lists what is deployed",
+        ),
+        pytest.param({}, PackageSite("shop", "web.yaml"), POLICY_FILE, id="a single file"),
+    ],
+)
+def test_a_parents_entry_is_continued_in_a_new_policy_file(tmp_path, files, site, name):
+    local, policy = KPTFILE | OLD | files, Policy(protected=(Target("ConfigMap/web", "data.size"),))
+    merged = merge(OLD, RENAMED, local, policy)
+    package = SimpleNamespace(directory="", decisions=merged.decisions)
+    plan = Plan(Path(), [package], merged.changes)
+    settings = PackageSettings(policy=policy, policy_files=(policy,))
+    follow_renames(plan, tree(local), SimpleNamespace(site=site, top=tmp_path), settings)
+    [created] = (change for change in plan.changes if change.before is None)
+    assert created.path == name
+    assert parse_policy(created.after.content).protected == (
+        Target("ConfigMap/site", ("data", "size")),
+    )
+
+
+@pytest.mark.parametrize(
+    ("now", "earlier"),
+    [
+        pytest.param({}, {POLICY_FILE: NEW_POLICY}, id="the update deleted the policy"),
+        pytest.param(
+            {"notes.md": "# before an update renamed it: web\n- a"},
+            {"notes.md": None},
+            id="a different file has the comment",
+        ),
+    ],
+)
+def test_other_changes_leave_the_protections_as_they_are(now, earlier):
+    policy = Policy(protected=(Target("ConfigMap/web"),))
+    assert protections_before(changes(now, earlier), policy) == policy
