@@ -31,3 +31,16 @@ def test_only_a_key_that_is_newly_required_is_reported(old, new, missing):
     before, after = built("settings-old", *old), built("settings-new", *new)
     found = newly_missing_keys(dict(zip(after, before, strict=True)), after)
     assert [reference.key for _, reference, _ in found] == missing
+
+
+def missing_keys(previous, after):
+    return [reference.key for _, reference, _ in newly_missing_keys(previous, after)]
+
+
+def test_a_new_pod_is_checked_for_all_its_keys():
+    assert missing_keys({}, built("settings", "key: region")) == ["region"]
+
+
+def test_a_config_map_outside_the_build_may_have_any_key():
+    pod, _ = built("settings", "key: region")
+    assert missing_keys({}, [pod]) == []

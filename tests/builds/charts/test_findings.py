@@ -9,6 +9,8 @@ from pkgupdate.builds.resources import deployable_resources
 from pkgupdate.merge.policy import Policy
 from pkgupdate.package.checks.deployers import SyncPolicy
 from pkgupdate.secrets.masks import NO_MASKS
+from tests.builds.charts import renders
+from tests.support.chart_renders import MAP
 
 CLAIM = "apiVersion: v1\nkind: PersistentVolumeClaim\nmetadata: {name: data, annotations: {%s}}\n"
 LARGE = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: large}\ndata: {a: %s}\n" % (
@@ -88,3 +90,21 @@ def test_a_chart_that_no_longer_renders_anything_needs_a_review(old, new, expect
     assert [
         reason.check for reason in render_reasons(render_of(old, new), lambda _: [])
     ] == expected
+
+
+ONCE, TWICE = MAP % "a: x", MAP % "a: x\n  a: z"
+REPEATS = {
+    "under Flux": ("templates", ONCE, [renders.FLUX], True),
+    "in a new resource": ("templates", "", [renders.FLUX], True),
+    "under Argo CD": ("templates", ONCE, [renders.ARGO], False),
+    "under both": ("templates", ONCE, [renders.ARGO, renders.FLUX], True),
+    "it was repeated before": ("templates", TWICE.replace("z", "w"), [renders.FLUX], False),
+    "Helm installs the file as it is": ("crds", ONCE, [renders.FLUX], False),
+}
+
+
+@pytest.mark.parametrize(("folder", "old", "users", "is_reported"), REPEATS.values(), ids=REPEATS)
+def test_only_flux_refuses_a_newly_repeated_key(folder, old, users, is_reported):
+    render = renders.render_of({f"{folder}/a.yaml": old}, {f"{folder}/a.yaml": TWICE}, *users)
+    warnings = render_warnings(render, Policy(), render.before, lambda: None)
+    assert any("repeats the key `a`" in warning.message for warning in warnings) is is_reported

@@ -5,10 +5,11 @@ import pytest
 from pkgupdate.builds.charts.gaps import (
     fully_rendered_templates,
     missing_parts,
+    needs_download,
     outdated_parts,
     skipped_checks,
 )
-from pkgupdate.builds.charts.render import Version
+from pkgupdate.builds.charts.render import RenderFailure, Version
 from pkgupdate.builds.charts.users import Release
 from tests.support.chart_renders import chart_copy
 
@@ -103,3 +104,37 @@ def test_linked_documentation_is_missing_if_a_template_reads_files():
 def test_a_given_value_may_ask_the_cluster_through_tpl():
     files = {"values.yaml": "a: b", "templates/a.yaml": "{{ tpl .Values.a . }}"}
     assert fully_rendered_templates(version(files, {"a": ASKS}), lacks_upgrade=False) == set()
+
+
+NEEDS_DB = {"Chart.yaml": "dependencies: [{name: db, version: '2'}]"}
+NO_HELPER = 'no template "db.name" associated with template "gotpl"'
+NIL_VALUE = "executing at <.Values.db.port>: nil pointer evaluating interface {}.port"
+FAILURES = {
+    "a helper of the dependency": ({}, NEEDS_DB, NO_HELPER, True),
+    "a value of the dependency": ({}, NEEDS_DB, NIL_VALUE, True),
+    "a value of the chart": ({}, NEEDS_DB, NIL_VALUE.replace("db", "web"), False),
+    "a syntax error": ({}, NEEDS_DB, 'parse error at (a.yaml:1): function "db" not defined', False),
+    "a helper that the chart had": (
+        {"templates/_a.tpl": '{{ define "db.name" }}'},
+        NEEDS_DB,
+        NO_HELPER,
+        False,
+    ),
+    "nothing is missing": ({}, NEEDS_DB | SUBCHART, NO_HELPER, False),
+}
+
+
+@pytest.mark.parametrize(("old", "new", "error", "expected"), FAILURES.values(), ids=FAILURES)
+def test_a_download_explains_only_what_the_dependency_supplies(old, new, error, expected):
+    failure = RenderFailure(error)
+    assert needs_download(failure, chart_copy(old), version(new), lambda _: False) is expected
+
+
+@pytest.mark.parametrize(
+    ("committed", "expected"), [([], True), (["web/charts/db/Chart.yaml"], False)]
+)
+def test_an_outdated_dependency_is_downloaded_again_unless_it_is_committed(committed, expected):
+    files = SUBCHART | {"charts/db/values.yaml": ""}
+    old = chart_copy(files | {"Chart.yaml": "dependencies: [{name: db, version: '1'}]"})
+    failure, new = RenderFailure(NO_HELPER), version(files | NEEDS_DB)
+    assert needs_download(failure, old, new, committed.__contains__) is expected

@@ -4,7 +4,15 @@ import random
 
 import pytest
 
-from pkgupdate.builds.charts.overrides import Renders, changed_overrides
+from pkgupdate.builds.charts.overrides import (
+    Renders,
+    changed_overrides,
+    lost_overrides,
+    own_scalars,
+)
+from pkgupdate.builds.charts.render import Version
+from tests.builds.charts.renders import RELEASE, render_of, rendered
+from tests.support.chart_renders import MAP, chart_copy
 
 SIDECAR = {"name": "metrics", "image": "metrics:1"}
 SUM = "0123456789abcdef" * 4
@@ -56,3 +64,99 @@ def test_exactly_the_overrides_that_are_dropped_are_reported(seed):
     kept = {key: value for key, value in own.items() if key not in dropped}
     problems = changed_overrides(Renders(old, new, old | own, new | kept), set())
     assert {key for (key,), _ in problems} == dropped
+
+
+LOST = "no longer has your value here, but the chart's default"
+ALTERED = "changes your value here, although the chart's default stays the same"
+PROBLEMS = {
+    "back to the default": (1, 1, 5, 1, [LOST]),
+    "a different value": (1, 1, 5, 6, [ALTERED]),
+    "the team never changed it": (1, 1, 1, 6, []),
+    "both follow a new default": (1, 2, 5, 2, []),
+    "an empty map is no longer written": (None, None, {}, None, []),
+    "an emptied value returns": ("a", "a", "", "a", [LOST]),
+    "one of two own flags is gone": ([], ["-y"], ["-y", "-z"], ["-y"], [LOST]),
+    "upstream adopts the own flag": (
+        ["-a"],
+        ["-a", "-b", "-z"],
+        ["-a", "-z"],
+        ["-a", "-b", "-z"],
+        [],
+    ),
+    "upstream replaces a flag": (["-a", "-b"], ["-a", "-c"], ["-a", "-z"], ["-a", "-c"], []),
+    "a list becomes null": (None, None, ["-z"], None, [LOST]),
+    "an addition changes": (None, None, "a", "b", []),
+}
+
+
+@pytest.mark.parametrize("case", PROBLEMS.values(), ids=PROBLEMS)
+def test_the_problem_says_what_became_of_the_value(case):
+    *versions, expected = case
+    assert [problem for _, problem in changed_overrides(Renders(*versions), set())] == expected
+
+
+def test_an_item_of_a_list_is_followed_by_its_name():
+    def variables(level, *first):
+        return [*first, {"name": "LEVEL", "value": level}]
+
+    new_default = variables("info", {"name": "NEW", "value": "1"})
+    field = Renders(variables("info"), new_default, variables("debug"), new_default)
+    [((item, key), problem)] = changed_overrides(field, set())
+    assert (item.pairs, key, problem) == ((("name", "LEVEL"),), "value", LOST)
+
+
+@pytest.mark.parametrize(("after", "count"), [("web-1.0.1_acme", 0), ("web-2.0.0", 1)])
+def test_a_label_may_follow_the_version_of_the_fork(after, count):
+    field = Renders("web-1.0.0", "web-1.0.0", "web-1.0.0_acme", after)
+    problems = changed_overrides(field, set(), chart_versions=("1.0.0+acme", "1.0.1+acme"))
+    assert len(list(problems)) == count
+
+
+@pytest.mark.parametrize(
+    ("key", "before", "after", "own_values"),
+    [
+        pytest.param("url", "web:v5", "web:v6", {"v5"}, id="the field is no image"),
+        pytest.param("image", "own/web:v1", "own/web:v2", {"v1"}, id="the tag was the default"),
+        pytest.param("image", "web:v5", "web:v6", {"v5", "v6"}, id="both tags are own"),
+        pytest.param("image", "web", "web:v6", {""}, id="it had no tag"),
+        pytest.param("image", "web:v5", "web@sha256:" + SUM, {"v5"}, id="it has no tag now"),
+    ],
+)
+def test_other_changes_of_a_tag_are_not_reported(key, before, after, own_values):
+    field = Renders("web:v1", "web:v2", before, after)
+    assert list(changed_overrides(field, own_values, (key,))) == []
+
+
+DEFAULT, OWN = MAP % "a: default", MAP % "a: own"
+AS_CRD = [text.replace("ConfigMap", "CustomResourceDefinition") for text in (DEFAULT, OWN)]
+RESOURCES = {
+    "all four have it": (DEFAULT, DEFAULT, OWN, DEFAULT, True),
+    "the old defaults lack it": ("", DEFAULT, OWN, DEFAULT, False),
+    "the new defaults lack it": (DEFAULT, "", OWN, DEFAULT, False),
+    "the team did not have it": (DEFAULT, DEFAULT, "", DEFAULT, False),
+    "a CRD": (AS_CRD[0], AS_CRD[0], AS_CRD[1], AS_CRD[0], False),
+}
+
+
+@pytest.mark.parametrize("case", RESOURCES.values(), ids=RESOURCES)
+def test_only_a_resource_of_all_four_renders_is_compared(case):
+    *texts, is_reported = case
+    old_default, new_default, before, after = ({"templates/a.yaml": text} for text in texts)
+    defaults = rendered(old_default), rendered(new_default)
+    warnings = lost_overrides(render_of(before, after), *defaults, set(), ("1.0.0", "1.0.0"))
+    expected = [("web/templates/a.yaml", ("data", "a"))] * is_reported
+    assert [(warning.file, warning.path) for warning in warnings] == expected
+
+
+@pytest.mark.parametrize(
+    ("release", "expected"),
+    [
+        pytest.param({}, {"v5"}, id="an edit of values.yaml"),
+        pytest.param({"values": {"hosts": ["a", 7]}}, {"v5", "a", "7"}, id="the release's values"),
+        pytest.param({"defaults": {"image": {"tag": "v6"}}}, {"v6"}, id="a replaced values.yaml"),
+    ],
+)
+def test_own_values_are_those_that_upstream_does_not_ship(release, expected):
+    chart = chart_copy({"values.yaml": "image: {name: web, tag: v5}"})
+    upstream = {"values.yaml": b"image: {name: web, tag: v1}"}
+    assert own_scalars(Version(chart, RELEASE._replace(**release)), upstream) == expected

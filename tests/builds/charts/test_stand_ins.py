@@ -4,10 +4,11 @@ import json
 
 import pytest
 
-from pkgupdate.builds.charts.render import RenderFailure
-from pkgupdate.builds.charts.stand_ins import rejects_only
+from pkgupdate.builds.charts.render import Renderer, RenderFailure, Version
+from pkgupdate.builds.charts.stand_ins import rejects_only, working_renderer
 from pkgupdate.builds.charts.value_layers import OpenValue
-from tests.support.chart_renders import MAP, helm_on_path, results_of_update  # noqa: F401
+from tests.builds.charts.renders import RELEASE
+from tests.support.chart_renders import MAP, chart_copy, helm_on_path, results_of_update  # noqa: F401
 from tests.support.team_files import helm_release
 
 SECRET = "valuesFrom: [{kind: Secret, name: s, targetPath: key}]\n  values: {level: 1}"
@@ -82,3 +83,125 @@ def test_the_messages_of_old_and_new_helm_are_understood(violations, expected):
     heading = "values don't meet the specifications of the schema(s) in the following chart(s):"
     failure = RenderFailure(f"{heading}\nweb:\n{violations}")
     assert rejects_only([OpenValue(("db", "port"))], failure) == expected
+
+
+SCHEMA_HEADING = "values don't meet the specifications of the schema(s) in the following chart(s):"
+REQUIRED = "execution error at (web/templates/a.yaml:1): key is required"
+MISTAKE = "nil pointer evaluating interface {}.field"
+KEY = OpenValue(("key",))
+
+
+def test_only_a_schema_can_reject_an_open_value():
+    assert not rejects_only([KEY], RenderFailure("execution error:\n- key: is required"))
+
+
+@pytest.fixture
+def render_with(monkeypatch):
+    """Render two charts, each given as a function from a release to Helm's error, if any.
+
+    The result is the release with which the new chart renders.
+    """
+
+    def render(old, new, open_value=KEY, values_file="", **release):
+        release = RELEASE._replace(open_values=(open_value,), **release)
+        charts = [chart_copy({"values.yaml": values_file}) for _ in range(2)]
+
+        def helm(_, version):
+            chart = old if version.chart is charts[0] else new
+            if error := chart(version.release):
+                raise RenderFailure(error)
+            return version.release
+
+        monkeypatch.setattr(Renderer, "_render", helm)
+        return working_renderer(*(Version(chart, release) for chart in charts)).render_both()[1]
+
+    return render
+
+
+def accepts_all(_release):
+    return ""
+
+
+def requires_key(release):
+    return "" if release.values.get("key") else REQUIRED
+
+
+def rejects(name):
+    return lambda release: release.checks_schema and f"{SCHEMA_HEADING}\n- {name}: Invalid type."
+
+
+STAND_INS = {
+    "a targetPath": (KEY, {}, "stand-in"),
+    "the chart's default has the right form": (KEY, {"values_file": "key: 10Gi"}, "10Gi"),
+    "so has a replaced default": (KEY, {"values_file": "key: a", "defaults": {"key": "b"}}, "b"),
+    "an empty default": (KEY, {"values_file": "key: ''"}, "stand-in"),
+    "a whole variable": (KEY._replace(written="${SIZE}"), {"values_file": "key: 10Gi"}, "10Gi"),
+    "a part of a text": (KEY._replace(written="a.${B}"), {"values_file": "key: c"}, "a.stand-in"),
+    "in a list": (
+        KEY._replace(written=[{"host": "${HOST}", "port": 80}]),
+        {},
+        [{"host": "stand-in", "port": 80}],
+    ),
+}
+
+
+@pytest.mark.parametrize(("open_value", "options", "expected"), STAND_INS.values(), ids=STAND_INS)
+def test_a_required_value_gets_a_stand_in(render_with, open_value, options, expected):
+    release = render_with(accepts_all, requires_key, open_value, **options)
+    assert release.values == {"key": expected}
+
+
+def test_a_chart_that_renders_without_the_value_gets_no_stand_in(render_with):
+    assert render_with(accepts_all, accepts_all).values == {}
+
+
+def test_a_number_stands_in_if_a_text_fails(render_with):
+    def compares_key(release):
+        return "" if isinstance(release.values.get("key"), int) else "incompatible types"
+
+    assert render_with(accepts_all, compares_key).values == {"key": 1}
+
+
+def test_a_stand_in_replaces_no_known_value(render_with):
+    release = render_with(accepts_all, rejects("key"), values={"key": "own"})
+    assert release.values == {"key": "own"}
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "checks_new_schema"),
+    [
+        pytest.param(accepts_all, rejects("key"), False, id="the new one"),
+        pytest.param(rejects("key"), accepts_all, True, id="the old one"),
+        pytest.param(rejects("key"), rejects("key"), False, id="both"),
+    ],
+)
+def test_only_a_schema_that_rejects_the_stand_in_is_dropped(
+    render_with, old, new, checks_new_schema
+):
+    assert render_with(old, new).checks_schema is checks_new_schema
+
+
+def fails_with_key(error):
+    return lambda release: error if release.values else ""
+
+
+FAILURES = {
+    "the schema rejects a known value": (rejects("level"), True),
+    "it requires something else": (lambda _: REQUIRED, True),
+    "the stand-in switches a mistake on": (fails_with_key(MISTAKE), True),
+    "it refuses only the stand-in": (fails_with_key(REQUIRED), False),
+}
+
+
+@pytest.mark.parametrize(("new", "is_certain"), FAILURES.values(), ids=FAILURES)
+def test_a_failure_is_certain_unless_the_real_value_may_lift_it(render_with, new, is_certain):
+    with pytest.raises(RenderFailure) as failure:
+        render_with(accepts_all, new)
+    assert failure.value.has_all_values is is_certain
+
+
+def test_a_failure_of_the_old_chart_counts_only_if_it_is_not_the_stand_ins(render_with):
+    assert render_with(fails_with_key(MISTAKE), accepts_all).values == {}
+    with pytest.raises(RenderFailure) as failure:
+        render_with(lambda _: MISTAKE, accepts_all)
+    assert failure.value.is_earlier_version
