@@ -356,3 +356,69 @@ def test_a_resource_gets_the_namespace_of_the_release(kind, metadata, expected):
     [resource], _, _ = renderer(template, template).compare()
     assert (resource.name, resource.namespace) == ("web", expected)
     assert resource.text.count("namespace:") == bool(expected)
+
+
+@pytest.mark.parametrize(
+    "old",
+    [
+        pytest.param(chart(REFUSAL + ASKS_CLUSTER), id="the cluster"),
+        pytest.param(chart(REFUSAL, **WITH_DEPENDENCY), id="a dependency"),
+        pytest.param(chart("# fails: Error: chart requires kubeVersion: >=2\n"), id="Kubernetes"),
+    ],
+)
+def test_a_chart_that_never_rendered_is_not_broken_if_the_render_lacks_something(old):
+    new = old | {"templates/b.yaml": NEW}
+    assert outcome(check(KNOWN, old, new)) == ([], ["not-rendered"])
+
+
+def test_a_render_without_a_dependency_speaks_for_no_template():
+    checked = check(KNOWN, chart(OLD, **WITH_DEPENDENCY), chart(NEW, **WITH_DEPENDENCY))
+    assert checked.added_to(BuildReport([])).rendered_templates == set()
+
+
+@pytest.mark.parametrize("error", [SYNTAX, REFUSAL], ids=["a mistake", "a refusal"])
+def test_a_failure_is_certain_if_stand_ins_make_up_for_all_unknown_values(error):
+    local = {"r.yaml": helm_release("valuesFrom: [{kind: Secret, name: s, targetPath: key}]")}
+    assert outcome(check(local, OLD, error)) == (["failed"], [])
+
+
+@pytest.mark.parametrize(
+    ("merged", "knows_upstream", "expected"),
+    [
+        pytest.param(OLD, True, ["stale-override"], id="the default returns"),
+        pytest.param(MAP % "a: own\n  b: new", True, [], id="the edit stays"),
+        pytest.param(OLD, False, [], id="upstream's new version is unknown"),
+    ],
+)
+def test_a_lost_edit_is_found_with_upstreams_own_renders(merged, knows_upstream, expected):
+    files = team_files(KNOWN, chart(MAP % "a: own"), chart(merged))
+    shipped = team_files(KNOWN, chart(OLD)).update.after
+    update = files.update._replace(original=shipped, upstream=shipped if knows_upstream else None)
+    checked = ChartCheck(
+        TeamFiles(update, files.paths, list), no_private_files, Policy(), is_enabled=True
+    )
+    checked.run()
+    assert [warning.check for warning in checked.results.warnings] == expected
+
+
+CRD = (
+    "apiVersion: apiextensions.k8s.io/v1\nkind: CustomResourceDefinition\n"
+    "metadata:\n  name: routes.example.org\nspec: {versions: [%s]}\n"
+)
+OLD_CRD, NEW_CRD = CRD % "{name: v1}", CRD % "{name: v1}, {name: v2}"
+
+
+@pytest.mark.parametrize(
+    ("local", "deployed", "expected"),
+    [
+        pytest.param({}, set(), ["crd-not-upgraded"], id="nothing else applies it"),
+        pytest.param({}, {f"{PACKAGE}/crds/a.yaml"}, [], id="an overlay lists the file"),
+        pytest.param({"infra/crd.yaml": NEW_CRD}, set(), [], id="the team has a copy"),
+    ],
+)
+def test_a_changed_crd_may_be_deployed_apart_from_the_chart(local, deployed, expected):
+    old, new = (chart(OLD) | {"crds/a.yaml": crd} for crd in (OLD_CRD, NEW_CRD))
+    files = team_files(KNOWN | local, old, new)
+    checked = ChartCheck(files, no_private_files, Policy(), is_enabled=True)
+    checked.run(deployed_files=lambda: deployed)
+    assert [warning.check for warning in checked.results.warnings] == expected

@@ -125,3 +125,51 @@ def test_a_repeated_variable_of_the_file_excuses_no_other_violation():
     limits = {"requests": {"cpu": "2"}, "limits": {"cpu": "1"}}
     sources, outputs = (web("AB"), web("ABB")), (web("AB"), web("ABB", resources=limits))
     assert checks(comparison(sources, outputs)) == ["invalid-combination"]
+
+
+@pytest.mark.parametrize(
+    ("new_flags", "problem"),
+    [
+        (["--port=80", "--login"], "lacks upstream's new item"),
+        (["--port=90"], "keeps upstream's old value of this flag"),
+    ],
+)
+def test_a_replaced_list_says_what_it_misses(new_flags, problem):
+    sources = web("", args=["--port=80"]), web("", args=new_flags)
+    outputs = (web("", args=["--port=80", "--own"]),) * 2
+    expected = f"{problem}, since a patch replaces the whole list"
+    assert messages(comparison(sources, outputs)) == [expected]
+
+
+def settings(data, name="settings"):
+    return split_manifests("web.yaml", resource(name, f"data: {data}\n", kind="ConfigMap"))
+
+
+@pytest.mark.parametrize(
+    ("before", "after", "expected"),
+    [
+        pytest.param(settings("{a: x}"), settings("{a: 'x'} # note"), False, id="formatting"),
+        pytest.param(settings("{a: x}"), settings("{a: z}"), True, id="a value"),
+        pytest.param(settings("{a: x}"), [*settings("{a: x}"), *pod()], True, id="a new resource"),
+        pytest.param(settings("{a: x, a: x}"), settings("{a: x}"), True, id="a repeated key"),
+    ],
+)
+def test_formatting_changes_no_data(before, after, expected):
+    assert comparison((before, after), (before, after)).changes_data is expected
+
+
+@pytest.mark.parametrize(
+    ("upstreams", "is_reported"),
+    [
+        pytest.param(settings("{region: a}"), True, id="upstream's ConfigMap has the key"),
+        pytest.param(settings("{own: a}"), False, id="the program may write it"),
+        pytest.param([], False, id="the ConfigMap is the team's"),
+    ],
+)
+def test_a_new_key_is_missing_if_an_overlay_drops_it(upstreams, is_reported):
+    reference = {"configMapKeyRef": {"name": "settings", "key": "region"}}
+    old, new = web(""), web("", env=[{"name": "REGION", "valueFrom": reference}])
+    own = settings("{own: a}")
+    compared = comparison((old + upstreams, new + upstreams), (old + own, new + own))
+    checks = [warning.check for warning in compared.override_warnings()]
+    assert checks == ["dangling-reference"] * is_reported

@@ -1,19 +1,26 @@
 """Every route that commits passes one gate: nothing private, and nothing known to be broken."""
 
 import subprocess
+from dataclasses import replace
 from pathlib import Path
 
 import pytest
 
 import pkgupdate
 from pkgupdate.builds.outcome import Build
-from pkgupdate.git.repository.commit_gate import Checked, CommitGate
-from pkgupdate.merge.policy import WarningRule
+from pkgupdate.git.repository.commit_gate import Checked, CommitGate, report_to_show
+from pkgupdate.merge.policy import Target, WarningRule
 from pkgupdate.merge.warnings import MergeWarning
+from pkgupdate.planning.record import Staging
+from pkgupdate.report.report import Report
+from pkgupdate.secrets.masks import Masks
+from pkgupdate.verdict.decide import Reason, UpdateVerdict
+from pkgupdate.verdict.notes import NamedNote, Note
 from pkgupdate.verdict.rules import VerdictRules
 from tests.git.git_repository import Repository
 from tests.support.conda_programs import program
 from tests.support.forks import POLICY, config_map
+from tests.support.reports import report_of
 
 FAILED = MergeWarning("build-failed", "../prod/kustomization.yaml", "", (), "it fails")
 INVALID = MergeWarning("invalid-combination", "web.yaml", "apps/Deployment/web", (), "too much")
@@ -283,3 +290,68 @@ def test_a_broken_result_is_refused_in_a_merge_and_accepted_on_request(repositor
     assert team.pkgupdate("update", "p", "--commit", "--dry-run").returncode == 3
     assert team.pkgupdate("update", "p", "--commit", "--no-fail-on-warning").returncode == 0
     assert "256Mi" in team.git("show", "HEAD:p/web.yaml")
+
+
+FINDING = "cm.yaml gets a value of setters.yaml"
+WITH_PRIVATE_VALUE = Report("update", notes=(NamedNote(Note.PRIVATE_VALUES_WRITTEN, FINDING),))
+WITH_SECRET = Report("update", staging=Staging(problems=("db.yaml has a password",)))
+WAIVING = VerdictRules(waivers=(WarningRule("private-value", "ignore"),))
+EARLY_PLAN = Report("update", stored_verdict=UpdateVerdict((Reason("private-value", FINDING),)))
+PRIVATE = "private-value-in-commit"
+UPDATES = {
+    "nothing private": (Report("update"), None, None),
+    "a file that is only left out": (Report("update", staging=Staging(("a.yaml",))), None, None),
+    "a secret": (WITH_SECRET, "secret-in-commit", "secret-in-commit"),
+    "a private value": (WITH_PRIVATE_VALUE, PRIVATE, None),
+    "a waived one": (replace(WITH_PRIVATE_VALUE, verdict_rules=WAIVING), None, None),
+    "one in the plan of an early release": (EARLY_PLAN, PRIVATE, None),
+    "a broken result": (Report("update", warnings=(INVALID,)), "broken-result", "broken-result"),
+}
+
+
+@pytest.mark.parametrize(("update", "in_a_job", "at_a_terminal"), UPDATES.values(), ids=UPDATES)
+def test_a_person_can_allow_only_a_private_value(update, in_a_job, at_a_terminal):
+    refusals = (gate.refusal(update) for gate in (CommitGate(), CommitGate(lambda _: True)))
+    assert [refusal and refusal.code for refusal in refusals] == [in_a_job, at_a_terminal]
+
+
+@pytest.mark.parametrize("answer", [True, False])
+def test_one_question_names_the_private_values_of_all_packages(answer):
+    questions = []
+
+    def confirm(findings):
+        questions.append(findings)
+        return answer
+
+    updates = [WITH_PRIVATE_VALUE, replace(WITH_PRIVATE_VALUE, directory="db"), Report("update")]
+    assert CommitGate(confirm).is_confirmed(updates) is answer
+    assert questions == [[f".: {FINDING}", f"db: {FINDING}"]]
+
+
+def test_without_a_person_only_an_update_without_private_values_is_confirmed():
+    assert CommitGate().is_confirmed([Report("update")])
+    assert not CommitGate().is_confirmed([WITH_PRIVATE_VALUE])
+
+
+@pytest.mark.parametrize(("resource", "is_refused"), [("Deployment/web", False), ("Job/db", True)])
+def test_a_waiver_accepts_only_its_own_resource(resource, is_refused):
+    rules = [
+        WarningRule("build-failed", "warn"),
+        WarningRule("invalid-combination", "warn", Target(resource)),
+    ]
+    assert bool(CommitGate().broken_refusal([checked([INVALID], rules)])) is is_refused
+
+
+@pytest.mark.parametrize(
+    ("update", "is_hidden"),
+    [
+        pytest.param(WITH_PRIVATE_VALUE, True, id="a private value"),
+        pytest.param(Report("update", warnings=(INVALID,)), False, id="a broken result"),
+        pytest.param(Report("update"), False, id="no refusal"),
+    ],
+)
+def test_the_log_of_a_refused_commit_has_no_private_value(update, is_hidden):
+    report = report_of({"a.yaml": "host: a\n"}, {"a.yaml": f"host: {VALUE}\n"})
+    report = replace(report, masks=Masks(frozenset([VALUE])))
+    shown = report_to_show(report, CommitGate().refusal(update))
+    assert (VALUE not in str([item.decision for item in shown.items])) is is_hidden

@@ -4,7 +4,7 @@ import pytest
 
 from pkgupdate.document.document import Document
 from pkgupdate.merge.decisions import Decision, Kind, Rule
-from pkgupdate.review.field_types import type_problem
+from pkgupdate.review.field_types import is_int_or_string_field, type_problem
 
 WEB = "apps/Deployment/shop/web"
 POD = ("spec", "template", "spec")
@@ -47,3 +47,39 @@ def test_value_needs_the_type_of_its_field(resource, path, side, typed, problem)
     sides = [Document(side).data] * 2
     decision = Decision(Kind.COLLISION, Rule.EDIT_EDIT, resource=resource, path=path)
     assert type_problem(Document(typed).data, sides, decision) == problem
+
+
+CRD = "apiextensions.k8s.io/CustomResourceDefinition/a"
+SCHEMA = ("spec", "versions", 0, "schema", "openAPIV3Schema")
+OPEN = {
+    "null removes the field": (WEB, ("spec", "replicas"), ("1", "2"), "null"),
+    "the sides have texts": (WEB, (*POD, "hostname"), ("a", "b"), "1"),
+    "the sides differ in type": (WEB, ("spec", "replicas"), ("1", "${COUNT}"), "${OTHER}"),
+    "a whole resource": (WEB, (), ("1", "2"), "a"),
+    "an item of a list": (WEB, (*CONTAINER, "args", 0), ("1", "2"), "a"),
+    "a user-defined key": (WEB, ("metadata", "labels", "shard"), ("1", "2"), "a"),
+    "an unknown field": (WEB, ("spec", "shards"), ("1", "2"), "a"),
+    "a variable's value": (WEB, (*CONTAINER, "env", 0, "value"), ("1", "2"), "a"),
+    "a limit in a schema": (CRD, (*SCHEMA, "maximum"), ("1", "2"), "1.5"),
+}
+
+
+@pytest.mark.parametrize(("resource", "path", "sides", "typed"), OPEN.values(), ids=OPEN)
+def test_value_is_taken_unless_the_type_of_its_field_is_certain(resource, path, sides, typed):
+    decision = Decision(Kind.COLLISION, Rule.EDIT_EDIT, resource=resource, path=path)
+    values = [Document(side).data for side in sides]
+    assert type_problem(Document(typed).data, values, decision) == ""
+
+
+@pytest.mark.parametrize(
+    ("path", "expected"),
+    [
+        (("spec", "ports", 0, "targetPort"), True),
+        (("spec", "minAvailable"), True),
+        (("spec", "hostname"), False),
+        (("data", "port"), False),
+        (("spec", "template", "metadata", "annotations", "port"), False),
+    ],
+)
+def test_only_ports_and_amounts_of_a_spec_take_a_number_or_a_text(path, expected):
+    assert is_int_or_string_field(path) is expected

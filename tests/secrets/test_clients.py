@@ -5,6 +5,7 @@ import shlex
 
 import pytest
 
+from pkgupdate.secrets.clients import UnparsedCommands, may_have_client_password, password_positions
 from pkgupdate.secrets.documents import Mask, hide_secrets
 
 SECRET = "Rk4vNp82XqLs"
@@ -101,3 +102,40 @@ def test_a_script_without_a_literal_password_stays_visible(command):
 def test_a_quoted_password_is_hidden_whole():
     command = 'echo start && docker login -u me -p "amber fjord" example.org'
     assert hide_secrets(command) == "echo start && docker login -u me -p (hidden) example.org"
+
+
+@pytest.mark.parametrize(
+    ("words", "positions"),
+    [
+        pytest.param(
+            ["mysql", "--host", "redis-cli", f"-p{SECRET}"], {3}, id="two programs, joined"
+        ),
+        pytest.param(["mysql", "redis-cli", "-a", SECRET], {3}, id="two programs, after a flag"),
+        pytest.param(["redis-cli", "-a", ""], set(), id="an empty password"),
+        pytest.param(["redis-cli", "-a", "mysql", "-port"], {2}, id="a password is no program"),
+    ],
+)
+def test_each_program_in_a_command_has_its_own_flags(words, positions):
+    assert password_positions(words) == positions
+
+
+@pytest.mark.parametrize(
+    ("previous", "item", "expected"),
+    [
+        pytest.param("-a", SECRET, True, id="after the flag"),
+        pytest.param("-h", SECRET, False, id="after a different flag"),
+        pytest.param("-a", "6379", False, id="a port"),
+        pytest.param("-a", "48151623", True, id="a long number"),
+        pytest.param("-a", "pearl", True, id="a short word"),
+        pytest.param("-v", f"-p{SECRET}", True, id="joined"),
+        pytest.param("-a", "-v", False, id="the next flag"),
+    ],
+)
+def test_an_item_of_a_template_may_belong_to_any_of_its_programs(previous, item, expected):
+    commands = UnparsedCommands("command: [redis-cli]\n{{ end }}\ncommand: [mysql]\n")
+    assert commands.has_password(previous, item) is expected
+
+
+@pytest.mark.parametrize("text", ["command: [redis-cli, -a, x]", "command: [mysql, -px]"])
+def test_the_cheap_check_misses_no_list_with_a_password(text):
+    assert may_have_client_password(text)

@@ -63,3 +63,22 @@ def test_a_parsed_text_without_secrets_is_returned_itself_each_time(documents):
     for _ in range(2):
         text = "---\n".join([f"kind: Role\nabout: Secret {documents}\n"] * documents)
         assert hide_secrets(text) is text
+
+
+@pytest.mark.parametrize(
+    ("text", "is_hidden"),
+    [
+        pytest.param("password: '{{ .Values.db | default \"pearl\" }}'", True, id="quoted"),
+        pytest.param('password: {{ .Values.db | default "pearl" }}', True, id="unquoted"),
+        pytest.param("password: '{{ .Values.pearl }}'", False, id="no default"),
+        pytest.param("password: {{ .Values.pearl }}", False, id="unquoted, no default"),
+        pytest.param("color: '{{ .Values.db | default \"pearl\" }}'", False, id="no password"),
+    ],
+)
+def test_the_default_of_a_templated_password_is_hidden(text, is_hidden):
+    assert ("pearl" not in Mask().mask_text(f"{text}\n")) is is_hidden
+
+
+def test_only_the_args_of_a_container_continue_its_command():
+    container = {"command": ["redis-cli"], "args": ["-a", "pearl"], "tags": ["-a", "pearl"]}
+    assert hide_secrets(container) == container | {"args": ["-a", HIDDEN]}

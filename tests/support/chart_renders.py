@@ -41,22 +41,22 @@ def chart_copy(files, links=()):
 def scripted_helm(monkeypatch):
     """Replace Helm for the decisions that follow its answer. Returns the flags of each run.
 
-    It prints the templates as they are. A line `# fails FLAG: TEXT` makes TEXT its error, if it
-    gets that flag; the flag may be left out. A run also has the name of the chart's schema.
+    It prints templates and CRDs as they are. A line `# fails FLAG: TEXT` makes TEXT its error, if
+    it gets that flag; the flag may be left out. A run also has the name of the chart's schema.
     """
     runs = []
 
     def run(_, words, *__):
         chart, output = Path(words[-1]), ""
         runs.append((*words, *(path.name for path in chart.glob("*.json"))))
-        for template in sorted(chart.glob("templates/*.yaml")):
+        for template in sorted([*chart.glob("crds/*.yaml"), *chart.glob("templates/*.yaml")]):
             text = template.read_text()
             for flag, error in re.findall(r"# fails ?(\S*): (.*)", text):
                 if not flag or flag in words:
                     if not error.startswith("Error: "):
                         raise NoAnswer(error)
                     return Answer(refusal=error)
-            output += f"---\n# Source: web/templates/{template.name}\n{text}\n"
+            output += f"---\n# Source: web/{template.relative_to(chart)}\n{text}\n"
         return Answer(output.encode())
 
     which = shutil.which

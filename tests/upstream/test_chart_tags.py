@@ -2,7 +2,13 @@
 
 import pytest
 
-from pkgupdate.upstream.chart_tags import chart_family_tag, chart_version, precedes
+from pkgupdate.upstream.chart_tags import (
+    chart_family_tag,
+    chart_version,
+    is_numbered_like_chart,
+    may_release_chart,
+    precedes,
+)
 from pkgupdate.upstream.refs import Refs
 
 
@@ -82,4 +88,64 @@ def test_an_unreadable_version_is_the_lowest(text):
 def test_a_commit_does_not_precede_itself():
     history = History("v1.0.0=1.0.0 v1.1.0=1.1.0")
     assert precedes(history, "v1.0.0", "v1.1.0")
+    assert not precedes(history, "v1.0.0", "v1.0.0")
+
+
+@pytest.mark.parametrize(
+    ("family", "expected"),
+    [("", True), ("web-helm-chart-", True), ("charts/web/", True), ("db-chart-", False)],
+)
+def test_a_family_may_release_the_chart_that_it_is_named_for(family, expected):
+    assert may_release_chart(family, "/charts/web") is expected
+
+
+def test_a_family_may_be_named_for_the_whole_path():
+    assert may_release_chart("deploy/web/", "/deploy/web")
+
+
+@pytest.mark.parametrize(
+    ("commits", "locked", "tag"),
+    [
+        pytest.param("v1.3.0=2.2.0-dev chart-2.1.1=2.1.1", "v1.3.0", None, id="a locked -dev"),
+        pytest.param("chart-1.0.0=1.0.0 v2.0.0=2.0.0-dev", "", "chart-1.0.0", id="-dev, no lock"),
+        pytest.param("v1.0.0=1.0.0 chart-2.0.0-rc.1=2.0.0-rc.1", "", "chart-2.0.0-rc.1", id="rc"),
+        pytest.param(
+            "v1.0.0=1.0.0 chart-2.0.0=2.0.0 chart-3.0.0-rc.1=3.0.0-rc.1",
+            "v1.0.0",
+            "chart-2.0.0",
+            id="a release before a candidate",
+        ),
+        pytest.param(
+            "v1.0.0=1.0.0 chart-2.0.0=2.0.0 chart-2024.01.05=2.0.0",
+            "v1.0.0",
+            "chart-2.0.0",
+            id="a number before a date",
+        ),
+    ],
+)
+def test_only_releases_compete(commits, locked, tag):
+    assert chart_family_tag(History(commits), "/charts/web", locked, locked) == tag
+
+
+@pytest.mark.parametrize(
+    ("tag", "expected"),
+    [
+        ("chart-1.0.0", True),
+        ("v2.0.0", False),
+        ("v3.0.0", False),
+        ("head", False),
+        ("v9.0.0", False),
+    ],
+)
+def test_a_tag_is_numbered_like_the_chart_if_that_has_its_version(tag, expected):
+    history = History("chart-1.0.0=1.0.0 v2.0.0=1.0.0 v3.0.0= head=1.0.0")
+    assert is_numbered_like_chart(history, tag, "/charts/web") is expected
+
+
+def test_the_history_orders_commits_of_the_same_second():
+    history = History("v1.0.0=1.0.0 v1.1.0=1.1.0")
+    history.commit_time = lambda _: 0
+    history.newest_commit = max
+    assert precedes(history, "v1.0.0", "v1.1.0")
+    assert not precedes(history, "v1.1.0", "v1.0.0")
     assert not precedes(history, "v1.0.0", "v1.0.0")
