@@ -148,3 +148,11 @@ def test_failing_editor_keeps_the_previous_answer(
 def test_commit_in_a_missing_folder_is_an_error(tmp_path: Path) -> None:
     outcome = run_alone("update", "nope@v2", "--commit", cwd=tmp_path)
     assert outcome.code == 3 and "there is no folder nope" in outcome.err
+
+
+@pytest.mark.parametrize("command", ["update", "diff", "undo"])
+def test_a_symlink_loop_given_as_a_package_is_an_error(tmp_path: Path, run: Run, command) -> None:
+    (tmp_path / "loop").symlink_to("loop")
+    outcome = run(command, str(tmp_path / "loop"))
+    assert outcome.code == 3
+    assert "loop" in outcome.err
