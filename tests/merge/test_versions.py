@@ -5,6 +5,7 @@ from pathlib import Path
 import pytest
 
 from pkgupdate import Policy, Target, merge_yaml
+from pkgupdate.merge.versions import in_local_spelling, is_respelled
 
 NEWER = Policy(prefer_newer=True)
 A, B, C = (f"sha256:{digit * 64}" for digit in "abc")
@@ -122,3 +123,47 @@ def test_a_replaced_chart_is_not_a_downgrade(charts: str, count: int) -> None:
 def test_an_image_at_upstreams_release_without_the_v_stays(policy: Policy, digest: str) -> None:
     sides = texts("image: {}", f"ghcr.io/a/b:v1.0.0 ghcr.io/a/b:v1.0.1 ghcr.io/me/b:1.0.1{digest}")
     assert merge_yaml(*sides, policy=policy).text == sides[2]
+
+
+@pytest.mark.parametrize(
+    ("original", "upstream", "local", "result"),
+    [
+        pytest.param("1.4.2", "1.5.0", "v1.4.2", "v1.5.0", id="you added a v"),
+        pytest.param("v1.4.2", "v1.5.0", "1.4.2", "1.5.0", id="you removed it"),
+        pytest.param("1.4.2", "v1.5.0", "1.4.3", "v1.5.0", id="upstream added it"),
+        pytest.param("1.4.2", "1.5.0", "latest", "1.5.0", id="you have no number"),
+        pytest.param(
+            "acme/web:1.4.2",
+            "mirror:5000/web:1.5.0",
+            "mirror:5000/web:v1.4.2",
+            "mirror:5000/web:v1.5.0",
+            id="a mirror with a port",
+        ),
+    ],
+)
+def test_upstreams_version_gets_the_local_prefix(original, upstream, local, result):
+    assert in_local_spelling(original, upstream, local) == result
+
+
+@pytest.mark.parametrize(
+    ("original", "local", "is_same_version"),
+    [
+        pytest.param("acme/web:1.4.2", "mirror:5000/web:v1.4.2", True, id="a v on a mirror"),
+        pytest.param("1.4.2", "1.4.2", False, id="unchanged"),
+        pytest.param("1.4.2", "v1.4.3", False, id="a different version"),
+        pytest.param(14, "v14", False, id="it was a number"),
+        pytest.param("v14", 14, False, id="it is a number"),
+    ],
+)
+def test_only_a_changed_prefix_counts_as_respelling(original, local, is_same_version):
+    assert is_respelled(original, local) is is_same_version
+
+
+@pytest.mark.parametrize(("key", "name"), [("tag", ""), ("image", "acme/web:")])
+@pytest.mark.parametrize(("merges_branches", "tag"), [(False, "v1.5.0"), (True, "1.5.0")])
+def test_the_newer_version_keeps_your_prefix_except_between_branches(
+    key, name, merges_branches, tag
+):
+    sides = texts(f"{key}: {name}{{}}", "1.4.2 1.5.0 v1.4.3")
+    policy = Policy(prefer_newer=True, merges_branches=merges_branches)
+    assert merge_yaml(*sides, policy=policy).text == f"{key}: {name}{tag}\n"

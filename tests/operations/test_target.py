@@ -1,45 +1,57 @@
-"""A version that stands apart from its package."""
+"""How the words of a command line are divided into packages and versions."""
+
+from pathlib import Path
 
 import pytest
 
-from tests.support.example import git
-from tests.support.forks import config_map
+from pkgupdate.errors import UsageError
+from pkgupdate.operations.target import PackageTarget, find_targets, single_target
+from tests.support.memory_storage import kptfile
 
 
-@pytest.fixture
-def two_packages(fork):
-    for number in (1, 2, 3):
-        fork.release({"a.yaml": config_map(a=f"x{number}")}, f"v{number}.0.0")
-    fork.ok("get", f"{fork.address}@v1.0.0", "q")
-    fork.get("v1.0.0")
-    return fork
-
-
-def test_package_and_version_are_joined(two_packages):
-    two_packages.ok("update", "p", "@v2.0.0")
-    assert "a: x2" in two_packages.read("a.yaml")
-    assert git(two_packages.local, "status", "--short", "q") == ""
+@pytest.fixture(autouse=True)
+def packages(tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    for name in ("web", "db", "v2"):
+        Path(name).mkdir()
+        Path(name, "Kptfile").write_text(kptfile())
 
 
 @pytest.mark.parametrize(
-    "words",
-    ["p q @v2.0.0", "@v2.0.0 p", "p@v2.0.0 @v3.0.0", "p v2.0.0", "p latest", "p ^2", "p 4f7e299"],
+    ("words", "targets"),
+    [
+        pytest.param("web @v3", [("web", "v3")], id="a space before the version"),
+        pytest.param("web db", [("web", None), ("db", None)], id="two packages"),
+        pytest.param("web v2", [("web", None), ("v2", None)], id="a folder named like a version"),
+        pytest.param("web apps/x", [("web", None), ("apps/x", None)], id="a mistyped path"),
+        pytest.param("web x@v3", [("web", None), ("x", "v3")], id="a typo with its own version"),
+        pytest.param("web@v3 x", [("web", "v3"), ("x", None)], id="a typo after a version"),
+        pytest.param(
+            "web x db", [("web", None), ("x", None), ("db", None)], id="a typo among many"
+        ),
+    ],
 )
-def test_any_other_lone_version_is_refused(two_packages, words):
-    done = two_packages.run("update", *words.split())
-    assert done.code and "belongs to no package" in done.err
-    assert git(two_packages.local, "status", "--short") == ""
+def test_each_package_gets_its_own_version(words, targets):
+    expected = tuple(PackageTarget(Path(name), ref) for name, ref in targets)
+    assert find_targets(words.split()).packages == expected
 
 
-def test_a_branch_after_a_package_is_refused_before_anything_is_written(two_packages):
-    refused = two_packages.run("update", "p", "main")
-    assert refused.code == 2 and "write p@main" in refused.err
-    assert refused.out == ""
+@pytest.mark.parametrize(
+    "words", ["web @v3 db", "@v3 web", "web@v3 @v4", "web v3.0.0", "web ^3", "web 4f7e299"]
+)
+def test_any_other_lone_version_is_refused(words):
+    with pytest.raises(UsageError, match="belongs to no package"):
+        find_targets(words.split())
 
 
-@pytest.mark.parametrize("command", ["log", "review --last"])
-def test_commands_for_one_package_join_the_version_too(two_packages, command):
-    apart = two_packages.run(*command.split(), "p", "@v2.0.0")
-    joined = two_packages.run(*command.split(), "p@v2.0.0")
-    assert (apart.code, apart.out, apart.err) == (joined.code, joined.out, joined.err)
-    assert "only one package" in two_packages.run(*command.split(), "p", "q").err
+def test_a_word_that_may_be_a_branch_is_refused_with_the_right_spelling():
+    with pytest.raises(UsageError) as refusal:
+        find_targets(["web", "main"])
+    assert "write web@main" in refusal.value.hint
+
+
+def test_a_command_for_one_package_takes_a_version_but_no_second_package():
+    assert single_target("web", "@v3") == "web@v3"
+    assert single_target("@v3", None) == "@v3"
+    with pytest.raises(UsageError, match="only one package"):
+        single_target("web", "db")

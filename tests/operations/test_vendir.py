@@ -2,6 +2,10 @@
 
 from pathlib import Path
 
+import pytest
+
+from pkgupdate.operations.adopt.vendir import vendir_claim
+from pkgupdate.planning.tracking.path_selection import parse_selection
 from tests.support.forks import config_map
 
 SOURCE = "git: {url: 'https://example.com/up'}, excludePaths: ['**/*_test.yaml']"
@@ -26,3 +30,31 @@ def test_the_selection_outlives_the_entry_and_a_second_adoption(fork):
 
 def test_an_entry_beside_others_becomes_manual(fork):
     assert "with `manual: {}`" in adopt(fork, f"{CONFIG}  - {{path: q, {SOURCE}}}\n")
+
+
+def claim(folder, copy, config=CONFIG):
+    (folder / ".git").mkdir()
+    (folder / "vendir.yml").write_text(config)
+    (folder / copy).parent.mkdir(parents=True, exist_ok=True)
+    (folder / copy).touch()
+    return vendir_claim(folder / copy)
+
+
+@pytest.mark.parametrize(
+    ("copy", "is_claimed"), [("vendor/p", True), ("vendor/p/a.yaml", True), ("vendor/pq", False)]
+)
+def test_vendir_claims_only_what_is_below_an_entry(tmp_path, copy, is_claimed):
+    assert (claim(tmp_path, copy) is not None) is is_claimed
+
+
+@pytest.mark.parametrize(
+    ("field", "takes_tests"), [("excludePaths", False), ("includePaths", True)]
+)
+def test_either_list_of_paths_becomes_a_selection(tmp_path, field, takes_tests):
+    annotation = claim(tmp_path, "vendor/p", CONFIG.replace("excludePaths", field)).selection("/p")
+    assert parse_selection(annotation).selects("a_test.yaml") is takes_tests
+
+
+def test_an_entry_that_takes_all_files_needs_no_selection(tmp_path):
+    config = CONFIG.replace(", excludePaths: ['**/*_test.yaml']", "")
+    assert claim(tmp_path, "vendor/p", config).selection("/p") == ""

@@ -27,6 +27,7 @@ from tests.support.memory_storage import changes, kptfile, plan_of
 
 MIRROR = "mirror.example.com/acme/web"
 CHART = {"Chart.yaml": "name: web\nversion: 6.2.0\n"}
+RELEASED = {"Chart.yaml": "name: web\nversion: 1.0.1\n"}
 FILES = {"Kptfile": kptfile(), "values.yaml": "image:\n  tag: 1.0.0\n", "templates/web.yaml": "a"}
 REMEDY = "Raise `image.tag` in values.yaml."
 PREFER_NEWER = Policy(prefer_newer=True)
@@ -134,7 +135,7 @@ def test_any_other_pin_stays(circumstances, policy):
 )
 def test_only_an_ordinary_merge_edits_or_offers_anything(policy, strategy):
     update = Update(user=chart_user(waits_for_version=True))
-    plan = update.run(policy, strategy=strategy, offers_pins=True)
+    plan = update.run(policy, upstream=RELEASED, strategy=strategy, offers_pins=True)
     assert list(changed_files(plan)) == ["templates/web.yaml"]
     assert plan.decisions == []
     assert [note.name for note in plan.notes] == [Note.CHART_VERSION_STAYS]
@@ -164,7 +165,7 @@ def test_only_the_reason_about_an_offered_pin_suggests_choose():
 
 def test_a_waiting_release_gets_a_new_version_and_needs_no_review():
     update = Update(user=chart_user(waits_for_version=True))
-    plan = update.run(Policy(), upstream={"Chart.yaml": "name: web\nversion: 1.0.1\n"})
+    plan = update.run(Policy(), upstream=RELEASED)
     assert changed_files(plan)["Chart.yaml"] == b"name: web\nversion: 6.2.1\n"
     assert plan.notes == []
 

@@ -5,8 +5,14 @@ from dataclasses import fields
 
 import pytest
 
-from pkgupdate.kptfile.kptfile import read_package_kptfile
-from pkgupdate.planning.update_options import PackageSettings, RunOptions, UpdateRequest
+from pkgupdate.errors import UsageError
+from pkgupdate.kptfile.kptfile import GENERATOR, HELM, read_package_kptfile
+from pkgupdate.planning.update_options import (
+    PackageSettings,
+    RunOptions,
+    SourceInput,
+    UpdateRequest,
+)
 from pkgupdate.settings.config import load_config
 from pkgupdate.settings.table import SETTINGS
 from pkgupdate.util.limits import Limits
@@ -133,3 +139,16 @@ def test_a_subpackage_gets_no_rule_that_is_not_inherited(tmp_path):
     settings = PackageSettings.from_config(load_config(tmp_path))
     assert settings.rules_for("") == settings.customize
     assert settings.rules_for("db") != settings.customize
+
+
+@pytest.mark.parametrize(
+    ("option", "value", "fitting", "other"),
+    [("paths", ["out"], GENERATOR, HELM), ("helm", {"namespace": "shop"}, HELM, GENERATOR)],
+)
+def test_an_option_for_a_different_kind_of_source_is_refused(option, value, fitting, other):
+    given = SourceInput()
+    given.require_applicable_options("url")
+    setattr(given, option, value)
+    given.require_applicable_options(fitting)
+    with pytest.raises(UsageError, match="a package that was created with"):
+        given.require_applicable_options(other)

@@ -132,3 +132,54 @@ def test_a_protected_kustomization_is_only_reported():
     result = merge(BASE, upstream, local, Policy(protected=(Target(K),)))
     assert texts(local, result)[K] == MOVED[K]
     assert "a.yaml needs" in result.warnings[0].message
+
+
+def test_an_inline_patch_stays_when_upstream_edits_it_and_you_moved_it():
+    def inline(label):
+        return f"'metadata: {{name: web, labels: {{a: {label}}}}}'"
+
+    base, local = {K: old("a.yaml"), "a.yaml": PLAIN}, {K: new("a.yaml"), "a.yaml": PLAIN}
+    upstream = base | {K: old("a.yaml", inline(1))}
+    assert yaml.safe_load(texts(local, merge(base, upstream, local))[K]) == yaml.safe_load(
+        upstream[K]
+    )
+
+
+def test_the_other_changes_of_the_update_are_still_made_and_reported():
+    base = BASE | {"web.yaml": PLAIN}
+    upstream = base | {K: new("a.yaml") + "namespace: shop\n", "web.yaml": PLAIN + "  B: b\n"}
+    local = base | {"a.yaml": deletions("a", "b")}
+    result = merge(base, upstream, local)
+    assert yaml.safe_load(texts(local, result)[K]) == yaml.safe_load(
+        old("a.yaml") + "namespace: shop\n"
+    )
+    applied = [d for d in result.decisions if d.kind is Kind.APPLIED]
+    assert sorted(d.file for d in applied) == [K, "web.yaml"]
+
+
+def test_an_unchanged_kustomization_hides_no_change_of_a_different_file():
+    base = BASE | {"web.yaml": PLAIN}
+    upstream = base | MOVED | {"web.yaml": PLAIN + "  B: b\n"}
+    result = merge(base, upstream, base | {"a.yaml": deletions("a", "b")})
+    assert [d.file for d in result.decisions if d.kind is Kind.APPLIED] == ["web.yaml"]
+
+
+def test_a_bound_patch_with_a_target_stays_where_it_is():
+    upstream = BASE | {K: new("a.yaml") + "  target: {kind: ConfigMap}\n"}
+    local = BASE | {"a.yaml": deletions("a", "b")}
+    result = merge(BASE, upstream, local)
+    assert texts(local, result)[K] == upstream[K]
+    assert [warning.check for warning in result.warnings] == ["stale-override"]
+
+
+def test_an_entry_without_a_patch_is_passed_over():
+    upstream = BASE | {K: new("a.yaml") + "- target: {kind: Job}\n"}
+    local = BASE | {"a.yaml": deletions("a", "b")}
+    assert old("a.yaml") in texts(local, merge(BASE, upstream, local))[K]
+
+
+def test_the_decision_names_the_kustomization():
+    header = resource("shop", "", kind="Kustomization", version="kustomize.config.k8s.io/v1beta1")
+    base, upstream = (BASE | {K: header + listing} for listing in (BASE[K], MOVED[K]))
+    [decision] = merge(base, upstream, base | {"a.yaml": deletions("a", "b")}).decisions
+    assert decision.resource.endswith("Kustomization/shop")

@@ -60,3 +60,44 @@ def test_a_policy_may_keep_the_local_order(policy):
 @pytest.mark.parametrize("paths", NAMES)
 def test_a_template_keeps_its_order(paths):
     assert order("cab", "abc", paths=paths, value="{{ size }}") == "abc"
+
+
+def files(layout):
+    """`abc|de` is a.yaml with three documents, and b.yaml with two."""
+    parts = zip(("a.yaml", "b.yaml"), layout.split("|"), strict=False)
+    return {path: file(names) for path, names in parts if names}
+
+
+def layout_after(original, upstream, local, policy=None):
+    merged = texts(files(local), merge(*map(files, (original, upstream, local)), policy))
+    kinds = (re.findall(r"(?m)^kind: Kind(.)", merged.get(p, "")) for p in ("a.yaml", "b.yaml"))
+    return "|".join(map("".join, kinds))
+
+
+@pytest.mark.parametrize(
+    ("original", "upstream", "local", "expected"),
+    [
+        pytest.param("abc|d", "ac|db", "axbc|d", "axc|db", id="upstream moves one"),
+        pytest.param("abc|d", "abuc|d", "ac|db", "auc|db", id="its predecessor moved locally"),
+        pytest.param("abc|d", "abuc|d", "acx|d", "aucx|d", id="its predecessor is deleted"),
+        pytest.param("ab|cd", "aub|cvd", "abx|cdy", "aubx|cvdy", id="each file gains one"),
+        pytest.param("abc|de", "cab|ed", "abcx|dey", "cabx|edy", id="each file is reordered"),
+        pytest.param("abc|d", "ca|bd", "abcx|d", "cax|bd", id="one leaves a reordered file"),
+        pytest.param("ab|cd", "ab|dac", "ab|cd", "ab|dac", id="a copy in a second file"),
+        pytest.param("abcd", "ba|dc", "abcdx", "bax|dc", id="upstream splits and reorders"),
+        pytest.param("abcd", "ab|cd", "abdcx", "abx|dc", id="your order survives a split"),
+        pytest.param("abcd", "ab|cd", "abd", "ab|d", id="your deletion survives a split"),
+        pytest.param("abc", "cuab", "abcx", "cuabx|", id="yours stays last"),
+        pytest.param("abc", "cabu", "axbc", "caxbu|", id="an addition in the new order"),
+        pytest.param("abc", "bcau", "abxc", "bxcau|", id="an addition after a moved one"),
+        pytest.param("ab", "auvb", "abu", "abuv|", id="both add the same one"),
+    ],
+)
+def test_each_document_is_placed_once_when_several_files_change(
+    original, upstream, local, expected
+):
+    assert layout_after(original, upstream, local) == expected
+
+
+def test_as_in_kpt_a_renamed_file_has_upstreams_order():
+    assert layout_after("abc", "|abc", "bac", Policy(kpt_compat=True)) == "|abc"

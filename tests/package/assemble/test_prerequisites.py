@@ -61,6 +61,13 @@ def merged_names(original, upstream, local):
         pytest.param("x", f"x {CRD}", "own-widget x", f"{CRD} own-widget x", id="a new CRD"),
         pytest.param("shop web", "web shop", "shop web y", "web shop y", id="upstream did it"),
         pytest.param("x shop", "x shop y", "own x shop", "own x shop y", id="you did it"),
+        pytest.param(
+            f"{CRD} widget",
+            f"widget {CRD}",
+            f"{CRD} widget y",
+            f"widget {CRD} y",
+            id="also for a CRD",
+        ),
     ],
 )
 def test_a_document_stays_below_what_it_needs(original, upstream, local, expected):

@@ -66,3 +66,51 @@ def test_a_patch_replaces_nothing():
 
     local = APP | {"kustomization.yaml": "patches: []\n"}
     assert "deleted-returns" not in dict(warnings(package("ConfigMap"), package("Secret"), local))
+
+
+@pytest.mark.parametrize(
+    ("original", "upstream", "local"),
+    [
+        pytest.param(["app"], ["secret", "app"], ["app", "own"], id="it was never listed"),
+        pytest.param(["app", "config"], ["app"], ["app"], id="its successor is not listed"),
+        pytest.param(
+            ["app", "config"], ["app", "secret"], ["own", "app", "config"], id="you still list it"
+        ),
+    ],
+)
+def test_nothing_returns_unless_you_unlisted_it_and_its_successor_is_listed(
+    original, upstream, local
+):
+    own = {"own.yaml": resource("own", "", kind="ServiceAccount")}
+    sides = CONFIG | listing(*original), SECRET | listing(*upstream), CONFIG | own | listing(*local)
+    assert "deleted-returns" not in dict(warnings(*sides))
+
+
+@pytest.mark.parametrize("patched", ["config", "secret"])
+def test_a_patch_and_a_resource_do_not_replace_each_other(patched):
+    patches = {"kustomization.yaml": f"patches:\n- path: {patched}.yaml\n"}
+    none = {"kustomization.yaml": "patches: []\n"}
+    original = CONFIG | (patches if patched == "config" else none)
+    upstream = SECRET | (patches if patched == "secret" else none)
+    assert "deleted-returns" not in dict(warnings(original, upstream, APP | none))
+
+
+def test_a_replacement_that_both_made_hides_no_other():
+    def resources(kind, *names):
+        return {f"{kind}-{name}.yaml": resource(name, "", kind=kind) for name in names}
+
+    original, upstream = (APP | resources(kind, "web", "db") for kind in ("ConfigMap", "Secret"))
+    local = APP | resources("Secret", "web")
+    assert warnings(original, upstream, local) == [("deleted-returns", "Secret/db")]
+
+
+def test_only_the_protected_resource_is_said_to_run_beside_its_successor():
+    def others(kind, name):
+        return {f"{kind}-{name}.yaml": resource(name, "", kind=kind)}
+
+    original = CONFIG | others("ConfigMap", "gone") | others("ConfigMap", "stays")
+    upstream = SECRET | others("Secret", "gone") | others("Secret", "stays")
+    upstream |= others("ConfigMap", "stays")
+    local = original | {"ConfigMap-stays.yaml": resource("stays")}
+    policy = Policy(protected=(Target("ConfigMap/web"),))
+    assert warnings(original, upstream, local, policy=policy) == [("possible-rename", "Secret/web")]

@@ -90,3 +90,38 @@ def test_a_scalar_that_neither_side_has_in_place_is_below_a_path_that_both_chang
                 displaced += 1
                 assert any(scalar.path[: len(path)] == path for path in paths), specs
     assert displaced > 100
+
+
+@pytest.mark.parametrize(
+    ("original", "one", "other", "paths"),
+    [
+        pytest.param("{a: 1, b: 1}", "{a: 2, b: 1}", "{a: 1, b: 2}", [], id="different fields"),
+        pytest.param(
+            "{a: 1, b: 1}", "{a: 2, b: 1}", "{a: 3, b: 1}", [("spec", "a")], id="one field"
+        ),
+        pytest.param("[1, 1]", "[2, 1]", "[1, 2]", [], id="different items"),
+        pytest.param("[1, 1]", "[2, 1]", "[1]", [("spec",)], id="an item is removed"),
+        pytest.param("[1, 1]", "ab", "[1, 2]", [("spec",)], id="one side changes the type"),
+        pytest.param("[1, 1]", "[1, 2]", "{a: 1, b: 2}", [("spec",)], id="the other side does"),
+    ],
+)
+def test_only_what_both_sides_changed_may_have_moved(original, one, other, paths):
+    assert changed_in_both(*(f"{WEB}spec: {spec}\n" for spec in (original, one, other))) == paths
+
+
+def changed_in_both(*texts):
+    versions = [index(a=text) for text in texts]
+    document = versions[0].documents[0]
+    return paths_changed_in_both(*(side.counterparts(document, versions[0]) for side in versions))
+
+
+@pytest.mark.parametrize(
+    "texts",
+    [
+        pytest.param([WEB.replace("ConfigMap", "Secret")] * 3, id="a Secret"),
+        pytest.param([WEB, "", WEB], id="a deleted resource"),
+        pytest.param([WEB, f"{WEB}---\n{EDITED}", WEB], id="a repeated resource"),
+    ],
+)
+def test_some_resources_are_compared_whole(texts):
+    assert changed_in_both(*texts) == [()]

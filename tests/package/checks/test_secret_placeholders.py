@@ -49,6 +49,7 @@ def files(values):
         pytest.param("<your-password>", OWN, "<your-api-key>", True, id="named after its key"),
         pytest.param("change-me", OWN, "require", False, id="a real default"),
         pytest.param("true", "false", "true", False, id="a boolean"),
+        pytest.param("password", OWN, "api-key", False, id="only the words of their keys"),
         pytest.param("change-me", "change-me", "change-me", False, id="nothing was replaced"),
     ],
 )
@@ -67,3 +68,29 @@ def test_a_secret_that_you_moved_is_followed():
     local = {"ours.yaml": plain(original | {"password": OWN})["s.yaml"]}
     [warning] = merge(plain(original), plain(original | {"token": "change-me"}), local).warnings
     assert (warning.check, warning.file) == ("secret-placeholder", "ours.yaml")
+
+
+def test_one_similar_placeholder_among_your_replacements_suffices():
+    original = {"password": "change-me", "user": "wiki"}
+    sides = original, original | {"token": "change-me"}, {"password": OWN, "user": "shop"}
+    assert [warning.check for warning in merge(*map(plain, sides)).warnings] == [
+        "secret-placeholder"
+    ]
+
+
+def test_a_file_under_an_explicit_key_is_named_by_that_key():
+    def package(values):
+        listing = lines(values, "  - {0}={0}.txt\n")
+        texts = {f"{key}.txt": value for key, value in values.items()}
+        return {"kustomization.yaml": f"{GENERATOR}  files:\n{listing}", **texts}
+
+    original = {"password": "change-me"}
+    sides = original, original | {"token": "change-me"}, {"password": OWN}
+    [warning] = merge(*map(package, sides)).warnings
+    assert "`token`" in warning.message
+
+
+def test_an_empty_value_can_be_a_placeholder():
+    sides = {"password": ""}, {"password": "", "token": ""}, {"password": OWN}
+    [warning] = merge(*map(plain, sides)).warnings
+    assert "`token`" in warning.message

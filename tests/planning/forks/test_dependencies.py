@@ -141,3 +141,7 @@ def test_a_chart_that_no_longer_accepts_the_fork_is_named(path, listing, is_name
     package = package_at("shop/charts/db", {}, MemoryRepository({path: listing}))
     notes = dependent_chart_notes(package, "db", "1.0.0", "1.0.1")
     assert [note.split()[0] for note in notes] == ([path] if is_named else [])
+
+
+def test_outside_a_repository_no_chart_depends_on_the_fork():
+    assert list(dependent_chart_notes(package_at("db", {}), "db", "1.0.0", "1.0.1")) == []

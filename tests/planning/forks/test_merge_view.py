@@ -121,3 +121,9 @@ def test_upstreams_lock_arrives_if_the_fork_never_touched_its_own():
     upstream = chart("1.0.1", locked="1.1.0")
     view = with_one_sided_locks(Sides(local, upstream, edited))
     assert view.upstream.read("Chart.lock") == upstream.read("Chart.lock")
+
+
+@pytest.mark.parametrize("mode", ["kpt_compat", "merges_branches"])
+def test_a_plain_merge_does_not_know_forks(mode):
+    sides = chart("1.0.0"), chart("1.0.1"), chart("7.0.0")
+    assert "Chart.yaml" in merged(*sides, **{mode: True})[1]

@@ -87,12 +87,15 @@ def test_an_option_is_not_stored():
 
 
 def test_a_protection_of_a_different_resource_does_not_follow():
-    assert renamed_targets(merge(OLD, RENAMED, OLD).decisions, [Target("ConfigMap/db")]) == {}
+    targets = (Target("ConfigMap/web", ("data", "size")), Target("ConfigMap/db", ("data", "zone")))
+    decisions = merge(OLD, RENAMED, OLD, Policy(protected=targets)).decisions
+    assert list(renamed_targets(decisions, targets).values()) == [targets[0]]
 
 
 def test_a_name_that_you_changed_needs_no_new_entry():
-    decisions = merge(OLD, {"web.yaml": OLD["web.yaml"] + "  new: key\n"}, RENAMED).decisions
-    assert renamed_targets(decisions, [Target("ConfigMap/site"), Target("ConfigMap/web")]) == {}
+    upstream = {"web.yaml": OLD["web.yaml"] + "  new: key\n"}
+    decisions = merge(OLD, upstream, RENAMED, Policy(in_detail=True)).decisions
+    assert renamed_targets(decisions, [Target("ConfigMap/web")]) == {}
 
 
 @pytest.mark.parametrize(
