@@ -32,3 +32,15 @@ def test_no_text_leaves_the_quote_or_becomes_live(text):
 def test_upstreams_own_escapes_are_not_shown():
     html = MarkdownIt().render(quote(r"Use \[or -a\] or \<b\>, but `a\.b`"))
     assert "Use [or -a] or &lt;b&gt;, but <code>a\\.b</code>" in html
+
+
+@pytest.mark.parametrize(
+    ("text", "html"),
+    [
+        ("## Breaking changes", "<p><strong>Breaking changes</strong></p>"),
+        ("**Breaking changes**", "<p><strong>Breaking changes</strong></p>"),
+        ("Breaking changes", "<p>Breaking changes</p>"),
+    ],
+)
+def test_a_heading_becomes_a_bold_line(text, html):
+    assert html in MarkdownIt().render(quote(text))

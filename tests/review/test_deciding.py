@@ -185,3 +185,23 @@ def test_long_unchanged_sections_are_collapsed() -> None:
     assert (len(shown.rows), folded.title) == (4, "4997 unchanged lines")
     first, rest = content.expand_rows(folded.rows)
     assert (len(first.rows), rest.title) == (200, "4797 unchanged lines")
+
+
+@pytest.mark.parametrize(
+    ("kind", "key", "written", "has_secret"),
+    [
+        pytest.param("ConfigMap", "color", "blue", False, id="an ordinary value"),
+        pytest.param("Secret", "color", "blue", True, id="in a Secret"),
+        pytest.param("ConfigMap", "password", "Rk4vNp82XqLs", True, id="a password"),
+        pytest.param("ConfigMap", "url", "https://me:Rk4vNp82@db.test", True, id="typed in a URL"),
+    ],
+)
+def test_a_typed_secret_is_marked_so_that_it_is_not_stored(
+    kind: str, key: str, written: str, has_secret: bool
+) -> None:
+    text = f"apiVersion: v1\nkind: {kind}\nmetadata:\n  name: a\ndata:\n  {key}: "
+    sides = Sides[Tree](*(MemoryTree({FIRST: f"{text}{x}\n".encode()}) for x in "abc"))
+    versions = {"original": sides.original, "upstream": sides.upstream}
+    review = Review(sides.local, versions, lambda choices: merge(sides, choices))
+    review.answer_decision(review.sections[0].items[0].decision, "edit", written)
+    assert [answer.has_secret for answer in review.given_answers] == [has_secret]

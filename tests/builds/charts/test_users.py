@@ -363,3 +363,23 @@ def test_an_overlay_that_is_not_built_gives_its_patch_and_an_unknown_rest():
     found = users(two_clusters())
     assert [(user.overlay, user.values["b"]) for user in found.known] == [("lab", 2), ("prod", 3)]
     assert not found.are_complete
+
+
+@pytest.mark.parametrize(
+    ("spec", "policy"),
+    [
+        ("", "Create"),
+        ("upgrade: {crds: CreateReplace}", "CreateReplace"),
+        ("install: {crds: Skip}", ""),
+        ("install: {skipCRDs: true}", ""),
+    ],
+)
+def test_flux_upgrades_only_the_crds_that_it_installs(spec, policy):
+    [user] = users(release(spec)).known
+    assert user.crd_upgrade == policy
+
+
+@pytest.mark.parametrize(("fields", "waits"), [("", True), ("reconcileStrategy: Revision", False)])
+def test_flux_waits_for_a_new_version_unless_it_follows_commits(fields, waits):
+    [user] = users({"r.yaml": helm_release("", chart_fields=fields)}).known
+    assert user.waits_for_version is waits

@@ -1,7 +1,14 @@
 import pytest
 import yaml
 
-from pkgupdate.builds.held_images.chart_images import chart_images, comes_from, raised_defaults
+from pkgupdate.builds.held_images.chart_images import (
+    ChartImage,
+    chart_images,
+    comes_from,
+    is_own_image,
+    raised_defaults,
+)
+from pkgupdate.builds.held_images.versions import Raise
 from pkgupdate.references.image_ref import split_image
 from pkgupdate.sources.source import ChartDefaults
 
@@ -64,3 +71,25 @@ def test_only_an_image_of_both_versions_can_be_raised():
 )
 def test_a_rendered_image_is_traced_to_its_value(rendered, pinned, expected):
     assert comes_from(split_image(rendered), split_image(pinned)) is expected
+
+
+@pytest.mark.parametrize(
+    ("pinned", "upstreams_name", "upstreams_tag", "expected"),
+    [
+        pytest.param("vendor/hook:7", "", "", True, id="it fills an empty slot"),
+        pytest.param("vendor/hook:7", "web", "", False, id="upstream has a name"),
+        pytest.param("vendor/hook:7", "", "2", False, id="upstream has a tag"),
+        pytest.param("mirror/web:v1", "", "", False, id="it has the old appVersion"),
+        pytest.param(":7", "", "", False, id="it gives only a tag"),
+    ],
+)
+def test_an_image_in_an_empty_slot_is_the_teams_own(
+    pinned, upstreams_name, upstreams_tag, expected
+):
+    def image(name, tag):
+        return split_image(f"web:{tag}")._replace(name=name)
+
+    pin = ChartImage(image(*pinned.split(":")), ("image", "tag"))
+    raised = Raise(image(upstreams_name, "1"), image(upstreams_name, "2"))
+    upstream = ChartDefaults({"appVersion": "2"}, {"image": {"tag": upstreams_tag}})
+    assert is_own_image(pin, raised, upstream) is expected
