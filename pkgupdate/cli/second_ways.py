@@ -19,7 +19,8 @@ _STANDING_PREFERENCES: Final = (
     "--timeout",
 )
 """Shared options that a team sets once, in a policy or the user's config."""
-_OF_UPDATES: Final = ("--fail-on-warning", "--keep-local", "--protect", "--scope")
+_OF_UPDATES: Final = ("--keep-local", "--protect", "--scope")
+"""`--fail-on-warning` stays, since its `--no-` form is the way to commit a broken result."""
 _OPTIONS: Final = {
     "update": (*_OF_UPDATES, "--exit-code"),
     "plan": _OF_UPDATES,

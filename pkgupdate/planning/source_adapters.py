@@ -97,8 +97,10 @@ def releases_of_version(
 
 
 def changes_of_versions(repo: str, repositories: _Repositories) -> Mapping[str, str]:
-    """Return what each version of the chart ``helm::SOURCE`` lists. Raises UpstreamError."""
+    """Return what each version of ``TYPE::SOURCE`` lists, if a chart. Raises UpstreamError."""
     address = SourceAddress(*repo.split("::", 1))
+    if address.type != HELM:
+        return {}
     return cast("HelmSource", _make_adapter(address, repositories)).listed_changes()
 
 

@@ -121,7 +121,9 @@ class ChartOutput:
 
 
 def _with_own_topic(entry: Entry) -> Entry:
-    """The version of a chart's dependency is no image."""
+    """The version of a chart or of its dependency is no image."""
+    if entry.decision.rule is Rule.CHART_VERSION:
+        return entry._replace(topic=Topic.OTHER)
     file, path = entry.decision.file, entry.decision.path
     is_dependency = posixpath.basename(file) == CHART_FILE and path[:1] == ("dependencies",)
     return entry._replace(topic=Topic.DEPENDENCIES) if is_dependency else entry

@@ -27,7 +27,7 @@ def test_update_lists_the_usual_ways(run):
     out = run("update", "--help").out
     assert "--[no-]fail-on-review" in out
     assert "--where" in out
-    assert not re.search(r"fail-on-warning|--scope|prefer-newer|mutations|\|ask|prerelease\b", out)
+    assert not re.search(r"--exit-code|--scope|prefer-newer|mutations|\|ask|prerelease\b", out)
 
 
 def test_a_command_without_a_usual_way_lists_the_option(run):

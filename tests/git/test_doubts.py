@@ -70,22 +70,17 @@ LOST_MOVE = PLAIN._replace(check="moved-value")
 EDITS = Sides("{a: 1, b: 1}", "{a: 2, b: 1}", "{a: 1, b: 2}")
 REMOVALS = Sides("{a: 1, b: 1}", "{a: 2}", "{a: 1}")
 DOUBTS = {
-    "separate edits": (EDITS, [PLAIN], True, ""),
-    "a lost move": (EDITS, [LOST_MOVE], True, "seems to have moved"),
-    "a lost move beside a collision": (EDITS, [LOST_MOVE], False, ""),
-    "a guess": (EDITS, [PLAIN, GUESS], True, "seems to have renamed"),
-    "a guess beside a collision": (EDITS, [GUESS], False, "seems to have renamed"),
-    "a guess against a comment": (EDITS._replace(local="{a: 1, b: 1} # note"), [GUESS], True, ""),
-    "a removal by both": (REMOVALS, [], True, "removed the same thing"),
-    "a removal by both beside a collision": (REMOVALS, [], False, ""),
+    "separate edits": (EDITS, [PLAIN], ""),
+    "a lost move": (EDITS, [LOST_MOVE], "seems to have moved"),
+    "a guess": (EDITS, [PLAIN, GUESS], "seems to have renamed"),
+    "a guess against a comment": (EDITS._replace(local="{a: 1, b: 1} # note"), [GUESS], ""),
+    "a removal by both": (REMOVALS, [], "removed the same thing"),
 }
 
 
-@pytest.mark.parametrize(("texts", "decisions", "is_clean", "words"), DOUBTS.values(), ids=DOUBTS)
-def test_gits_conflict_stays_only_for_a_doubt_that_our_markers_would_hide(
-    texts, decisions, is_clean, words
-):
-    merged = TwoWays("a: 2", "a: 2" if is_clean else "a: 3", decisions)
+@pytest.mark.parametrize(("texts", "decisions", "words"), DOUBTS.values(), ids=DOUBTS)
+def test_gits_conflict_stays_only_if_the_file_cannot_prove_the_merge(texts, decisions, words):
+    merged = TwoWays("a: 2", "a: 2", decisions)
     doubt = doubt_about_merge(texts, merged)
     assert (words in doubt) if words else (doubt is None)
 

@@ -37,3 +37,25 @@ def test_an_edit_stays_with_its_owner_if_the_other_branch_reorders_or_adds_one(
 
     status, merged = drive(text("abc"), text(order), text("abc", edited))
     assert (status, merged) == (0, text(order, edited))
+
+
+EDITS = {
+    "a value": ("memory: 1Gi", "memory: 2Gi"),
+    "a new field": ("          cpu: 1\n", "          cpu: 1\n          ephemeral-storage: 1Gi\n"),
+    "a new map": ("        limits:\n", "        requests:\n          cpu: 1\n        limits:\n"),
+    "a deletion": ("          cpu: 1\n", ""),
+}
+
+
+@pytest.mark.parametrize("order", ["bac", "acb", "cab"])
+@pytest.mark.parametrize("edit", EDITS.values(), ids=EDITS)
+def test_it_stays_if_the_other_branch_also_removes_a_field_from_each(order, edit):
+    def text(names, edited=""):
+        pods = {name: similar_pod(name, "1Gi") for name in names}
+        return "".join(pod.replace(*edit) if name == edited else pod for name, pod in pods.items())
+
+    def without_field(pods):
+        return pods.replace("      stdin: true\n", "")
+
+    status, merged = drive(text("abc"), without_field(text(order)), text("abc", "b"))
+    assert (status, merged) == (0, without_field(text(order, "b")))

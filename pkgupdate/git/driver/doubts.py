@@ -1,4 +1,4 @@
-"""Find the reasons not to replace Git's conflict with the structural merge.
+"""Find the reasons not to settle Git's conflict, although nothing in the file collides.
 
 The driver sees one file. A variable that both branches removed from it may be deleted by one, and
 moved to a ConfigMap in a different file by the other. Git's conflict is then all that is left of
@@ -35,13 +35,10 @@ _OLD_PATCHES = "patchesStrategicMerge"
 
 def doubt_about_merge(texts: Sides[str], merged: TwoWays) -> str | None:
     """Return why Git's conflict has to stay; None if the file proves the result."""
-    if merged.lost_moves and merged.is_clean:
+    if merged.lost_moves:
         return "one branch seems to have moved what the other changed"
-    # Our markers would show only the collisions, and not the changes that follow the guess.
     if _rests_on_guess(texts, merged):
         return "one branch seems to have renamed or replaced what the other changed"
-    if not merged.is_clean:  # Git's lines can hide a collision, such as a duplicate
-        return None
     bases = possible_bases(texts.original) if has_conflict_markers(texts.original) else texts[:1]
     if any(both_removed_something(texts._replace(original=base)) for base in bases):
         return "both branches removed the same thing, but one may have moved it to another file"

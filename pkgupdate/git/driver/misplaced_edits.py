@@ -2,12 +2,20 @@
 
 If one branch reorders similar Deployments or containers, or adds one, a diff may match the lines
 of one with those of another. The other branch's edit then stays on its line, in the wrong one.
+Only the maps and lists of the merge base are compared with the structural merge:
+
+    in Git's result, one of them                              misplaced?
+    has a further entry, or a different value                 yes
+    lacks an entry, and no branch removed anything from it    yes
+    lacks an entry, and a branch removed others               no: it may have moved with those
+    has its entries in a different order                      no
 """
 
 from __future__ import annotations
 
-from collections import Counter, defaultdict
+from collections import defaultdict
 from collections.abc import Hashable, Iterator
+from typing import TypeAlias
 
 from pkgupdate.document.document import Document
 from pkgupdate.document.values import Value, key_text
@@ -15,43 +23,55 @@ from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.slots import to_hashable
 from pkgupdate.package.model.identity import parse_identity
 
+_Path: TypeAlias = tuple[str, ...]
+_Entry: TypeAlias = tuple[_Path, Hashable]
+"""The path of a map or list, and one of its fields or items."""
+
 
 def count_misplaced(by_lines: list[Document], by_fields: Sides[list[Document]]) -> int:
     """Count the resources that merge without a collision, but differ in Git's result.
 
     by_fields: the base, and the structural merge with each side winning.
     """
-    result = _by_resource(by_lines)
-    original, one_wins, other_wins = map(_by_resource, by_fields)
-    count = 0
-    for resource, before in original.items():
-        merged = _without_order(one_wins[resource])
-        is_settled = merged == _without_order(other_wins[resource])
-        # Fields that are gone may have moved, and then only Git can take an edit along.
-        lost_fields = Counter(_field_paths(before)) - Counter(_field_paths(one_wins[resource]))
-        if is_settled and not lost_fields and merged != _without_order(result[resource]):
-            count += 1
-    return count
+    result = _entries_by_resource(by_lines)
+    original, one_wins, other_wins = map(_entries_by_resource, by_fields)
+    settled = (resource for resource in original if one_wins[resource] == other_wins[resource])
+    return sum(_differs(original[each], one_wins[each], result[each]) for each in settled)
 
 
-def _by_resource(documents: list[Document]) -> defaultdict[Hashable, list[Value]]:
-    """Documents that are not resources share one entry."""
-    values: defaultdict[Hashable, list[Value]] = defaultdict(list)
+def _differs(original: set[_Entry], by_fields: set[_Entry], by_lines: set[_Entry]) -> bool:
+    in_base = {path for path, _ in original}
+    reduced: set[_Path] = set()
+    for path, _ in original - by_fields:
+        reduced.update(path[:length] for length in range(len(path) + 1))
+    has_further_entry = any(path in in_base for path, _ in by_lines - by_fields)
+    intact = in_base - reduced
+    return has_further_entry or any(path in intact for path, _ in by_fields - by_lines)
+
+
+def _entries_by_resource(documents: list[Document]) -> defaultdict[Hashable, set[_Entry]]:
+    """Documents that are not resources count as one."""
+    entries: defaultdict[Hashable, set[_Entry]] = defaultdict(set)
     for document in documents:
-        values[parse_identity(document.data)].append(document.data)
-    return values
+        entries[parse_identity(document.data)].update(_entries(document.data, ()))
+    return entries
 
 
-def _field_paths(value: Value, parent: tuple[str, ...] = ()) -> Iterator[tuple[str, ...]]:
-    """Yield the keys that lead to each field, without the positions in lists."""
+def _entries(value: Value, path: _Path) -> Iterator[_Entry]:
     if isinstance(value, dict):
         for key, part in value.items():
-            path = (*parent, key_text(key))
-            yield path
-            yield from _field_paths(part, path)
+            if isinstance(part, dict | list):
+                yield path, key_text(key)
+                yield from _entries(part, (*path, key_text(key)))
+            else:
+                yield path, (key_text(key), _without_order(part))
     elif isinstance(value, list):
         for item in value:
-            yield from _field_paths(item, parent)
+            if isinstance(item, dict) and isinstance(name := item.get("name"), str):
+                yield path, name
+                yield from _entries(item, (*path, name))
+            else:
+                yield path, _without_order(item)
 
 
 def _without_order(value: Value) -> Hashable:

@@ -100,13 +100,10 @@ class UpdateNotes:
         included = [NotesDocument(path, None, text) for path, text in (documents or {}).items()]
         own, *programs = download.releases
         old_releases = cache(old_releases)
-        if step and own.changes and not included:
-            skipped: Mapping[str, str] = {}
-            try:
-                skipped = _skipped_changes(old_version, new_version, all_changes())
-            except PkgUpdateError as error:
-                self._unread.append(UnreadNotes(CHART_CHANGES, error.what))
-            included = [_chart_changes(own, skipped, old_releases)]
+        if step and not included:
+            skipped = self._read_skipped_changes(old_version, new_version, all_changes)
+            if own.changes or skipped:
+                included = [_chart_changes(own, skipped, old_releases)]
         if step and self._lookup and not programs:
             programs = _well_known_programs(own, download)
         self._is_chart = documents is not None
@@ -124,6 +121,17 @@ class UpdateNotes:
             for program in programs:
                 if not self._is_covered(program):
                     self._add_program(program, old_releases)
+
+    def _read_skipped_changes(
+        self, old: str, new: str, all_changes: Callable[[], Mapping[str, str]]
+    ) -> Mapping[str, str]:
+        if not _may_skip_releases(old, new):
+            return {}
+        try:
+            return _skipped_changes(old, new, all_changes())
+        except PkgUpdateError as error:
+            self._unread.append(UnreadNotes(CHART_CHANGES, error.what))
+            return {}
 
     def _add_excerpts(self, excerpts: Sequence[Excerpt], program: str = "") -> None:
         self._found.append(FoundNotes([e for e in excerpts if not e.problem], program))
@@ -292,11 +300,18 @@ class UpdateNotes:
 def _releases_of_step(old: str, new: str, upstream: Upstream) -> list[Version]:
     """List the releases after `old`, starting with `new`. Release candidates do not count."""
     tags = {new}
-    first, last = parse_version(old), parse_version(new)
-    if first and last and last.numbers != (*first.numbers[:-1], first.numbers[-1] + 1):
+    if _may_skip_releases(old, new):
         with suppress(PkgUpdateError):  # then only the target is known
             tags.update(upstream.refs().tags)
     return [v for v in tags_of_step(old, new, tags) if v.tag == new or not v.is_prerelease]
+
+
+def _may_skip_releases(old: str, new: str) -> bool:
+    """Listing the versions takes time, which the step to the next patch can save."""
+    first, last = parse_version(old), parse_version(new)
+    if not (first and last):
+        return False
+    return last.numbers != (*first.numbers[:-1], first.numbers[-1] + 1)
 
 
 def _skipped_changes(old: str, new: str, listed: Mapping[str, str]) -> dict[str, str]:
@@ -313,9 +328,7 @@ def _chart_changes(
 ) -> NotesDocument:
     """Without the old chart, every change counts as new."""
     by_version = {chart.version: chart.changes, **skipped}
-    # Some charts keep their list for several versions. It belongs to the first of those.
-    first_version = {changes: version for version, changes in by_version.items()}
-    sections = (f"## {version}\n\n{changes}" for changes, version in first_version.items())
+    sections = (f"## {version}\n\n{changes}" for version, changes in by_version.items() if changes)
     document = NotesDocument(CHART_CHANGES, None, "\n\n".join(sections))
     with suppress(PkgUpdateError):
         return document._replace(previous=next((old.changes for old in old_releases()), ""))

@@ -1,5 +1,7 @@
 """The notes of a chart: its own list of changes, and those of a program that it does not name."""
 
+import pytest
+
 from pkgupdate.package.tree import FileKind, FileState
 from pkgupdate.planning.record import PackageRecord
 from pkgupdate.planning.releases.update_notes import UpdateNotes
@@ -61,7 +63,8 @@ def test_an_add_on_at_another_version_is_not_the_program():
     assert lookup.asked == []
 
 
-def test_the_changes_of_skipped_versions_count_too():
+@pytest.mark.parametrize("of_target", ["- Fix a typo", ""])
+def test_the_changes_of_skipped_versions_count_too(of_target):
     listed = {
         "0.9.0": "- 'Breaking change: an earlier one'",
         "1.1.0": "- {kind: changed, description: 'Breaking change: migrate the database'}",
@@ -69,8 +72,19 @@ def test_the_changes_of_skipped_versions_count_too():
         "1.1.1": "- Fix a typo",
         "1.2.0": "- 'Breaking change: a later one'",
     }
-    download = Download({}, documents={}, releases=chart("1.1.1", listed["1.1.1"]))
+    download = Download({}, documents={}, releases=chart("1.1.1", of_target))
     notes = UpdateNotes(None)
     notes.add_source_step("1.0.0", "1.1.1", download, lambda: chart("1.0.0"), lambda: listed)
     record = notes.added_to(PackageRecord("", "p", "", "", ""), (), ())
     assert [item.version for item in record.breaking_items] == ["1.1.0"]
+
+
+def test_a_list_that_two_versions_repeat_is_quoted_once_and_missing_for_neither():
+    changes = "- 'Breaking change: migrate the database'"
+    listed = {"1.1.0": changes, "1.1.1": changes}
+    download = Download({}, documents={}, releases=chart("1.1.1", changes))
+    notes = UpdateNotes(None)
+    notes.add_source_step("1.0.0", "1.1.1", download, lambda: chart("1.0.0"), lambda: listed)
+    record = notes.added_to(PackageRecord("", "p", "", "", ""), (), ())
+    assert len(record.breaking_items) == 1
+    assert not record.missing_notes
