@@ -8,6 +8,7 @@ import pytest
 from pkgupdate.errors import PackageError
 from pkgupdate.git.repository import commit
 from pkgupdate.git.repository.commit_gate import CommitGate
+from pkgupdate.journal import journal
 from pkgupdate.merge.warnings import MergeWarning
 from pkgupdate.operations import batch, update
 from pkgupdate.operations.keyword_frontend import KeywordFrontend
@@ -113,3 +114,8 @@ def test_a_person_decides_whether_a_private_value_is_committed(updated, agrees):
     result = updated("private", confirm=lambda _: agrees, **EACH)
     assert result.written == ["private"]
     assert result.commits == ([["private"]] if agrees else [])
+
+
+def test_one_commit_of_a_single_package_is_judged_before_anything_is_written(updated, monkeypatch):
+    monkeypatch.setattr(journal, "undo", lambda *_, **__: pytest.fail("it was written"))
+    assert updated("broken", **TOGETHER).errors == {"broken": "broken-result"}

@@ -83,7 +83,9 @@ def test_a_confirmed_private_value_and_a_broken_step_on_the_way_are_committed():
 
 def test_a_fatal_warning_stops_the_walk_and_names_the_flag():
     plan = step(warnings=[HARMLESS._replace(is_fatal=True)])
-    assert "--continue --no-fail-on-warning" in advice(plan, refusal(plan)).hint
+    error = refusal(plan)
+    assert error is not None
+    assert "--continue --no-fail-on-warning" in advice(plan, error).hint
 
 
 @pytest.mark.parametrize("error", [None, PkgUpdateError("stopped", "no answer was given")])

@@ -114,3 +114,23 @@ def test_only_the_protected_resource_is_said_to_run_beside_its_successor():
     local = original | {"ConfigMap-stays.yaml": resource("stays")}
     policy = Policy(protected=(Target("ConfigMap/web"),))
     assert warnings(original, upstream, local, policy=policy) == [("possible-rename", "Secret/web")]
+
+
+def test_an_unrelated_deletion_by_both_does_not_question_a_replacement():
+    def package(kind, *others):
+        documents = [resource("web", "", kind=kind), *others]
+        return {"all.yaml": "---\n".join([APP["app.yaml"], *documents])}
+
+    original = package("ConfigMap", resource("old", "", kind="Job"))
+    assert warnings(original, package("Secret"), package("ConfigMap")) == []
+
+
+def test_a_resource_that_upstream_keeps_is_not_said_to_be_replaced():
+    def package(*resources):
+        return {"all.yaml": "---\n".join(resource(name, "", kind=kind) for kind, name in resources)}
+
+    original = package(("ConfigMap", "web"), ("Job", "old"))
+    upstream = package(("ConfigMap", "web"), ("Secret", "web"))
+    assert (
+        warnings(original, upstream, original, policy=Policy(protected=(Target("Job/old"),))) == []
+    )

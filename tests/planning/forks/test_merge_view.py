@@ -127,3 +127,8 @@ def test_upstreams_lock_arrives_if_the_fork_never_touched_its_own():
 def test_a_plain_merge_does_not_know_forks(mode):
     sides = chart("1.0.0"), chart("1.0.1"), chart("7.0.0")
     assert "Chart.yaml" in merged(*sides, **{mode: True})[1]
+
+
+def test_a_chart_that_upstream_removed_is_left_to_the_merge():
+    sides = Sides(versioned("1.0.0"), tree({"README.md": "Moved.\n"}), versioned("7.0.0"))
+    assert with_fork_version(sides) == sides
