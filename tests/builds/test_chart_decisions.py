@@ -422,3 +422,9 @@ def test_a_changed_crd_may_be_deployed_apart_from_the_chart(local, deployed, exp
     checked = ChartCheck(files, no_private_files, Policy(), is_enabled=True)
     checked.run(deployed_files=lambda: deployed)
     assert [warning.check for warning in checked.results.warnings] == expected
+
+
+def test_a_failure_is_not_certain_if_a_whole_secret_is_unknown_too():
+    sources = "{kind: Secret, name: s, targetPath: key}, {kind: Secret, name: whole}"
+    local = {"r.yaml": helm_release(f"valuesFrom: [{sources}]")}
+    assert outcome(check(local, OLD, REFUSAL)) == (["skipped"], ["no-longer-renders"])

@@ -5,13 +5,13 @@ import pytest
 from pkgupdate.builds.fields import FieldVersions, MissedItem, MissedValue, overridden_fields
 from pkgupdate.schema.builtin import builtin_types
 
-CONTAINER = builtin_types().find_newest("", "Pod").field("spec").field("containers").items()
+CONTAINERS = builtin_types().find_newest("", "Pod").field("spec").field("containers")
 
 
 def missed(key, *versions):
     """versions: upstream's list before and after, and then the build's."""
     field = FieldVersions(*({key: version} for version in versions))
-    inner = (inner for _, inner in overridden_fields(field, CONTAINER))
+    inner = (inner for _, inner in overridden_fields(field, CONTAINERS.items()))
     return [(type(f), f.new_source) for f in inner if isinstance(f, MissedItem | MissedValue)]
 
 
@@ -84,3 +84,11 @@ def test_an_item_with_a_name_is_recognised_by_it(built, is_missed):
 def test_an_item_without_a_name_is_recognised_by_its_content():
     old, new, built = ["a"], ["a", "b"], ["a", "own"]
     assert missed("command", old, new, built, built) == [(MissedItem, "b")]
+
+
+def test_a_container_that_only_shares_its_name_with_upstreams_new_one_misses_nothing():
+    own = [{"name": "proxy", "args": ["--own"]}]
+    new = [{"name": "proxy", "args": ["--login"]}]
+    fields = [inner for _, inner in overridden_fields(FieldVersions([], new, own, own), CONTAINERS)]
+    assert fields
+    assert not any(isinstance(field, MissedItem) for field in fields)
