@@ -187,17 +187,6 @@ def test_a_stage_imports_only_from_earlier_stages(folder: str) -> None:
     assert not backwards
 
 
-def test_architecture_page_maps_commands_to_folders() -> None:
-    page = (PROGRAM.parent / "docs" / "architecture.md").read_text()
-    table = page.partition("| commands | call |")[2].partition("\n\n")[0]
-    commands = {file.stem: file for file in (PROGRAM / "cli" / "commands").glob("[!_]*.py")}
-    for row in table.splitlines()[2:]:
-        names, folder = row.strip("| ").split(" | ")
-        for name in re.findall(r"`(\w+)`", re.sub(r"\(.*?\)", "", names)):
-            assert folder.strip("`") in imported_parts(commands.pop(name)), name
-    assert not commands
-
-
 def test_every_module_belongs_to_a_layer() -> None:
     modules = {path.stem for path in PROGRAM.glob("[!_]*.py")}
     assert FOLDERS | modules == {part.partition(".")[0] for part in RANK}

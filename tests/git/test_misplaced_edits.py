@@ -4,10 +4,24 @@ from itertools import permutations, starmap
 
 import pytest
 
-from tests.git.test_driver_line_merge import drive, work_tree  # noqa: F401
+from pkgupdate.git.driver.line_merge import parse_documents
+from pkgupdate.git.driver.misplaced_edits import count_misplaced
+from pkgupdate.git.driver.run import main
+from pkgupdate.merge.sides import Sides
 
-pytestmark = pytest.mark.usefixtures("processes")
 ORDERS = [*map("".join, permutations("abc")), "xabc", "axbc", "abxc", "abcx"]
+
+
+@pytest.fixture
+def drive(tmp_path, monkeypatch, processes):
+    monkeypatch.chdir(tmp_path)
+
+    def merge(base, theirs, ours):
+        for name, text in (("O", base), ("A", ours), ("B", theirs)):
+            (tmp_path / name).write_text(text)
+        return main(["O", "A", "B", "web.yaml"]), (tmp_path / "A").read_text()
+
+    return merge
 
 
 def similar_pod(name: str, memory: str) -> str:
@@ -26,7 +40,7 @@ def similar_container(name: str, memory: str) -> str:
 @pytest.mark.parametrize("edited", "abc")
 @pytest.mark.parametrize("level", ["documents", "containers"])
 def test_an_edit_stays_with_its_owner_if_the_other_branch_reorders_or_adds_one(
-    order, edited, level
+    drive, order, edited, level
 ):
     def text(names, larger=""):
         sizes = [(name, "2Gi" if name == larger else "1Gi") for name in names]
@@ -49,7 +63,7 @@ EDITS = {
 
 @pytest.mark.parametrize("order", ["bac", "acb", "cab"])
 @pytest.mark.parametrize("edit", EDITS.values(), ids=EDITS)
-def test_it_stays_if_the_other_branch_also_removes_a_field_from_each(order, edit):
+def test_it_stays_if_the_other_branch_also_removes_a_field_from_each(drive, order, edit):
     def text(names, edited=""):
         pods = {name: similar_pod(name, "1Gi") for name in names}
         return "".join(pod.replace(*edit) if name == edited else pod for name, pod in pods.items())
@@ -59,3 +73,27 @@ def test_it_stays_if_the_other_branch_also_removes_a_field_from_each(order, edit
 
     status, merged = drive(text("abc"), without_field(text(order)), text("abc", "b"))
     assert (status, merged) == (0, without_field(text(order, "b")))
+
+
+BASE = "{a: {x: 1, y: 1}, b: {x: 1}}"
+CASES = {
+    "a value in the wrong map": ("{a: {x: 2, y: 1}, b: {x: 1}}", "{a: {x: 1, y: 1}, b: {x: 2}}", 1),
+    "an addition that is lost": ("{a: {x: 1, y: 1, z: 1}, b: {x: 1}}", BASE, 1),
+    "an addition that moved with the rest": (
+        "{a: {z: 1}, b: {x: 1}, c: {x: 1, y: 1}}",
+        "{b: {x: 1}, c: {x: 1, y: 1, z: 1}}",
+        0,
+    ),
+    "a different order": ("{a: {x: [1, 2]}, b: {x: 1}}", "{b: {x: 1}, a: {x: [2, 1]}}", 0),
+}
+
+
+@pytest.mark.parametrize(("by_fields", "by_lines", "count"), CASES.values(), ids=CASES)
+def test_only_a_difference_that_no_move_explains_counts(by_fields, by_lines, count):
+    structural = Sides(BASE, by_fields, by_fields).map(parse_documents)
+    assert count_misplaced(parse_documents(by_lines), structural) == count
+
+
+def test_a_resource_with_a_collision_does_not_count():
+    structural = Sides("{a: 1}", "{a: 2}", "{a: 3}").map(parse_documents)
+    assert count_misplaced(parse_documents("{a: 4}"), structural) == 0
