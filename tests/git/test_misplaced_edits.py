@@ -84,6 +84,11 @@ CASES = {
         "{b: {x: 1}, c: {x: 1, y: 1, z: 1}}",
         0,
     ),
+    "an addition in a new sibling, beside a changed value": (
+        "{a: {x: 2, y: 1, z: 1}, c: {x: 2, y: 2}, b: {x: 1}}",
+        "{a: {x: 2, y: 1}, c: {x: 2, y: 2, z: 1}, b: {x: 1}}",
+        1,
+    ),
     "a different order": ("{a: {x: [1, 2]}, b: {x: 1}}", "{b: {x: 1}, a: {x: [2, 1]}}", 0),
 }
 

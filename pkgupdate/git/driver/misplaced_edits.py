@@ -4,11 +4,11 @@ If one branch reorders similar Deployments or containers, or adds one, a diff ma
 of one with those of another. The other branch's edit then stays on its line, in the wrong one.
 Only the maps and lists of the merge base are compared with the structural merge:
 
-    in Git's result, one of them                              misplaced?
-    has a further entry, or a different value                 yes
-    lacks an entry, and no branch removed anything from it    yes
-    lacks an entry, and a branch removed others               no: it may have moved with those
-    has its entries in a different order                      no
+    in Git's result, one of them                                misplaced?
+    has a further entry, or a different value                   yes
+    lacks an entry                                              yes
+    lacks an entry, but a branch has moved others out of it     no: it may have moved with those
+    has its entries in a different order                        no
 """
 
 from __future__ import annotations
@@ -35,18 +35,26 @@ def count_misplaced(by_lines: list[Document], by_fields: Sides[list[Document]]) 
     """
     result = _entries_by_resource(by_lines)
     original, one_wins, other_wins = map(_entries_by_resource, by_fields)
-    settled = (resource for resource in original if one_wins[resource] == other_wins[resource])
-    return sum(_differs(original[each], one_wins[each], result[each]) for each in settled)
+    added = {entry for name in one_wins for _, entry in one_wins[name] - original.get(name, set())}
+    count = 0
+    for resource, before in original.items():
+        merged = one_wins[resource]
+        if merged == other_wins[resource]:
+            moved_from = {path for path, entry in before - merged if entry in added}
+            count += _differs(before, merged, result[resource], moved_from)
+    return count
 
 
-def _differs(original: set[_Entry], by_fields: set[_Entry], by_lines: set[_Entry]) -> bool:
+def _differs(
+    original: set[_Entry], by_fields: set[_Entry], by_lines: set[_Entry], moved_from: set[_Path]
+) -> bool:
     in_base = {path for path, _ in original}
-    reduced: set[_Path] = set()
-    for path, _ in original - by_fields:
-        reduced.update(path[:length] for length in range(len(path) + 1))
-    has_further_entry = any(path in in_base for path, _ in by_lines - by_fields)
-    intact = in_base - reduced
-    return has_further_entry or any(path in intact for path, _ in by_fields - by_lines)
+    if any(path in in_base for path, _ in by_lines - by_fields):
+        return True
+    # A map that the move has emptied is missing from its parent too.
+    with_parents = {path[:length] for path in moved_from for length in range(len(path) + 1)}
+    intact = in_base - with_parents
+    return any(path in intact for path, _ in by_fields - by_lines)
 
 
 def _entries_by_resource(documents: list[Document]) -> defaultdict[Hashable, set[_Entry]]:
