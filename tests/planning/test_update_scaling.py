@@ -215,11 +215,12 @@ def test_an_update_loads_only_what_it_needs(up: Repo, use: Repo) -> None:
     target = f"{package}@{git(up.path, 'rev-parse', 'v1')}"
     writing = {"pkgupdate.document.write.edits", "pkgupdate.journal.journal"}
     # The ref alone is new. A copy at a commit compares the releases, to advise the newest.
-    assert modules("update", target) == {"yaml", "nodesemver", *writing}
-    assert modules("update", target, "--allow-dirty") == {"yaml", "nodesemver"}
+    assert modules("update", target) == {"yaml", "rich", "nodesemver", *writing}
+    assert modules("update", target, "--allow-dirty") == {"yaml", "rich", "nodesemver"}
     use.commit({})
     assert modules("update", f"{package}@v2") == {
         "yaml",
+        "rich",
         *writing,
         "pkgupdate.package.package_merge",
     }

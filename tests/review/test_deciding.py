@@ -1,5 +1,7 @@
 """Answering collisions while only the first files of an update are merged."""
 
+from functools import partial
+
 import pytest
 
 from pkgupdate.merge.decisions import Choices
@@ -9,6 +11,7 @@ from pkgupdate.package.changes import PackageMerge
 from pkgupdate.package.package_merge import merge_trees
 from pkgupdate.package.tree import MemoryTree, Tree
 from pkgupdate.review.deciding import MergePending, Review
+from pkgupdate.secrets.masks import Masks
 
 FIRST = "c0.yaml"
 
@@ -205,3 +208,19 @@ def test_a_typed_secret_is_marked_so_that_it_is_not_stored(
     review = Review(sides.local, versions, lambda choices: merge(sides, choices))
     review.answer_decision(review.sections[0].items[0].decision, "edit", written)
     assert [answer.has_secret for answer in review.given_answers] == [has_secret]
+
+
+@pytest.mark.parametrize(
+    ("masks", "is_secret"),
+    [
+        pytest.param(Masks(), False, id="an ordinary value"),
+        pytest.param(Masks(files=frozenset({FIRST})), True, id="any value of a private file"),
+        pytest.param(Masks(texts=frozenset({"db.internal"})), True, id="a private value"),
+    ],
+)
+def test_a_typed_value_that_may_be_private_is_not_kept_on_disk(masks, is_secret) -> None:
+    sides = Sides[Tree](*(package(value, FIRST) for value in (1, 2, 3)))
+    versions = {"original": sides.original, "upstream": sides.upstream}
+    review = Review(sides.local, versions, partial(merge, sides), masks=lambda: masks)
+    review.answer_decision(review.sections[0].items[0].decision, "edit", "db.internal")
+    assert [given.has_secret for given in review.given_answers] == [is_secret]

@@ -160,3 +160,9 @@ def test_own_values_are_those_that_upstream_does_not_ship(release, expected):
     chart = chart_copy({"values.yaml": "image: {name: web, tag: v5}"})
     upstream = {"values.yaml": b"image: {name: web, tag: v1}"}
     assert own_scalars(Version(chart, RELEASE._replace(**release)), upstream) == expected
+
+
+def test_a_list_in_which_only_some_items_have_a_name_is_compared_as_a_whole():
+    default = [{"name": "main"}, {"port": 80}]
+    field = Renders(default, default, [*default, SIDECAR], default)
+    assert [path for path, _ in changed_overrides(field, set())] == [()]

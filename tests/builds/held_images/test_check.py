@@ -40,3 +40,10 @@ def test_the_files_are_still_checked_if_their_neighbour_cannot_be_fetched():
     neighbours = Neighbours(True, lambda: None)
     reasons = held_in_memory(PLAIN, NEW_TAG, {"eu.yaml": COPY}, neighbours=neighbours)
     assert [reason.check for reason in reasons] == ["not-checked", "held-image"]
+
+
+@pytest.mark.parametrize(("edits", "builds"), [({}, 0), ({"eu.yaml": COPY}, 1)])
+def test_a_revisited_update_builds_only_if_its_own_files_may_hold_an_image(edits, builds):
+    calls = []
+    held_in_memory(PLAIN, NEW_TAG, edits, build=lambda: calls.append(1), builds_always=False)
+    assert len(calls) == builds
