@@ -32,7 +32,8 @@ def test_help_groups_user_commands_by_subject(run: Run) -> None:
     assert all(f"\n{title}:\n" in out for title in SECTIONS)
     assert re.findall(r"^  ([a-z]\S*(?: show)?)  ", out, re.MULTILINE) == listed
     missing = (set(COMMANDS) | set(GROUPS)) - set(listed)
-    assert {name for name in missing if name.partition(" ")[0] not in listed} == INTERNAL
+    unlisted = {name for name in missing if name.partition(" ")[0] not in listed}
+    assert unlisted == {*INTERNAL, "help"}
 
 
 @pytest.mark.parametrize("name", sorted(set(COMMANDS) - INTERNAL))
