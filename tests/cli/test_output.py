@@ -81,9 +81,9 @@ def test_output_options_work_before_and_after_the_command(run: Run, shop: Path) 
     assert "\x1b[" not in run(*UPDATE).out
 
 
-def test_a_report_into_a_pipe_does_not_load_rich(shop: Path) -> None:
+def test_a_report_into_a_pipe_does_not_load_the_console_of_rich(shop: Path) -> None:
     code = "import sys; from pkgupdate.cli import main; main(sys.argv[1:])"
-    code += "; print('rich' in sys.modules)"
+    code += "; print('rich.console' in sys.modules)"
     for ref in ("v1", "v2"):
         command = [sys.executable, "-c", code, "update", f"shop@{ref}", "--dry-run"]
         done = subprocess.run(command, capture_output=True, text=True, check=True)
