@@ -16,6 +16,7 @@ from pkgupdate.cli.app import build_root_command
 from pkgupdate.cli.crashlog import crash_text
 from pkgupdate.cli.help_page import EXAMPLES
 from pkgupdate.cli.registry import COMMANDS, GROUPS, SECTIONS
+from pkgupdate.cli.second_ways import is_in_help
 from pkgupdate.errors import Location, PackageError
 from tests.support.program import Run, run_alone
 
@@ -66,7 +67,8 @@ def test_help_starts_with_the_everyday_commands(run: Run) -> None:
 def test_help_shows_each_negated_option_with_its_twin(run: Run) -> None:
     out = run("update", "--help").out
     command = build_root_command().get_command(None, "update")
-    negated = [flag for parameter in command.params for flag in parameter.secondary_opts]
+    listed = [p for p in command.params if is_in_help("update", p.opts[0], is_shared=True)]
+    negated = [flag for parameter in listed for flag in parameter.secondary_opts]
     assert "--no-build" in negated
     for flag in negated:
         assert flag.replace("--no-", "\n  --[no-]") in out

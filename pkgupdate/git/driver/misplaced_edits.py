@@ -22,6 +22,7 @@ from pkgupdate.document.values import Value, key_text
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.slots import to_hashable
 from pkgupdate.package.model.identity import parse_identity
+from pkgupdate.util.lines import plain_lines
 
 _Path: TypeAlias = tuple[str, ...]
 _Entry: TypeAlias = tuple[_Path, Hashable]
@@ -89,5 +90,5 @@ def _without_order(value: Value) -> Hashable:
     if isinstance(value, list):
         return frozenset(map(_without_order, value))
     if isinstance(value, str):
-        return frozenset(map(str.strip, value.splitlines()))
+        return frozenset(map(str.strip, plain_lines(value)))
     return to_hashable(value)
