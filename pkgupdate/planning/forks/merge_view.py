@@ -3,8 +3,8 @@
 the fork has                        the merge sees
 the version 1.4.0-acme.2            upstream going from 1.4.0-acme.2 to 1.4.1-acme.2
 the version 6.2.0                   upstream leaving the version alone
-a lower version and `appVersion`    the versions as they are, which collide
 a README that repeats its version   the same there
+a lower version and `appVersion`    the versions as they are, which collide
 a `Chart.lock` of its own           a change of that file on one side only
 """
 

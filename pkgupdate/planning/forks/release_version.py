@@ -145,7 +145,8 @@ class ForkUpdate:
             texts = (decode_lenient(self._after.read(path)) for path in templates)
             return any(map(_IMAGE_WITH_VERSION.search, texts))
         # A tag may equal the version by chance, but then not twice.
-        for old, new in zip(_as_tags(self._old), _as_tags(self._new), strict=True):
+        spellings = set(zip(_as_tags(self._old), _as_tags(self._new), strict=True))
+        for old, new in spellings:
             if new == self._released:  # upstream has published that tag
                 continue
             for render in renders:
