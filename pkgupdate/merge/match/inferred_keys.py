@@ -8,7 +8,8 @@ The key is the first field that distinguishes the items of both versions, in thi
 4. any string or list that is different in every item.
 
 A field of rank 2 or 4 comes last if the versions share none of its values. Items that share a key
-value, such as one alert with two severities, get a secondary key in the same way.
+value, such as one alert with two severities, get a secondary key in the same way. A serial number
+that has passed to a different item is no key; see `renumbering.py`.
 """
 
 from __future__ import annotations
@@ -24,6 +25,7 @@ from pkgupdate.document.values import NULL, Value, key_text
 from pkgupdate.matching.engine import T, unambiguous_pairs
 from pkgupdate.matching.thresholds import MAJORITY
 from pkgupdate.merge.match.item_names import profile
+from pkgupdate.merge.match.renumbering import renumbered_fields
 from pkgupdate.merge.match.same_item import has_distinctive_fields
 from pkgupdate.merge.match.similarity import WORDS
 from pkgupdate.merge.slots import to_hashable
@@ -42,6 +44,7 @@ class InferredKey(NamedTuple):
     new: dict[int, _KeyValue]
     items: tuple[Mapping[int, _Fields], Mapping[int, _Fields]]
     secondary: dict[_KeyValue, InferredKey]
+    renumbered: Set[str]
 
     def is_name_like(self, x: int) -> bool:
         """Return whether an old item's key is a name, not a plain word such as `replace`."""
@@ -52,6 +55,9 @@ class InferredKey(NamedTuple):
         """Return whether two items have the same value in a field that the profile lists."""
         if self.old[x] != self.new[y] or self.field not in profile("subject") + profile("label"):
             return False
+        old, new = self.items[0][x], self.items[1][y]
+        if any(old.get(field) != new.get(field) for field in self.renumbered):
+            return False  # the label and the number disagree, so the match is a guess
         secondary = self.secondary.get(self.old[x])
         return secondary is None or secondary.old[x] == secondary.new[y]
 
@@ -124,25 +130,34 @@ class InferredKey(NamedTuple):
 
 def infer_key(old: Iterable[Value], new: Iterable[Value]) -> InferredKey | None:
     """Return the field that distinguishes the items of two versions of a list, if any does."""
-    return _best_key(*(dict(enumerate(map(_flatten_item_fields, side))) for side in (old, new)))
+    before, after = ([*map(_flatten_item_fields, side)] for side in (old, new))
+    renumbered = renumbered_fields(before, after)
+    return _best_key(dict(enumerate(before)), dict(enumerate(after)), renumbered)
 
 
-def _best_key(old: Mapping[int, _Fields], new: Mapping[int, _Fields]) -> InferredKey | None:
+def renumbered_between(old: Iterable[Value], new: Iterable[Value]) -> Set[str]:
+    """Return the fields that number the items of two versions of a list, but identify none."""
+    return renumbered_fields([*map(_flatten_item_fields, old)], [*map(_flatten_item_fields, new)])
+
+
+def _best_key(
+    old: Mapping[int, _Fields], new: Mapping[int, _Fields], renumbered: Set[str]
+) -> InferredKey | None:
     sides = [*old.values()], [*new.values()]
-    fields = dict.fromkeys(chain(*sides[0], *sides[1]))
+    fields = [f for f in dict.fromkeys(chain(*sides[0], *sides[1])) if f not in renumbered]
     ranks = {field: rank for field in fields if (rank := _rank_field(field, *sides))}
     if not ranks:
         return None
     field = min(ranks, key=ranks.__getitem__)
     values = [{i: item.get(field, _ABSENT) for i, item in side.items()} for side in (old, new)]
     a, b = (_positions_by_value((i, (value,)) for i, value in side.items()) for side in values)
-    secondary = {
-        value: key
-        for value in a.keys() & b.keys()
-        if len(a[value] + b[value]) > 2
-        if (key := _best_key({i: old[i] for i in a[value]}, {i: new[i] for i in b[value]}))
-    }
-    return InferredKey(field, values[0], values[1], (old, new), secondary)
+    secondary = {}
+    for value in a.keys() & b.keys():
+        if len(a[value] + b[value]) > 2:
+            holders = {i: old[i] for i in a[value]}, {i: new[i] for i in b[value]}
+            if key := _best_key(*holders, renumbered):
+                secondary[value] = key
+    return InferredKey(field, values[0], values[1], (old, new), secondary, renumbered)
 
 
 def _rank_field(field: str, old: list[_Fields], new: list[_Fields]) -> tuple[int, ...] | None:
