@@ -1,4 +1,4 @@
-"""Find the passwords that programs take after a short flag, as in `redis-cli -a SECRET`.
+"""Find the passwords that programs take by position or after a flag, as in `redis-cli -a SECRET`.
 
 The flag means something else to most programs, so `profiles/credentials.toml` lists it by program.
 
@@ -6,6 +6,8 @@ The flag means something else to most programs, so `profiles/credentials.toml` l
     [4]
     >>> sorted(password_positions(["sshpass", "-e", "ssh", "-p", "22"]))
     []
+    >>> sorted(password_positions(["rabbitmqctl", "add_user", "shop", "Blue-Kettle"]))
+    [3]
 """
 
 from __future__ import annotations
@@ -29,15 +31,23 @@ _USER: Final = r"""['"]?[^\s:'"]{1,99}:"""
 _NO_PASSWORD: Final = r"""['"]?(?:[$<{(`]|\d+:\d|-)|[|;&>\\]"""
 """A variable, a template, a published port, the next flag or the end of the command."""
 _PASSWORD: Final = rf"""(?!{_NO_PASSWORD})(\\?'[^'\n]+'|\\?"[^"\n]+"|[^\s'"]+)"""
+_PASSWORD_BY_POSITION: Final = rf"""(?!{_NO_PASSWORD})('[^'\n]+'|"[^"\n]+"|[^\s'";)]+)"""
+_END_OF_ITEM: Final = r"""['"]?[ \t\r]*(?:[,#\]]|(?m:$))"""
+_MOST_WORDS: Final = 16
+"""From a program to a password that it takes by position."""
 
 
 class _Client(NamedTuple):
-    """flags: a pattern for those that the password follows. joined: one for `-pSECRET`."""
+    """flags: a pattern for those that the password follows. joined: one for `-pSECRET`.
+
+    arguments: one for all that precede a password without a flag.
+    """
 
     keywords: tuple[str, ...]
     name: str
     flags: str
     joined: str
+    arguments: str
     wraps: bool
     has_user: bool
 
@@ -58,6 +68,18 @@ class _Client(NamedTuple):
         password = word.partition(":")[2] if self.has_user else word
         return self.is_flag(flag) and _may_be_password(password)
 
+    def takes_by_position(self, earlier: Sequence[str], word: str, *, may_lack_name: bool) -> bool:
+        """Return whether a word is a literal password because of the words before it.
+
+        may_lack_name: they may be the `args` of a container, without its `command`.
+        """
+        if not self.arguments or not _may_be_password(word):
+            return False
+        start = rf"(?:{self.name} |\A)" if may_lack_name else f"{self.name} "
+        # A template expression has spaces, but is one argument.
+        command = " ".join("_".join(part.split()) or "_" for part in earlier[-_MOST_WORDS:])
+        return re.search(rf"{start}{self.arguments}\Z", f"{command} ") is not None
+
     def has_joined_password(self, arguments: str) -> bool:
         """Return whether some arguments have a password as in `-pSECRET`."""
         return bool(self.joined and re.search(rf"""(?<![^\s'"\[,]){self.joined}""", arguments))
@@ -71,6 +93,7 @@ def _clients() -> list[_Client]:
             row["name"],
             "|".join(row.get("flags", ())),
             row.get("joined", ""),
+            row.get("arguments", ""),
             row.get("wraps", False),
             row.get("has_user", False),
         )
@@ -82,6 +105,8 @@ def command_patterns() -> Iterator[tuple[Sequence[str], re.Pattern[str]]]:
     """Yield the keywords and the pattern of each form of a shell command with a password."""
     for client in _clients():
         start = client.name + (_EARLIER_OPTIONS if client.wraps else _EARLIER_ARGUMENTS)
+        if client.arguments:
+            yield client.keywords, regex(f"{client.name} {client.arguments}{_PASSWORD_BY_POSITION}")
         if client.joined:
             yield client.keywords, regex(start + client.joined)
         if client.flags:
@@ -104,7 +129,10 @@ def password_positions(words: Sequence[str]) -> set[int]:
     positions = set()
     running: set[_Client] = set()
     for position, word in enumerate(words):
-        if word.startswith("-"):
+        earlier = words[max(0, position - _MOST_WORDS) : position]
+        if any(client.takes_by_position(earlier, word, may_lack_name=False) for client in running):
+            positions.add(position)
+        elif word.startswith("-"):
             if any(client.has_joined_password(word) for client in running):
                 positions.add(position)
         elif any(client.is_flag(words[position - 1]) for client in running):
@@ -121,8 +149,9 @@ def may_have_client_password(text: str) -> bool:
     """Check cheaply whether YAML or JSON text may have a list with such a password."""
     for client in _clients():
         if client.is_in(text):
-            flag_item = rf"""[\s'"\[,](?:{client.flags})['"]?[ \t\r]*(?:[,#\]]|(?m:$))"""
-            if client.has_joined_password(text) or (client.flags and re.search(flag_item, text)):
+            item = client.name if client.arguments else rf"""[\s'"\[,](?:{client.flags})"""
+            has_item = (client.arguments or client.flags) and re.search(item + _END_OF_ITEM, text)
+            if has_item or client.has_joined_password(text):
                 return True
     return False
 
@@ -132,6 +161,10 @@ class UnparsedCommands:
 
     def __init__(self, text: str) -> None:
         self._clients = [client for client in _clients() if client.is_in(text)]
+
+    def is_password_by_position(self, earlier: Sequence[str], item: str) -> bool:
+        """Return whether a list item is a password. earlier: the items of its list before it."""
+        return any(c.takes_by_position(earlier, item, may_lack_name=True) for c in self._clients)
 
     def has_password(self, previous: str, item: str) -> bool:
         """Return whether a list item, or a flow list, has a password. previous: the item before."""

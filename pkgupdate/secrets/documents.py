@@ -155,8 +155,7 @@ def _list_item_contexts(part: _Part, items: Iterable[Any]) -> Iterator[_Part]:
     values = [*map(_unwrap_typed_value, items)]
     command = part.command if isinstance(part, _Arguments) else ()
     words = [*command, *map(_as_word, values)]
-    has_flag = any(word.startswith("-") for word in words)
-    passwords = password_positions(words) if has_flag else ()
+    passwords = password_positions(words) if any(words) else ()
     for position, (before, item) in enumerate(pairwise([None, *values]), len(command)):
         is_secret = position in passwords or is_flag_credential(before, item)
         yield _Context.HIDDEN if is_secret else _child_context(part, None)

@@ -71,10 +71,12 @@ def secret_lines(
     for section in _SECTION.finditer(text):
         has_secret = is_example and (looks_secret(section[0]) or GENERATOR in section[0])
         depth, previous, generator = None, "", ""
+        items: list[str] = []
         commands = UnparsedCommands("" if is_crd else section[0])
         for line in _LINE.finditer(text, *section.span()):
             indent, key, value = len(line["indent"]), line["key"] or "", line["value"]
             is_statement = not key and value.startswith(("{{", "{%", "#"))
+            is_item = not key and "-" in line["indent"]
             if depth is not None and indent <= depth and (key or value) and not is_statement:
                 depth = None
             if key.endswith("Generator"):
@@ -84,6 +86,7 @@ def secret_lines(
                 or (generator == GENERATOR and key == "literals")
                 or (not is_crd and key == "encryptedData")
                 or commands.has_password("" if key else previous, value)
+                or (is_item and commands.is_password_by_position(items, value))
             )
             if depth is None and (
                 is_data or _is_secret_value(previous, key, value, flow_has_secret)
@@ -92,6 +95,10 @@ def secret_lines(
             if depth is not None and not _NO_LITERAL.fullmatch(value):
                 yield line.span("value")
             previous = previous if is_statement else value
+            if key:
+                items.clear()
+            elif is_item:
+                items.append(value)
 
 
 def _is_secret_value(

@@ -37,6 +37,10 @@ HARMLESS = [
     "curl -u admin:$(PASSWORD) localhost:8080",
     "keytool -storepass:env STORE -validity 8080",
     "openssl pkcs12 -passout env:STORE -iter 8080",
+    "rabbitmqctl add_user shop $(PASSWORD)",
+    "rabbitmqctl set_user_tags shop administrator",
+    "htpasswd -c /etc/auth shop",
+    "mc mirror store/a store/b store/c store/d",
 ]
 
 
@@ -97,6 +101,34 @@ def test_a_script_hides_a_password_in_a_form_of_its_program(command):
 )
 def test_a_script_without_a_literal_password_stays_visible(command):
     assert hide_secrets(command) == command
+
+
+LIST_FORMS = {
+    **{name: form for name, form in FORMS.items() if name not in ("shell", "continued")},
+    "template with args": lambda words: "{{- if .on }}\n" + FORMS["args"](words) + "{{- end }}\n",
+}
+
+
+@pytest.mark.parametrize("form", LIST_FORMS)
+@pytest.mark.parametrize(
+    "command",
+    [
+        "rabbitmqctl add_user shop {}",
+        "/usr/sbin/rabbitmqctl -q change_password shop {}",
+        "htpasswd -bc /etc/auth shop {}",
+        "htpasswd -nbB -C 10 shop {}",
+        "mc alias set store http://minio:9000 shop {} --api s3v4",
+    ],
+)
+def test_a_list_hides_a_password_by_its_position(command, form):
+    shown = Mask().mask_text(LIST_FORMS[form](command.format(SECRET).split()))
+    assert SECRET not in shown
+    assert "shop" in shown
+
+
+def test_a_template_expression_counts_as_one_argument():
+    text = "command:\n- rabbitmqctl\n- add_user\n- {{ .Values.user }}\n- %s\n{{ end }}"
+    assert Mask().mask_text(text % SECRET) == text % "(hidden 1)"
 
 
 def test_a_quoted_password_is_hidden_whole():
