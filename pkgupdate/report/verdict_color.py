@@ -6,17 +6,20 @@ The whole sentence has one style, so a script still finds `Verdict: clean` in co
 from __future__ import annotations
 
 from collections.abc import Callable
-from typing import Final
-
-from rich.text import Text
+from typing import TYPE_CHECKING, Final
 
 from pkgupdate.verdict.decide import CLEAN, REVIEW, UpdateVerdict
+
+if TYPE_CHECKING:
+    from rich.text import Text
 
 VERDICT_STYLES: Final = {CLEAN: "bold green", REVIEW: "bold yellow"}
 
 
 def styled_summary(summary: str, verdict: UpdateVerdict | None) -> Text:
     """Style a line of a summary for a `Page`."""
+    from rich.text import Text  # commands import this module before their first request
+
     if verdict is None or not summary.endswith(verdict.sentence):
         return Text(summary, "bold")
     counts = summary.removesuffix(verdict.sentence)
