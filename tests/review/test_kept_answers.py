@@ -121,6 +121,26 @@ def test_answer_returns_only_to_the_same_values(browser, collided):
         page.get_by_text("2 to review, 1 decided").wait_for()
 
 
+def test_answer_returns_to_a_file_that_a_large_update_merges_late(browser, fork):
+    def many(replicas):
+        text = files(replicas, "")["b.yaml"]
+        return {f"web{n:03}.yaml": text.replace("web", f"web{n:03}") for n in range(120)}
+
+    fork.release(many(1), "v1")
+    fork.release(many(2), "v2")
+    fork.get("v1", dict([*many(5).items()][:12]))
+    with reviewing("p@v2", cwd=fork.local) as (process, address):
+        page = open_tab(browser, address)
+        page.get_by_text("12 to review").wait_for()
+        keep_local(page, "Deployment web011")
+        process.send_signal(signal.SIGINT)
+        process.communicate(timeout=60)
+    with reviewing("p@v2", cwd=fork.local) as (_, address):
+        page = open_tab(browser, address)
+        page.get_by_text("Restored from your last review: 1 answer").wait_for()
+        page.get_by_text("11 to review, 1 decided").wait_for()
+
+
 def test_outdated_tab_applies_nothing_that_it_did_not_show(browser, collided):
     with reviewing("p@v2", cwd=collided.local) as (_, address):
         first, second = open_tab(browser, address), open_tab(browser, address)
