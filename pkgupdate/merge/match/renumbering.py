@@ -8,13 +8,14 @@ later one gets the `id` of its successor, and an edit that followed the `id` wou
     1 Cache, 2 Memory     1 Memory                       yes
     1 Memory              1 Memory in use, 2 Cache       no: no item has changed its number
     1 Memory, 2 Cache     7 Memory, 2 Cache              no: no number has changed its item
+    5 Memory, 2 Cache     2 Memory, 5 Cache              no: no generator gives that order
     1 Sent, 2 Received    1 Received, 2 Sent             no, if the queries stay with the numbers
 """
 
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Callable, Hashable, Mapping, Sequence, Set
+from collections.abc import Callable, Hashable, Iterable, Mapping, Sequence, Set
 from operator import methodcaller
 from typing import TypeAlias
 
@@ -32,7 +33,7 @@ def renumbered_fields(old: Sequence[_Fields], new: Sequence[_Fields]) -> set[str
 
 def _is_renumbered(field: str, old: Sequence[_Fields], new: Sequence[_Fields]) -> bool:
     old_holders, new_holders = _by_number(field, old), _by_number(field, new)
-    if not old_holders or not new_holders:
+    if not (_counts_up(old_holders) and _counts_up(new_holders)):
         return False
     versions = [*old_holders.values()], [*new_holders.values()]
     labels = [methodcaller("get", label) for label in profile("label") if label != field]
@@ -52,6 +53,11 @@ def _is_renumbered(field: str, old: Sequence[_Fields], new: Sequence[_Fields]) -
 def _by_number(field: str, items: Sequence[_Fields]) -> dict[Set[Hashable], _Fields]:
     numbered = (item for item in items if field in item)
     return {item[field]: item for item in numbered if _are_numbers(item[field])}
+
+
+def _counts_up(numbers: Iterable[Set[Hashable]]) -> bool:
+    values = [part.value for parts in numbers for part in parts if isinstance(part, Typed)]
+    return bool(values) and values == sorted(values)
 
 
 def _only_pairs(
