@@ -41,7 +41,7 @@ def load_values(content: bytes) -> dict[Any, Any]:
     """Parse a values file, or return no values: helm itself reports invalid YAML."""
     merged: dict[Any, Any] = {}
     with suppress(yaml.YAMLError, ValueError, RecursionError):
-        for data in yaml.load_all(content, getattr(yaml, "CSafeLoader", yaml.SafeLoader)):
+        for data in yaml.load_all(content, yaml.CSafeLoader):
             merged |= data if isinstance(data, dict) else {}
     return merged
 

@@ -87,7 +87,7 @@ def _yaml_entries(index: bytes) -> Iterator[tuple[str, dict[str, str]]]:
     key: str | None = None
     fields: dict[str, str] = {}
     anchors: dict[str | None, str] = {}  # None: the last scalar without an anchor
-    for event in yaml.parse(index, getattr(yaml, "CSafeLoader", yaml.SafeLoader)):
+    for event in yaml.parse(index, yaml.CSafeLoader):
         if isinstance(event, yaml.CollectionStartEvent):
             path.append(key or "")
             is_map.append(isinstance(event, yaml.MappingStartEvent))

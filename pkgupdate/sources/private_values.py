@@ -198,7 +198,7 @@ def _replaced(content: bytes, stand_ins: Collection[str], left_out: Collection[s
             node.value = re.sub(pattern, lambda match: stand_in(match[0]), node.value)
 
     try:
-        documents = list(yaml.compose_all(content, getattr(yaml, "CSafeLoader", yaml.SafeLoader)))
+        documents = list(yaml.compose_all(content, yaml.CSafeLoader))
     except (yaml.YAMLError, RecursionError):
         return b""
     for document in documents:
