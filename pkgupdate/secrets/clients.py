@@ -31,7 +31,9 @@ _USER: Final = r"""['"]?[^\s:'"]{1,99}:"""
 _NO_PASSWORD: Final = r"""['"]?(?:[$<{(`]|\d+:\d|-)|[|;&>\\]"""
 """A variable, a template, a published port, the next flag or the end of the command."""
 _PASSWORD: Final = rf"""(?!{_NO_PASSWORD})(\\?'[^'\n]+'|\\?"[^"\n]+"|[^\s'"]+)"""
-_PASSWORD_BY_POSITION: Final = rf"""(?!{_NO_PASSWORD})('[^'\n]+'|"[^"\n]+"|[^\s'";)]+)"""
+_NO_LITERAL: Final = r"""['"]?(?:[-$<{`|;&>\\]|\(hidden)"""
+"""The same where no port can stand."""
+_PASSWORD_BY_POSITION: Final = rf"""(?!{_NO_LITERAL})('[^'\n]+'|"[^"\n]+"|[^\s'";]*[^\s'";)])"""
 _END_OF_ITEM: Final = r"""['"]?[ \t\r]*(?:[,#\]]|(?m:$))"""
 _MOST_WORDS: Final = 16
 """From a program to a password that it takes by position."""
@@ -73,7 +75,7 @@ class _Client(NamedTuple):
 
         may_lack_name: they may be the `args` of a container, without its `command`.
         """
-        if not self.arguments or not _may_be_password(word):
+        if not (self.arguments and word) or re.match(_NO_LITERAL, word):
             return False
         start = rf"(?:{self.name} |\A)" if may_lack_name else f"{self.name} "
         # A template expression has spaces, but is one argument.
@@ -162,18 +164,36 @@ class UnparsedCommands:
     def __init__(self, text: str) -> None:
         self._clients = [client for client in _clients() if client.is_in(text)]
 
-    def is_password_by_position(self, earlier: Sequence[str], item: str) -> bool:
-        """Return whether a list item is a password. earlier: the items of its list before it."""
-        return any(c.takes_by_position(earlier, item, may_lack_name=True) for c in self._clients)
+    def has_password(self, earlier: Sequence[str], value: str) -> bool:
+        """Return whether a list item, or a flow list, has a password. earlier: the items before."""
+        if not self._clients:
+            return False
+        if not value.startswith("["):
+            return self._is_password([*map(_bare_item, earlier[-_MOST_WORDS:])], _bare_item(value))
+        flow = value.partition(" #")[0].strip("[] ")
+        items = [*map(_bare_item, flow.split(","))]
+        return any(
+            self._is_password(items[max(0, position - _MOST_WORDS) : position], item)
+            for position, item in enumerate(items)
+        )
 
-    def has_password(self, previous: str, item: str) -> bool:
-        """Return whether a list item, or a flow list, has a password. previous: the item before."""
-        if item.startswith(("-", "[")):
+    def _is_password(self, earlier: Sequence[str], item: str) -> bool:
+        if item.startswith("-"):
             return any(client.has_joined_password(item) for client in self._clients)
+        if any(c.takes_by_position(earlier, item, may_lack_name=True) for c in self._clients):
+            return True
+        # The branches of a condition may give one flag an expression and a literal.
+        literals = [word for word in earlier if not word.startswith(("{{", "{%"))]
+        previous = literals[-1] if literals else ""
         follows_flag = any(client.is_password(previous, item) for client in self._clients)
         # It is not known whose flag that is, and `-p` usually gives a port.
         is_port = item.isdecimal() and len(item) <= len("65535")
         return follows_flag and not is_port
+
+
+def _bare_item(text: str) -> str:
+    """Remove a comment and the quotes."""
+    return text.partition(" #")[0].strip().strip("'\"")
 
 
 def _may_be_password(word: str) -> bool:

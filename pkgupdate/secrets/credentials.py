@@ -24,7 +24,9 @@ REFERENCE: Final = rf"\$\(\w+\)|\$\{{[^}}]*\}}|\{{\{{|\(hidden|{BOOLEAN}"
 WORD: Final = r"""[^\s'"\\]{8,}"""
 
 _DEFAULT_TEXT: Final = r"""(?!\(hidden|(?i:true|false|yes|no)\b)([^'"`\\\n$}][^'"`\\\n}]*+)"""
-_DEFAULT: Final = rf"""(?:\bdefault[ \t(]{{1,9}}(?:\\*['"`]){{1,2}}|(?<=\w):[-=]){_DEFAULT_TEXT}"""
+_OPENING_QUOTE: Final = r"""\\*['"`](?:\\*['"`](?![\s|),]))?"""
+"""YAML may double it. In `default "" | quote`, the second one ends an empty string."""
+_DEFAULT: Final = rf"(?:\bdefault[ \t(]{{1,9}}{_OPENING_QUOTE}|(?<=\w):[-=]){_DEFAULT_TEXT}"
 """The literal in `| default "x"`, `default('x')` or `${NAME:=x}`. A field's path escapes quotes."""
 _EXPRESSION_WITH_DEFAULT: Final = regex(rf"\{{[^{{}}\n]{{0,200}}?{_DEFAULT}")
 

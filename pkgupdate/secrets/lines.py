@@ -76,7 +76,6 @@ def secret_lines(
         for line in _LINE.finditer(text, *section.span()):
             indent, key, value = len(line["indent"]), line["key"] or "", line["value"]
             is_statement = not key and value.startswith(("{{", "{%", "#"))
-            is_item = not key and "-" in line["indent"]
             if depth is not None and indent <= depth and (key or value) and not is_statement:
                 depth = None
             if key.endswith("Generator"):
@@ -85,8 +84,7 @@ def secret_lines(
                 (has_secret and key in _SECRET_DATA)
                 or (generator == GENERATOR and key == "literals")
                 or (not is_crd and key == "encryptedData")
-                or commands.has_password("" if key else previous, value)
-                or (is_item and commands.is_password_by_position(items, value))
+                or commands.has_password(() if key else items, value)
             )
             if depth is None and (
                 is_data or _is_secret_value(previous, key, value, flow_has_secret)
@@ -97,7 +95,7 @@ def secret_lines(
             previous = previous if is_statement else value
             if key:
                 items.clear()
-            elif is_item:
+            elif "-" in line["indent"] or (value and not is_statement):
                 items.append(value)
 
 
