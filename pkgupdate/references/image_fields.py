@@ -32,7 +32,7 @@ _WORD_WITH_TAG: Final = regex(r"(?<![^\s\"'\[,])[\w.=-]++(?::\d++)?/[\w./-]++:[\
 _WORD: Final = regex(r"[\w.:/@-]+")
 _NUMBERED_TAG: Final = regex(r":v?\d+\.\d")
 _PROSE: Final = regex(
-    r"(?m)^([ \t]*)(?:#.*|description:[ \t]+\S.*(?:\n(?:\1[ \t]+\S.*|[ \t\r]*$))*+)"
+    r"(?m)^([ \t]*+)(?:#.*|description:[ \t]+\S.*(?:\n(?:\1[ \t]+\S.*|[ \t\r]*$))*+)"
 )
 """Comments and CRD descriptions. Images mentioned there are not run."""
 
@@ -84,7 +84,9 @@ def tagged_images(text: str) -> list[ImageRef]:
     """Return the images with a tag in a YAML text, also those in flags and variables."""
     text = _PROSE.sub("", text)
     in_fields = _scan_images(text, profiles.names("images", "reference"))
-    elsewhere = (split_prefixed_image(word)[1] for word in _WORD_WITH_TAG.findall(text))
+    # The pattern has no literal start, so it is slow on a whole dashboard.
+    candidates = " ".join(word for word in dict.fromkeys(text.split()) if "/" in word)
+    elsewhere = (split_prefixed_image(word)[1] for word in _WORD_WITH_TAG.findall(candidates))
     images = map(parse_image, dict.fromkeys((*in_fields, *elsewhere)))
     return [image for image in images if image and image.tag]
 
