@@ -6,20 +6,20 @@ later one gets the `id` of its successor, and an edit that followed the `id` wou
     before                after                          renumbered?
     1 Memory              1 Cache, 2 Memory              yes
     1 Cache, 2 Memory     1 Memory                       yes
+    5 Memory, 2 Cache     2 Memory, 4 Cache              yes: a generator replaced an editor
     1 Memory              1 Memory in use, 2 Cache       no: no item has changed its number
     1 Memory, 2 Cache     7 Memory, 2 Cache              no: no number has changed its item
-    5 Memory, 2 Cache     2 Memory, 5 Cache              no: no generator gives that order
     1 Sent, 2 Received    1 Received, 2 Sent             no, if the queries stay with the numbers
 """
 
 from __future__ import annotations
 
-from collections import Counter
-from collections.abc import Callable, Hashable, Iterable, Mapping, Sequence, Set
+from collections.abc import Callable, Hashable, Mapping, Sequence, Set
 from operator import methodcaller
 from typing import TypeAlias
 
 from pkgupdate.document.values import Typed
+from pkgupdate.matching.engine import Matcher
 from pkgupdate.merge.match.item_names import profile
 
 _Fields: TypeAlias = Mapping[str, Set[Hashable]]
@@ -33,7 +33,7 @@ def renumbered_fields(old: Sequence[_Fields], new: Sequence[_Fields]) -> set[str
 
 def _is_renumbered(field: str, old: Sequence[_Fields], new: Sequence[_Fields]) -> bool:
     old_holders, new_holders = _by_number(field, old), _by_number(field, new)
-    if not (_counts_up(old_holders) and _counts_up(new_holders)):
+    if not old_holders or not new_holders:
         return False
     versions = [*old_holders.values()], [*new_holders.values()]
     labels = [methodcaller("get", label) for label in profile("label") if label != field]
@@ -55,25 +55,15 @@ def _by_number(field: str, items: Sequence[_Fields]) -> dict[Set[Hashable], _Fie
     return {item[field]: item for item in numbered if _are_numbers(item[field])}
 
 
-def _counts_up(numbers: Iterable[Set[Hashable]]) -> bool:
-    values = [part.value for parts in numbers for part in parts if isinstance(part, Typed)]
-    return bool(values) and values == sorted(values)
-
-
 def _only_pairs(
     key: Callable[[_Fields], Hashable], old: Sequence[_Fields], new: Sequence[_Fields]
 ) -> list[tuple[_Fields, _Fields]]:
     """Return the pairs of items that alone have some value."""
-    before, after = _by_unique_key(key, old), _by_unique_key(key, new)
-    return [(before[value], after[value]) for value in before.keys() & after.keys()]
-
-
-def _by_unique_key(
-    key: Callable[[_Fields], Hashable], items: Sequence[_Fields]
-) -> dict[Hashable, _Fields]:
-    values = [*map(key, items)]
-    counts = Counter(filter(None, values))
-    return {value: item for value, item in zip(values, items, strict=True) if counts[value] == 1}
+    positions = Matcher(range(len(old)), range(len(new)))
+    pairs = positions.propose_pairs_by_key(
+        lambda x: key(old[x]) or None, lambda y: key(new[y]) or None
+    )
+    return [(old[x], new[y]) for x, y in pairs]
 
 
 def _count_shared(one: _Fields, other: _Fields) -> int:

@@ -30,7 +30,16 @@ CASES = {
     "swapped titles": ("1 Sent rx, 2 Received tx", "1 Received rx, 2 Sent tx", False),
     "swapped queries": ("1 Sent rx, 2 Received tx", "1 Sent tx, 2 Received rx", False),
     "a title that passes to a new panel": ("1 CPU cpu", "1 Total cpu, 2 CPU core", False),
-    "a copy in an editor": ("1 CPU web, 2 Disk io", "1 CPU db, 3 CPU web, 2 Disk io", False),
+    "an editor's numbers, then a generator's": (
+        "5 Memory mem, 2 Cache cache",
+        "2 Memory mem, 4 Cache cache",
+        True,
+    ),
+    "a copy that takes over the old content": (
+        "1 CPU web, 2 Disk io",
+        "1 Database db, 3 CPU web, 2 Disk io",
+        True,
+    ),
     "names": ("a Memory mem", "a Cache cache, b Memory mem", False),
 }
 
