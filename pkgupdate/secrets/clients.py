@@ -20,8 +20,11 @@ from typing import Final, NamedTuple
 from pkgupdate.profiles import rows
 from pkgupdate.util.regex import regex
 
+_FILTER: Final = r"\|(?=[^\n{}]{0,200}+\}\})"
+"""The pipe in `{{ .Values.host | lower }}` does not end a command."""
 _EARLIER_ARGUMENTS: Final = (
-    r"""(?=\s)(?:[^\n|;&'"\\]|\\\r?\n|\\.|'[^'\n]{0,500}'|"[^"\n]{0,500}"){0,300}?(?<=\s)['"]?"""
+    rf"""(?=\s)(?:[^\n|;&'"\\]|{_FILTER}|\\\r?\n|\\.|'[^'\n]{{0,500}}'|"[^"\n]{{0,500}}")"""
+    r"""{0,300}?(?<=\s)['"]?"""
 )
 """What a shell command has between its program and one of its arguments."""
 _SPACE: Final = r"(?:[ \t]|\\\r?\n){1,99}+"
@@ -31,9 +34,11 @@ _USER: Final = r"""['"]?[^\s:'"]{1,99}:"""
 _NO_PASSWORD: Final = r"""['"]?(?:[$<{(`]|\d+:\d|-)|[|;&>\\]"""
 """A variable, a template, a published port, the next flag or the end of the command."""
 _PASSWORD: Final = rf"""(?!{_NO_PASSWORD})(\\?'[^'\n]+'|\\?"[^"\n]+"|[^\s'"]+)"""
-_NO_LITERAL: Final = r"""['"]?(?:[-$<{`|;&>\\]|\(hidden)"""
+_NO_PASSWORD_BY_POSITION: Final = r"""['"]?(?:[-$<{`|;&>\\]|\(hidden)"""
 """The same where no port can stand."""
-_PASSWORD_BY_POSITION: Final = rf"""(?!{_NO_LITERAL})('[^'\n]+'|"[^"\n]+"|[^\s'";]*[^\s'";)])"""
+_PASSWORD_BY_POSITION: Final = (
+    rf"""(?!{_NO_PASSWORD_BY_POSITION})('[^'\n]+'|"[^"\n]+"|[^\s'";]*[^\s'";)])"""
+)
 _END_OF_ITEM: Final = r"""['"]?[ \t\r]*(?:[,#\]]|(?m:$))"""
 _MOST_WORDS: Final = 16
 """From a program to a password that it takes by position."""
@@ -75,11 +80,11 @@ class _Client(NamedTuple):
 
         may_lack_name: they may be the `args` of a container, without its `command`.
         """
-        if not (self.arguments and word) or re.match(_NO_LITERAL, word):
+        if not (self.arguments and word) or re.match(_NO_PASSWORD_BY_POSITION, word):
             return False
         start = rf"(?:{self.name} |\A)" if may_lack_name else f"{self.name} "
         # A template expression has spaces, but is one argument.
-        command = " ".join("_".join(part.split()) or "_" for part in earlier[-_MOST_WORDS:])
+        command = " ".join("_".join(part.split()) or "_" for part in earlier)
         return re.search(rf"{start}{self.arguments}\Z", f"{command} ") is not None
 
     def has_joined_password(self, arguments: str) -> bool:
@@ -168,8 +173,21 @@ class UnparsedCommands:
         """Return whether a list item, or a flow list, has a password. earlier: the items before."""
         if not self._clients:
             return False
-        if not value.startswith("["):
-            return self._is_password([*map(_bare_item, earlier[-_MOST_WORDS:])], _bare_item(value))
+        if value.startswith("["):
+            return self._is_in_flow_list(value)
+        words, item = [*map(_bare_item, earlier[-_MOST_WORDS:])], _bare_item(value)
+        # The branches of a condition may give one argument as an expression and as a literal.
+        while words and words[-1].startswith(("{{", "{%")):
+            if self._is_password(words, item):
+                return True
+            words.pop()
+        return self._is_password(words, item)
+
+    def _is_in_flow_list(self, value: str) -> bool:
+        # An item may be a whole script, with quotes of its own.
+        words = re.sub(r"""['"]?[ ]{0,9}[,\]]""", " ", value)
+        if any(client.has_joined_password(words) for client in self._clients):
+            return True
         flow = value.partition(" #")[0].strip("[] ")
         items = [*map(_bare_item, flow.split(","))]
         return any(
@@ -182,9 +200,7 @@ class UnparsedCommands:
             return any(client.has_joined_password(item) for client in self._clients)
         if any(c.takes_by_position(earlier, item, may_lack_name=True) for c in self._clients):
             return True
-        # The branches of a condition may give one flag an expression and a literal.
-        literals = [word for word in earlier if not word.startswith(("{{", "{%"))]
-        previous = literals[-1] if literals else ""
+        previous = earlier[-1] if earlier else ""
         follows_flag = any(client.is_password(previous, item) for client in self._clients)
         # It is not known whose flag that is, and `-p` usually gives a port.
         is_port = item.isdecimal() and len(item) <= len("65535")

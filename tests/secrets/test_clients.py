@@ -100,6 +100,7 @@ def test_a_script_hides_a_password_in_a_form_of_its_program(command):
         'rabbitmqctl add_user shop "$PASSWORD"',
         "rabbitmqctl add_user shop && echo done",
         "htpasswd -c /etc/auth shop",
+        "redis-cli -h {{ .Values.host | lower }} info | grep -a {{ .Values.role }} -a master",
         "htpasswd -nb shop $PASSWORD | tee auth",
         "htpasswd -Bbn shop (hidden 1)",
         'password: {{ .Values.password | default "" | quote }}',
@@ -138,6 +139,27 @@ def test_a_list_hides_a_password_by_its_position(command, form):
 def test_a_template_expression_counts_as_one_argument():
     text = "command:\n- rabbitmqctl\n- add_user\n- {{ .Values.user }}\n- %s\n{{ end }}"
     assert Mask().mask_text(text % SECRET) == text % "(hidden 1)"
+
+
+@pytest.mark.parametrize(
+    "lines",
+    [
+        'command: ["sh", "-c", "mysql -h {{ .Values.host | default "db" }} -uroot -p%s"]',
+        'command: [mysql]\nargs: ["shop -p%s"]',
+        "command: [mysql]\nargs: [\"shop -p'%s'\"]",
+        "args:\n- mysql -h {{ .Values.host | lower }} -uroot -p%s",
+        'script: |\n  redis-cli -h {{ .Values.host | default "db" | quote }} -a %s ping',
+        "args:\n- htpasswd\n- -nb\n- shop\n{{- if .a }}\n- {{ .a }}\n{{- else }}\n- %s",
+        "args:\n- redis-cli\n- -a\n{{- if .a }}\n- {{ .a }}\n{{- else }}\n- %s",
+    ],
+)
+def test_a_template_hides_a_password_in_a_script_or_a_second_branch(lines):
+    assert SECRET not in Mask().mask_text(lines % SECRET + "\n{{- end }}\n")
+
+
+def test_a_flow_list_whose_password_is_an_expression_is_shown():
+    text = 'command: ["redis-cli", "-a", "{{ .Values.password }}", "ping"]\n{{- end }}\n'
+    assert Mask().mask_text(text) == text
 
 
 @pytest.mark.parametrize("password", ["Ket)tle9x", '"(Kettle9x"', '"12:34tle9x"'])
