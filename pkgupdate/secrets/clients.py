@@ -39,6 +39,8 @@ _NO_PASSWORD_BY_POSITION: Final = r"""['"]?(?:[-$<{`|;&>\\]|\(hidden)"""
 _PASSWORD_BY_POSITION: Final = (
     rf"""(?!{_NO_PASSWORD_BY_POSITION})('[^'\n]+'|"[^"\n]+"|[^\s'";]*[^\s'";)])"""
 )
+_PART_OF_ARGUMENT: Final = r"(?>\{\{[^\n{}]{0,200}\}\}|\S)"
+"""The spaces in a template expression do not end an argument."""
 _END_OF_ITEM: Final = r"""['"]?[ \t\r]*(?:[,#\]]|(?m:$))"""
 _MOST_WORDS: Final = 16
 """From a program to a password that it takes by position."""
@@ -113,7 +115,8 @@ def command_patterns() -> Iterator[tuple[Sequence[str], re.Pattern[str]]]:
     for client in _clients():
         start = client.name + (_EARLIER_OPTIONS if client.wraps else _EARLIER_ARGUMENTS)
         if client.arguments:
-            yield client.keywords, regex(f"{client.name} {client.arguments}{_PASSWORD_BY_POSITION}")
+            arguments = client.arguments.replace(r"\S", _PART_OF_ARGUMENT)
+            yield client.keywords, regex(f"{client.name} {arguments}{_PASSWORD_BY_POSITION}")
         if client.joined:
             yield client.keywords, regex(start + client.joined)
         if client.flags:

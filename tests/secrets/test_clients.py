@@ -162,6 +162,20 @@ def test_a_flow_list_whose_password_is_an_expression_is_shown():
     assert Mask().mask_text(text) == text
 
 
+@pytest.mark.parametrize(
+    "start",
+    [
+        "rabbitmqctl add_user {{ .Values.user }}",
+        "htpasswd -bc {{ .Values.folder }}/auth {{ .Values.user | quote }}",
+        "mc alias set {{ .Values.alias }} http://{{ .Release.Name }}-minio:9000 admin",
+    ],
+)
+def test_a_template_expression_in_a_script_counts_as_one_argument(start):
+    text = f"args:\n- {start} %s\n{{{{- end }}}}\n"
+    assert Mask().mask_text(text % SECRET) == text % "(hidden 1)"
+    assert Mask().mask_text(text % "{{ .Values.word }}") == text % "{{ .Values.word }}"
+
+
 @pytest.mark.parametrize("password", ["Ket)tle9x", '"(Kettle9x"', '"12:34tle9x"'])
 def test_a_password_by_position_may_have_any_character(password):
     assert hide_secrets(f"$(rabbitmqctl add_user shop {password})") == (
