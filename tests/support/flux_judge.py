@@ -1,6 +1,6 @@
 """Ask Flux's own libraries what they make of a repository. The program is in `flux-judge/`.
 
-`python -m tests.support.flux_judge` installs Go and builds it. Only tests marked `full` use it.
+`python -m tests.support.flux_judge` builds it with Go. Only tests marked `full` use it.
 """
 
 import hashlib
@@ -24,9 +24,9 @@ def _program():
 
 def build():
     if not _program().exists():
-        conda_programs.install(["go"])
-        command = [conda_programs.program("go"), "build", "-buildvcs=false", "-o", _program()]
-        variables = os.environ | {"CGO_ENABLED": "0", "GOTOOLCHAIN": "local"}
+        command = ["go", "build", "-buildvcs=false", "-o", _program()]
+        variables = os.environ | {"CGO_ENABLED": "0"}
+        _program().parent.mkdir(parents=True, exist_ok=True)
         subprocess.run(command, cwd=SOURCE, env=variables, check=True)
 
 
