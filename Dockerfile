@@ -3,8 +3,8 @@
 #   kpt fn eval PKG --image localhost/pkgupdate --network -- ref=v2
 # kpt takes a name without a slash for one of its catalog.
 
-# Policy rules need CEL, which has no build for Alpine.
-FROM python:3.13-slim AS build
+# Policy rules need CEL, which has no build for Alpine or a newer Python.
+FROM python:3.14-slim AS build
 WORKDIR /source
 COPY pyproject.toml README.md LICENSE ./
 COPY docs ./docs
@@ -12,7 +12,7 @@ COPY pkgupdate ./pkgupdate
 RUN python -m venv --without-pip /opt/pkgupdate \
     && pip --python /opt/pkgupdate install --no-cache-dir ".[rules]"
 
-FROM python:3.13-slim
+FROM python:3.14-slim
 # Git is unpinned to get security fixes. ssh is for upstreams like git@host:repository.
 # hadolint ignore=DL3008
 RUN apt-get update \

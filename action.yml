@@ -56,7 +56,7 @@ runs:
   steps:
     - uses: actions/setup-python@ece7cb06caefa5fff74198d8649806c4678c61a1 # v6.3.0
       with:
-        python-version: "3.13" # the extra `rules` has no build for every newer version
+        python-version: "3.14" # the extra `rules` has no build for a newer version
     - name: Install pkgupdate
       shell: bash
       env:

@@ -130,8 +130,9 @@ def newer_format_error(what: str, file: str, version: object) -> ApplyError:
     )
 
 
-_FOR_PYTHON_3_14 = {"starlark-go": "starlark-go>=1.1.0rc1"}
+_PRERELEASES = {"starlark-go": "starlark-go>=1.1.0rc1"}
 """Libraries of which only a prerelease has a build. Installers take one only if it is named."""
+_ONLY_FOR_PYTHON_3_14 = frozenset({"cel-expr-python", "starlark-go"})
 
 
 def install_hint(*libraries: str) -> str:
@@ -141,9 +142,10 @@ def install_hint(*libraries: str) -> str:
     from pathlib import Path
     from shlex import join, quote
 
-    if sys.version_info[:2] >= (3, 14):
-        libraries = tuple(_FOR_PYTHON_3_14.get(name, name) for name in libraries)
-    names, environment, python = join(libraries), Path(sys.prefix), quote(sys.executable)
+    names = join(_PRERELEASES.get(name, name) for name in libraries)
+    if sys.version_info >= (3, 15) and not _ONLY_FOR_PYTHON_3_14.isdisjoint(libraries):
+        return f"install pkgupdate with Python 3.14, and add {names}; it has no build for this one"
+    environment, python = Path(sys.prefix), quote(sys.executable)
     if (environment / "pipx_metadata.json").exists():
         return f"pipx inject {quote(environment.name)} {names}"
     # uv creates its environments without pip.

@@ -15,7 +15,7 @@ import re
 from collections.abc import Iterable, Iterator
 from enum import Enum
 from functools import lru_cache
-from typing import Final, Literal, NamedTuple, TypeAlias
+from typing import Final, Literal, NamedTuple
 
 from pkgupdate.errors import UsageError
 from pkgupdate.util.regex import regex
@@ -48,9 +48,9 @@ class Wildcard(Enum):
 ANY: Final = Wildcard.ANY
 ANY_DEPTH: Final = Wildcard.ANY_DEPTH
 
-Segment: TypeAlias = "str | int | Foreign | Keyed"
-Path: TypeAlias = "tuple[Segment, ...]"
-Pattern: TypeAlias = "tuple[Segment | Wildcard, ...]"
+type Segment = str | int | Foreign | Keyed
+type Path = tuple[Segment, ...]
+type Pattern = tuple[Segment | Wildcard, ...]
 
 
 def positional_segments(path: Path | Pattern) -> list[int]:

@@ -285,11 +285,11 @@ def test_a_shard_that_does_not_exist_is_refused(ci_run, words):
     assert "such as 1/3" in done.stderr
 
 
-@pytest.mark.parametrize(("chosen", "used"), [("", "python3.13"), ("python3.14", "python3.14")])
-def test_the_newer_python_can_be_chosen(ci_run, chosen, used):
-    (run,) = pytest_runs(ci_run("newer-tests", NEWER_PYTHON=chosen))
-    assert run[1] == f".venv-{used}"
-    assert f"python: {used}" in WORKFLOW
+def test_the_projects_python_runs_every_test_and_the_latest_one_may_skip(ci_run):
+    tests, newer_tests = pytest_runs(ci_run("--shard", "1/3", "tests", "newer-tests"))
+    version = (ROOT / ".python-version").read_text().strip()
+    assert (tests[1], "--fail-on-skip" in tests) == (f".venv-python{version}", True)
+    assert (newer_tests[1], "--fail-on-skip" in newer_tests) == (".venv-python3.15", False)
 
 
 UNSELECTED = """

@@ -31,7 +31,7 @@ from multiprocessing import get_context
 from multiprocessing.connection import Connection, wait
 from pathlib import Path
 from types import CodeType
-from typing import NamedTuple, TextIO, TypeVar
+from typing import NamedTuple, TextIO
 
 import pytest
 from fault_switches import SWITCHES, Switches
@@ -40,8 +40,6 @@ ROOT = Path(__file__).resolve().parents[1]
 MERGE_TESTS = ("tests/kptfile", "tests/merge", "tests/package", "tests/oracle")
 MEMORY_LIMIT = 4 << 30
 """A fault can make a loop endless, and that loop can grow a list."""
-
-T = TypeVar("T")
 
 
 class Trace(NamedTuple):
@@ -53,7 +51,7 @@ class Trace(NamedTuple):
     reached: set[int]
 
 
-def in_forks(jobs: Iterable[Callable[[], T]], processes: int) -> Iterator[tuple[int, T | None]]:
+def in_forks[T](jobs: Iterable[Callable[[], T]], processes: int) -> Iterator[tuple[int, T | None]]:
     """Run each job in its own fork, and yield its index and result, or None if the fork died."""
     context = get_context("fork")
     pending = list(enumerate(jobs))[::-1]

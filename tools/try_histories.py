@@ -143,7 +143,7 @@ def _documents(path: str, content: bytes) -> list[object]:
 def _read(content: bytes) -> list[object]:
     try:
         return list(yaml.load_all(content, yaml.CBaseLoader))
-    except (yaml.YAMLError, RecursionError):
+    except yaml.YAMLError, RecursionError:
         return []
 
 

@@ -22,15 +22,14 @@ jobs:
           - {stages: tests, part: 1}
           - {stages: tests, part: 2}
           - {stages: tests, part: 3}
-          - {stages: newer-tests, python: python3.13}
-          - {stages: newer-tests, python: python3.14}
+          - {stages: newer-tests}
     steps:
       - uses: actions/checkout@11bd71901bbe5b1630ceea73d27597364c9af683 # v4.2.2
         with:
           persist-credentials: false
       - uses: actions/setup-python@a26af69be951a213d495a4c3e4e4022e16d87065 # v5.6.0
         with:
-          python-version: "3.11"
+          python-version-file: .python-version
       - name: Install kpt and micromamba
         if: endsWith(matrix.stages, 'tests')
         run: |
@@ -47,7 +46,6 @@ jobs:
           SHARD: ${{ matrix.part && format('--shard {0}/3', matrix.part) || '' }}
           COVERAGE: "yes"
           STAGES: ${{ matrix.stages }}
-          NEWER_PYTHON: ${{ matrix.python }}
       - uses: actions/upload-artifact@ea165f8d65b6e75b540449e92b4886f43607fa02 # v4.6.2
         if: matrix.part
         with:
@@ -68,7 +66,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-python@a26af69be951a213d495a4c3e4e4022e16d87065 # v5.6.0
         with:
-          python-version: "3.11"
+          python-version-file: .python-version
       - name: Install kpt's latest release, and micromamba
         run: |
           tag=$(gh release list --repo kptdev/kpt --exclude-drafts --json tagName \
@@ -95,7 +93,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-python@a26af69be951a213d495a4c3e4e4022e16d87065 # v5.6.0
         with:
-          python-version: "3.11"
+          python-version-file: .python-version
       - uses: actions/download-artifact@d3f86a106a0bac45b974a628896c90dbdf5c8093 # v4.3.0
         with:
           pattern: coverage-part-*

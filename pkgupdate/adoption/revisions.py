@@ -6,13 +6,11 @@ import sys
 from collections.abc import Collection, Iterable, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
-from typing import NamedTuple, TypeVar
+from typing import NamedTuple
 
 from pkgupdate.errors import UpstreamError
 from pkgupdate.upstream.moves import MAX_MOVES, path_history, previous_path_name
 from pkgupdate.upstream.repository import Upstream
-
-T = TypeVar("T")
 
 
 @dataclass(eq=False, slots=True)
@@ -112,7 +110,7 @@ def distinct_revisions_of_files(
     return list(by_content.values())
 
 
-def sample_evenly(items: Sequence[T], count: int) -> Sequence[T]:
+def sample_evenly[T](items: Sequence[T], count: int) -> Sequence[T]:
     """Return about `count` items at equal distances, starting with the last."""
     step = 1 + len(items) // count
     return items[::-step]

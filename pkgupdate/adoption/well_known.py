@@ -247,7 +247,7 @@ def variant_rank(path: str, patterns: Iterable[str]) -> int | None:
     parts = path.strip("/").split("/")
     for rank, pattern in enumerate(patterns):
         wanted = pattern.split("/")
-        if len(parts) >= len(wanted) and all(map(fnmatchcase, parts, wanted)):
+        if len(parts) >= len(wanted) and all(map(fnmatchcase, parts, wanted, strict=False)):
             return rank
     return None
 

@@ -42,7 +42,7 @@ def parse_ci_file(text: str) -> dict[Any, Any] | None:
     try:
         parse_tree(text.removeprefix("\ufeff"))  # PyYAML has no limits for aliases
         documents = list(yaml.load_all(text, _Loader))
-    except (DocumentError, yaml.YAMLError, RecursionError, ValueError):
+    except DocumentError, yaml.YAMLError, RecursionError, ValueError:
         return None
     data = (documents[-1] if documents else None) or {}
     return data if isinstance(data, dict) else None

@@ -16,7 +16,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence, Set
 from enum import Enum, auto
-from typing import Final, NamedTuple, TypeAlias
+from typing import Final, NamedTuple
 
 from pkgupdate.bot.description import title_for, with_notice, without_draft_prefix
 from pkgupdate.bot.hosts.host import LABELS, Description, PullRequest
@@ -96,8 +96,8 @@ class LeaveToPerson(NamedTuple):
     is_later_minor: bool = False
 
 
-Goal: TypeAlias = Propose | Pause | Drop | LeaveToPerson
-Wanted: TypeAlias = Mapping[str, Goal]
+type Goal = Propose | Pause | Drop | LeaveToPerson
+type Wanted = Mapping[str, Goal]
 """The goal for each branch of one package, or of packages that share a pull request."""
 
 

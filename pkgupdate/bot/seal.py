@@ -143,7 +143,7 @@ def _only_merges_target(commits: Commits, merge: str, own: str, merged: str, tar
     # Both sides changed one file, so only repeating the merge shows whether someone edited it.
     try:
         tree = commits.run_query("merge-tree", "--write-tree", own, merged)
-    except (PkgUpdateError, GitFailure):  # a conflict, files that are not cached, or Git < 2.38
+    except PkgUpdateError, GitFailure:  # a conflict, files that are not cached, or Git < 2.38
         return False
     return commits.read_commit_message(merge)[0].startswith(f"tree {tree.strip()}\n")
 

@@ -21,7 +21,7 @@ from __future__ import annotations
 import re
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from functools import cache, lru_cache
-from typing import Final, NamedTuple, Protocol, TypeVar
+from typing import Final, NamedTuple, Protocol
 
 from pkgupdate import profiles
 from pkgupdate.package.model.krmignore import compile_segment
@@ -34,9 +34,6 @@ _ANY_FOLDERS: Final = "**"
 class _MayBeLink(Protocol):
     @property
     def is_link(self) -> bool: ...
-
-
-_File = TypeVar("_File", bound=_MayBeLink)
 
 
 class Pattern(NamedTuple):
@@ -127,7 +124,7 @@ class Artifact(NamedTuple):
             else self
         )
 
-    def why_missing(self, path: str, read: Callable[[str], _File | None]) -> str:
+    def why_missing[File: _MayBeLink](self, path: str, read: Callable[[str], File | None]) -> str:
         """Say why the artifact lacks a file or symlink of the repository; empty if it has it."""
         for step in (path, *ancestors(path)):
             file = read(step)
@@ -137,11 +134,13 @@ class Artifact(NamedTuple):
             return f"its `sparseCheckout` leaves out {path}"
         return f"its ignore rules exclude {path}" if self.ignores(path) else ""
 
-    def reader(self, read: Callable[[str], _File | None]) -> Callable[[str], _File | None]:
+    def reader[File: _MayBeLink](
+        self, read: Callable[[str], File | None]
+    ) -> Callable[[str], File | None]:
         """Restrict a version of the repository to the artifact."""
 
         @cache
-        def read_from_artifact(path: str) -> _File | None:
+        def read_from_artifact(path: str) -> File | None:
             file = read(path)
             return None if file is None or self.why_missing(path, read) else file
 

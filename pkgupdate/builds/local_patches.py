@@ -6,7 +6,7 @@ from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Sequence, Set
 from contextlib import suppress
 from functools import cached_property
-from typing import Any, TypeAlias
+from typing import Any
 
 from pkgupdate.builds.inputs import BuildInputs
 from pkgupdate.builds.targets import RepositoryUpdate, Target
@@ -24,7 +24,7 @@ from pkgupdate.references.index import Manifest, ReferenceIndex, labels_at_path
 
 _SELECTORS = {"labelSelector": "metadata.labels", "annotationSelector": "metadata.annotations"}
 
-PatchedValue: TypeAlias = tuple[tuple[str, ...], str]
+type PatchedValue = tuple[tuple[str, ...], str]
 """The keys that lead to a scalar, without list items, and its text."""
 
 

@@ -16,7 +16,7 @@ from difflib import unified_diff
 from functools import partial
 from itertools import dropwhile
 from pathlib import Path
-from typing import Final, NamedTuple, Protocol, TypeVar
+from typing import Final, NamedTuple, Protocol
 
 from rich.text import Text
 
@@ -91,9 +91,6 @@ class HasDecisions(Protocol):
     @property
     def decisions(self) -> list[Decision]:
         """The merge decisions."""
-
-
-Outcome = TypeVar("Outcome", bound=HasDecisions)
 
 
 @dataclass(frozen=True, slots=True)

@@ -91,7 +91,7 @@ def _cached_refs(root: Path) -> list[str]:
     try:
         cache_dir = load_config(root)["cache_dir"]
         return _sorted_package_refs(root, Path(cache_dir) if cache_dir else None)
-    except (PkgUpdateError, OSError):
+    except PkgUpdateError, OSError:
         return []
 
 

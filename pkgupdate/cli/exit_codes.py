@@ -72,9 +72,6 @@ def run_reporting_errors(run: Callable[[], int]) -> int:
 
 def _report_other_exception(e: Exception) -> int:
     """Report a problem of the environment or the command line, or else a bug."""
-    cause = e.__context__
-    if isinstance(e, RuntimeError) and isinstance(cause, OSError) and cause.errno == errno.ELOOP:
-        e = cause  # before Python 3.13, `Path.resolve` wraps it
     if isinstance(e, OSError) and e.errno in _ENVIRONMENT_ERRORS:
         return _report_error(_convert_os_error(e))
     if isinstance(e, FileNotFoundError) and _cwd_is_deleted():

@@ -481,8 +481,8 @@ def load_settings(
     package: Path | None,
     flags: Mapping[str, Any] | None = None,
     *,
-    tree: "Tree | None" = None,
-) -> "Config":
+    tree: Tree | None = None,
+) -> Config:
     """Load the settings from flags, the environment and files.
 
     flags: replace those on the command line. They may name fields as reports do.
@@ -506,14 +506,14 @@ def load_settings(
     )
 
 
-def package_settings(context: typer.Context, package: Path) -> "PackageSettings":
+def package_settings(context: typer.Context, package: Path) -> PackageSettings:
     """Load the settings of the package in a folder."""
     from pkgupdate.planning.update_options import PackageSettings
 
     return PackageSettings.from_config(load_settings(context, package))
 
 
-def run_options(context: typer.Context) -> "RunOptions":
+def run_options(context: typer.Context) -> RunOptions:
     """Load the run's options, which log to the console."""
     from pkgupdate.planning.update_options import RunOptions
 

@@ -12,7 +12,7 @@ from rich.text import Text
 
 from pkgupdate.cli.ask import (
     Dialog,
-    Outcome,
+    HasDecisions,
     Prompt,
     choices_of,
     edit_value,
@@ -45,7 +45,7 @@ _FEW: Final = 6
 """Longer lists show each collision on one line."""
 
 
-def revise_decisions(
+def revise_decisions[Outcome: HasDecisions](
     merge: Callable[[Choices], Outcome],
     dialog: Dialog,
     protected: dict[DecisionKey, Target] | None = None,

@@ -73,7 +73,7 @@ def explain_helm_flag(unknown: str) -> None:
         raise UsageError("usage", f"No such option: {unknown}", hint=hint)
 
 
-def source_input(context: typer.Context) -> "SourceInput":
+def source_input(context: typer.Context) -> SourceInput:
     """Collect the options of `source_options`."""
     from pkgupdate.operations.source_input import source_input_from_options
 

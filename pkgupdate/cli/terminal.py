@@ -25,7 +25,7 @@ from pkgupdate.upstream.address import parse_moves
 from pkgupdate.util.package_site import package_path
 
 if TYPE_CHECKING:
-    from pkgupdate.cli.ask import Outcome
+    from pkgupdate.cli.ask import HasDecisions
     from pkgupdate.git.repository.commit_gate import CommitGate
 
 
@@ -77,7 +77,7 @@ class Terminal:
         )
 
 
-def merge_with_answers(
+def merge_with_answers[Outcome: HasDecisions](
     config: Config,
     root: Path | None,
     merge: Callable[[Choices], Outcome],
@@ -136,11 +136,11 @@ def read_local_file(root: Path | None, file: str) -> str:
     """Return the text of a local file, or an empty string if it is unreadable."""
     try:
         return package_path(root, file).read_text("utf-8") if root else ""
-    except (OSError, ValueError):
+    except OSError, ValueError:
         return ""
 
 
-def edit_decisions(
+def edit_decisions[Outcome: HasDecisions](
     root: Path, merge: Callable[[Choices], Outcome], protected: dict[DecisionKey, Target]
 ) -> Choices:
     """Let the user revise any decision of a plan, and return the answers."""

@@ -23,7 +23,7 @@ def skip_validation(parameter: Any) -> Any:
         try:
             context, given = (*arguments, *keywords.values())
             value, callback = _convert_value(parameter, given), parameter.callback
-        except (AttributeError, TypeError, ValueError):
+        except AttributeError, TypeError, ValueError:
             return validate(*arguments, **keywords)
         return callback(context, parameter, value) if callback else value
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Mapping, Set
 from functools import cache
-from typing import Any, Final, NamedTuple, TypeAlias
+from typing import Any, Final, NamedTuple
 
 from pkgupdate import profiles
 from pkgupdate.references.fields import field_values, find_fields
@@ -25,7 +25,7 @@ from pkgupdate.references.image_ref import (
 from pkgupdate.settings.customization import ANY_REGISTRY, DROP, REGISTRY_PLACEHOLDER, Customization
 from pkgupdate.util.regex import regex
 
-Rename: TypeAlias = Callable[[ImageRef], ImageRef]
+type Rename = Callable[[ImageRef], ImageRef]
 
 _REMOTE_BASE_MARKS: Final = ("://", "?ref=", "github.com", "git@")
 _IMAGE_FLAG: Final = regex(r"--?(?:[\w.-]*[-_.])?image")

@@ -9,9 +9,8 @@ from __future__ import annotations
 from bisect import bisect_left
 from collections import Counter, defaultdict
 from collections.abc import Hashable, Iterable, Sequence
-from typing import TypeAlias
 
-Pairs: TypeAlias = "list[tuple[int, int]]"
+type Pairs = list[tuple[int, int]]
 
 _EXACT_CELLS = 40_000
 """Gaps of up to this product of lengths get a longest common subsequence."""

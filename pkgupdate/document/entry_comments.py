@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from bisect import bisect_right
 from collections.abc import Sequence
-from typing import Literal, NamedTuple, TypeAlias
+from typing import Literal, NamedTuple
 
 from pkgupdate.document.geometry import Geometry, SpliceError
 from pkgupdate.document.nodes import Collection, Mapping, Node
@@ -17,7 +17,7 @@ _REST_OF_LINE = regex(r"[ \t]*(?:(,)[ \t]*)?(#[^\r\n]*)?(?=\r?\n)")
 _COMMENT_LINES = regex(r"(?:[ \t]*#[^\n]*\n)*+")
 
 
-CommentPlace: TypeAlias = Literal["head", "line", "foot", "opening", "closing"]
+type CommentPlace = Literal["head", "line", "foot", "opening", "closing"]
 """As in `Comments`."""
 
 

@@ -11,7 +11,7 @@ import hashlib
 import json
 from collections import Counter
 from collections.abc import Iterable, Iterator
-from typing import TypeAlias, TypeGuard
+from typing import TypeGuard
 
 from pkgupdate.document.values import NULL, Typed, Value, key_text, to_plain
 
@@ -94,8 +94,8 @@ class Sequence(_Collection):
     data: Value
 
 
-Node: TypeAlias = Scalar | Alias | Mapping | Sequence
-Collection: TypeAlias = Mapping | Sequence
+type Node = Scalar | Alias | Mapping | Sequence
+Collection = Mapping | Sequence  # not a `type` statement, which `isinstance` refuses
 
 
 def key_data(entry: Entry) -> Value:

@@ -9,7 +9,7 @@ yaml.v3 (and so kpt) reads them; the booleans and numbers that only YAML 1.1 kno
 from __future__ import annotations
 
 from math import isinf
-from typing import Any, Final, NamedTuple, TypeAlias
+from typing import Any, Final, NamedTuple
 
 from pkgupdate.util.regex import regex
 
@@ -29,7 +29,7 @@ class Typed(NamedTuple):
     text: str = ""
 
 
-Value: TypeAlias = "str | Typed | dict[Value, Value] | list[Value]"
+type Value = str | Typed | dict[Value, Value] | list[Value]
 """Map keys are always `str` or `Typed` (a collection as a key becomes `Typed('complex', …)`)."""
 
 
@@ -48,7 +48,7 @@ class Missing:
 
 
 MISSING: Final = Missing()
-MaybeValue: TypeAlias = "Value | Missing"
+type MaybeValue = Value | Missing
 
 NULL: Final = Typed("null", None)
 
@@ -219,7 +219,7 @@ def restore_number_formatting(original: MaybeValue, value: Value) -> Value:
         pairs = ((key, original.get(key, MISSING), item) for key, item in value.items())
         return {key: restore_number_formatting(old, item) for key, old, item in pairs}
     if isinstance(original, list) and isinstance(value, list) and len(original) == len(value):
-        return list(map(restore_number_formatting, original, value))
+        return list(map(restore_number_formatting, original, value, strict=False))
     return value
 
 

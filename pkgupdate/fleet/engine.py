@@ -19,7 +19,7 @@ from concurrent.futures import (
     wait,
 )
 from contextlib import AbstractContextManager, ExitStack, contextmanager, suppress
-from typing import TYPE_CHECKING, Final, TypeAlias, TypeVar
+from typing import TYPE_CHECKING, Final
 
 from pkgupdate.bot.faults import error_without_message
 from pkgupdate.errors import PkgUpdateError, UsageError, install_hint
@@ -28,10 +28,8 @@ from pkgupdate.util.garbage import collect_in_worker
 if TYPE_CHECKING:
     from multiprocessing.connection import Connection
 
-_T = TypeVar("_T")
-_R = TypeVar("_R")
 
-Listener: TypeAlias = Callable[[str, bool], None]
+type Listener = Callable[[str, bool], None]
 """Receives a package's name, and True when work on it starts or False when it ends."""
 
 RETRIES: Final = 2
@@ -72,16 +70,16 @@ class Engine(AbstractContextManager["Engine"]):
             self._executor = None
         self._stack.close()
 
-    def map_unordered(
-        self, work: Callable[[_T], _R], items: Iterable[_T], *, only_reads: bool = False
-    ) -> Iterator[tuple[_T, _R | PkgUpdateError]]:
+    def map_unordered[T, R](
+        self, work: Callable[[T], R], items: Iterable[T], *, only_reads: bool = False
+    ) -> Iterator[tuple[T, R | PkgUpdateError]]:
         """Run `work` on each item and yield the results as they complete.
 
         An item whose worker keeps dying gets the error `worker-lost`. After Ctrl-C, running items
         finish and KeyboardInterrupt is raised. With `only_reads`, local workers abort instead.
         """
         waiting = deque((item, 0) for item in items)
-        running: dict[Future[_R], tuple[_T, int]] = {}
+        running: dict[Future[R], tuple[T, int]] = {}
         is_broken = False
         with self._defer_signals(only_reads=only_reads) as interrupted:
             while running or (waiting and not interrupted):
@@ -127,9 +125,9 @@ class Engine(AbstractContextManager["Engine"]):
                 signal.signal(number, handler)
 
 
-def _finished_results(
-    running: dict[Future[_R], tuple[_T, int]], waiting: deque[tuple[_T, int]]
-) -> Generator[tuple[_T, _R | PkgUpdateError], None, bool]:
+def _finished_results[R, T](
+    running: dict[Future[R], tuple[T, int]], waiting: deque[tuple[T, int]]
+) -> Generator[tuple[T, R | PkgUpdateError], None, bool]:
     """Wait for results, queue lost items again, and return whether the executor broke."""
     is_broken = False
     for future in wait(running, return_when=FIRST_COMPLETED).done:

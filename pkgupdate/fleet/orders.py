@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from enum import IntEnum
-from typing import TYPE_CHECKING, Any, NamedTuple, TypeAlias
+from typing import TYPE_CHECKING, Any, NamedTuple
 
 if TYPE_CHECKING:
     from pkgupdate.bot.seal import RequestPurpose
@@ -18,7 +18,7 @@ if TYPE_CHECKING:
     from pkgupdate.upstream.downstream import CommitDraft
     from pkgupdate.upstream.refs import ResolvedRef
 
-Needs: TypeAlias = Mapping[str, Sequence[tuple[str, str]]]
+type Needs = Mapping[str, Sequence[tuple[str, str]]]
 """The commits and directories that a run reads, by upstream."""
 
 

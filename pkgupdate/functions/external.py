@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping
-from typing import Any, TypeAlias
+from typing import Any
 
 from pkgupdate.document.kubernetes_values import map_at_path
 from pkgupdate.functions.catalog import with_image_prefix
@@ -17,7 +17,7 @@ from pkgupdate.package.model.sources import path_in
 from pkgupdate.package.tree import Tree
 from pkgupdate.patch.json_values import Map
 
-Renderer: TypeAlias = "Callable[[Tree, str], Mapping[str, bytes | None]]"
+type Renderer = Callable[[Tree, str], Mapping[str, bytes | None]]
 """Takes a package and a function name for errors. Returns the files that rendering changes."""
 
 

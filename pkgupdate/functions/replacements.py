@@ -11,7 +11,7 @@ import re
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from copy import deepcopy
-from typing import Any, Final, NamedTuple, TypeAlias
+from typing import Any, Final, NamedTuple
 
 from pkgupdate.document.kubernetes_values import kubernetes_data, map_at_path, scalar_text
 from pkgupdate.document.values import parse_plain_scalar
@@ -28,7 +28,7 @@ from pkgupdate.references.fields import field_values
 from pkgupdate.secrets.encryption import is_ciphertext
 from pkgupdate.util.regex import regex
 
-_Step: TypeAlias = "str | int | tuple[str, str]"
+type _Step = str | int | tuple[str, str]
 """A map key, a list index, or the key and value of a list item."""
 _STEP: Final = regex(r"\.(?:\[([^\]]*[=.][^\]]*)\]|((?:\\\.|[^.\[\\])+))")
 _ID: Final = ("group", "version", "kind", "name", "namespace")

@@ -131,6 +131,6 @@ def main() -> None:
         answer = {"failure": str(error)}
     except Unsupported as error:
         answer = {"unsupported": str(error)}
-    except (StarlarkError, UnicodeError):
+    except StarlarkError, UnicodeError:
         answer = {"unsupported": "a value cannot pass to or from the interpreter"}
     sys.stdout.write(json.dumps(answer))

@@ -129,7 +129,7 @@ def _load_as_assignment(statement: str) -> str:
         module, *symbols = map(ast.literal_eval, call.args)
         symbol_by_name = {symbol: symbol for symbol in symbols}
         symbol_by_name |= {alias.arg: ast.literal_eval(alias.value) for alias in call.keywords}
-    except (SyntaxError, TypeError, ValueError):
+    except SyntaxError, TypeError, ValueError:
         raise Unsupported("a `load` statement cannot be read") from None
     if [*symbol_by_name.values()] != [_MODULES.get(str(module))]:
         raise Unsupported(f"the module {module} is not built in, or has no such symbol")

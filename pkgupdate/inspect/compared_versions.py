@@ -7,7 +7,7 @@ from contextlib import contextmanager
 from dataclasses import dataclass, field
 from enum import StrEnum
 from pathlib import Path
-from typing import TYPE_CHECKING, Literal, TypeAlias
+from typing import TYPE_CHECKING, Literal
 
 from pkgupdate.kptfile.kptfile import GENERATOR, Kptfile
 from pkgupdate.merge.sides import Sides
@@ -33,7 +33,7 @@ from pkgupdate.upstream.refs import ResolvedRef
 if TYPE_CHECKING:
     from pkgupdate.sources.snapshot import Snapshot
 
-Side: TypeAlias = Literal["original", "upstream", "local"]
+type Side = Literal["original", "upstream", "local"]
 
 
 class DiffType(StrEnum):

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Iterable, Iterator, Set
 from dataclasses import dataclass, field
-from typing import Any, Literal, TypeAlias
+from typing import Any, Literal
 
 from pkgupdate.document.encoding import decode
 from pkgupdate.document.stream import Stream
@@ -40,7 +40,7 @@ _LABELS = {
     "delete": "deleted resource",
 }
 
-Pair: TypeAlias = tuple[Resource | None, Resource | None]
+type Pair = tuple[Resource | None, Resource | None]
 """A resource before and after."""
 
 

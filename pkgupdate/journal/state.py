@@ -179,7 +179,7 @@ def _describe_lock_holder() -> Holder:
 
     try:
         user = getpass.getuser()
-    except (KeyError, OSError):  # as in a container whose user has no entry in /etc/passwd
+    except KeyError, OSError:  # as in a container whose user has no entry in /etc/passwd
         user = str(os.getuid())
     return Holder(os.uname().nodename, os.getpid(), user)
 
@@ -189,7 +189,7 @@ def _read_lock_holder(lock: Path) -> Holder | None:
         with open_file(lock) as file:
             host, process, user = file.read().decode(errors="replace").split(" ", 2)
         return Holder(host, int(process), user)
-    except (OSError, ValueError):
+    except OSError, ValueError:
         return None
 
 

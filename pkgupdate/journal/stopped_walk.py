@@ -63,7 +63,7 @@ def load_stopped_walk(root: Path) -> StoppedWalk | None:
         if (version := fields.pop("format", 1)) > _FORMAT:
             raise newer_format_error("the stopped walk", str(file), version)
         return StoppedWalk(**fields)
-    except (FileNotFoundError, PermissionError):
+    except FileNotFoundError, PermissionError:
         return None
     except OSError as error:
         raise state_error(file.parent, error) from error

@@ -27,7 +27,6 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Callable, Hashable, Set
-from typing import TypeAlias
 
 from pkgupdate.document.values import Value
 from pkgupdate.kptfile.function_identity import (
@@ -40,7 +39,7 @@ from pkgupdate.kptfile.function_identity import (
 from pkgupdate.merge.match.item_names import key_by_name
 from pkgupdate.merge.match.rows import Items, ListMatching
 
-_Program: TypeAlias = str | None
+type _Program = str | None
 """The result of `program_name`. Malformed functions count as one program."""
 
 

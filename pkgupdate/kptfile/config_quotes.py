@@ -14,7 +14,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 from itertools import product
-from typing import NamedTuple, TypeAlias
+from typing import NamedTuple
 
 from pkgupdate.document import nodes
 from pkgupdate.document.document import Document
@@ -27,7 +27,7 @@ from pkgupdate.kptfile.functions import (
 from pkgupdate.merge.sides import Sides
 from pkgupdate.profiles.kpt_writes import QUOTED_MAPS
 
-_Setting: TypeAlias = "tuple[str, Value, str]"
+type _Setting = tuple[str, Value, str]
 """A map's name, a key of it, and its value as kpt reads it."""
 
 

@@ -19,7 +19,7 @@ An empty field counts as absent, and an unknown one may do anything:
 from __future__ import annotations
 
 from collections.abc import Container, Iterable, Mapping
-from typing import Any, Final, Literal, NamedTuple, TypeAlias
+from typing import Any, Final, Literal, NamedTuple
 
 from pkgupdate.document.values import NULL, MaybeValue, Value, key_text
 from pkgupdate.field_paths import Path
@@ -28,7 +28,7 @@ from pkgupdate.kptfile import KPTFILE
 SECTIONS: Final = ("mutators", "validators")
 FUNCTION_LISTS: Final[tuple[Path, ...]] = tuple(("pipeline", section) for section in SECTIONS)
 
-Role: TypeAlias = Literal[
+type Role = Literal[
     "name",
     "program",
     "version",

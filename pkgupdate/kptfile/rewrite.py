@@ -20,7 +20,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
 from itertools import groupby
-from typing import TYPE_CHECKING, TypeAlias
+from typing import TYPE_CHECKING
 
 from pkgupdate.document.document import BOM, Document
 from pkgupdate.document.nodes import Alias, Node, Scalar
@@ -43,7 +43,7 @@ from pkgupdate.profiles.kpt_writes import RENDER_STATUS
 if TYPE_CHECKING:
     from pkgupdate.document.write.edits import Edit
 
-_Fields: TypeAlias = "Mapping[str, str | _Fields]"
+type _Fields = Mapping[str, str | _Fields]
 
 _ORDER = (
     "apiVersion",

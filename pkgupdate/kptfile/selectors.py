@@ -13,13 +13,13 @@ not, so there are two answers:
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping
-from typing import Any, TypeAlias
+from typing import Any
 
 from pkgupdate.document.kubernetes_values import map_at_path, scalar_text
 from pkgupdate.kptfile.functions import SELECTOR_KEYS, Role, fields_with_role, given_fields
 
-_Map: TypeAlias = "dict[str, Any]"
-_Matcher: TypeAlias = "Callable[[_Map, _Map], bool]"
+type _Map = dict[str, Any]
+type _Matcher = Callable[[_Map, _Map], bool]
 
 
 def identifying_fields(resource: _Map) -> dict[str, str]:

@@ -13,7 +13,7 @@ Decisions come from a report, which has already masked secrets.
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator
-from typing import Any, TypeAlias
+from typing import Any
 
 from pkgupdate.document.values import Missing, to_plain
 from pkgupdate.errors import PkgUpdateError
@@ -28,8 +28,8 @@ from pkgupdate.secrets.documents import HIDDEN
 from pkgupdate.secrets.printable import redact
 from pkgupdate.verdict.reasons import ReasonName
 
-Result: TypeAlias = "dict[str, Any]"
-Locate: TypeAlias = Callable[[str, str], "tuple[dict[str, str], int] | None"]
+type Result = dict[str, Any]
+type Locate = Callable[[str, str], tuple[dict[str, str], int] | None]
 """Takes a decision's file and resource; returns the `resourceRef` and the index in the file."""
 
 ERROR = "error"

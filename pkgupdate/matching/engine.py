@@ -9,16 +9,13 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Callable, Hashable, Iterable, Mapping
 from itertools import groupby
-from typing import Generic, Literal, NamedTuple, Self, TypeAlias, TypeVar
+from typing import Literal, NamedTuple, Self
 
-T = TypeVar("T", bound=Hashable)
-M = TypeVar("M")
-
-Basis: TypeAlias = Literal["exact", "declared", "heuristic"]
+type Basis = Literal["exact", "declared", "heuristic"]
 """exact: equal content or identity. declared: a schema, profile, merge comment or setter states
 the identity. heuristic: a guess from similarity or position."""
-Pairs: TypeAlias = Iterable[tuple[T, T]]
-Key: TypeAlias = Callable[[T], Hashable]
+type Pairs[T: Hashable] = Iterable[tuple[T, T]]
+type Key[T: Hashable] = Callable[[T], Hashable]
 """Computes the value that items are grouped by, or None to leave an item out."""
 
 
@@ -30,7 +27,7 @@ class Evidence(NamedTuple):
     score: float | None = None
 
 
-class Pass(NamedTuple, Generic[M, T]):
+class Pass[M, T: Hashable](NamedTuple):
     """One way to find matches. A three-way step has no `propose`; it calls `accept_pairs`."""
 
     name: str
@@ -38,7 +35,7 @@ class Pass(NamedTuple, Generic[M, T]):
     propose: Callable[[M], Pairs[T]] = lambda _: ()
 
 
-class Matcher(Generic[T]):
+class Matcher[T: Hashable]:
     """The matches between two versions. Subclasses add the context that their passes need."""
 
     def __init__(self, old: Iterable[T], new: Iterable[T]) -> None:
@@ -119,7 +116,7 @@ class Matcher(Generic[T]):
                 yield old[0], new[0]
 
 
-def unambiguous_pairs(proposed: Pairs[T]) -> dict[T, T]:
+def unambiguous_pairs[T: Hashable](proposed: Pairs[T]) -> dict[T, T]:
     """Keep the pairs whose items appear in no other pair."""
     pairs = list(proposed)
     if len(pairs) < 2:
@@ -128,7 +125,7 @@ def unambiguous_pairs(proposed: Pairs[T]) -> dict[T, T]:
     return {old: new for old, new in pairs if olds[old] == news[new] == 1}
 
 
-def best_pairs(ranks: Mapping[tuple[T, T], tuple[float, ...]]) -> Pairs[T]:
+def best_pairs[T: Hashable](ranks: Mapping[tuple[T, T], tuple[float, ...]]) -> Pairs[T]:
     """Choose pairs one to one, from the highest rank down. Items in a tie stay unmatched.
 
     >>> best_pairs({("a", "x"): (2,), ("b", "x"): (1,), ("b", "y"): (1,)})

@@ -17,12 +17,12 @@ import re
 from collections import Counter, defaultdict
 from collections.abc import Callable, Hashable, Iterable, Mapping
 
-from pkgupdate.matching.engine import Key, Pairs, T
+from pkgupdate.matching.engine import Key, Pairs
 from pkgupdate.matching.scores import Features, similarity
 from pkgupdate.matching.thresholds import MAX_RENAME_PAIRS
 
 
-def pairs_in_place(
+def pairs_in_place[T: Hashable](
     old_items: Iterable[T],
     new_items: Iterable[T],
     matched: Mapping[T, T],
@@ -47,7 +47,7 @@ def pairs_in_place(
                 yield old, new
 
 
-def _unmatched_by_place(
+def _unmatched_by_place[T: Hashable](
     items: Iterable[T], originals: Mapping[T, T], sequence_of: Key[T]
 ) -> Mapping[Hashable, list[T]]:
     """Group the unmatched items by their sequence and the last matched item before them."""

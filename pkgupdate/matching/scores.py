@@ -3,17 +3,16 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Callable, Iterable, Iterator, Sequence
+from collections.abc import Callable, Hashable, Iterable, Iterator, Sequence
 from itertools import chain, product
-from typing import TypeAlias
 
 from pkgupdate.document.values import MaybeValue
-from pkgupdate.matching.engine import Matcher, Pairs, T
+from pkgupdate.matching.engine import Matcher, Pairs
 from pkgupdate.matching.thresholds import MARGIN, MAX_CANDIDATES, MAX_WORK, SIMILAR_CONTENT
 
-Feature: TypeAlias = tuple[tuple[str, ...], str]
+type Feature = tuple[tuple[str, ...], str]
 """A field path and its value. A line of text has an empty path."""
-Features: TypeAlias = "Counter[Feature]"
+type Features = Counter[Feature]
 
 
 def leaf_features(data: MaybeValue, path: tuple[str, ...] = ()) -> Iterator[Feature]:
@@ -47,7 +46,7 @@ def unique_feature_similarity(one: Features, other: Features, holders: Features)
     return similarity(a, b) if a & b else 0.0
 
 
-def match_by_score(
+def match_by_score[T: Hashable](
     matcher: Matcher[T],
     olds: Sequence[T],
     news: Sequence[T],
@@ -73,7 +72,7 @@ def match_by_score(
             matcher.ambiguous[old] = candidates
 
 
-def _score_pairs(
+def _score_pairs[T: Hashable](
     olds: Sequence[T],
     news: Sequence[T],
     features_of: Callable[[T], Features],
@@ -90,7 +89,7 @@ def _score_pairs(
     return {(old, new): unique_feature_similarity(a[old], b[new], holders) for old, new in similar}
 
 
-def match_by_alignment(
+def match_by_alignment[T: Hashable](
     olds: Sequence[T], news: Sequence[T], score: Callable[[T, T], float], threshold: float
 ) -> Pairs[T]:
     """Propose the order-preserving pairs with the highest total score."""

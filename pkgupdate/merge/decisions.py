@@ -9,7 +9,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from enum import StrEnum
-from typing import TYPE_CHECKING, Final, Literal, NamedTuple, TypeAlias
+from typing import TYPE_CHECKING, Final, Literal, NamedTuple
 
 from pkgupdate.document.values import MISSING, MaybeValue
 from pkgupdate.field_paths import Keyed, Path, format_path
@@ -387,8 +387,8 @@ class Decision(NamedTuple):
         return self.kind is Kind.COLLISION and rules != {Rule.NEWER_VERSION}
 
 
-DecisionKey: TypeAlias = tuple[str, str, str, str]
-Choice: TypeAlias = "Literal['upstream', 'local', 'protect'] | FreeValue"
+type DecisionKey = tuple[str, str, str, str]
+type Choice = Literal["upstream", "local", "protect"] | FreeValue
 """The user's answer. In a combined value a side wins only the collisions; `protect` keeps all."""
 
 
@@ -399,7 +399,7 @@ class FreeValue(NamedTuple):
     text: str = ""
 
 
-Choices: TypeAlias = Mapping[DecisionKey, Choice]
+type Choices = Mapping[DecisionKey, Choice]
 
 
 def collect_edits(decisions: list[Decision]) -> list[Edit]:

@@ -6,7 +6,7 @@ from collections.abc import Callable, Collection, Iterator, Mapping
 from dataclasses import dataclass, field, replace
 from enum import StrEnum
 from fnmatch import fnmatchcase
-from typing import TYPE_CHECKING, Any, Final, Literal, NamedTuple, TypeAlias
+from typing import TYPE_CHECKING, Any, Final, Literal, NamedTuple
 
 from pkgupdate.errors import PolicyError
 from pkgupdate.field_paths import (
@@ -27,7 +27,7 @@ if TYPE_CHECKING:
     from pkgupdate.merge.origin import Origin
     from pkgupdate.merge.policy_rules import Asked, PolicyRule
 
-    OriginOf: TypeAlias = Callable[[Place, Path], Origin | None]
+    type OriginOf = Callable[[Place, Path], Origin | None]
 
 
 class OnConflict(StrEnum):

@@ -7,7 +7,7 @@ from contextlib import contextmanager
 from dataclasses import replace
 from functools import cached_property
 from itertools import takewhile
-from typing import TYPE_CHECKING, Final, TypeAlias
+from typing import TYPE_CHECKING, Final
 
 from pkgupdate.document.config_files import config_format_by_name
 from pkgupdate.document.values import MISSING, MaybeValue, Value
@@ -42,7 +42,7 @@ _WORD: Final = regex(r"[A-Za-z][a-z]*(?:[A-Z_-][a-z]+)*")
 """A key made of ordinary words, which is unlikely to be secret."""
 
 
-EditFilter: TypeAlias = Callable[[MaybeValue, Value], Value]
+type EditFilter = Callable[[MaybeValue, Value], Value]
 """Takes an original and a local value, and returns the local value with some edits reverted."""
 
 

@@ -3,20 +3,17 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from typing import Generic, NamedTuple, TypeVar
-
-T = TypeVar("T")
-U = TypeVar("U")
+from typing import NamedTuple
 
 
-class Sides(NamedTuple, Generic[T]):
+class Sides[T](NamedTuple):
     """original = what was last fetched, upstream = the new ref, local = the working copy."""
 
     original: T
     upstream: T
     local: T
 
-    def map(self, function: Callable[[T], U]) -> Sides[U]:
+    def map[U](self, function: Callable[[T], U]) -> Sides[U]:
         """Apply a function to each version."""
         return Sides(function(self.original), function(self.upstream), function(self.local))
 

@@ -4,12 +4,12 @@ from __future__ import annotations
 
 import operator
 from collections.abc import Callable, Sequence
-from typing import Any, Literal, NamedTuple, TypeAlias
+from typing import Any, Literal, NamedTuple
 
 from pkgupdate.document.values import MISSING
 from pkgupdate.merge.decisions import Kind, Rule
 
-Winner: TypeAlias = Literal["upstream", "local"]
+type Winner = Literal["upstream", "local"]
 
 
 class Outcome(NamedTuple):

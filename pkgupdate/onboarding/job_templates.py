@@ -68,7 +68,7 @@ def render_template(
         return "\n".join(f"      - uses: {actions_server}{tool.action}" for tool in needed)
 
     def packages(needed: Sequence[Program]) -> str:
-        return " ".join(["python=3.13", "pip", *(tool.conda_package for tool in needed)])
+        return " ".join(["python=3.14", "pip", *(tool.conda_package for tool in needed)])
 
     rules = "".join(f"\n    - if: {condition}" for condition in placement.check_conditions)
     values = {

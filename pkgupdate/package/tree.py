@@ -297,7 +297,7 @@ def _stat_paths(root: str, paths: Iterable[str]) -> Iterator[tuple[str, FileKind
 def _lstat_mode(full: str) -> int:
     try:
         return os.lstat(full).st_mode
-    except (FileNotFoundError, NotADirectoryError):
+    except FileNotFoundError, NotADirectoryError:
         return 0
 
 

@@ -18,10 +18,7 @@ import sys
 import threading
 from collections.abc import Callable, Hashable, Iterator, Sequence
 from contextlib import contextmanager, suppress
-from typing import Any, BinaryIO, NoReturn, Self, TypeVar
-
-T = TypeVar("T", bound=Hashable)
-R = TypeVar("R")
+from typing import Any, BinaryIO, NoReturn, Self
 
 _MAX_PROCESSES = 4
 _MAX_BATCHES = 256
@@ -68,7 +65,7 @@ def _thread_count() -> int:
     return max(threading.active_count(), len(sys._current_frames()))
 
 
-def map_in_workers(
+def map_in_workers[T: Hashable, R](
     work: Callable[[T], R], items: Sequence[T], workers: int, *, is_apart: bool = False
 ) -> dict[T, R]:
     """Map items to results, using this process and up to `workers - 1` forks.
@@ -98,7 +95,7 @@ def map_in_workers(
 
 
 @contextmanager
-def in_background(work: Callable[[], R]) -> Iterator[Callable[[], R]]:
+def in_background[R](work: Callable[[], R]) -> Iterator[Callable[[], R]]:
     """Start work in a worker, and yield a function that returns its result.
 
     That function does the work itself if there is no second CPU or the worker fails.
@@ -115,7 +112,7 @@ def in_background(work: Callable[[], R]) -> Iterator[Callable[[], R]]:
         yield wait_for_result
 
 
-def _process_batch(work: Callable[[T], R], batch: Sequence[T]) -> dict[T, R]:
+def _process_batch[T: Hashable, R](work: Callable[[T], R], batch: Sequence[T]) -> dict[T, R]:
     results = {}
     for item in batch:
         with suppress(Exception):

@@ -8,15 +8,15 @@ from __future__ import annotations
 
 from bisect import bisect_right
 from collections.abc import Callable, Iterable, Mapping, Sequence
-from typing import Any, TypeAlias
+from typing import Any
 
 from pkgupdate.field_paths import Path
 from pkgupdate.patch.directives import DELETE, PATCH
 from pkgupdate.patch.json_values import Data, json_type, key_string, patch_error, typed_key
 
-Token: TypeAlias = "tuple[type, Any]"
-KeyOf: TypeAlias = Callable[[Data], Token]
-Places: TypeAlias = Mapping[Token, int]
+type Token = tuple[type, Any]
+type KeyOf = Callable[[Data], Token]
+type Places = Mapping[Token, int]
 
 
 def item_key_function(merge_key: str, path: Path) -> KeyOf:

@@ -7,7 +7,6 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from dataclasses import dataclass, replace
-from typing import TypeAlias
 
 from pkgupdate.document.values import MISSING
 from pkgupdate.field_paths import ANY, ANY_DEPTH, Pattern, parse_pattern
@@ -39,7 +38,7 @@ class Operands:
         )
 
 
-Option: TypeAlias = Callable[[Operands], Operands]
+type Option = Callable[[Operands], Operands]
 
 
 def ignore_field(name: str) -> Option:

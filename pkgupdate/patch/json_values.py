@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import Any, TypeAlias
+from typing import Any
 
 from pkgupdate.document.values import WrittenWord, from_plain
 from pkgupdate.document.write.json_style import to_json_value
@@ -10,10 +10,10 @@ from pkgupdate.document.write.render import multiline_flow_lines
 from pkgupdate.errors import Location, PatchError
 from pkgupdate.field_paths import Path, format_path
 
-Data: TypeAlias = Any
+type Data = Any
 """dict (with `str` keys), list, str, int, float, bool or None, nested to any depth."""
 
-Map: TypeAlias = "dict[str, Data]"
+type Map = dict[str, Data]
 
 
 def json_equal(left: Data, right: Data, *, as_written: bool = False) -> bool:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
-from typing import Any, Generic, TypeVar
+from typing import Any
 
 from pkgupdate.document.kubernetes_values import kubernetes_data
 from pkgupdate.document.stream import Stream
@@ -13,8 +13,6 @@ from pkgupdate.package.model.identity import Identity, parse_identity
 from pkgupdate.package.model.local_config import is_local_config as is_local_config
 from pkgupdate.patch.json_values import Map
 from pkgupdate.schema import lists
-
-Item = TypeVar("Item")
 
 
 def resource_data(value: Value, path: str) -> Any:
@@ -50,7 +48,7 @@ def resource_identity(resource: Map) -> Identity | None:
     return parse_identity(from_plain({**fields, "metadata": names}))
 
 
-class ByIdentity(Generic[Item]):
+class ByIdentity[Item]:
     """An index by resource identity."""
 
     def __init__(self, items: Iterable[tuple[Identity | None, Item]]) -> None:

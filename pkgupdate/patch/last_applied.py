@@ -112,7 +112,7 @@ def _unzip_annotation(value: str) -> str:
     """Extract the JSON text. A value that is not base64 is returned unchanged."""
     try:
         packed = base64.b64decode(value, validate=True)
-    except (binascii.Error, ValueError):
+    except binascii.Error, ValueError:
         return value
     with zipfile.ZipFile(io.BytesIO(packed)) as archive:
         members = archive.infolist()

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
-from typing import Literal, TypeAlias
+from typing import Literal
 
 from pkgupdate.document.kubernetes_values import kubernetes_data
 from pkgupdate.document.stream import Stream
@@ -27,7 +27,7 @@ from pkgupdate.secrets.encrypted_edits import still_decrypts
 from pkgupdate.secrets.encryption import is_encrypted
 from pkgupdate.settings.policy_file import KIND, POLICY_FILE, find_policy_file
 
-PatchType: TypeAlias = Literal["strategic", "merge", "json"]
+type PatchType = Literal["strategic", "merge", "json"]
 
 
 @dataclass(frozen=True, slots=True)

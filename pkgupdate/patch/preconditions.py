@@ -3,12 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable
-from typing import TypeAlias
 
 from pkgupdate.errors import PatchError
 from pkgupdate.patch.json_values import Map
 
-Precondition: TypeAlias = Callable[[Map], bool]
+type Precondition = Callable[[Map], bool]
 """Returns False to reject a patch."""
 
 

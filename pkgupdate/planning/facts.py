@@ -4,12 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from functools import cache
-from typing import Any, Generic, NamedTuple, TypeVar, get_args, get_type_hints
-
-T = TypeVar("T")
+from typing import Any, NamedTuple, get_args, get_type_hints
 
 
-class Step(NamedTuple, Generic[T]):
+class Step[T](NamedTuple):
     """A value in one step. is_written: false if the step was refused, or had no effect."""
 
     value: T
@@ -44,7 +42,7 @@ def _facts_of(record_type: type) -> Mapping[str, tuple[Any, Fact]]:
     return {name: get_args(hint) for name, hint in hints.items()}
 
 
-def combine_steps(record_type: type[T], steps: Sequence[Step[T]]) -> T:
+def combine_steps[T](record_type: type[T], steps: Sequence[Step[T]]) -> T:
     """Return the record of a walk, given those of its steps, oldest first."""
     values = {}
     for name, (_, fact) in facts_of(record_type).items():
@@ -53,26 +51,26 @@ def combine_steps(record_type: type[T], steps: Sequence[Step[T]]) -> T:
     return record_type(**values)
 
 
-def written(steps: Iterable[Step[T]]) -> list[T]:
+def written[T](steps: Iterable[Step[T]]) -> list[T]:
     """Return the values of the steps that changed the package."""
     return [step.value for step in steps if step.is_written]
 
 
-def first(steps: Sequence[Step[T]]) -> T:
+def first[T](steps: Sequence[Step[T]]) -> T:
     """Combine a fact about the state before the update."""
     return steps[0].value
 
 
-def last(steps: Sequence[Step[T]]) -> T:
+def last[T](steps: Sequence[Step[T]]) -> T:
     """Combine a fact about the state after the update."""
     return (written(steps) or [first(steps)])[-1]
 
 
-def union(steps: Sequence[Step[Iterable[T]]]) -> tuple[T, ...]:
+def union[T](steps: Sequence[Step[Iterable[T]]]) -> tuple[T, ...]:
     """Combine what the written steps found, without repetition."""
     return tuple(dict.fromkeys(item for items in written(steps) for item in items))
 
 
-def union_with_unwritten(steps: Sequence[Step[Iterable[T]]]) -> tuple[T, ...]:
+def union_with_unwritten[T](steps: Sequence[Step[Iterable[T]]]) -> tuple[T, ...]:
     """Like `union`, for a fact that may explain why a step was not written."""
     return tuple(dict.fromkeys(item for step in steps for item in step.value))

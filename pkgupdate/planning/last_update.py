@@ -483,7 +483,7 @@ def _edits_beside_answers(merge: PackageMerge, plan: Plan, answers: Choices) -> 
 
     def is_answered(place: Decision) -> bool:
         return any(
-            place.file in (q.file, q.new_path) and all(map(eq, place.path, q.path))
+            place.file in (q.file, q.new_path) and all(map(eq, place.path, q.path, strict=False))
             for q in answered
         )
 

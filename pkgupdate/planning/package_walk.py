@@ -14,7 +14,7 @@ or lead from a remote repository to a local one.
 from __future__ import annotations
 
 from functools import partial
-from typing import Final, NamedTuple, TypeAlias
+from typing import Final, NamedTuple
 
 from pkgupdate.advice import readdress, subpackage
 from pkgupdate.errors import Location, PackageError, PkgUpdateError
@@ -41,7 +41,7 @@ MAX_PACKAGES: Final = 1000
 """The limit per run, which guards against endlessly nested packages."""
 
 
-_Sections: TypeAlias = "tuple[UpstreamSection | None, LockSection | None]"
+type _Sections = tuple[UpstreamSection | None, LockSection | None]
 """A Kptfile's `upstream` and `upstreamLock`."""
 
 

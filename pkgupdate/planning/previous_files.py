@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from contextlib import suppress
 from pathlib import Path
-from typing import NamedTuple, TypeAlias
+from typing import NamedTuple
 
 from pkgupdate.advice import command
 from pkgupdate.errors import ApplyError, PkgUpdateError
@@ -17,7 +17,7 @@ from pkgupdate.package.tree import Tree
 from pkgupdate.planning.checkout import Checkout
 from pkgupdate.settings.config import ORIGINAL, MergeOptions
 
-_Locks: TypeAlias = Mapping[str, LockSection | None]
+type _Locks = Mapping[str, LockSection | None]
 
 
 class PreviousFiles(NamedTuple):

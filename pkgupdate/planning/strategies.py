@@ -12,7 +12,7 @@ imported on first use.
 from __future__ import annotations
 
 from collections.abc import Callable
-from typing import TYPE_CHECKING, Final, TypeAlias
+from typing import TYPE_CHECKING, Final
 
 from pkgupdate.errors import PackageError
 from pkgupdate.planning.resource_merge import MergeSettings, resource_merge
@@ -27,7 +27,7 @@ RESETTING: Final = ("force-delete-replace", "copy-merge")
 """Strategies that discard local changes even if upstream has not changed."""
 
 
-Strategy: TypeAlias = "Callable[[Sides[Tree], MergeSettings], PackageMerge]"
+type Strategy = Callable[[Sides[Tree], MergeSettings], PackageMerge]
 
 
 def find_strategy(name: str) -> Strategy:

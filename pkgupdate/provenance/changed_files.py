@@ -9,7 +9,7 @@ from collections import defaultdict
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
 from pathlib import Path
-from typing import Any, Final, Literal, NamedTuple, TypeAlias
+from typing import Any, Final, Literal, NamedTuple
 
 from pkgupdate.document.encoding import decode
 from pkgupdate.document.stream import Stream
@@ -37,7 +37,7 @@ from pkgupdate.provenance.updates import (
 from pkgupdate.upstream.commits import Commit
 from pkgupdate.upstream.objects import ObjectReader
 
-Change: TypeAlias = Literal["added", "changed", "deleted"]
+type Change = Literal["added", "changed", "deleted"]
 
 _KIND: Final = "files"
 

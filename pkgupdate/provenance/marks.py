@@ -8,7 +8,7 @@ is stored as `~index`, and an item whose merge key changed as `{new key: ~index}
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator
-from typing import Final, NamedTuple, TypeAlias
+from typing import Final, NamedTuple
 
 from pkgupdate.document.nodes import key_data
 from pkgupdate.document.values import MISSING, MaybeValue, Missing, Value, key_text
@@ -22,7 +22,7 @@ from pkgupdate.merge.slots import Slot, child_slot, is_list, is_map, slot_collec
 from pkgupdate.package.load.locate import selected_item_index
 from pkgupdate.schema import Schema
 
-Marks: TypeAlias = "int | dict[str, Marks] | list[Marks]"
+type Marks = int | dict[str, Marks] | list[Marks]
 
 _REFINEMENTS: Final = Refinements()
 
@@ -36,7 +36,7 @@ class ValueVersions(NamedTuple):
     new_upstream: Slot | Missing = MISSING
 
 
-OriginOf: TypeAlias = Callable[[ValueVersions], int]
+type OriginOf = Callable[[ValueVersions], int]
 """Returns the origin index of a value that a commit set or deleted."""
 
 

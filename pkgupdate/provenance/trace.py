@@ -152,7 +152,7 @@ class Tracer:
                 )
                 for d in documents
             ] or file.later[-1].origin
-        except (AmbiguousLines, DocumentError):
+        except AmbiguousLines, DocumentError:
             return self._replay_deferred_changes(path, file)
 
     def _replay_deferred_changes(self, path: str, file: TracedFile) -> Marks:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
-from typing import NamedTuple, TypeAlias
+from typing import NamedTuple
 
 from pkgupdate.errors import DocumentError, PackageError
 from pkgupdate.kptfile import KPTFILE, is_kptfile
@@ -12,11 +12,11 @@ from pkgupdate.package.model.sources import ancestors
 from pkgupdate.package.tree import Tree
 from pkgupdate.provenance.steps import CommitStep
 
-Read: TypeAlias = Callable[[Sequence[str]], Iterable[bytes]]
+type Read = Callable[[Sequence[str]], Iterable[bytes]]
 """Returns the contents of blobs, in order."""
-Fetched: TypeAlias = Callable[[Iterable[LockSection]], Mapping[LockSection, Tree]]
+type Fetched = Callable[[Iterable[LockSection]], Mapping[LockSection, Tree]]
 """Returns the upstream trees for those locks that can still be fetched."""
-Locks: TypeAlias = "dict[str, LockSection]"
+type Locks = dict[str, LockSection]
 """The current lock of each package, by directory."""
 
 
@@ -63,5 +63,5 @@ def owning_package_directory(path: str, locks: Locks) -> str:
 def _parse_lock(content: bytes) -> LockSection | None:
     try:
         return read_kptfile(content, KPTFILE).lock
-    except (PackageError, DocumentError):
+    except PackageError, DocumentError:
         return None

@@ -10,7 +10,7 @@ from collections import defaultdict
 from collections.abc import Callable, Iterable, Iterator, Sequence, Set
 from contextlib import suppress
 from functools import cached_property
-from typing import Any, NamedTuple, TypeAlias
+from typing import Any, NamedTuple
 
 from pkgupdate import profiles
 from pkgupdate.document.document import parse_value
@@ -32,7 +32,7 @@ from pkgupdate.schema.lists import is_list
 from pkgupdate.util.file_names import KUSTOMIZATIONS
 
 _YAML = (".yaml", ".yml", "Kustomization")
-Labels: TypeAlias = frozenset[tuple[str, str]]
+type Labels = frozenset[tuple[str, str]]
 
 
 def is_built_in_group(group: str) -> bool:

@@ -5,11 +5,10 @@ from __future__ import annotations
 import re
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Mapping
-from typing import Final, TypeVar
+from typing import Final
 
 from pkgupdate.util.regex import regex
 
-T = TypeVar("T")
 _TOKEN: Final = regex(r"""[^\s"',\[\]{}]+""")
 _VARIABLE: Final = regex(r"\$\$|\$\(([\w.-]+)\)")
 
@@ -19,7 +18,7 @@ def scalar_tokens(text: str) -> set[str]:
     return set(_TOKEN.findall(text))
 
 
-def index_by_token(documents: Iterable[T], text_of: Callable[[T], str]) -> Mapping[str, list[T]]:
+def index_by_token[T](documents: Iterable[T], text_of: Callable[[T], str]) -> Mapping[str, list[T]]:
     """Map each token to the documents that contain it, without parsing them."""
     index: dict[str, list[T]] = defaultdict(list)
     for document in documents:

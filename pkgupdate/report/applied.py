@@ -10,7 +10,7 @@ from __future__ import annotations
 from collections import Counter, defaultdict
 from collections.abc import Iterable, Iterator, Sequence
 from itertools import chain
-from typing import Final, TypeAlias
+from typing import Final
 
 from pkgupdate import profiles
 from pkgupdate.merge.decisions import Decision, Kind
@@ -53,7 +53,7 @@ _SELECTED: Final = (
 )
 """The topics of which a long report lists only the most important changes."""
 
-_Line: TypeAlias = "list[Entry]"
+type _Line = list[Entry]
 """The entries that share one line of the report."""
 
 

@@ -440,7 +440,7 @@ def as_multiline_texts(old: MaybeValue, new: MaybeValue) -> tuple[str, str] | No
     try:
         data = (json.dumps(json.loads(side), indent=1, ensure_ascii=False) for side in (old, new))
         before, after = (side.replace(",\n", "\n") for side in data)
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         return None
     return (before, after) if "\n" in before and "\n" in after and before != after else None
 

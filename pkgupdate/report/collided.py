@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Iterable, Mapping, Sequence
 from itertools import groupby
-from typing import Final, NamedTuple, TypeAlias
+from typing import Final, NamedTuple
 
 from pkgupdate.advice import command
 from pkgupdate.document.alignment import align
@@ -54,7 +54,7 @@ ALIKE: Final = "only hidden values differ"
 _SHORT_VALUE: Final = 40
 """Two replacements of a value up to this length are easy to compare without highlighting."""
 
-Marks: TypeAlias = "Mapping[tuple[str, int], Sequence[tuple[int, int]]]"
+type Marks = Mapping[tuple[str, int], Sequence[tuple[int, int]]]
 """Highlighted spans, by side and line."""
 
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Callable, Collection, Sequence
 from functools import partial
-from typing import TYPE_CHECKING, Final, TypeAlias
+from typing import TYPE_CHECKING, Final
 
 from pkgupdate.document.values import MISSING, MaybeValue, key_text
 from pkgupdate.field_paths import Keyed, Path
@@ -40,7 +40,7 @@ if TYPE_CHECKING:
 
 _PASSED_ACCESS: Final = Change(CHANGED, "takes over the access of a removed role")
 
-_ReadVersions: TypeAlias = "Callable[[], tuple[MaybeValue, MaybeValue] | None]"
+type _ReadVersions = Callable[[], tuple[MaybeValue, MaybeValue] | None]
 
 
 def with_resources_read(entries: list[Entry], report: Report) -> list[Entry]:

@@ -11,7 +11,7 @@ from collections.abc import Callable, Hashable, Iterable, Iterator, Mapping, Seq
 from contextlib import suppress
 from functools import cache, partial
 from itertools import accumulate
-from typing import TYPE_CHECKING, Any, Final, TypeAlias, TypeVar
+from typing import TYPE_CHECKING, Any, Final
 
 from pkgupdate.document.document import Document
 from pkgupdate.document.encoding import decode
@@ -57,13 +57,12 @@ _MOVED: Final = (Rule.MOVED, Rule.FILE_MOVED)
 _SCAN_SPEEDUP: Final = 5
 """Roughly how many characters of a CRD are compared in the time that parsing one takes."""
 
-_Key = TypeVar("_Key")
-_Entry: TypeAlias = "tuple[Decision, FileChange | None]"
-_Versions: TypeAlias = tuple[str, str]
+type _Entry = tuple[Decision, FileChange | None]
+type _Versions = tuple[str, str]
 """A resource's text before and after the update."""
-_Paths: TypeAlias = tuple[str, str]
+type _Paths = tuple[str, str]
 """A file's path before and after the update."""
-_Compared: TypeAlias = tuple[
+type _Compared = tuple[
     dict[_Paths, Mapping[Hashable, list[Decision]]], dict[_Versions, ContentSummary]
 ]
 _COMPARED: Final[TextCache[_Compared]] = TextCache()
@@ -227,7 +226,7 @@ def _resources_to_summarize(
     }
 
 
-def _within_size_limits(sizes: Mapping[_Key, int]) -> set[_Key]:
+def _within_size_limits[Key](sizes: Mapping[Key, int]) -> set[Key]:
     """Return what may be parsed, given the size of its two versions together."""
     keys = sorted((k for k in sizes if sizes[k] <= 2 * _MAX_RESOURCE_SIZE), key=sizes.__getitem__)
     totals = accumulate(sizes[key] for key in keys)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections import Counter, defaultdict
 from collections.abc import Callable, Hashable, Iterable, Iterator, Sequence
-from typing import Final, NamedTuple, TypeVar
+from typing import Final, NamedTuple
 
 from pkgupdate.merge.decisions import Kind, Then
 from pkgupdate.references.importance import is_workload
@@ -29,7 +29,6 @@ from pkgupdate.report.message import origin_text
 from pkgupdate.report.report import Item, Report
 from pkgupdate.secrets.printable import printable
 
-_T = TypeVar("_T")
 _MIN_GROUP: Final = 3
 _MAX_SENTENCES: Final = 30
 
@@ -67,10 +66,10 @@ class Section(NamedTuple):
         return f"{self.title} ({self.total})"
 
 
-def group_repeats(members: Iterable[_T], key: Callable[[_T], Hashable]) -> Iterator[list[_T]]:
+def group_repeats[T](members: Iterable[T], key: Callable[[T], Hashable]) -> Iterator[list[T]]:
     """Yield groups of three or more members with equal keys, and the rest singly, in order."""
     keyed = [(key(member), member) for member in members]
-    by_key: dict[Hashable, list[_T]] = defaultdict(list)
+    by_key: dict[Hashable, list[T]] = defaultdict(list)
     for value, member in keyed:
         by_key[value].append(member)
     for value, member in keyed:

@@ -10,7 +10,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 from enum import Enum
-from typing import Any, Final, TypeVar, cast
+from typing import Any, Final, cast
 
 from pkgupdate.builds.charts.rendered_chart import RenderedChart, RenderedResource
 from pkgupdate.builds.outcome import Build
@@ -26,8 +26,6 @@ from pkgupdate.secrets.documents import HIDDEN, Mask
 from pkgupdate.secrets.masks import Masks
 from pkgupdate.verdict.decide import Reason
 from pkgupdate.verdict.notes import NamedNote
-
-T = TypeVar("T")
 
 _PUBLIC_FIELDS: Final[dict[type, set[str]]] = {
     Build: {"path", "status"},
@@ -73,7 +71,7 @@ def masked_report(report: Report, *, only_secrets: bool = False) -> Report:
     )
 
 
-def masked_copy(value: T, masks: Masks) -> T:
+def masked_copy[T](value: T, masks: Masks) -> T:
     """Return a record, or a value from a document, with each of its strings masked."""
     return cast("T", _masked(value, masks)) if masks.texts else value
 

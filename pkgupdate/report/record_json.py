@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from types import NoneType, UnionType
-from typing import Any, Final, TypeVar, Union, get_args, get_origin, get_type_hints
+from typing import Any, Final, TypeAliasType, get_args, get_origin, get_type_hints
 
 from pkgupdate.merge.warnings import MergeWarning
 from pkgupdate.planning.facts import facts_of
@@ -15,14 +15,12 @@ from pkgupdate.planning.record import PackageRecord
 from pkgupdate.report.warnings import read_warning, warning_json
 from pkgupdate.verdict.notes import NamedNote, Note
 
-R = TypeVar("R")
-
 _PRIVATE: Final = "facts"
 """The member of a stored plan that has what the JSON report lacks."""
 _NOTES: Final = {note.value[0]: note for note in Note}
 
 
-def record_json(record_type: type[R], record: R, *, is_stored: bool) -> dict[str, Any]:
+def record_json[R](record_type: type[R], record: R, *, is_stored: bool) -> dict[str, Any]:
     """Return a record as plain data, without the facts that are None.
 
     is_stored: add what only `read_record` needs.
@@ -40,7 +38,7 @@ def record_json(record_type: type[R], record: R, *, is_stored: bool) -> dict[str
     return data | {_PRIVATE: private} if is_stored else data
 
 
-def read_record(record_type: type[R], data: Mapping[str, Any]) -> R:
+def read_record[R](record_type: type[R], data: Mapping[str, Any]) -> R:
     """Read a stored record. A fact that an earlier release did not store gets its default.
 
     Raises KeyError, TypeError or ValueError for malformed data.
@@ -70,7 +68,9 @@ def value_json(value: object, *, is_stored: bool) -> object:
 
 def read_value(hint: Any, data: Any) -> Any:
     """Read one fact of a type."""
-    if get_origin(hint) in (Union, UnionType):
+    if isinstance(hint, TypeAliasType):
+        return read_value(hint.__value__, data)
+    if isinstance(hint, UnionType):
         (present,) = set(get_args(hint)) - {NoneType}
         return None if data is None else read_value(present, data)
     if get_origin(hint) is tuple:

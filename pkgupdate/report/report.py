@@ -8,7 +8,7 @@ from dataclasses import KW_ONLY, dataclass, field, replace
 from functools import partial
 from operator import is_
 from pathlib import Path
-from typing import TYPE_CHECKING, Final, NamedTuple, TypeAlias
+from typing import TYPE_CHECKING, Final, NamedTuple
 
 from pkgupdate.advice import PKG, command, readdress, rebase_git_paths, shell_line
 from pkgupdate.document.values import MaybeValue, Missing
@@ -41,7 +41,7 @@ if TYPE_CHECKING:
     from pkgupdate.upstream.commits import Commit
     from pkgupdate.verdict.decide import UpdateVerdict
 
-Changelog: TypeAlias = "Mapping[str, Sequence[Commit]]"
+type Changelog = Mapping[str, Sequence[Commit]]
 """Upstream's commits, newest first, by the directory of the package."""
 
 
@@ -418,7 +418,7 @@ def redact_decision(decision: Decision) -> Decision:
         else:
             shown.append(value if shown[first] is values[first] else shown[first])
     note = redact(decision.note)
-    is_hidden = not all(map(is_, shown, values))
+    is_hidden = not all(map(is_, shown, values, strict=False))
     if is_hidden or decision.is_secret:  # a quoted comment may be secret too
         from pkgupdate.merge.comments.by_node import without_quoted_comments
 
@@ -494,7 +494,7 @@ def _redact_text_part(item: Item, whole: Decision, shown: Decision) -> Item:
     """Redact a part of a text so that it reveals no more than the redacted whole."""
     part = item.decision
     known = Sides(shown.original, shown.upstream, shown.local)
-    if all(map(is_, known, (whole.original, whole.upstream, whole.local))):
+    if all(map(is_, known, (whole.original, whole.upstream, whole.local), strict=False)):
         return item
     text = "\n".join(map(str, known))
     lines = {line.strip() for line in text.split("\n")}

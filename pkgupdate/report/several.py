@@ -9,7 +9,7 @@ import json
 from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
-from typing import Any, Final, NamedTuple, TypeAlias
+from typing import Any, Final, NamedTuple
 
 from rich.text import Text
 
@@ -57,7 +57,7 @@ from pkgupdate.verdict.decide import UpdateVerdict
 KIND: Final = "ReportList"
 _NONE: Final = "-"
 _REST: Final = ", in addition"
-DecisionPlace: TypeAlias = tuple[str, str, Path]
+type DecisionPlace = tuple[str, str, Path]
 """File, resource and path."""
 _COUNTED: Final = (Kind.APPLIED, Kind.COLLISION, Kind.WITHHELD)
 _HEAD: Final = ("PACKAGE", "FROM", "TO", "FILES", *(NAMES[k].upper() for k in _COUNTED), "RESULT")

@@ -3,11 +3,10 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
-from typing import TypeAlias
 
 from pkgupdate.document.alignment import align
 
-TableRow: TypeAlias = "dict[str, int]"
+type TableRow = dict[str, int]
 """The index of a line in each version that has it."""
 
 

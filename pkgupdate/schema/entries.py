@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 from fnmatch import fnmatchcase
-from typing import Final, TypeAlias
+from typing import Final
 
 from pkgupdate.errors import PolicyError
 from pkgupdate.field_paths import ANY, ANY_DEPTH, Pattern, Wildcard, format_path
@@ -49,7 +49,7 @@ KUSTOMIZATION: Final = tuple(
 )
 """Merge keys for Kustomization, which has no API server schema."""
 
-_Pending: TypeAlias = "tuple[tuple[Pattern, ListRule], ...]"
+type _Pending = tuple[tuple[Pattern, ListRule], ...]
 """Rules for descendants of the current field, with their remaining paths; the first wins."""
 
 

@@ -42,9 +42,9 @@ def matches_pattern(pattern: str, text: str) -> bool | None:
         nodes = _parse(pattern)
         everywhere = (2 << len(text)) - 1
         return bool(_Search(text).follow(nodes, everywhere, nodes.state.flags))
-    except (_Undecided, re.error, RecursionError, OverflowError, ValueError):
+    except _Undecided, re.error, RecursionError, OverflowError, ValueError:
         return None
-    except (AttributeError, TypeError):  # this Python's parser is different
+    except AttributeError, TypeError:  # this Python's parser is different
         return None
 
 

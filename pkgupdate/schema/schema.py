@@ -18,9 +18,9 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
 from functools import cache
-from typing import Any, Final, Literal, NamedTuple, TypeAlias
+from typing import Any, Final, Literal, NamedTuple
 
-Shape: TypeAlias = Literal["struct", "map", "list", "scalar", "any"]
+type Shape = Literal["struct", "map", "list", "scalar", "any"]
 
 
 @dataclass(frozen=True, slots=True)

@@ -23,7 +23,7 @@ def parse_inline_schema(comment: str) -> Schema | None:
         return None
     try:
         return _build_schema(json.loads(comment.lstrip("#")))
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         return None
 
 

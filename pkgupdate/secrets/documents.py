@@ -17,7 +17,7 @@ from bisect import bisect_right
 from collections.abc import Callable, Container, Iterable, Iterator, Mapping
 from enum import Enum, auto
 from itertools import accumulate, pairwise
-from typing import Any, Final, NamedTuple, TypeAlias
+from typing import Any, Final, NamedTuple
 
 from pkgupdate.document.document import BOM, Document
 from pkgupdate.document.nodes import Alias, Collection, Entry, Node, Scalar, key_data
@@ -89,14 +89,14 @@ class _Arguments(NamedTuple):
     command: tuple[str, ...]
 
 
-_Part: TypeAlias = _Context | _Arguments
+type _Part = _Context | _Arguments
 
 _LABEL = r"(?:# )?\(hidden\)"
 _HIDDEN_LINE = r"""(?m)^[ \t#'"]*+(?![|>][\d+-]{0,2}\s*$)(\S(?:.*[^\s'"])?)"""
 """One line of a hidden range, without its indentation, `#`, quotes or block scalar header."""
 
-_Steps: TypeAlias = "tuple[object, ...]"
-Places: TypeAlias = "Mapping[_Steps, _Part]"
+type _Steps = tuple[object, ...]
+type Places = Mapping[_Steps, _Part]
 """The paths of the Secrets in a resource; a None segment means any list item.
 
 A password that follows its flag in a list is recorded by value, because its index can change.
@@ -319,7 +319,11 @@ class _Redactor:
                 )
                 for key, item in value.items()
             }
-            return value if all(map(_is_same_object_pair, value.items(), shown.items())) else shown
+            return (
+                value
+                if all(map(_is_same_object_pair, value.items(), shown.items(), strict=False))
+                else shown
+            )
         if part is _Context.HIDDEN or (isinstance(value, list) and part is _Context.SECRET):
             return value if value in _NULLS else self._label(value)
         if isinstance(value, list):

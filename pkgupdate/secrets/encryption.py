@@ -29,7 +29,7 @@ import base64
 import re
 from collections.abc import Iterator, Mapping
 from contextlib import suppress
-from typing import Any, Final, NamedTuple, TypeAlias
+from typing import Any, Final, NamedTuple
 
 from pkgupdate.document.document import BOM, parse_value
 from pkgupdate.document.stream import Stream
@@ -38,7 +38,7 @@ from pkgupdate.errors import DocumentError
 from pkgupdate.util.lines import plain_lines
 from pkgupdate.util.regex import regex
 
-KeyPath: TypeAlias = tuple[str | int, ...]
+type KeyPath = tuple[str | int, ...]
 """Map keys and list positions. In an INI file, the section comes first."""
 
 METADATA_KEY: Final = "sops"
@@ -126,7 +126,7 @@ def may_be_equal(one: object, other: object) -> bool:
     if isinstance(one, dict) and isinstance(other, dict):
         return one.keys() == other.keys() and all(may_be_equal(one[k], other[k]) for k in one)
     if isinstance(one, list) and isinstance(other, list):
-        return len(one) == len(other) and all(map(may_be_equal, one, other))
+        return len(one) == len(other) and all(map(may_be_equal, one, other, strict=True))
     return one == other
 
 

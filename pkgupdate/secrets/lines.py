@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable, Iterator
-from typing import Final, TypeAlias
+from typing import Final
 
 from pkgupdate.secrets.clients import UnparsedCommands
 from pkgupdate.secrets.credentials import (
@@ -18,7 +18,7 @@ from pkgupdate.secrets.credentials import (
 )
 from pkgupdate.util.regex import regex
 
-Span: TypeAlias = tuple[int, int]
+type Span = tuple[int, int]
 
 GENERATOR: Final = "secretGenerator"
 STRING_DATA_POINTER: Final = "/stringData"

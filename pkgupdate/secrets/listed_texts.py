@@ -13,7 +13,7 @@ from __future__ import annotations
 import html
 import re
 from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
-from typing import Final, NamedTuple, TypeAlias
+from typing import Final, NamedTuple
 
 from pkgupdate.secrets.documents import HIDDEN
 from pkgupdate.secrets.printable import printable, replace_spans
@@ -32,8 +32,8 @@ _BACKSLASHES: Final = regex(r"\\+")
 _ESCAPED_SPACE: Final = regex(r"\\[nrt]")
 _AFTER_ESCAPED_SPACE: Final = regex(r"(?<=\\[nrt])|(?<=&#92;[nrt])")
 
-_Span: TypeAlias = tuple[int, int]
-_Decode: TypeAlias = Callable[[re.Match[str]], str]
+type _Span = tuple[int, int]
+type _Decode = Callable[[re.Match[str]], str]
 
 _DECODINGS: Final[tuple[tuple[re.Pattern[str], _Decode], ...]] = (
     (_REFERENCE, lambda reference: html.unescape(reference[0])),

@@ -11,7 +11,7 @@ import os
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, fields
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, Final, NamedTuple, TypeAlias
+from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
 from pkgupdate.errors import Location
 from pkgupdate.merge.policy import Policy, Target, WarningRule
@@ -38,7 +38,7 @@ if TYPE_CHECKING:
 USER_FILE_VARIABLE: Final = "PKGUPDATE_CONFIG"
 _KPT_CACHE: Final = "KPT_CACHE_DIR"
 
-MergeOptions: TypeAlias = tuple[tuple[str, str], ...]
+type MergeOptions = tuple[tuple[str, str], ...]
 """Pairs of a name and a value. A repeatable option has one pair for each value."""
 
 ORIGINAL: Final = "original"

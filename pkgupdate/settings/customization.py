@@ -222,7 +222,7 @@ def parse_record(text: str, file: str) -> RuleRecord:
         return RuleRecord()
     try:
         sections = json.loads(text)
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         sections = None
     version = sections.pop("version", None) if isinstance(sections, dict) else None
     if version in range(1, EDITION + 1) and _are_valid_sections(sections):

@@ -367,7 +367,7 @@ def _read_settings_file(path: Path, where: Where) -> SettingsFile | None:
     try:
         with path.open("rb") as file:
             text = settings_text(read_limited(file, str(path)), str(path))
-    except (FileNotFoundError, NotADirectoryError):
+    except FileNotFoundError, NotADirectoryError:
         return None
     except OSError as e:
         raise PolicyError(

@@ -70,7 +70,7 @@ def _parse(encoded: str) -> Certificate | None:
                 is_authority = bool(limits["cA"])
         issued = content["validity"]["notBefore"].getComponent().asDateTime
         expires = content["validity"]["notAfter"].getComponent().asDateTime
-    except (PyAsn1Error, ValueError):  # a placeholder between PEM markers
+    except PyAsn1Error, ValueError:  # a placeholder between PEM markers
         return None
     return Certificate(issued, expires, frozenset(hosts), is_authority)
 

@@ -18,7 +18,7 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence, Set
 from contextlib import suppress
-from typing import Any, Final, TypeAlias
+from typing import Any, Final
 
 from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.document.merge_comment import read_merge_comment
@@ -38,9 +38,9 @@ from pkgupdate.sources.private_text import is_checksum
 from pkgupdate.sources.scalars import walk_scalars
 from pkgupdate.sources.source import DerivedField, Files
 
-ResourceName: TypeAlias = tuple[str, str]
+type ResourceName = tuple[str, str]
 """Kind and name. A `customize` rule or a step may change the namespace."""
-Fields: TypeAlias = Mapping[Keys, Set[str]]
+type Fields = Mapping[Keys, Set[str]]
 """The scalars of a resource. The items of a list share a path, unless they have a name."""
 
 MAX_ROUNDS: Final = 20

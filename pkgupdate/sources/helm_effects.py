@@ -14,7 +14,7 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from difflib import SequenceMatcher
-from typing import Any, Final, TypeVar
+from typing import Any, Final
 
 from pkgupdate.errors import UpstreamError
 from pkgupdate.sources.helm_chart import Chart, Keys, leaf_values, load_values
@@ -24,7 +24,6 @@ MAX_TRIALS: Final = 100
 """Stop looking for unused values after this many renders, and say so."""
 MIN_SUCCESSOR_SCORE: Final = 0.7
 """Heuristic: the similarity from which two keys, or two paths, may mean the same."""
-_Item = TypeVar("_Item")
 Render = Callable[[Mapping[str, Any], Sequence[str]], bytes]
 """Renders with overriding values and additional APIs."""
 
@@ -49,9 +48,9 @@ class TrialRenders:
         has_all_stable_lines = self._stable <= lines
         return has_all_stable_lines and (lines - self._stable).total() <= self._random
 
-    def items_without_effect(
-        self, items: Sequence[_Item], test: Callable[[Sequence[_Item]], bool]
-    ) -> list[_Item]:
+    def items_without_effect[Item](
+        self, items: Sequence[Item], test: Callable[[Sequence[Item]], bool]
+    ) -> list[Item]:
         """Return the items that pass a test, trying whole groups first to save renders."""
         if not items or self.count >= MAX_TRIALS:
             return []

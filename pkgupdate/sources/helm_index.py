@@ -68,7 +68,7 @@ def _json_entries(index: bytes) -> list[tuple[str, dict[str, str]]]:
         return [
             (chart, _scalars(entry)) for chart, listed in charts for entry in listed or () if entry
         ]
-    except (ValueError, LookupError, AttributeError, TypeError, RecursionError):
+    except ValueError, LookupError, AttributeError, TypeError, RecursionError:
         return []  # it may be YAML in flow style
 
 

@@ -199,7 +199,7 @@ def _replaced(content: bytes, stand_ins: Collection[str], left_out: Collection[s
 
     try:
         documents = list(yaml.compose_all(content, yaml.CSafeLoader))
-    except (yaml.YAMLError, RecursionError):
+    except yaml.YAMLError, RecursionError:
         return b""
     for document in documents:
         replace_in(document)

@@ -169,7 +169,7 @@ class ReleasePages:
                 failure = _NoWebServer
             is_untrusted = isinstance(cause, ssl.SSLCertVerificationError)
             why = "its certificate is not trusted" if is_untrusted else "the host cannot be reached"
-        except (ValueError, RecursionError):
+        except ValueError, RecursionError:
             raise PagesUnavailable("the answer is not a release") from None
         self._failures[client] = failure(why)
         raise self._failures[client]

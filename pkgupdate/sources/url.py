@@ -183,7 +183,7 @@ def _download_hint(url: str, status: int, cause: object) -> str:
             _read_netrc()
         except NetrcParseError as error:  # its message may quote a password
             return f"fix the syntax of ~/.netrc near line {error.lineno}"
-        except (OSError, ValueError):
+        except OSError, ValueError:
             pass
         return "put the login in ~/.netrc"
     if isinstance(cause, ssl.SSLCertVerificationError):

@@ -51,7 +51,7 @@ class WebClient:
 
     def __init__(self, credentials: Credentials, check: CheckRedirect = stay_at_origin) -> None:
         context = ssl.create_default_context()
-        # Python 3.13 added this flag. It refuses private CAs that curl, helm and Git accept.
+        # Python sets this flag, which refuses private CAs that curl, helm and Git accept.
         context.verify_flags &= ~ssl.VERIFY_X509_STRICT
         self._opener = build_opener(_Hops(credentials, check), HTTPSHandler(context=context))
 

@@ -9,7 +9,7 @@ import contextlib
 import threading
 from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 from pathlib import Path
-from typing import Self, TypeVar
+from typing import Self
 
 from pkgupdate.errors import UpstreamError
 from pkgupdate.secrets.printable import printable, sanitize_program_output
@@ -30,8 +30,6 @@ from pkgupdate.upstream.fetch import HISTORY, LARGE, Fetcher, FilterRefused
 from pkgupdate.upstream.gateway import Gateway, GitFailure
 from pkgupdate.upstream.objects import Absent, ObjectReader, TooLarge, TreeLister
 from pkgupdate.upstream.remote import is_non_git_source, parse_remote, raise_bad_address
-
-_T = TypeVar("_T")
 
 
 class CachedRepository:
@@ -222,7 +220,7 @@ class CachedRepository:
         self._cache.discard()
         self._create_cache_repository()
 
-    def _run_online(self, work: Callable[[], _T]) -> _T:
+    def _run_online[T](self, work: Callable[[], T]) -> T:
         """Run an operation that contacts the upstream."""
         if self._offline:
             raise UpstreamError(
@@ -250,7 +248,7 @@ class CachedRepository:
             self._cache.verify_files()
             self._is_checked = True
 
-    def _run_with_recovery(self, work: Callable[[], _T]) -> _T:
+    def _run_with_recovery[T](self, work: Callable[[], T]) -> T:
         """Run an operation; if the cache is damaged, rebuild it and retry once."""
         self._create_cache_repository()
         try:

@@ -172,7 +172,7 @@ def chart_version(upstream: ChartRepository, commit: str, directory: str) -> Ver
     upstream.ensure_all([(commit, path)])
     try:
         metadata = yaml.load(upstream.read_one(blob), yaml.BaseLoader)
-    except (yaml.YAMLError, RecursionError):
+    except yaml.YAMLError, RecursionError:
         return _NO_VERSION
     text = str(metadata.get("version", "")) if isinstance(metadata, dict) else ""
     return parse_version(text) or _NO_VERSION

@@ -12,7 +12,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable, Iterable, Iterator, Mapping
-from typing import Final, Literal, NamedTuple, Protocol, TypeAlias
+from typing import Final, Literal, NamedTuple, Protocol
 
 from pkgupdate.errors import UpstreamError
 from pkgupdate.secrets.printable import printable
@@ -130,7 +130,7 @@ _ID_PREFIX = regex(r"[0-9a-f]{4,64}")
 _FAMILY_FORMATS = ("{}-", "{}@", "{}-blueprint-")
 _LISTED = 5
 
-Newest: TypeAlias = Callable[[Iterable[str]], str]
+type Newest = Callable[[Iterable[str]], str]
 """Returns the newest of several commits."""
 
 

@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Collection, Hashable, Iterable, Mapping, Sequence, Set
 from pathlib import PurePosixPath
-from typing import Final, NamedTuple, Protocol, TypeAlias
+from typing import Final, NamedTuple, Protocol
 
 from pkgupdate import profiles
 from pkgupdate.upstream.objects import TreeEntry
@@ -40,7 +40,7 @@ class _History(Protocol):
     def resources_in_blob(self, oid: str) -> Set[Hashable]: ...
 
 
-History: TypeAlias = _History
+type History = _History
 
 
 class Successor(NamedTuple):

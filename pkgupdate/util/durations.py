@@ -69,5 +69,5 @@ def unix_time(value: object) -> int:
 
     try:
         return max(0, int(datetime.fromisoformat(str(value)).timestamp()))
-    except (ValueError, OverflowError):
+    except ValueError, OverflowError:
         return 0

@@ -98,7 +98,7 @@ def _observe(
         folder, contents = sources.of_question(args[0], args[1:])
         question = folder, tuple(args), frozenset(env.items())
         return question, (sources.git_dir, sources.common_dir, *sources.settings, *contents)
-    except (_UnknownSources, OSError):
+    except _UnknownSources, OSError:
         return None
 
 

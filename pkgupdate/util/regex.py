@@ -8,10 +8,10 @@ from __future__ import annotations
 import re
 from collections import deque
 from contextlib import suppress
-from typing import Any, AnyStr, Generic, cast
+from typing import Any, AnyStr, cast
 
 
-class _Regex(Generic[AnyStr]):
+class _Regex[AnyStr: (bytes, str)]:
     """A proxy that compiles the pattern on first use and caches its attributes."""
 
     def __init__(self, pattern: AnyStr, flags: int) -> None:
@@ -42,6 +42,6 @@ def compile_next() -> bool:
     return True
 
 
-def regex(pattern: AnyStr, flags: int = 0) -> re.Pattern[AnyStr]:
+def regex[AnyStr: (bytes, str)](pattern: AnyStr, flags: int = 0) -> re.Pattern[AnyStr]:
     """Return a lazy `re.compile(pattern, flags)`; an invalid pattern fails on first use."""
     return cast("re.Pattern[AnyStr]", _Regex(pattern, flags))

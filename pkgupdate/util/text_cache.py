@@ -4,17 +4,14 @@ from __future__ import annotations
 
 from collections.abc import Callable, Hashable
 from functools import wraps
-from typing import Any, ClassVar, Final, Generic, TypeVar
-
-_Result = TypeVar("_Result")
-_Text = TypeVar("_Text", str, bytes)
+from typing import Any, ClassVar, Final
 
 MAX_CHARACTERS: Final = 2_000_000
 """The usual capacity. Texts differ too much in size for a limit on their number."""
 _ENTRY_OVERHEAD: Final = 100
 
 
-class TextCache(Generic[_Result]):
+class TextCache[Result]:
     """Shares results, which callers must not change. A full cache starts again.
 
     It has no lock, which a forked worker would inherit. Threads at worst compute a result twice.
@@ -29,10 +26,10 @@ class TextCache(Generic[_Result]):
 
     def clear(self) -> None:
         """Forget all results."""
-        self._results: dict[Hashable, tuple[_Result]] = {}
+        self._results: dict[Hashable, tuple[Result]] = {}
         self._size = 0
 
-    def get(self, key: Hashable, size: int, compute: Callable[[], _Result]) -> _Result:
+    def get(self, key: Hashable, size: int, compute: Callable[[], Result]) -> Result:
         """Return the result for a key that keeps `size` characters in memory."""
         size += _ENTRY_OVERHEAD
         if size > self._capacity // 2:
@@ -47,12 +44,14 @@ class TextCache(Generic[_Result]):
         return result
 
 
-def once_per_text(function: Callable[[_Text], _Result]) -> Callable[[_Text], _Result]:
+def once_per_text[Text: (str, bytes), Result](
+    function: Callable[[Text], Result],
+) -> Callable[[Text], Result]:
     """Give a function that depends only on its text a `TextCache`."""
-    results: TextCache[_Result] = TextCache()
+    results: TextCache[Result] = TextCache()
 
     @wraps(function)
-    def cached(text: _Text) -> _Result:
+    def cached(text: Text) -> Result:
         return results.get(text, len(text), lambda: function(text))
 
     return cached

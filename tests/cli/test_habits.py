@@ -76,13 +76,20 @@ def test_a_missing_extra_is_installed_as_pkgupdate_was(tmp_path, monkeypatch, ma
 
 
 @pytest.mark.parametrize(
-    ("version", "library"), [((3, 13), "starlark-go"), ((3, 14), "'starlark-go>=1.1.0rc1'")]
+    ("version", "library", "advice"),
+    [
+        ((3, 14), "starlark-go", " 'starlark-go>=1.1.0rc1'"),
+        ((3, 15), "starlark-go", "with Python 3.14, and add 'starlark-go>=1.1.0rc1'"),
+        ((3, 15), "cel-expr-python", "with Python 3.14, and add cel-expr-python"),
+        ((3, 15), "jinja2", " jinja2"),
+    ],
 )
-def test_a_library_is_named_as_this_python_can_install_it(monkeypatch, version, library):
+def test_a_library_is_named_as_this_python_can_install_it(monkeypatch, version, library, advice):
     monkeypatch.setattr(sys, "version_info", version)
-    hint = install_hint("starlark-go")
+    hint = install_hint(library)
     monkeypatch.undo()
-    assert hint.endswith(f" {library}")
+    assert advice in hint
+    assert ("Python 3.14" in hint) is ("Python 3.14" in advice)
 
 
 @pytest.mark.parametrize(

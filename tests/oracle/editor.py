@@ -5,14 +5,14 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Callable, Iterator
 from random import Random
-from typing import TYPE_CHECKING, Any, Final, NamedTuple, TypeAlias
+from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
 from .recipe import Block, Entry, Flow, Recipe, Scalar, Side, Text, TextLine, Versions
 
 if TYPE_CHECKING:
     from .recipes import Maker
 
-Collection: TypeAlias = Block | Flow | Text
+Collection = Block | Flow | Text
 
 ENDS: Final = ((), ("",), ("", ""))
 """Blank lines below a document."""

@@ -13,7 +13,7 @@ from difflib import SequenceMatcher
 from itertools import pairwise
 from pathlib import Path
 from random import Random
-from typing import NamedTuple, TypeAlias
+from typing import NamedTuple
 
 from .lines import LineCase, LineEdit, Side
 
@@ -54,7 +54,7 @@ class Versions(NamedTuple):
         return _git(self.repository, "cat-file", "blob", oid).decode(errors="replace")
 
 
-Change: TypeAlias = "tuple[int, int, tuple[str, ...]]"
+type Change = tuple[int, int, tuple[str, ...]]
 
 
 def _changes(old: list[str], new: list[str]) -> list[Change]:

@@ -14,14 +14,14 @@ from functools import cached_property
 from itertools import pairwise
 from pathlib import Path
 from random import Random
-from typing import Any, Final, Literal, NamedTuple, TypeAlias
+from typing import Any, Final, Literal, NamedTuple
 
 import yaml
 
 from .values import readings
 from .wanted import Gap, Line, Wanted
 
-Side: TypeAlias = Literal["upstream", "local"]
+type Side = Literal["upstream", "local"]
 
 APART: Final = 3
 """Untouched lines between two edits."""
@@ -374,7 +374,7 @@ def manifests(*folders: Path, most_lines: int = 400) -> list[Manifest]:
             if any(isinstance(event, yaml.AliasEvent) for event in yaml.parse(text, Loader)):
                 continue  # recipes have them
             manifest = Manifest(text)
-        except (OSError, ValueError, yaml.YAMLError):
+        except OSError, ValueError, yaml.YAMLError:
             continue
         if len(manifest.spots) > 5:
             found[text] = manifest

@@ -16,15 +16,15 @@ from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, field
 from functools import partial
 from itertools import chain, islice
-from typing import Any, Final, Literal, NamedTuple, TypeAlias
+from typing import Any, Final, Literal, NamedTuple
 
 import yaml
 
 from .values import meaning, readings
 from .wanted import Gap, Line, Wanted
 
-Side: TypeAlias = Literal["upstream", "local"]
-Seen: TypeAlias = frozenset[Side]
+type Side = Literal["upstream", "local"]
+type Seen = frozenset[Side]
 """The sides whose edits are seen."""
 
 ORIGINAL: Final[Seen] = frozenset()
@@ -332,7 +332,7 @@ class Recipe:
                 == meaning(self.data(seen))
                 for seen in VIEWS
             )
-        except (yaml.YAMLError, AssertionError, IndexError, ValueError):
+        except yaml.YAMLError, AssertionError, IndexError, ValueError:
             return False  # a collection without entries cannot be written
 
     def smaller(self, start: int = 0) -> Iterator[Recipe]:

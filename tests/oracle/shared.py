@@ -11,7 +11,7 @@ from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field, replace
 from functools import cached_property
 from random import Random
-from typing import Any, Final, TypeAlias, TypeVar
+from typing import Any, Final
 
 import yaml
 
@@ -31,13 +31,12 @@ class Own:
     bases: tuple[str, ...] = ()
 
 
-Value: TypeAlias = "Own | int | str"
+type Value = Own | int | str
 """A map, a number, or the key whose value it shares."""
-Fields: TypeAlias = dict[str, int]
-Meant: TypeAlias = "Fields | int"
-Becomes: TypeAlias = "Callable[[str], Meant | None]"
+type Fields = dict[str, int]
+type Meant = Fields | int
+type Becomes = Callable[[str], Meant | None]
 """What a key means after the merge."""
-T = TypeVar("T")
 KINDS: Final = (
     *("edit", "edit", "edit", "join", "join", "part", "delete", "add", "base", "use", "use"),
     *("move", "move"),
@@ -335,7 +334,7 @@ class _CollisionError(Exception):
     """The merge rules do not define the result."""
 
 
-def _whole(original: T | None, upstream: T | None, local: T | None) -> T | None:
+def _whole[T](original: T | None, upstream: T | None, local: T | None) -> T | None:
     """Merge three versions of an atomic value."""
     if original == upstream or upstream == local:
         return local

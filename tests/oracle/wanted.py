@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass
 from itertools import groupby, takewhile
-from typing import NamedTuple, Protocol, TypeAlias
+from typing import NamedTuple, Protocol
 
 
 @dataclass(frozen=True)
@@ -19,7 +19,7 @@ class Gap:
     blanks: int
 
 
-Line: TypeAlias = str | Gap
+type Line = str | Gap
 
 
 class Wanted(NamedTuple):

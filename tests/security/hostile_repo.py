@@ -9,7 +9,6 @@ import zlib
 from collections.abc import Mapping
 from dataclasses import dataclass
 from pathlib import Path
-from typing import TypeAlias
 
 FILE, EXEC, LINK, SUBMODULE, DIRECTORY = b"100644", b"100755", b"120000", b"160000", b"40000"
 
@@ -29,7 +28,7 @@ class Pairs:
     entries: list[tuple[str, Node]]
 
 
-Node: TypeAlias = "bytes | str | Entry | Pairs | Mapping[str, Node]"
+type Node = bytes | str | Entry | Pairs | Mapping[str, Node]
 """A file's content, an entry with its mode, or a directory."""
 
 KPTFILE = "apiVersion: kpt.dev/v1\nkind: Kptfile\nmetadata:\n  name: pkg\n"

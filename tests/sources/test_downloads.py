@@ -74,7 +74,7 @@ def test_netrc_is_used_whatever_its_mode(fork, web, tmp_path, monkeypatch):
 
 def test_certificates_are_verified_without_the_strict_profile(fork, web, monkeypatch):
     context = ssl.create_default_context()
-    context.verify_flags |= ssl.VERIFY_X509_STRICT  # the default since Python 3.13
+    context.verify_flags |= ssl.VERIFY_X509_STRICT  # Python's default
     monkeypatch.setattr(ssl, "create_default_context", lambda: context)
     fork.run("get", f"{web.url}/a.yaml")
     assert not context.verify_flags & ssl.VERIFY_X509_STRICT

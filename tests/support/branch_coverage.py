@@ -3,9 +3,8 @@
     scripts/test -p tests.support.branch_coverage
 
 It counts what coverage.py counts: statements, and the ways out of each `if`, loop and `match`.
-Before Python 3.14, coverage.py needs a trace function for branches, which makes our code almost
-three times as slow. Here a module gets one assignment for each statement and branch when it is
-compiled. That is no function call, so the tests that count calls see no difference.
+A module gets one assignment for each statement and branch when it is compiled. That is no function
+call, so the tests that count calls see no difference.
 
 Like `--cov`, it does not see other processes. Use `--cov` to find out what is missing.
 

@@ -19,7 +19,6 @@ PACKAGES = {
     "etcd": "etcd=3.4",
     "gh": "gh=2.102",
     "gitea": "gitea=1.25",
-    "go": "go-nocgo=1.26",
     "sshd": "openssh=10",
     "helm": "kubernetes-helm=4",
     "sops": "go-sops=3.13",
@@ -30,12 +29,10 @@ PACKAGES = {
     "kustomize": "kustomize=5.8",
     "kube-apiserver": "kubernetes-server=1.34",
     "kubectl": "kubernetes-client=1.34",
-    "python3.11": "python=3.11",
-    "python3.13": "python=3.13",
     "python3.14": "python=3.14",
+    "python3.15": "python=3.15",
 }
 """The conda-forge package of each program."""
-_ONLY_BY_NAME = {"python3.14", "go"}
 _FILE_NAMES = {"git2.31": "git"}
 CACHE = user_cache_path("pkgupdate-tests") / "conda"
 
@@ -72,4 +69,4 @@ if __name__ == "__main__":
         install([sys.argv[1]])
         print(program(sys.argv[1]))
     else:
-        install([name for name in PACKAGES if name not in _ONLY_BY_NAME])
+        install(list(PACKAGES))

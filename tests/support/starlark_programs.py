@@ -147,7 +147,7 @@ def _outcome(source, start):
         except starlark_go.StarlarkError:
             return "both fail"
         return "declined"
-    except (Unsupported, starlark_go.ConversionError, UnicodeError):
+    except Unsupported, starlark_go.ConversionError, UnicodeError:
         return "declined"
     try:
         oracle.exec(source)

@@ -8,7 +8,7 @@ from concurrent.futures import ThreadPoolExecutor
 from dataclasses import fields, replace
 from importlib.resources import files
 from pathlib import Path
-from typing import get_args, get_origin, get_type_hints
+from typing import TypeAliasType, get_args, get_origin, get_type_hints
 
 import pytest
 
@@ -111,6 +111,8 @@ def report_of(package, monkeypatch):
 
 def sample(hint):
     """Return a value of a type that is no field's default."""
+    if isinstance(hint, TypeAliasType):
+        return sample(hint.__value__)
     if get_origin(hint) is tuple:
         return (sample(get_args(hint)[0]),)
     if get_args(hint):

@@ -206,7 +206,7 @@ def _schema_obstacle(schema: bytes) -> str:
     try:
         # The hook gets the fields of every object, also those whose key is repeated.
         json.loads(decode_lenient(schema), object_pairs_hook=fields.extend)
-    except (ValueError, RecursionError):  # Helm's parser may accept more
+    except ValueError, RecursionError:  # Helm's parser may accept more
         return _NOT_JSON
     if any(_is_outside_reference(key, value) for key, value in fields):
         return "refers to another file or an address"

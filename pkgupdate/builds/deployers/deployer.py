@@ -5,7 +5,7 @@ from __future__ import annotations
 import posixpath
 from bisect import bisect_left
 from collections.abc import Callable, Iterable, Sequence
-from typing import TYPE_CHECKING, Any, Final, NamedTuple, TypeVar
+from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
 from pkgupdate.builds.usage import Reader
 from pkgupdate.document.encoding import file_text
@@ -21,7 +21,6 @@ if TYPE_CHECKING:
     from pkgupdate.builds.flux_artifact import Artifact
     from pkgupdate.builds.post_build import PostBuild
 
-_T = TypeVar("_T")
 
 ANY_TEXT: Final = "*"
 """In a deployer's path, stands for what a variable or template fills in."""
@@ -164,7 +163,7 @@ def values_file_pattern(name: str, chart: str) -> str | None:
     return folder_in_repository(posixpath.join(chart, name))
 
 
-def nearest_to(file: str, items: Iterable[_T], file_of: Callable[[_T], str]) -> list[_T]:
+def nearest_to[T](file: str, items: Iterable[T], file_of: Callable[[T], str]) -> list[T]:
     """Return the items that share the most folders with a file.
 
     Every cluster's folder has its own objects of one name, such as the GitRepository `flux-system`.

@@ -74,7 +74,7 @@ class RenderedImages:
         new = Version(ChartCopy(folder, names, package.upstream), release)
         try:
             original, upstream, _ = Renderer(old, new).compare()
-        except (RenderFailure, NoAnswer):
+        except RenderFailure, NoAnswer:
             return None
         return Releases(_containers(original), _containers(upstream))
 

@@ -103,7 +103,8 @@ def format_value(value: Value, format: str) -> str:
 
 def _read_lines(text: str, format: str) -> Iterator[Statement]:
     """Yield statements up to the first line that is not valid."""
-    position, section = 0, Name()
+    position = 0
+    section: Name = ()
     while position < len(text):
         if found := _COMMENT[format].match(text, position):
             yield Statement(found[0])

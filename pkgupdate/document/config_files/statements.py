@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-from typing import NamedTuple, TypeAlias
+from typing import NamedTuple
 
 from pkgupdate.document.values import MISSING, MaybeValue
 
-Name: TypeAlias = tuple[str, ...]
+type Name = tuple[str, ...]
 
 
 class Statement(NamedTuple):

@@ -9,7 +9,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from functools import cached_property
-from typing import NamedTuple, TypeAlias
+from typing import NamedTuple
 
 from pkgupdate.document.document import Document
 from pkgupdate.document.nodes import (
@@ -25,7 +25,7 @@ from pkgupdate.document.values import Value
 from pkgupdate.document.write.changeset import ChangeSet, source_document, source_node
 from pkgupdate.document.write.edits import Content
 
-Place: TypeAlias = tuple[Collection, int]
+type Place = tuple[Collection, int]
 
 
 class AnchorResolver:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from bisect import bisect_right
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, TypeAlias
+from typing import TYPE_CHECKING
 
 from pkgupdate.document.entry_comments import CommentPlace
 from pkgupdate.document.nodes import Collection, Node
@@ -30,7 +30,7 @@ from pkgupdate.document.write.edits import (
 if TYPE_CHECKING:
     from pkgupdate.document.document import Document
 
-Slot: TypeAlias = "int | InsertEntry"
+type Slot = int | InsertEntry
 """An entry after the edits: the index of a local one, or a new one."""
 
 

@@ -10,7 +10,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Literal, NamedTuple, TypeAlias
+from typing import TYPE_CHECKING, Literal, NamedTuple
 
 from pkgupdate.document.entry_comments import CommentPlace
 from pkgupdate.document.nodes import Collection
@@ -19,7 +19,7 @@ from pkgupdate.document.values import Value
 if TYPE_CHECKING:
     from pkgupdate.document.document import Document
 
-DocumentCommentPlace: TypeAlias = Literal["header", "end", "opening", "closing"]
+type DocumentCommentPlace = Literal["header", "end", "opening", "closing"]
 """Above and below the entries; or, if the document is one flow collection, beside its brackets."""
 
 
@@ -52,7 +52,7 @@ class FromData(NamedTuple):
     like: FromEntry | FromRoot | None = None
 
 
-Content: TypeAlias = FromEntry | FromRoot | FromData
+type Content = FromEntry | FromRoot | FromData
 
 
 @dataclass(frozen=True, slots=True, eq=False)
@@ -145,7 +145,7 @@ class OnCopy:
     document: Document
 
 
-Edit: TypeAlias = (
+type Edit = (
     SetValue
     | SetKey
     | SetRoot

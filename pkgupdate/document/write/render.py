@@ -105,7 +105,7 @@ def reads_as_json(text: str) -> bool:
     """Return whether the text is valid JSON."""
     try:
         json.loads(text)
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         return False
     return True
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import dataclass, field
-from typing import NamedTuple, TypeAlias
+from typing import NamedTuple
 
 from pkgupdate.document.document import Document
 from pkgupdate.document.geometry import SpliceError
@@ -17,7 +17,7 @@ class Span(NamedTuple):
     end: int
 
 
-Piece: TypeAlias = "str | Span"
+type Piece = str | Span
 
 
 class Splice(NamedTuple):

@@ -10,7 +10,7 @@ from bisect import bisect_left, bisect_right
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from itertools import filterfalse, takewhile
-from typing import Final, NamedTuple, TypeAlias
+from typing import Final, NamedTuple
 
 from pkgupdate.document import nodes
 from pkgupdate.document.alignment import align
@@ -38,7 +38,7 @@ from pkgupdate.util.regex import regex
 _INDENT: Final = regex(r"indent\b\D{1,9}(\d{1,3})")
 """The filters `indent 8`, `nindent 8` and `indent(width=8)`."""
 _PLAIN: Final = regex(r"[\w./:@=+-]*")
-ListMatcher: TypeAlias = Callable[[list[Value], list[Value]], dict[int, int]]
+type ListMatcher = Callable[[list[Value], list[Value]], dict[int, int]]
 """Maps the old positions of a list's items to the new ones."""
 
 

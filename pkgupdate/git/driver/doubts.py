@@ -9,7 +9,6 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Iterable, Iterator
-from typing import TypeAlias
 
 from pkgupdate.document.stream import Part, Stream
 from pkgupdate.document.values import Value, key_text
@@ -27,7 +26,7 @@ from pkgupdate.references.patch_entries import patch_source
 from pkgupdate.util.lines import plain_lines
 from pkgupdate.util.regex import regex
 
-_Setting: TypeAlias = tuple[str, str]
+type _Setting = tuple[str, str]
 """What identifies a value in any place of a file, and the value."""
 _ASSIGNMENT = regex(r":\s|\s*=")
 _OLD_PATCHES = "patchesStrategicMerge"

@@ -15,7 +15,6 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Hashable, Iterator
-from typing import TypeAlias
 
 from pkgupdate.document.document import Document
 from pkgupdate.document.values import Value, key_text
@@ -24,8 +23,8 @@ from pkgupdate.merge.slots import to_hashable
 from pkgupdate.package.model.identity import parse_identity
 from pkgupdate.util.lines import plain_lines
 
-_Path: TypeAlias = tuple[str, ...]
-_Entry: TypeAlias = tuple[_Path, Hashable]
+type _Path = tuple[str, ...]
+type _Entry = tuple[_Path, Hashable]
 """The path of a map or list, and one of its fields or items."""
 
 

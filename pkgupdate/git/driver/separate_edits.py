@@ -46,7 +46,7 @@ def merge_separate_edits(contents: Sides[bytes]) -> bytes | None:
         return None
     try:
         base, theirs, ours = (_layout(content.decode()) for content in contents)
-    except (_NotPlain, RecursionError, YAMLError):
+    except _NotPlain, RecursionError, YAMLError:
         return None
     if not (base.gaps == theirs.gaps == ours.gaps and base.paths == theirs.paths == ours.paths):
         return None

@@ -19,7 +19,7 @@ from contextlib import suppress
 from dataclasses import dataclass, replace
 from fnmatch import fnmatchcase
 from pathlib import Path
-from typing import Literal, TypeAlias
+from typing import Literal
 
 from pkgupdate.errors import ApplyError, Location, PackageError, PkgUpdateError
 from pkgupdate.git.hooks import hook_files, lefthook
@@ -31,7 +31,7 @@ from pkgupdate.util.regex import regex
 from pkgupdate.util.repository import user_git_config_directory
 from pkgupdate.util.user_folders import user_folder
 
-Scope: TypeAlias = Literal["local", "global"]
+type Scope = Literal["local", "global"]
 
 _NAME = "structural merge of Kptfiles and YAML (pkgupdate)"
 _TOOL = ' git mergetool -- "$MERGED"'

@@ -232,7 +232,7 @@ def undo_update(root: Path, *, whole_walk: bool = False) -> list[str]:
         diff = ("-c", "diff.autoRefreshIndex=true", "diff", "--no-ext-diff", "--relative")
         # Exclude intent-to-add files (`git add -N`), which have no content in the index.
         differing = set(git.run_checked(*diff, "--name-only", "--diff-filter=a", "-z").output_names)
-    except (PackageError, OSError):
+    except PackageError, OSError:
         return undo(root, whole_walk=whole_walk)
     stored = site_on_disk(root).stored_name
     changes = undo_changes(root, whole_walk=whole_walk)

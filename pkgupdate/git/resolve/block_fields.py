@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from bisect import bisect_right
 from collections.abc import Iterator, Sequence, Set
-from typing import TypeAlias
 
 from pkgupdate.document import nodes
 from pkgupdate.document.document import Document
@@ -16,7 +15,7 @@ from pkgupdate.git.repository.markers import base_spans_of_conflicts, lines_of_s
 from pkgupdate.package.model.identity import document_identity
 from pkgupdate.util.lines import lines_of
 
-_Field: TypeAlias = tuple[str, tuple[Segment, ...]]
+type _Field = tuple[str, tuple[Segment, ...]]
 """A resource, if the document is one, and a path in it."""
 
 
@@ -80,7 +79,7 @@ def locate_lines(stream: Stream, span: tuple[int, int]) -> tuple[str, tuple[Segm
         part = next(p for p in reversed(stream.parts) if p.first_line <= span[0] + 1)
         resource = str(document_identity(part) or "")
         return resource, _path_at_lines(part.document, span) if resource else ()
-    except (DocumentError, StopIteration):
+    except DocumentError, StopIteration:
         return "", ()
 
 

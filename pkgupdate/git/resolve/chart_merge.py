@@ -14,7 +14,7 @@ from collections.abc import Callable, Sequence
 from dataclasses import dataclass, replace
 from functools import cached_property
 from pathlib import Path
-from typing import Generic, NamedTuple, TypeVar
+from typing import NamedTuple
 
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.git.driver.locked_versions import locked_commit, merged_tree, with_lock_of
@@ -35,12 +35,11 @@ from pkgupdate.sources.helm import HELM_VERSION, parse_options, recorded_values_
 from pkgupdate.sources.masking import find_placeholders
 from pkgupdate.sources.source import Files
 
-T = TypeVar("T")
 ReadValues = Callable[[str], bytes]
 """Reads a values file by the name that the Kptfile records. Raises PackageError `unreadable`."""
 
 
-class Pair(NamedTuple, Generic[T]):
+class Pair[T](NamedTuple):
     """Something that exists once for each branch."""
 
     loser: T
@@ -126,13 +125,13 @@ class ChartMerge:
         ancestor, loser, winner = (copy._replace(files=convert(copy.files)) for copy in copies)
         return replace(self, ancestor=ancestor, loser=loser, winner=winner)
 
-    def by_lock(self, theirs: T, ours: T) -> Pair[T]:
+    def by_lock[T](self, theirs: T, ours: T) -> Pair[T]:
         """Name Git's two sides after their locks."""
         if self.they_win:
             return Pair(loser=ours, winner=theirs)
         return Pair(loser=theirs, winner=ours)
 
-    def theirs_and_ours(self, pair: Pair[T]) -> tuple[T, T]:
+    def theirs_and_ours[T](self, pair: Pair[T]) -> tuple[T, T]:
         """Return a pair in Git's order."""
         if self.they_win:
             return pair.winner, pair.loser

@@ -9,12 +9,12 @@
 
 from __future__ import annotations
 
-from typing import Any, NamedTuple, TypeAlias
+from typing import Any, NamedTuple
 
 from pkgupdate.kptfile.kptfile import Kptfile
 from pkgupdate.sources.helm import LIST_OPTIONS, options_without_version
 
-Options: TypeAlias = dict[str, Any]
+type Options = dict[str, Any]
 
 
 def render_options(kptfile: Kptfile) -> Options:

@@ -14,7 +14,7 @@ mixture of both renders that it consists of.
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Mapping, Sequence, Set
-from typing import NamedTuple, TypeAlias
+from typing import NamedTuple
 
 from pkgupdate.advice import PKG, command
 from pkgupdate.git.driver.locked_versions import decided_as, with_lock_of
@@ -42,7 +42,7 @@ from pkgupdate.sources.snapshot import Snapshot
 from pkgupdate.sources.source import Files
 from pkgupdate.verdict.reasons import ReasonName
 
-Changes: TypeAlias = Mapping[str, FileState | None]
+type Changes = Mapping[str, FileState | None]
 
 
 class BranchMerge(NamedTuple):
@@ -200,7 +200,7 @@ class _ChartUpdate:
             result = _with_files(reading, new | with_lock_of(reading, winner.with_edits))
             return with_same_layout(result, model=reading)  # Git keeps both branches' formatting
 
-        return Pair(*map(replace_files, self._readings, files))
+        return Pair(*map(replace_files, self._readings, files, strict=True))
 
     def _update_commit(self, copy: ChartCopy, render: Snapshot) -> CopyUpdate:
         """The warnings and the base are the copy's own, but all copies get the same secrets."""

@@ -81,7 +81,7 @@ def wrongly_merged_files(root: Path, state: MergeState, package: str, inner: Set
             return []  # only a render can merge them
         merge = whole_merge_of(root, state, package, inner, staged, read_settings(git))
         result = merge.result(resolved_paths(git, state, state.index, staged)) if merge else staged
-    except (PkgUpdateError, UncheckedMerge, UnsettledLock):
+    except PkgUpdateError, UncheckedMerge, UnsettledLock:
         return []  # these have findings or warnings of their own
     site = site_among(package, state.index.entries)
     # A file that Git left in the package's former folder is reported where it belongs.
@@ -102,7 +102,7 @@ def same_update_warnings(root: Path, state: MergeState, package: str, inner: Set
     try:
         merge = whole_merge_of(root, state, package, inner, result, read_settings(Git(root)))
         readings = merge.result(set()) if merge else result
-    except (PkgUpdateError, UncheckedMerge, UnsettledLock):
+    except PkgUpdateError, UncheckedMerge, UnsettledLock:
         paths = [site_among(package, state.index.entries).folder]  # any file may be affected
     else:
         # A file with a collision was the user's to decide.

@@ -418,4 +418,4 @@ def _with_files(readings: Readings, package: str, changes: Iterable[Files]) -> R
     """Return the readings, each with its changes to the files of a package."""
     site = site_among(package, readings.ours.entries)
     by_path = ({site.path(name): state for name, state in files.items()} for files in changes)
-    return Readings(*map(GitTree.with_files, readings, by_path))
+    return Readings(*map(GitTree.with_files, readings, by_path, strict=True))

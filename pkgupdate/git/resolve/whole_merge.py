@@ -11,7 +11,7 @@ from collections.abc import Iterable, Mapping, Set
 from dataclasses import replace
 from functools import cached_property, partial
 from pathlib import Path
-from typing import Final, NamedTuple, TypeAlias
+from typing import Final, NamedTuple
 
 from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.errors import DocumentError
@@ -41,7 +41,7 @@ from pkgupdate.package.write_check import check_write
 from pkgupdate.planning.tracking.definitions import definitions_in_tree, may_define_resources
 from pkgupdate.util.package_site import site_among
 
-Files: TypeAlias = Mapping[str, FileState | None]
+type Files = Mapping[str, FileState | None]
 _GUESS: Final = "heuristic-match"
 _RETURNS: Final = "deleted-returns"
 _SUCCESSORS: Final = (_RETURNS, "possible-rename")
@@ -248,7 +248,7 @@ class WholeMerge:
 
     def _with_lock(self, readings: Readings, updates: TwoUpdates) -> Readings:
         changes = (updates.changes_to_lock(tree.subtree(self._package)) for tree in readings)
-        return Readings(*map(self._with_files, readings, changes))
+        return Readings(*map(self._with_files, readings, changes, strict=True))
 
     def _without_leftovers(self, tree: GitTree, updates: TwoUpdates) -> GitTree:
         changes = updates.leftover_changes(tree.subtree(self._package))
@@ -375,7 +375,7 @@ class WholeMerge:
             )
         ]
         changes = ({name: files[name] for name in names} for files in (theirs, ours))
-        return Readings(*map(self._with_files, current, changes))
+        return Readings(*map(self._with_files, current, changes, strict=True))
 
     def _line_conflicts(self, paths: Set[str], merged: Files) -> _BothWays:
         """Return those of some files whose lines conflict from the new base too."""

@@ -7,7 +7,7 @@ from collections import Counter
 from collections.abc import Callable, Iterator
 from functools import cache
 from itertools import zip_longest
-from typing import TYPE_CHECKING, Final, TypeAlias
+from typing import TYPE_CHECKING, Final
 
 from pkgupdate.document.merge_comment import MERGE_MARK
 from pkgupdate.document.nodes import (
@@ -26,7 +26,7 @@ from pkgupdate.util.regex import regex
 if TYPE_CHECKING:
     from pkgupdate.document.document import Document
 
-EntryId: TypeAlias = tuple[int, int]
+type EntryId = tuple[int, int]
 """The id of a collection and an index into it."""
 
 _LINE_BELOW: Final = regex(r"[^\n]*\n(?:(?:---)?[ \t]*(?:#[^\n]*)?\r?\n)*+[ \t]*([^\n#]*)")

@@ -7,13 +7,13 @@ from __future__ import annotations
 
 from collections import Counter
 from functools import lru_cache
-from typing import Final, NamedTuple, TypeAlias
+from typing import Final, NamedTuple
 
 from pkgupdate.merge.comments.gaps import entry_name, is_comment, is_content_line, line_counts
 from pkgupdate.merge.sides import Sides
 from pkgupdate.util.lines import detect_newline, indent_width, lines_of
 
-Route: TypeAlias = tuple[str, ...]
+type Route = tuple[str, ...]
 """The names of an entry and its ancestors."""
 
 

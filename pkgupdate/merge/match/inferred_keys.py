@@ -18,11 +18,11 @@ from collections import defaultdict
 from collections.abc import Hashable, Iterable, Mapping, Set
 from functools import cache
 from itertools import chain
-from typing import Final, NamedTuple, TypeAlias
+from typing import Final, NamedTuple
 
 from pkgupdate import profiles
 from pkgupdate.document.values import NULL, Value, key_text
-from pkgupdate.matching.engine import T, unambiguous_pairs
+from pkgupdate.matching.engine import unambiguous_pairs
 from pkgupdate.matching.thresholds import MAJORITY
 from pkgupdate.merge.match.item_names import profile
 from pkgupdate.merge.match.renumbering import renumbered_fields
@@ -30,9 +30,9 @@ from pkgupdate.merge.match.same_item import has_distinctive_fields
 from pkgupdate.merge.match.similarity import WORDS
 from pkgupdate.merge.slots import to_hashable
 
-_KeyValue: TypeAlias = frozenset[Hashable]
+type _KeyValue = frozenset[Hashable]
 """One scalar, or the entries of a list."""
-_Fields: TypeAlias = dict[str, _KeyValue]
+type _Fields = dict[str, _KeyValue]
 _ABSENT: Final[_KeyValue] = frozenset()
 
 
@@ -212,7 +212,9 @@ def _field_synonyms() -> dict[str, str]:
     return {n: row["of"] for row in profiles.rows("matching", "synonym") for n in row["names"]}
 
 
-def _positions_by_value(items: Iterable[tuple[int, Iterable[T]]]) -> dict[T, list[int]]:
+def _positions_by_value[T: Hashable](
+    items: Iterable[tuple[int, Iterable[T]]],
+) -> dict[T, list[int]]:
     """Map each value to the positions of the items that have it."""
     holders = defaultdict(list)
     for position, values in items:

@@ -7,7 +7,7 @@ from collections import Counter
 from collections.abc import Callable, Sequence
 from functools import lru_cache, partial
 from itertools import chain
-from typing import TYPE_CHECKING, Final, TypeAlias
+from typing import TYPE_CHECKING, Final
 
 from pkgupdate import profiles
 from pkgupdate.document.values import NULL, Value, key_text
@@ -16,7 +16,7 @@ from pkgupdate.field_paths import Keyed, Path, Segment
 if TYPE_CHECKING:
     from pkgupdate.schema import ListRule, Schema
 
-KeyOf: TypeAlias = "Callable[[Value], Keyed | None]"
+type KeyOf = Callable[[Value], Keyed | None]
 """Returns the merge key of a list item, or None if it has none."""
 
 profile: Final = partial(profiles.names, "matching")

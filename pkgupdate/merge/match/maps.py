@@ -129,7 +129,7 @@ def _unify_alias_keys(
             else fields
         )
 
-    return Sides(*map(unify_key_names, data, names))
+    return Sides(*map(unify_key_names, data, names, strict=True))
 
 
 def _rename_keys(new: dict[Value, Value], fields: dict[Value, Value]) -> dict[Value, Value]:

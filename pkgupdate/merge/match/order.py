@@ -10,14 +10,12 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Sequence
 from itertools import accumulate
-from typing import Generic, NamedTuple, TypeVar
+from typing import NamedTuple
 
 from pkgupdate.merge.sides import Sides
 
-K = TypeVar("K")
 
-
-class EntryOrders(NamedTuple, Generic[K]):
+class EntryOrders[K](NamedTuple):
     """The common entries in the order of each side."""
 
     common: Sides[list[K]]
@@ -66,13 +64,13 @@ class EntryOrders(NamedTuple, Generic[K]):
         return gaps
 
 
-def common_orders(sides: Sides[list[K]]) -> EntryOrders[K]:
+def common_orders[K](sides: Sides[list[K]]) -> EntryOrders[K]:
     """Return the order of the entries that all versions have. Entries must be unique."""
     common = set(sides.original) & set(sides.upstream) & set(sides.local)
     return EntryOrders(sides.map(lambda keys: [key for key in keys if key in common]), sides.local)
 
 
-def misplaced_additions(sides: Sides[list[K]]) -> EntryOrders[K] | None:
+def misplaced_additions[K](sides: Sides[list[K]]) -> EntryOrders[K] | None:
     """Return the orders of the shared entries if both sides added one at different positions."""
     shared = set(sides.upstream) & set(sides.local)
     orders = sides.map(lambda keys: [key for key in keys if key in shared])
@@ -83,7 +81,7 @@ def misplaced_additions(sides: Sides[list[K]]) -> EntryOrders[K] | None:
     return None
 
 
-def insertion_points(sides: Sides[list[K]], merged: Sequence[K]) -> dict[K, K | None]:
+def insertion_points[K](sides: Sides[list[K]], merged: Sequence[K]) -> dict[K, K | None]:
     """Map each upstream-only entry to the entry of `merged` that it follows (None: the start)."""
     known = set(sides.original) | set(sides.upstream)
     position = {key: i for i, key in enumerate(merged)}

@@ -10,7 +10,7 @@ from collections import Counter
 from collections.abc import Callable, Hashable, Iterator, Sequence
 from functools import cached_property, partial
 from itertools import chain, product, zip_longest
-from typing import Final, TypeAlias
+from typing import Final
 
 from pkgupdate.document.alignment import align, align_best
 from pkgupdate.document.values import MISSING, Value, key_text
@@ -31,11 +31,11 @@ from pkgupdate.merge.match.split_join import find_joined_items
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.slots import to_hashable
 
-Similarity: TypeAlias = Callable[[Value, Value], float]
-Names: TypeAlias = Sides[dict[int, Hashable]]
+type Similarity = Callable[[Value, Value], float]
+type Names = Sides[dict[int, Hashable]]
 """Keys that stand in for the content of some items, by position, such as anchor names."""
 _NO_NAMES: Final[Names] = Sides({}, {}, {})
-_Keys: TypeAlias = Sides[list[Hashable]]
+type _Keys = Sides[list[Hashable]]
 
 
 class SideMatcher(Matcher[int]):
@@ -410,7 +410,7 @@ def _match_by_position(items: Items, compare: Similarity, names: Names) -> ListM
     shared = {*names.upstream.values()} & {*names.local.values()}
     names = names.map(lambda side: {i: name for i, name in side.items() if name in shared})
     added = AdditionMatcher(
-        items, Sides(*map(_replace_items_by_names, frozen, names)), upstream, local
+        items, Sides(*map(_replace_items_by_names, frozen, names, strict=True)), upstream, local
     )
     added.run_passes(ADDITION_PASSES if added.new else ())
     rows: list[Row] = [Sides(x, upstream.pairs.get(x), local.pairs.get(x)) for x in local.old]

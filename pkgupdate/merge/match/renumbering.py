@@ -16,13 +16,12 @@ from __future__ import annotations
 
 from collections.abc import Callable, Hashable, Mapping, Sequence, Set
 from operator import methodcaller
-from typing import TypeAlias
 
 from pkgupdate.document.values import Typed
 from pkgupdate.matching.engine import Matcher
 from pkgupdate.merge.match.item_names import profile
 
-_Fields: TypeAlias = Mapping[str, Set[Hashable]]
+type _Fields = Mapping[str, Set[Hashable]]
 """The scalars of an item, by field."""
 
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 from types import MappingProxyType
-from typing import Final, NamedTuple, TypeAlias
+from typing import Final, NamedTuple
 
 from pkgupdate.document.values import MISSING, MaybeValue, Missing, Value
 from pkgupdate.field_paths import Foreign, Keyed, Path, Segment, format_path
@@ -15,7 +15,7 @@ from pkgupdate.merge.slots import Slot, SlotSides, child_slot, is_list
 
 Row = Sides[int | None]
 """An item's position in each version, or None where it is absent."""
-Items: TypeAlias = Sides[list[Value]]
+type Items = Sides[list[Value]]
 ORIGINAL: Final = 0
 UPSTREAM: Final = 1
 LOCAL: Final = 2

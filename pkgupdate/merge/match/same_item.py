@@ -19,7 +19,7 @@ from contextlib import suppress
 from functools import lru_cache
 from ipaddress import ip_network
 from itertools import product
-from typing import Final, TypeAlias
+from typing import Final
 
 from pkgupdate.document.values import Typed, Value, key_text
 from pkgupdate.matching.engine import unambiguous_pairs
@@ -35,7 +35,7 @@ _ONE_WORD: Final = regex(r"[\w.^~*+<>=-]+")
 _WITH_VERSION: Final = "name with its version"
 _network = lru_cache(maxsize=1 << 13)(ip_network)  # lists of networks are compared pairwise
 
-Leaf: TypeAlias = tuple[int, str, Value]
+type Leaf = tuple[int, str, Value]
 """A scalar with its depth and innermost key. Outer keys are omitted: they may be renamed too."""
 
 

@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Collection, Hashable, Iterator, Mapping
 from itertools import product
-from typing import NamedTuple, TypeAlias
+from typing import NamedTuple
 
 from pkgupdate.document.values import Value, key_text
 from pkgupdate.field_paths import Path, Segment
@@ -19,7 +19,7 @@ from pkgupdate.merge.match.same_item import is_edit_of_same_value
 from pkgupdate.merge.match.similarity import similarity
 from pkgupdate.merge.slots import Slot, SlotSides, to_hashable
 
-_FieldPath: TypeAlias = tuple[str, ...]
+type _FieldPath = tuple[str, ...]
 """The field path of a list inside an item."""
 
 

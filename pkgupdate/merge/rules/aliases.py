@@ -12,7 +12,7 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Callable, Hashable, Iterable, Iterator
 from itertools import chain
-from typing import Final, NamedTuple, TypeAlias
+from typing import Final, NamedTuple
 
 from pkgupdate.document.document import Document
 from pkgupdate.document.nodes import Alias, Node
@@ -34,7 +34,7 @@ from pkgupdate.merge.rules.anchors import (
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.slots import Slot, to_hashable
 
-Merge: TypeAlias = "Callable[[Sides[Document | None]], list[Decision]]"
+type Merge = Callable[[Sides[Document | None]], list[Decision]]
 
 
 class _Expansion(NamedTuple):

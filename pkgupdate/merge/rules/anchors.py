@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Set
 from functools import cached_property
-from typing import Final, TypeAlias
+from typing import Final
 
 from pkgupdate.document.document import Document
 from pkgupdate.document.nodes import Alias, Collection, Entry, Mapping, Node, Sequence, key_data
@@ -24,7 +24,7 @@ from pkgupdate.field_paths import Path
 from pkgupdate.merge.match.item_names import item_names
 from pkgupdate.merge.slots import Slot, replace_aliases, value_with_alias_names
 
-Route: TypeAlias = "tuple[Value | None, ...]"
+type Route = tuple[Value | None, ...]
 """A path that is stable across versions: map keys and item names (None for an unnamed item)."""
 MERGE_KEY: Final = Typed("merge", "<<")
 

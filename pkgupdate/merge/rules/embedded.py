@@ -159,13 +159,13 @@ def _combine_json(texts: Sides[str], policy: Policy, merge_data: MergeData) -> C
         decisions = merge_data(Sides(*documents), policy)
         edits = [edit for decision in decisions for edit in decision.edits]
         intended = to_plain(expected_data_after_edits(documents.local, edits))
-    except (ValueError, DocumentError):
+    except ValueError, DocumentError:
         return None
     try:
         merged = apply_edits(documents.local, edits)
         _parse_json(merged)
         return _wrap_merged_string(_merge_trailing_newlines(merged, texts), Rule.JSON, decisions)
-    except (ValueError, DocumentError):
+    except ValueError, DocumentError:
         pass
     if any(_parse_json(d.text) != to_plain(d.data) for d in documents):
         return None  # to YAML, NaN and 1e400 are strings

@@ -20,7 +20,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 from itertools import chain
-from typing import NamedTuple, TypeAlias
+from typing import NamedTuple
 
 from pkgupdate.document.values import MISSING, MaybeValue, Value, key_text
 from pkgupdate.field_paths import Path, format_path
@@ -29,7 +29,7 @@ from pkgupdate.merge.rules.maps import has_user_defined_keys
 from pkgupdate.merge.sides import Sides
 from pkgupdate.schema import Schema
 
-_Fields: TypeAlias = Mapping[Value, Value]
+type _Fields = Mapping[Value, Value]
 
 
 class _Gain(NamedTuple):

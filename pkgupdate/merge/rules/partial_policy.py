@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from typing import NamedTuple, TypeAlias
+from typing import NamedTuple
 
 from pkgupdate.document.values import MISSING, MaybeValue, Missing, Value, key_text
 from pkgupdate.document.write.edits import FromData
@@ -27,7 +27,7 @@ class Withheld(NamedTuple):
     restriction: Restriction
 
 
-PartOf: TypeAlias = Callable[[Value], Sides[MaybeValue]]
+type PartOf = Callable[[Value], Sides[MaybeValue]]
 """Builds the three versions of a part, on which policy rules are evaluated."""
 
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 from functools import reduce
-from typing import TYPE_CHECKING, Final, NamedTuple, TypeAlias
+from typing import TYPE_CHECKING, Final, NamedTuple
 
 from pkgupdate import profiles
 from pkgupdate.document import nodes
@@ -41,9 +41,9 @@ _NAME: Final = regex(r"\$\{([^}]*)\}")
 
 _MAX_SPLITS: Final = 2000
 
-Supplied: TypeAlias = "Mapping[tuple[str, str], Mapping[str, str]]"
+type Supplied = Mapping[tuple[str, str], Mapping[str, str]]
 """The values of the setters that a step lacks, by a field's pattern and text."""
-_CommentedField: TypeAlias = "tuple[str, Path, tuple[int, ...]]"
+type _CommentedField = tuple[str, Path, tuple[int, ...]]
 """A pattern, its field, and the position of each entry that leads there."""
 _COMMENTED: Final[TextCache[list[_CommentedField]]] = TextCache()
 

@@ -12,7 +12,7 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace
 from functools import cached_property
-from typing import Final, Literal, NamedTuple, TypeAlias
+from typing import Final, Literal, NamedTuple
 
 from pkgupdate.document import nodes
 from pkgupdate.document.document import Document
@@ -61,7 +61,7 @@ from pkgupdate.secrets.encryption import is_encrypted
 SUBSTITUTED: Final = "setters substituted"
 _OVERRIDDEN: Final = "its setters have different local values"
 
-_Mode: TypeAlias = Literal["merged", "incoming", "placeholder"]
+type _Mode = Literal["merged", "incoming", "placeholder"]
 """Substitute all merged values, only those that differ from upstream's, or one placeholder."""
 
 
@@ -114,7 +114,7 @@ def reapply_setters(sides: SlotSides, runs: Sequence[Setters]) -> MaybeValue:
         return MISSING
     patterns = Sides(setter_pattern(original), setter_pattern(upstream), setter_pattern(local))
     pattern = patterns.local if patterns.upstream == patterns.original else patterns.upstream
-    parts = Sides(*map(extract_setter_values, patterns, sides.map(slot_value)))
+    parts = Sides(*map(extract_setter_values, patterns, sides.map(slot_value), strict=True))
     before = like = local.node.data
     if isinstance(before, str) and isinstance(upstream.node.data, Typed):
         like = upstream.node.data  # upstream made it a number or boolean

@@ -9,7 +9,7 @@ from dataclasses import dataclass
 from functools import partial
 from itertools import chain, dropwhile, pairwise, takewhile
 from string import punctuation, whitespace
-from typing import Final, Literal, NamedTuple, TypeAlias
+from typing import Final, Literal, NamedTuple
 
 from pkgupdate.document.alignment import Pairs, align, align_longest, align_unique
 from pkgupdate.merge.sides import Sides
@@ -24,7 +24,7 @@ _FIRST_WORD: Final = regex(r"\W*[\w.-]+")
 """Identifies an edited line that has no key."""
 _MAX_SLIDE: Final = 200
 """The most positions to score for one insertion; this bounds the work on repetitive text."""
-Placing: TypeAlias = Literal["block", "low", "high"]
+type Placing = Literal["block", "low", "high"]
 PLACINGS: Final[tuple[Placing, ...]] = ("block", "low", "high")
 
 
@@ -80,7 +80,7 @@ def _lines_matched_across_blocks(original: list[str], changed: list[str], pairs:
     If a side changes `timeout 60` and appends a block with `timeout 60`, the shortest diff is one
     insertion. The other side's edit of that line would then reach the new block.
     """
-    if not any(map(_has_new_parent, (original, changed), zip(*pairs, strict=True))):
+    if not any(map(_has_new_parent, (original, changed), zip(*pairs, strict=True), strict=False)):
         return set()
     old, new = _parent_lines(original), _parent_lines(changed)
     kept, before, after = dict(pairs), Counter(original), Counter(changed)

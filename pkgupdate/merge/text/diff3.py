@@ -12,7 +12,7 @@ import json
 from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from itertools import chain, islice
-from typing import TYPE_CHECKING, Final, Literal, NamedTuple, TypeAlias
+from typing import TYPE_CHECKING, Final, Literal, NamedTuple
 
 from pkgupdate.document.template_tags import count_closed_and_open_blocks
 from pkgupdate.document.values import MISSING, Missing
@@ -38,8 +38,8 @@ from pkgupdate.util.regex import regex
 if TYPE_CHECKING:
     from pkgupdate.merge.text.additions import TextAdditions
 
-MarkerStyle: TypeAlias = Literal["merge", "diff3", "zdiff3"]
-_Balance: TypeAlias = Callable[[Iterable[str]], Counter[str]]
+type MarkerStyle = Literal["merge", "diff3", "zdiff3"]
+type _Balance = Callable[[Iterable[str]], Counter[str]]
 """Counts what some lines open, minus what they close."""
 
 _LABELS = Sides("original", "upstream", "local")
@@ -217,7 +217,7 @@ def _is_json(text: str) -> bool:
         return False
     try:
         json.loads(text)
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         return False
     return True
 

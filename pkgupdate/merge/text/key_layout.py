@@ -136,7 +136,8 @@ def _skip_local_additions(local: list[Statement], start: int, known: set[int]) -
 
 def _key_of_each_statement(statements: list[Statement]) -> list[Name]:
     """Return, for each statement, the key or header that it is or is directly above."""
-    found, owner = [], Name()
+    found = []
+    owner: Name = ()
     for statement in reversed(statements):
         owner = () if statement.is_blank else statement.path or owner
         found.append(owner)

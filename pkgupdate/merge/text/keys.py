@@ -6,7 +6,7 @@ import json
 from collections import defaultdict
 from collections.abc import Callable, Iterator
 from contextlib import suppress
-from typing import NamedTuple, TypeAlias
+from typing import NamedTuple
 
 from pkgupdate.document.config_files.parse import ConfigFile, format_value, parse_config
 from pkgupdate.document.config_files.statements import Name, Statement
@@ -28,8 +28,8 @@ from pkgupdate.util.lines import detect_newline
 from pkgupdate.util.regex import regex
 
 _VARIABLE = regex(r"\$\{?(\w+)")
-JudgeKey: TypeAlias = Callable[[Outcome, Name, Sides[MaybeValue]], Verdict]
-MergeData: TypeAlias = "Callable[[Sides[Document | None], Policy], list[Decision]]"
+type JudgeKey = Callable[[Outcome, Name, Sides[MaybeValue]], Verdict]
+type MergeData = Callable[[Sides[Document | None], Policy], list[Decision]]
 """Merges three documents without a schema. Local is never None."""
 
 

@@ -175,7 +175,7 @@ def evaluate(expression: Any, event: Event) -> Answer:
     tokens = _TOKEN.findall(text)[::-1]
     try:
         answer = _any_of(tokens, event)
-    except (IndexError, RecursionError):
+    except IndexError, RecursionError:
         return Answer.MAYBE
     return Answer.MAYBE if tokens else answer
 

@@ -10,7 +10,7 @@ jobs:
     runs-on: ubuntu-latest
     steps:
       - uses: actions/setup-python@ece7cb06caefa5fff74198d8649806c4678c61a1 # v6.3.0
-        with: {python-version: "3.13"}
+        with: {python-version: "3.14"}
 %{program_steps}
       - run: pip install --quiet "%{requirement}"
       # The bot pushes with the stored token, so everything is installed before this step.

@@ -109,7 +109,7 @@ def scan_for_copies(folder: Path) -> ScanReport:
     def read(path: str) -> str:
         try:  # the "content" of a link is its target, so none is followed
             return (decode(disk.read(path)) or "").removeprefix("\ufeff")
-        except (OSError, PkgUpdateError):
+        except OSError, PkgUpdateError:
             return ""
 
     def first_commits(files: Set[str]) -> Mapping[str, tuple[str, str]]:

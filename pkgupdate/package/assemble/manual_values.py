@@ -43,7 +43,7 @@ def value_source_text(text: str, decision: Decision, value: MaybeValue) -> str:
             return ""
         written = _text_after_key(slot) if slot.node.data == value else _fields_text(slot, value)
         return written if Document(written).data == value else ""
-    except (DocumentError, SpliceError):
+    except DocumentError, SpliceError:
         return ""
 
 

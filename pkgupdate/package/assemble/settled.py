@@ -50,7 +50,7 @@ class SettledDocuments:
 
     def abridge_versions(self, texts: Sides[str]) -> Sides[str]:
         """Abridge the three versions of the file."""
-        return Sides(*map(_abridge, texts, self._by_side))
+        return Sides(*map(_abridge, texts, self._by_side, strict=True))
 
     def abridge_local(self, document: str) -> str:
         """Abridge a document of the local file."""

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import posixpath
 from collections.abc import Collection, Iterator, Mapping, Set
-from typing import Any, Final, NamedTuple, TypeAlias
+from typing import Any, Final, NamedTuple
 
 from pkgupdate.field_paths import format_path
 from pkgupdate.merge.decisions import Place
@@ -15,7 +15,7 @@ from pkgupdate.references.index import ReferenceIndex
 from pkgupdate.util.file_names import CHART_FILE
 from pkgupdate.util.regex import regex
 
-Keys: TypeAlias = tuple[str, ...]
+type Keys = tuple[str, ...]
 _USE: Final = regex(r"\.Values((?:\.\w+)+)")
 _KEY_TEST: Final = regex(r'\bhasKey\s+\$?\w*\.Values((?:\.\w+)+)\s+"([^"]+)"')
 _DEFAULTS: Final = "values.yaml"

@@ -9,7 +9,7 @@ import re
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence, Set
 from itertools import chain, islice, product
-from typing import Any, Final, TypeAlias
+from typing import Any, Final
 
 from pkgupdate import profiles
 from pkgupdate.document.stream import Part
@@ -26,7 +26,7 @@ MAX_PERMISSIONS: Final = 20_000
 MAX_CONDITIONAL: Final = 300
 """Above this number, assume that a conditional permission is granted: comparing is quadratic."""
 
-_Permission: TypeAlias = tuple[str, ...]
+type _Permission = tuple[str, ...]
 """One item of each field of a rule, such as a verb and a resource."""
 
 
@@ -128,7 +128,7 @@ def _allows_permission(granted: Set[_Permission], permission: _Permission) -> bo
         return False
     if len(granted) > MAX_CONDITIONAL:
         return True
-    return any(all(map(_includes_permission, other, permission)) for other in granted)
+    return any(all(map(_includes_permission, other, permission, strict=False)) for other in granted)
 
 
 def _includes_permission(other: str, part: str) -> bool:

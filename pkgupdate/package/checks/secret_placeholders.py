@@ -14,7 +14,7 @@ from __future__ import annotations
 import posixpath
 from collections.abc import Iterator, Mapping
 from difflib import SequenceMatcher
-from typing import Any, Final, TypeAlias
+from typing import Any, Final
 
 from pkgupdate.document.values import parse_plain_scalar
 from pkgupdate.merge.decisions import Place
@@ -34,7 +34,7 @@ MIN_SIMILARITY: Final = 0.75
 _MAX_COMPARED: Final = 200
 """A longer value has to be equal, since the comparison takes quadratic time."""
 _GENERATOR: Final = "secretGenerator"
-_Values: TypeAlias = Mapping[str, str]
+type _Values = Mapping[str, str]
 
 
 def placeholders_in_secrets(ctx: CheckContext) -> Iterator[Finding]:

@@ -6,7 +6,7 @@ from collections import Counter
 from collections.abc import Iterable, Iterator
 from contextlib import suppress
 from re import Match
-from typing import Final, NamedTuple, TypeAlias
+from typing import Final, NamedTuple
 
 from pkgupdate.document.merge_comment import is_fetched_copy
 from pkgupdate.errors import DocumentError
@@ -26,7 +26,7 @@ _TEMPLATE_TOKEN: Final = regex(
 )
 _TEMPLATES: Final = (".yaml", ".yml", ".tpl", ".tmpl", ".gotmpl", "NOTES.txt")
 
-_Branches: TypeAlias = dict[int, int]
+type _Branches = dict[int, int]
 """For the offset of each open template action, the offset of its current branch."""
 
 

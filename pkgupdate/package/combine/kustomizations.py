@@ -10,7 +10,7 @@ from __future__ import annotations
 import posixpath
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Mapping, Sequence, Set
-from typing import NamedTuple, TypeAlias
+from typing import NamedTuple
 
 from pkgupdate.document import nodes
 from pkgupdate.document.document import Document
@@ -29,9 +29,9 @@ from pkgupdate.package.model.file_types import is_kustomization
 from pkgupdate.package.model.sources import PackageVersion, new_path, old_path
 from pkgupdate.references.files import NamedFile, find_file_references, relative_path
 
-_Entry: TypeAlias = tuple[Path, str]
+type _Entry = tuple[Path, str]
 """A field and the path that it references."""
-RenamedEntries: TypeAlias = dict[tuple[str, Path, str], str]
+type RenamedEntries = dict[tuple[str, Path, str], str]
 """New texts of entries that only upstream changed, by kustomization, field and text."""
 
 

@@ -85,7 +85,7 @@ def follow_respellings(unit: Unit, matched: Matched, policy: Policy) -> Respelle
     if not follower.decisions or (is_unedited and is_applied):
         return None
     respelled = (version.document for version in follower.versions)
-    return Respelled(Sides(*map(_with_document, unit, respelled)), follower.decisions)
+    return Respelled(Sides(*map(_with_document, unit, respelled, strict=True)), follower.decisions)
 
 
 def _may_need_respelling(unit: Unit, policy: Policy) -> bool:

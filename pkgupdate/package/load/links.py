@@ -51,7 +51,7 @@ def keep_links_inside(sides: Sides[Tree]) -> tuple[Sides[Tree], list[Decision]]:
         note = f"this link to {target} leads out of the package; --allow-outside-links makes it"
         decisions.append(verdict.decision(note=note))
     hidden = Sides(incoming | never_created, incoming, incoming)
-    return Sides(*map(_exclude_paths, sides, hidden)), decisions
+    return Sides(*map(_exclude_paths, sides, hidden, strict=True)), decisions
 
 
 def without_uncreated_links(fetched: Tree, local: Tree) -> Tree:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 from itertools import product
-from typing import Literal, TypeAlias
+from typing import Literal
 
 from pkgupdate.document.values import MaybeValue, Value
 from pkgupdate.errors import DocumentError
@@ -15,7 +15,7 @@ from pkgupdate.package.load.resource import Resource
 from pkgupdate.package.model.identity import Identity, parse_identity
 from pkgupdate.schema.lists import is_list, resources_in
 
-_Sign: TypeAlias = Literal["", "+", "~"]
+type _Sign = Literal["", "+", "~"]
 
 
 def target_paths_in_list(

@@ -6,7 +6,7 @@ They are derived from the Kptfile, so they do not keep a resource that upstream 
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence, Set
-from typing import TYPE_CHECKING, Any, Final, TypeAlias
+from typing import TYPE_CHECKING, Any, Final
 
 from pkgupdate import profiles
 from pkgupdate.document.kubernetes_values import kubernetes_data
@@ -18,9 +18,9 @@ from pkgupdate.references.fields import value_at_path
 if TYPE_CHECKING:
     from pkgupdate.kptfile.steps import PipelineStep
 
-Edits: TypeAlias = Set[tuple[str, str, str]]
+type Edits = Set[tuple[str, str, str]]
 """The entries that functions write: the key of the enclosing map (or `ANY`), a key and a value."""
-EditsIn: TypeAlias = Callable[[str, Sequence[MaybeValue]], Edits]
+type EditsIn = Callable[[str, Sequence[MaybeValue]], Edits]
 """`pipeline_edits` for one version of a package."""
 ANY: Final = "*"
 

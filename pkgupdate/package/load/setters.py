@@ -429,7 +429,7 @@ class PackageSetters:
                     return self._merge_moved_setters(moved)
                 if is_inline:
                     return _build_setters(inline, _inline_config(merged))
-            configs = Sides(*map(_referenced_configs, self._sources, steps))
+            configs = Sides(*map(_referenced_configs, self._sources, steps, strict=True))
             if configs.local and (file := _setters_file(self._sources.local, kptfile)):
                 self._files[directory] = file
             return self._merge_file_setters(configs)

@@ -7,7 +7,6 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Mapping, Set
 from contextlib import suppress
-from typing import TypeAlias
 
 from pkgupdate.document.values import Value
 from pkgupdate.errors import DocumentError
@@ -20,7 +19,7 @@ from pkgupdate.package.model.identity import Identity
 from pkgupdate.package.similarity import common_strings
 from pkgupdate.references.mentions import mentions_name
 
-_Users: TypeAlias = Mapping[tuple[str, Identity], Resource]
+type _Users = Mapping[tuple[str, Identity], Resource]
 """The resources that use a name, by directory and identity."""
 
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from itertools import product
-from typing import Final, NamedTuple, TypeAlias
+from typing import Final, NamedTuple
 
 from pkgupdate.matching.engine import Evidence, Pass
 from pkgupdate.matching.thresholds import MAX_RENAME_PAIRS
@@ -32,9 +32,9 @@ from pkgupdate.package.match.surroundings import Finder, group_resources
 from pkgupdate.package.model.identity import Identity
 from pkgupdate.package.model.sources import PackageVersion, PackageVersions
 
-Unit: TypeAlias = "Sides[Resource | None]"
+type Unit = Sides[Resource | None]
 """The three versions of one resource."""
-_SettersOf: TypeAlias = Callable[[str], Sequence[Setters]]
+type _SettersOf = Callable[[str], Sequence[Setters]]
 _NO_PATHS: Final[Sides[Mapping[str, str]]] = Sides({}, {}, {})
 _NONE_RENAMED: Final = Sides(NO_RENAMES, NO_RENAMES, NO_RENAMES)
 # These two search the local files that upstream did not touch.

@@ -256,7 +256,7 @@ def align_subpackages(
                 note = f"upstream moved it to {paths.upstream}, the local one is in {paths.local}"
             decisions.append(verdict.decision(new_path=end if is_followed else "", note=note))
     if any(renamed):
-        trees = Sides(*map(RenamedTree, trees, renamed))
+        trees = Sides(*map(RenamedTree, trees, renamed, strict=True))
     return trees, renamed, guesses, decisions
 
 

@@ -10,7 +10,7 @@ from collections.abc import Callable, Hashable, Iterable, Iterator, Mapping, Set
 from dataclasses import replace
 from functools import partial
 from glob import escape
-from typing import Final, TypeAlias
+from typing import Final
 
 from pkgupdate.document.encoding import decode
 from pkgupdate.document.stream import Stream
@@ -57,7 +57,9 @@ def find_renamed_subpackages(trees: Sides[Tree]) -> dict[Sides[str], MatchedBy |
             guess = describe_heuristic_match(theirs, old, UPSTREAM) or describe_heuristic_match(
                 ours, old, LOCAL
             )
-            carries_edits = guess and len({*map(_directory_contents, trees, places)}) == len(trees)
+            carries_edits = guess and len(
+                {*map(_directory_contents, trees, places, strict=False)}
+            ) == len(trees)
             found[places] = guess if carries_edits else None
     return found
 
@@ -148,7 +150,7 @@ class PackageMatcher(Matcher[str]):
         self.original, self.tree = original, tree
 
 
-_Features: TypeAlias = Mapping[str, set[Hashable]]
+type _Features = Mapping[str, set[Hashable]]
 
 
 def _match_by_shared_features(

@@ -7,7 +7,7 @@ from collections.abc import Callable, Hashable, Iterable, Iterator, Mapping, Seq
 from functools import cached_property
 from itertools import chain
 from posixpath import commonpath
-from typing import Protocol, TypeAlias
+from typing import Protocol
 
 from pkgupdate import profiles
 from pkgupdate.matching.thresholds import MAJORITY, MAX_CANDIDATES
@@ -18,7 +18,7 @@ from pkgupdate.package.model.identity import Identity
 from pkgupdate.package.model.sources import is_below
 from pkgupdate.references.mentions import index_by_token
 
-_Index: TypeAlias = Mapping[Hashable, list[Resource]]
+type _Index = Mapping[Hashable, list[Resource]]
 
 
 class Finder(Protocol):

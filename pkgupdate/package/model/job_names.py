@@ -11,7 +11,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 from itertools import product
 from os.path import commonprefix
-from typing import Final, Protocol, TypeVar
+from typing import Final, Protocol
 
 from pkgupdate.util.regex import regex
 
@@ -28,14 +28,11 @@ class _Resource(Protocol):
         """The group, kind, namespace and name."""
 
 
-_R = TypeVar("_R", bound=_Resource)
-
-
-def match_renamed_jobs(removed: Iterable[_R], added: Iterable[_R]) -> list[tuple[_R, _R]]:
+def match_renamed_jobs[R: _Resource](removed: Iterable[R], added: Iterable[R]) -> list[tuple[R, R]]:
     """Pair each removed Job with its next run. The names with the longest common start go first."""
     jobs = product(filter(_is_job, removed), filter(_is_job, added))
     candidates = [pair for pair in jobs if is_next_run(*pair)]
-    matches: dict[_R, _R] = {}
+    matches: dict[R, R] = {}
     for old, new in sorted(candidates, key=_length_of_common_start, reverse=True):
         if old not in matches and new not in matches.values():
             matches[old] = new
@@ -54,7 +51,7 @@ def is_next_run(old: _Resource, new: _Resource) -> bool:
     new_start, *new_words = new_name.split("-")
     if old.file != new.file or old_start != new_start or len(old_words) != len(new_words):
         return False
-    return all(map(_may_have_same_source, old_words, new_words))
+    return all(map(_may_have_same_source, old_words, new_words, strict=False))
 
 
 def _may_have_same_source(old: str, new: str) -> bool:

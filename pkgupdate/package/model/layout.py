@@ -9,7 +9,6 @@ from __future__ import annotations
 import posixpath
 from collections import defaultdict
 from collections.abc import Callable, Mapping, Sequence, Set
-from typing import TypeAlias
 
 from pkgupdate import profiles
 from pkgupdate.package.model.file_types import is_kustomization
@@ -20,7 +19,7 @@ from pkgupdate.references.fields import evaluate_condition
 from pkgupdate.references.index import Manifest, ReferenceIndex
 from pkgupdate.util.file_names import MANIFEST_SUFFIXES
 
-Users: TypeAlias = Mapping[str, Set[str]]
+type Users = Mapping[str, Set[str]]
 """The files of a package, from its root, that each kustomization outside it includes."""
 
 

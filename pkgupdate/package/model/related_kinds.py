@@ -17,14 +17,12 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from functools import cache
-from typing import TypeAlias, TypeVar
 
 from pkgupdate import profiles
 from pkgupdate.references.fields import field_values
 from pkgupdate.references.index import Manifest
 
-T = TypeVar("T")
-_Keys: TypeAlias = Callable[[Manifest], Iterable[str]]
+type _Keys = Callable[[Manifest], Iterable[str]]
 """Returns the values of which a resource and its successor must share one."""
 
 
@@ -39,7 +37,7 @@ def may_replace(old: Manifest, new: Manifest) -> bool:
     return any(replacements([old], [new], lambda manifest: manifest))
 
 
-def replacements(
+def replacements[T](
     removed: Iterable[T], added: Iterable[T], manifest_of: Callable[[T], Manifest]
 ) -> Iterator[tuple[T, T]]:
     """Yield each added resource after a removed one that it replaces. Both are of one side."""

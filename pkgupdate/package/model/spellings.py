@@ -12,7 +12,7 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Hashable, Iterator, Sequence, Set
 from functools import cache
-from typing import Final, NamedTuple, TypeAlias
+from typing import Final, NamedTuple
 
 from pkgupdate import profiles
 from pkgupdate.document import nodes
@@ -32,7 +32,7 @@ from pkgupdate.document.write.edits import (
 from pkgupdate.errors import DocumentError
 from pkgupdate.references.patch_entries import patch_source
 
-EntryKey: TypeAlias = Hashable
+type EntryKey = Hashable
 _PLACEHOLDER: Final = "placeholder"
 
 

@@ -6,7 +6,7 @@ from collections.abc import Callable, Collection, Mapping, Sequence
 from dataclasses import replace
 from functools import cache, partial
 from pathlib import Path
-from typing import TYPE_CHECKING, NamedTuple, TypeAlias
+from typing import TYPE_CHECKING, NamedTuple
 
 from pkgupdate.builds.deployers.search import (
     Users,
@@ -68,7 +68,7 @@ class PlannedFiles(NamedTuple):
         return owner.including(change.path for change in self.changes)
 
 
-CheckBuilds: TypeAlias = Callable[[PlannedFiles], "BuildReport | None"]
+type CheckBuilds = Callable[[PlannedFiles], BuildReport | None]
 """Builds and searches what uses a package, and returns None if nothing does."""
 
 

@@ -44,7 +44,7 @@ def _shipped_ages(upstream: Upstream, lock: LockSection) -> list[int | None]:
             continue
         try:
             policy = parse_policy(upstream.read_one(upstream.content_id(commit, path)), name)
-        except (DocumentError, PolicyError):  # nothing was copied from a file that cannot be read
+        except DocumentError, PolicyError:  # nothing was copied from a file that cannot be read
             continue
         ages.append(policy.values.get("minimum_release_age"))
     return ages

@@ -63,7 +63,7 @@ def _lenient_settings(tree: Tree) -> list[tuple[str, Any]]:
     name = _policy_name(tree)
     try:
         return lenient_settings(tree.read(name), name) if name else []
-    except (DocumentError, PolicyError):  # nothing was copied from a file that cannot be read
+    except DocumentError, PolicyError:  # nothing was copied from a file that cannot be read
         return []
 
 
@@ -81,7 +81,7 @@ def _withheld_by_upstream_protections(
         return
     try:
         targets = parse_policy(original.read(name), name).protected
-    except (DocumentError, PolicyError):
+    except DocumentError, PolicyError:
         return
     for target in targets:
         covered = (d for d in withheld if target.names(d.resource, d.file))

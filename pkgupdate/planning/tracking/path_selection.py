@@ -48,7 +48,7 @@ def parse_selection(text: str) -> PathSelection:
     """Read that annotation. Raises PackageError `kptfile-broken`."""
     try:
         fields = json.loads(text)
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         fields = None
     if isinstance(fields, dict) and fields.get("version") == _FORMAT:
         root, include, exclude = fields.get("root"), fields.get("include"), fields.get("exclude")

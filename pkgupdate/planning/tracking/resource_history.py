@@ -71,7 +71,7 @@ class ResourceHistory:
             if trace.uncertainty == SHALLOW and self._repository.deepen():
                 self._trace.cache_clear()
                 trace = self._trace(resource, NOW, owner)
-        except (PkgUpdateError, OSError):
+        except PkgUpdateError, OSError:
             return Trace((resource.file,), uncertainty="Git cannot read the history")
         return trace
 

@@ -18,7 +18,7 @@ from collections import Counter, defaultdict
 from collections.abc import Iterable, Iterator, Sequence
 from functools import cached_property
 from itertools import chain
-from typing import Final, NamedTuple, TypeAlias
+from typing import Final, NamedTuple
 
 from pkgupdate import profiles
 from pkgupdate.document.values import from_plain
@@ -43,7 +43,7 @@ _ADMIN_ROLE: Final = "a binding to an admin role"
 _UNKNOWN_ROLE: Final = "a binding to a role that the package does not define"
 _UNKNOWN_ACCOUNT: Final = "an account that the package does not define"
 
-_Predecessors: TypeAlias = tuple[Subject, ...]
+type _Predecessors = tuple[Subject, ...]
 """The earlier subjects whose access passes to one later subject."""
 
 
