@@ -46,7 +46,7 @@ class ThreeSides:
         self._output = output
         given = Sides(original, upstream, local)
         here = given.map(
-            lambda path: path if path and path.exists() and not _is_null_path(path) else None
+            lambda path: path if path and _exists(path) and not _is_null_path(path) else None
         )
         self.notes = [
             NamedNote(Note.MISSING_SIDE, f"{path} does not exist and is treated as empty")
@@ -90,7 +90,7 @@ class ThreeSides:
             return
         target = Path(self._output)
         if not self.are_folders:
-            write_file(target.resolve(), self._merged_file(merged))
+            write_file(target.resolve(strict=_exists(target)), self._merged_file(merged))
             return
         from pkgupdate.journal.journal import apply_changes
 
@@ -140,6 +140,15 @@ class ThreeSides:
             before = read_file_state(target, path)
             if before != after:
                 yield FileChange(path, before, after)
+
+
+def _exists(path: Path) -> bool:
+    """`Path.exists` is also false without permission. That side would count as deleted."""
+    try:
+        path.stat()
+    except FileNotFoundError, NotADirectoryError:
+        return False
+    return True
 
 
 def _is_null_path(path: Path) -> bool:

@@ -131,6 +131,18 @@ def test_merge_command_works_as_a_custom_merge_driver(
     assert "ours:1" in merged and "theirs:1" in merged and "<<<" not in merged
 
 
+@pytest.mark.parametrize("option", ["--original", "--upstream", "--local", "--output"])
+def test_a_path_that_cannot_be_reached_is_not_taken_for_an_absent_file(
+    run: Run, sides: list[str], tmp_path: Path, option: str
+) -> None:
+    loop, local = tmp_path / "loop", tmp_path / "l.yaml"
+    loop.symlink_to("loop")  # unlike a folder without permission, this also stops root
+    outcome = run("merge", *sides, f"--output={local}", f"{option}={loop}")
+    assert outcome.code == 3
+    assert "symbolic links" in outcome.err
+    assert (local.read_text(), loop.is_symlink()) == (LOCAL, True)
+
+
 def test_dev_null_is_an_absent_file(run: Run, sides: list[str], tmp_path: Path) -> None:
     (tmp_path / "l.yaml").write_text(ORIGINAL)
     outcome = run(
