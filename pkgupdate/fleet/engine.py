@@ -212,8 +212,10 @@ def _start_local_pool(
 ) -> tuple[Executor, Callable[[], int]]:
     # Use a pipe: a worker killed while writing to a queue would never release its lock.
     events, sender = multiprocessing.Pipe(duplex=False)
+    # A fork server, Linux's default, would give workers its own environment and signal mask.
+    context = multiprocessing.get_context("fork" if sys.platform == "linux" else None)
     executor = ProcessPoolExecutor(
-        workers, initializer=_init_worker, initargs=(sender if listener else None,)
+        workers, context, initializer=_init_worker, initargs=(sender if listener else None,)
     )
     signal.pthread_sigmask(signal.SIG_BLOCK, _STOP_SIGNALS)  # until workers install their handlers
     try:
