@@ -31,6 +31,7 @@ from typing import Final, NamedTuple
 from pkgupdate.adoption.features import Features, Key, is_manifest
 from pkgupdate.adoption.scoring import Documents
 from pkgupdate.package.model.file_types import is_kustomization
+from pkgupdate.util.prefixes import common_prefix_length
 
 MIN_COPIED_SHARE: Final = 0.25
 """A file with another name counts as copied if the copy has this share of its lines."""
@@ -139,7 +140,7 @@ def _shared_folders(name: str, match: _Match) -> int:
     if bare_file_name(name) != bare_file_name(match.local.file) or not match.explains_most_lines:
         return 0
     innermost_first = [path.split("/")[-2::-1] for path in (name, match.local.file)]
-    return len(posixpath.commonprefix(innermost_first))
+    return common_prefix_length(innermost_first)
 
 
 def _is_plain_beside_template(ours: _LocalDocument, name: str, theirs: Features) -> bool:

@@ -7,7 +7,6 @@ import re
 from collections.abc import Callable, Iterator
 from functools import cmp_to_key
 from math import isfinite
-from os.path import commonprefix
 from typing import Any, Final
 
 import yaml
@@ -16,6 +15,7 @@ from pkgupdate.document.document import Document
 from pkgupdate.document.kubernetes_values import kubernetes_data, plain_key
 from pkgupdate.document.values import Typed, Value, parse_plain_scalar
 from pkgupdate.functions.failures import Unsupported
+from pkgupdate.util.prefixes import common_prefix_length
 from pkgupdate.util.regex import regex
 
 _JSON_TOKEN: Final = regex(r'"(?:\\.|[^"\\])*"|\[\s*\]|\{\s*\}|[][{},:]|[^][{},:\s]+')
@@ -150,7 +150,7 @@ def _scalar_event(value: Any, *, was_plain: bool) -> yaml.ScalarEvent:
 
 def _compare_keys(one: str, other: str) -> int:
     """Order keys as Go's YAML library does: letters last, and numbers by value."""
-    common = commonprefix([one, other])  # noqa: RUF071 (these are not paths)
+    common = one[: common_prefix_length([one, other])]
     digits_start = len(common.rstrip("0123456789"))
 
     def rank(key: str) -> tuple[bool, int, int, str]:

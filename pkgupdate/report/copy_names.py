@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-import posixpath
 from collections.abc import Iterable, Sequence
 
 from pkgupdate.report.markup import inline_code
 from pkgupdate.util.listing import abbreviate_names
+from pkgupdate.util.prefixes import common_prefix_length
 
 
 class CopyNames:
@@ -15,8 +15,8 @@ class CopyNames:
     def __init__(self, addresses: Sequence[str]) -> None:
         paths = [address.split("/") for address in addresses]
         shortest = min(map(len, paths))
-        start = min(len(posixpath.commonprefix(paths)), shortest - 1)
-        end = min(len(posixpath.commonprefix([p[::-1] for p in paths])), shortest - start - 1)
+        start = min(common_prefix_length(paths), shortest - 1)
+        end = min(common_prefix_length(path[::-1] for path in paths), shortest - start - 1)
         self._names = {"/".join(path): "/".join(path[start : len(path) - end]) for path in paths}
         self._pattern = "/".join([*paths[0][:start], "*", *paths[0][len(paths[0]) - end :]])
 

@@ -25,10 +25,10 @@ from __future__ import annotations
 import re
 from collections.abc import Callable, Hashable, Iterator, Sequence
 from functools import cached_property, partial
-from os.path import commonprefix
 from typing import Final, NamedTuple
 
 from pkgupdate.sources.masking import PLACEHOLDER
+from pkgupdate.util.prefixes import common_prefix_length
 
 _PEM: Final = r"-----BEGIN [A-Z ]+-----[^-]+-----END [A-Z ]+-----"
 SALTED_HASH: Final = r"\$(?:2[abxy]|[156y]|apr1|argon2\w+|scrypt|pbkdf2[\w-]*)\$[\w./$+=,-]+"
@@ -85,7 +85,7 @@ def _common_prefix_and_suffix(one: str, other: str, separator: str) -> tuple[int
     """Measure the fixed text at both ends of two strings, cut at a separator."""
 
     def common_prefix(a: str, b: str) -> str:
-        match = re.match(f"(?s).*{separator}", commonprefix([a, b]))  # noqa: RUF071
+        match = re.match(f"(?s).*{separator}", a[: common_prefix_length([a, b])])
         return match[0] if match else ""
 
     head = common_prefix(one, other)

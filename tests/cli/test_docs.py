@@ -5,6 +5,7 @@ from pathlib import Path
 
 from pkgupdate.settings.policy_file import read_policy_file
 from pkgupdate.settings.table import SETTINGS
+from tests.support.extras import needs_cel
 
 ROOT = Path(__file__).parents[2]
 
@@ -13,6 +14,7 @@ def blocks(document: str, language: str) -> list[str]:
     return re.findall(rf"```{language}\n(.*?)```", (ROOT / document).read_text(), re.DOTALL)
 
 
+@needs_cel
 def test_documented_policy_example_is_valid(tmp_path: Path) -> None:
     text, rules = blocks("docs/policy.md", "yaml")
     (tmp_path / "pkgupdate.yaml").write_text(text + rules)

@@ -11,6 +11,7 @@ from pkgupdate.functions.rendering import render
 from pkgupdate.functions.stale_output import StaleFields, added_resources
 from pkgupdate.functions.trial import Trial
 from tests.support.command_fixtures import fork, isolated_home, run
+from tests.support.extras import needs_cel
 from tests.support.function_runs import (
     LABEL_STEP,
     kptfile_with,
@@ -71,6 +72,7 @@ def test_a_new_resource_of_such_a_copy_is_rendered_or_reported(fork, flags):
     assert ("k0: set" in fork.read("new.yaml")) == bool(flags)
 
 
+@needs_cel
 @pytest.mark.parametrize(("name", "changed"), [("k0", set()), ("r0", {"k0.yaml", "r0.yaml"})])
 def test_a_step_gets_its_own_config_but_its_condition_does_not(name, changed):
     files, _ = annotating_package(1, 1, when=f"resources.exists(r, r.metadata.name == '{name}')")

@@ -17,6 +17,7 @@ from pkgupdate.kptfile import functions, validation
 from pkgupdate.package.tree import MemoryTree
 from pkgupdate.settings.config import load_config
 from tests.support.conda_programs import program
+from tests.support.extras import needs_cel
 from tests.support.installed_kpt import is_beta_56, needs_kpt
 
 LABEL = {"image": "set-labels:v0.2.0", "configMap": {"a": "b"}}
@@ -332,6 +333,7 @@ def test_a_new_field_of_the_kptfile_leaves_every_step_to_kpt():
     assert caught.value.code == "function-unknown" and "'hooks'" in caught.value.why
 
 
+@needs_cel
 @pytest.mark.parametrize(
     ("condition", "runs"),
     [

@@ -1,7 +1,6 @@
 """Upstream's script cannot redirect the next update, and sees nothing of the user's machine."""
 
 import sys
-from importlib.util import find_spec
 from types import SimpleNamespace
 
 import pytest
@@ -10,11 +9,10 @@ from pkgupdate.functions import starlark, starlark_process
 from pkgupdate.functions.failures import Unsupported
 from pkgupdate.functions.starlark_modules import module_functions
 from pkgupdate.functions.starlark_source import runnable_source
+from tests.support.extras import needs_starlark
 from tests.support.function_runs import kptfile_with, krm_resource, render_error, rendered_files
 
-needs_interpreter = pytest.mark.skipif(
-    not find_spec("starlark_go"), reason="the extra `starlark` is missing"
-)
+needs_interpreter = needs_starlark
 GIT = {"repo": "https://example.com/shop", "directory": "/", "ref": "v1"}
 LOCK = {"type": "git", "git": GIT | {"commit": "a" * 40}}
 NAMES = 'kptfile, web = ctx.resource_list["items"]\n'

@@ -4,7 +4,6 @@ import json
 import random
 import subprocess
 import sys
-from importlib.util import find_spec
 from pathlib import Path
 
 import pytest
@@ -21,11 +20,12 @@ from pkgupdate.kptfile.steps import PipelineStep
 from pkgupdate.package.tree import MemoryTree
 from pkgupdate.planning.trees import changed_tree
 from tests.support import conda_programs
+from tests.support.extras import needs_starlark
 from tests.support.upstream_repo import config_map, kptfile
 
 pytestmark = [
     pytest.mark.usefixtures("processes"),
-    pytest.mark.skipif(not find_spec("starlark_go"), reason="the extra `starlark` is missing"),
+    needs_starlark,
 ]
 
 BUILT_IN = RenderSettings(built_in_only=True)

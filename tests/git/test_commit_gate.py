@@ -19,6 +19,7 @@ from pkgupdate.verdict.notes import NamedNote, Note
 from pkgupdate.verdict.rules import VerdictRules
 from tests.git.git_repository import Repository
 from tests.support.conda_programs import program
+from tests.support.extras import needs_starlark
 from tests.support.forks import POLICY, config_map
 from tests.support.reports import report_of
 
@@ -156,7 +157,10 @@ ROUTES = {
 }
 
 
-@pytest.mark.parametrize("route", ROUTES)
+@pytest.mark.parametrize(
+    "route",
+    [pytest.param(name, marks=needs_starlark) if name == "eval" else name for name in ROUTES],
+)
 def test_no_route_commits_or_shows_a_private_value_until_it_is_waived(team, route):
     refused = ROUTES[route](team)
 

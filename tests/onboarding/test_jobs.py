@@ -17,6 +17,7 @@ from pkgupdate.onboarding.hosting import find_default_branch
 from pkgupdate.onboarding.job_templates import PROGRAMS
 from pkgupdate.onboarding.jobs import plan_jobs
 from tests.support.example import git
+from tests.support.extras import needs_starlark
 
 REQUIREMENT = "pkgupdate[rules] @ git+https://git.example.com/p.git@v1#subdirectory=a&b=%20"
 OWN_JOB = "lint:\n  script: [make]\n"
@@ -128,6 +129,7 @@ def test_all_is_pinned_and_installed_before_the_token_is_stored(tmp_path, host):
     assert ("https://github.com/azure/" in str(actions)) == (host == "gitea")
 
 
+@needs_starlark
 def test_the_extra_locked_pins_every_dependency():
     project = tomllib.loads((Path(__file__).parents[2] / "pyproject.toml").read_text())["project"]
     extras = project["optional-dependencies"]

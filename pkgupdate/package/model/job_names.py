@@ -10,9 +10,9 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 from itertools import product
-from os.path import commonprefix
 from typing import Final, Protocol
 
+from pkgupdate.util.prefixes import common_prefix_length
 from pkgupdate.util.regex import regex
 
 _VERSION: Final = regex(r"[-.]v?\d+(?:[-.]\d+)*(?=-|$)")
@@ -66,4 +66,4 @@ def _is_job(resource: _Resource) -> bool:
 
 
 def _length_of_common_start(jobs: tuple[_Resource, _Resource]) -> int:
-    return len(commonprefix(["/".join(job.key) for job in jobs]))  # noqa: RUF071
+    return common_prefix_length("/".join(job.key) for job in jobs)

@@ -3,19 +3,19 @@
 import random
 import re
 from copy import deepcopy
-from importlib.util import find_spec
 
 import pytest
 import yaml
 
 from tests.support.command_fixtures import isolated_home, run
+from tests.support.extras import needs_starlark
 from tests.support.rendered_copies import EACH_DEPLOYED, Release, commit, differing_files, documents
 from tests.support.report_audit import read_folder
 from tests.support.seeds import seeds
 
 __all__ = ["isolated_home", "run"]
 
-pytestmark = pytest.mark.skipif(not find_spec("starlark_go"), reason="needs the extra `starlark`")
+pytestmark = needs_starlark
 
 LOCAL_CONFIG = {"annotations": {"config.kubernetes.io/local-config": "true"}}
 EACH_POD = f"""{EACH_DEPLOYED}\

@@ -5,7 +5,6 @@ import random
 import re
 import shutil
 from copy import deepcopy
-from importlib.util import find_spec
 from pathlib import Path
 
 import pytest
@@ -34,6 +33,7 @@ from pkgupdate.planning.trees import Workspace, changed_tree, changes_between
 from pkgupdate.planning.update_options import PackageSettings, UpdateRequest
 from tests.builds.conftest import Site
 from tests.support.command_fixtures import isolated_home, run
+from tests.support.extras import needs_starlark
 from tests.support.forks import Fork
 
 __all__ = ["isolated_home", "run"]
@@ -641,7 +641,7 @@ def test_a_setting_that_upstream_adopts_is_not_lost():
 
 
 @pytest.mark.usefixtures("processes")
-@pytest.mark.skipif(not find_spec("starlark_go"), reason="needs the extra `starlark`")
+@needs_starlark
 def test_what_a_script_keeps_in_a_local_config_is_no_hand_edit():
     def version(city, greeting):
         source = f"""
@@ -687,7 +687,7 @@ MARK_ALL = LIMIT_WEB.replace('c["name"] == "web"', "True").replace("tty", "stdin
 
 
 @pytest.mark.usefixtures("processes")
-@pytest.mark.skipif(not find_spec("starlark_go"), reason="needs the extra `starlark`")
+@needs_starlark
 @pytest.mark.parametrize(
     ("sources", "names", "warns"),
     [

@@ -3,19 +3,18 @@
 import json
 import shlex
 import shutil
-from importlib.util import find_spec
 
 import pytest
 
 from pkgupdate.journal.journal import last_update_options
 from tests.support.command_fixtures import isolated_home, run
 from tests.support.example import git
+from tests.support.extras import needs_starlark
 from tests.support.rendered_copies import Release, commit, differing_files, documents
 from tests.support.report_audit import read_folder
 
 __all__ = ["isolated_home", "run"]
 
-needs_starlark = pytest.mark.skipif(not find_spec("starlark_go"), reason="needs the extra")
 
 NOTES = "{image: 'set-annotations:v0.1.4', configMap: {desk: front}}"
 SCRIPT = "{image: 'starlark:v0.5.0', configPath: script.yaml}"

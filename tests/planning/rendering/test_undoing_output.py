@@ -1,17 +1,16 @@
 """`render_once` takes out what a pipeline generated, moved or removed, and writes it only once."""
 
-from importlib.util import find_spec
-
 import pytest
 import yaml
 
 from pkgupdate.functions.kpt_render import RenderSettings
 from pkgupdate.planning.rendering.render_once import render_once, without_output
 from pkgupdate.planning.rendering.rendered_version import RenderedVersion
+from tests.support.extras import needs_starlark
 from tests.support.function_runs import kptfile_with, krm_resource, tree_of
 
 pytestmark = [
-    pytest.mark.skipif(not find_spec("starlark_go"), reason="needs the extra `starlark`"),
+    needs_starlark,
     pytest.mark.usefixtures("processes"),
 ]
 

@@ -9,6 +9,7 @@ import yaml
 
 from pkgupdate.package.tree import MemoryTree
 from pkgupdate.planning.tracking.resource_filter import select_resources
+from tests.support.extras import needs_cel
 from tests.support.forks import config_map
 
 WHERE = 'resource.name.startsWith("in")'
@@ -75,6 +76,7 @@ def test_bad_filter_fetches_nothing(fork, where):
     assert not (fork.local / "p").exists()
 
 
+@needs_cel
 @pytest.mark.parametrize(("name", "dump"), [("a.yaml", yaml.dump), ("a.json", json.dumps)])
 def test_list_items_are_filtered(name, dump):
     items = [yaml.safe_load(text) for text in (OUTSIDE, INSIDE)]
@@ -83,6 +85,7 @@ def test_list_items_are_filtered(name, dump):
     assert select(files, "false") == {}
 
 
+@needs_cel
 def test_tooling_and_other_files_are_kept():
     local_config = "x\n  annotations: {config.kubernetes.io/local-config: 'true'}"
     files = {
@@ -97,6 +100,7 @@ def test_tooling_and_other_files_are_kept():
     assert select(files) == files
 
 
+@needs_cel
 def test_kustomization_loses_excluded_files():
     text = "resources:\n- in.yaml\n- out.yaml\npatches:\n- path: patch.yaml\n  target: {kind: A}\n"
     files = {"in.yaml": INSIDE, "out.yaml": OUTSIDE, "patch.yaml": OUTSIDE}
