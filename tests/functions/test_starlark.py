@@ -261,14 +261,14 @@ def test_what_is_not_built_in_goes_to_kpt(source, why):
 
 def test_a_missing_interpreter_is_named(monkeypatch):
     monkeypatch.setattr("pkgupdate.functions.requirements.find_spec", lambda name: None)
-    assert "pip install starlark-go" in failure("", code="function-unknown")
+    assert "pip install 'starlark-go>=" in failure("", code="function-unknown")
 
 
 def test_the_note_on_a_skipped_validator_names_the_missing_interpreter(monkeypatch):
     monkeypatch.setattr("pkgupdate.functions.requirements.find_spec", lambda name: None)
     step = PipelineStep("Kptfile", 0, {"image": "starlark:v0.5.0"}, "", "validators")
     (note,) = Rendering(skipped=[step]).notes
-    assert "pip install starlark-go" in note and note.name.cause == "validator-skipped"
+    assert "pip install 'starlark-go>=" in note and note.name.cause == "validator-skipped"
 
 
 def test_load_takes_an_alias_over_several_lines():
