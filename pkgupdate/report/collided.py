@@ -17,7 +17,6 @@ from pkgupdate.report.display import (
     ABSENT,
     WHOLE,
     as_yaml,
-    common_prefix_length,
     cut_at_same_offsets,
     divide_width,
     excerpt_differing_words,
@@ -32,6 +31,7 @@ from pkgupdate.report.message import COMMENTS, describe_outcome, format_value, i
 from pkgupdate.report.report import Item, Report
 from pkgupdate.secrets.documents import HIDDEN
 from pkgupdate.secrets.printable import printable
+from pkgupdate.util.prefixes import common_prefix_length
 from pkgupdate.util.regex import regex
 
 _CONTEXT_LINES: Final = 10

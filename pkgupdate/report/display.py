@@ -6,7 +6,7 @@ import json
 from collections import Counter
 from collections.abc import Callable, Iterator, Sequence, Set
 from contextlib import suppress
-from itertools import combinations, groupby, takewhile, zip_longest
+from itertools import combinations, groupby, zip_longest
 from unicodedata import combining, is_normalized
 
 from rich.cells import cell_len
@@ -32,6 +32,7 @@ from pkgupdate.report.images import (
 )
 from pkgupdate.secrets.printable import printable
 from pkgupdate.util.lines import plain_lines
+from pkgupdate.util.prefixes import common_prefix_length
 from pkgupdate.util.regex import regex
 
 Style = Callable[[str, str], str]
@@ -472,11 +473,6 @@ def without_common_comment(values: Sequence[MaybeValue]) -> list[MaybeValue]:
     if len(comments) > 1 or len(lines) < 2 or not (comment := comments.pop()):
         return list(values)
     return [v.removesuffix(comment) + " …" if isinstance(v, str) else v for v in values]
-
-
-def common_prefix_length(texts: Sequence[Sequence[str]]) -> int:
-    """Return the length of the common prefix."""
-    return sum(1 for _ in takewhile(lambda lines: len(set(lines)) == 1, zip(*texts, strict=False)))
 
 
 def count(number: int, noun: str, plural: str = "") -> str:

@@ -45,7 +45,6 @@ from pkgupdate.report.display import (
     WHOLE,
     align_columns,
     as_yaml,
-    common_prefix_length,
     cut_around_difference,
 )
 from pkgupdate.report.effects import classify_changes
@@ -84,6 +83,7 @@ from pkgupdate.report.verdict_color import styled_summary
 from pkgupdate.report.warnings import files_by_text, group_warnings
 from pkgupdate.secrets.printable import printable
 from pkgupdate.util.lines import plain_lines
+from pkgupdate.util.prefixes import common_prefix_length
 
 KEPT_STYLE: Final = "cyan"
 """The standard blue of many terminals is illegible on black."""

@@ -21,13 +21,14 @@ from pkgupdate.report.brief import (
     value_text,
     variable_name,
 )
-from pkgupdate.report.display import common_prefix_length, cut_around_difference
+from pkgupdate.report.display import cut_around_difference
 from pkgupdate.report.entries import Entry, Topic
 from pkgupdate.report.essentials import essential_part, is_essential, is_essential_as_a_whole
 from pkgupdate.report.message import COMMENTS
 from pkgupdate.report.notation import Notation, Phrase
 from pkgupdate.secrets.printable import redact
 from pkgupdate.util.listing import abbreviate_names
+from pkgupdate.util.prefixes import common_prefix_length
 from pkgupdate.util.regex import regex
 
 _FLAG_WIDTH: Final = 160

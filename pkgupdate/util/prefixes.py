@@ -3,9 +3,10 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
+from itertools import takewhile
 
 
-def common_prefix_length(sequences: Iterable[Sequence[object]]) -> int:
+def common_prefix_length(sequences: Iterable[Sequence[str]]) -> int:
     """Return how many leading items are the same in all sequences.
 
     >>> common_prefix_length(["migrate-1-9", "migrate-1-10"])
@@ -13,9 +14,5 @@ def common_prefix_length(sequences: Iterable[Sequence[object]]) -> int:
     >>> common_prefix_length([["apps", "web"], ["apps"]])
     1
     """
-    length = 0
-    for first, *others in zip(*sequences, strict=False):
-        if any(item != first for item in others):
-            break
-        length += 1
-    return length
+    columns = zip(*sequences, strict=False)
+    return sum(1 for _ in takewhile(lambda items: len(set(items)) == 1, columns))
