@@ -88,7 +88,7 @@ def test_a_library_is_named_as_this_python_can_install_it(monkeypatch, version, 
     monkeypatch.setattr(sys, "version_info", version)
     hint = install_hint(library)
     monkeypatch.undo()
-    assert advice in hint
+    assert hint.removesuffix("; it has no build for this one").endswith(advice)
     assert ("Python 3.14" in hint) is ("Python 3.14" in advice)
 
 

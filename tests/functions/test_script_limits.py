@@ -12,7 +12,6 @@ from pkgupdate.functions.starlark_source import runnable_source
 from tests.support.extras import needs_starlark
 from tests.support.function_runs import kptfile_with, krm_resource, render_error, rendered_files
 
-needs_interpreter = needs_starlark
 GIT = {"repo": "https://example.com/shop", "directory": "/", "ref": "v1"}
 LOCK = {"type": "git", "git": GIT | {"commit": "a" * 40}}
 NAMES = 'kptfile, web = ctx.resource_list["items"]\n'
@@ -24,7 +23,7 @@ def with_script(source, **fields):
     return {"Kptfile": kptfile, "web.yaml": krm_resource("web", **fields)}
 
 
-@needs_interpreter
+@needs_starlark
 @pytest.mark.parametrize(
     "source", ['kptfile["upstreamLock"]["git"]["commit"] = "b" * 40', 'kptfile.pop("upstreamLock")']
 )
@@ -34,21 +33,21 @@ def test_a_script_cannot_change_the_lock(source, processes):
     assert error.why == "a script cannot change `upstreamLock` in Kptfile"
 
 
-@needs_interpreter
+@needs_starlark
 def test_a_script_can_change_the_rest_of_the_kptfile(processes):
     changed = rendered_files(with_script('kptfile["info"] = {"site": "a"}'), runs_scripts=True)
     assert changed["Kptfile"]["info"] == {"site": "a"}
     assert changed["Kptfile"]["upstreamLock"] == LOCK
 
 
-@needs_interpreter
+@needs_starlark
 def test_a_script_sees_an_empty_environment(monkeypatch, processes):
     monkeypatch.setenv("SHOP_TOKEN", "swordfish")
     changed = rendered_files(with_script('web["seen"] = ctx.environment'), runs_scripts=True)
     assert changed["web.yaml"]["seen"] == {}
 
 
-@needs_interpreter
+@needs_starlark
 def test_the_interpreters_process_does_not_inherit_the_environment(monkeypatch, processes):
     monkeypatch.setenv("SHOP_TOKEN", "swordfish")
     list_variables = "import json, os; print(json.dumps({'failure': ' '.join(os.environ)}))"
@@ -70,7 +69,7 @@ def test_a_script_needs_a_source():
     assert (error.code, error.why) == ("function-config", "it has no source")
 
 
-@needs_interpreter
+@needs_starlark
 def test_a_resource_with_a_nul_character_goes_to_kpt(processes):
     error = render_error(with_script("pass", text="a\0b"), runs_scripts=True)
     assert error.code == "function-unknown"
