@@ -256,7 +256,12 @@ def _check(
     show_build: Callable[[str], None],
     plan: Plan,
 ) -> Checked:
-    from pkgupdate.planning.findings.plan_checks import check_files, check_held_images, check_users
+    from pkgupdate.planning.findings.plan_checks import (
+        check_files,
+        check_held_images,
+        check_users,
+        check_users_without_builds,
+    )
     from pkgupdate.planning.late_edits import Checked
 
     log = planner.merger.log
@@ -269,6 +274,8 @@ def _check(
     builds = None
     if check_builds and not request.builds_only_for_pins:
         builds = check_users(plan, tree, request.package, log.sides, check_builds, show_build)
+    elif request.package:
+        check_users_without_builds(plan, tree, request.package, settings)
     for_pins = request.builds_only_for_pins
     held = check_held_images(
         plan, planner, settings, builds, check_builds, builds_only_for_pins=for_pins

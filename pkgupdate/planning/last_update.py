@@ -419,7 +419,7 @@ class LastUpdate:
 
     def _check_builds(self, planned: PlannedFiles) -> BuildReport | None:
         package = LocalPackage(self._root)
-        return check_deployment(package.checkout, package.repository, planned, self._settings, {})
+        return check_deployment(package.checkout, package, planned, self._settings, {})
 
     def changes_for_answers(self, answers: Choices) -> list[FileChange]:
         """Return the changes that apply these answers to the current files."""

@@ -180,8 +180,8 @@ def check_builds_in_checkout(
     from pkgupdate.planning.findings.deployment import check_deployment
 
     assert request.package is not None
-    around = request.package.repository
-    return check_deployment(checkout, around, planned, settings, request.planned, request.pending)
+    package = request.package
+    return check_deployment(checkout, package, planned, settings, request.planned, request.pending)
 
 
 def is_single_resource_merge(plan: Plan) -> bool:

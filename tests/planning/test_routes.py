@@ -1,8 +1,13 @@
 """Send the merge cases through the other routes to an update, and compare with the plain one."""
 
+import json
+import os
 import pickle
+import subprocess
+from pathlib import Path
 
 import pytest
+import yaml
 
 from pkgupdate.document.encoding import decode
 from pkgupdate.document.merge_comment import strip_merge_comment
@@ -16,6 +21,11 @@ from pkgupdate.planning.update_options import RunOptions
 from pkgupdate.report.as_json import report_json
 from pkgupdate.report.report import report_plan
 from tests.planning.merge_cases import NAMES, Catalog, Copy
+from tests.support.command_fixtures import fork, isolated_home, run  # noqa: F401
+from tests.support.conda_programs import program
+from tests.support.crds import pool_crd
+from tests.support.example import git
+from tests.support.forks import config_map
 
 pytestmark = pytest.mark.slow
 
@@ -104,3 +114,88 @@ def file_data(path, state):
         return state.kind, [part.document.data for part in Stream(text).parts if not part.is_empty]
     except DocumentError:  # a template
         return state.kind, strip_merge_comment(text, count=0)
+
+
+NUMBER = {"type": "integer"}
+ARGO_CD = "apiVersion: argoproj.io/v1alpha1\n"
+CHART = {"Chart.yaml": "apiVersion: v2\nname: p\nversion: 1.0.0\n"}
+LISTED = {"kustomization.yaml": "resources: [map.yaml]\n", "map.yaml": config_map(size="s")}
+OVERLAY = """resources: [../p]
+patches:
+- target: {name: cm}
+  patch: |
+    - {op: remove, path: /data/size}
+"""
+POOL = "apiVersion: example.org/v1\nkind: Pool\nmetadata: {name: a}\nspec: {size: 1}\n"
+ROLE = "apiVersion: rbac.authorization.k8s.io/v1\nkind: ClusterRole\nmetadata: {name: web}\n"
+
+# The finding, upstream's old files, its changes, and the colleague's file beside the package.
+OUTSIDE_FINDINGS = {
+    "a resource sets a CRD's removed field": (
+        "schema-violation",
+        {"crd.yaml": yaml.safe_dump(pool_crd(size=NUMBER, age=NUMBER))},
+        {"crd.yaml": yaml.safe_dump(pool_crd(age=NUMBER))},
+        {"a.yaml": POOL},
+    ),
+    "a file names a removed path": (
+        "dangling-reference",
+        LISTED | {"ha/map.yaml": config_map("spare", size="s")},
+        {"ha/map.yaml": None},
+        {"skaffold.yaml": "manifests:\n  rawYaml: [p/ha/map.yaml]\n"},
+    ),
+    "a release gives a dropped value": (
+        "stale-override",
+        CHART | {"values.yaml": "size: s\nzone: a\n", "templates/NOTES.txt": "{{ .Values.size }}"},
+        {"values.yaml": "zone: a\n", "templates/NOTES.txt": "{{ .Values.zone }}"},
+        {
+            "release.yaml": "apiVersion: helm.toolkit.fluxcd.io/v2\nkind: HelmRelease\n"
+            "metadata: {name: p}\nspec:\n  values: {size: l}\n  chart:\n    spec:\n"
+            "      chart: ./p\n      reconcileStrategy: Revision\n"
+            "      sourceRef: {kind: GitRepository, name: flux-system}\n"
+        },
+    ),
+    "an AppProject forbids a new kind": (
+        "undeployed",
+        LISTED,
+        {"kustomization.yaml": "resources: [map.yaml, role.yaml]\n", "role.yaml": ROLE},
+        {
+            "app.yaml": f"{ARGO_CD}kind: Application\nmetadata: {{name: p}}\n"
+            "spec: {project: shop, source: {path: p}, destination: {namespace: shop}}\n",
+            "project.yaml": f"{ARGO_CD}kind: AppProject\nmetadata: {{name: shop}}\nspec: {{}}\n",
+        },
+    ),
+    "an overlay patches a removed field": (
+        "build-failed",
+        LISTED,
+        {"map.yaml": config_map(zone="a")},
+        {"kustomization.yaml": OVERLAY},
+    ),
+}
+
+
+@pytest.mark.parametrize("case", OUTSIDE_FINDINGS)
+def test_a_hook_reports_what_the_update_finds_outside_the_package(case, fork, monkeypatch):  # noqa: F811
+    check, old, new, outside = OUTSIDE_FINDINGS[case]
+    monkeypatch.setenv("PKGUPDATE_BUILD", "true")
+    for name in ("helm", "kustomize"):
+        monkeypatch.setenv("PATH", str(Path(program(name)).parent), prepend=os.pathsep)
+    fork.release(old, "v1.0.0")
+    fork.release(new, "v1.0.1")
+    fork.get("v1.0.0")
+    fork.ok("git", "enable")
+    fork.edit({})
+    git(fork.local, "switch", "-qc", "update")
+    fork.ok("update", "p@v1.0.1")
+    fork.edit({})
+    git(fork.local, "switch", "-q", "main")
+    fork.edit({"NOTES.md": "ours\n"} | {f"../team/{name}": text for name, text in outside.items()})
+
+    report = json.loads(fork.ok("update", "p@v1.0.1", "--dry-run", "--format=json"))
+    messages = [warning["message"] for warning in report["warnings"] if warning["check"] == check]
+    reasons = (reason for reason in report["verdict"]["reasons"] if reason["name"] == check)
+    messages += (reason["message"].rpartition(": ")[2] for reason in reasons)
+    assert messages, report
+    command = ["git", "merge", "--no-edit", "update"]
+    merge = subprocess.run(command, cwd=fork.local, capture_output=True, text=True)
+    printed = " ".join(merge.stderr.split())
+    assert [message for message in messages if message not in printed] == []

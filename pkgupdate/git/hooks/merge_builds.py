@@ -1,8 +1,9 @@
-"""Build the kustomizations and charts that a Git merge affects, before and after it."""
+"""Present a Git merge to `check_users_of`, as a change from our branch to the index."""
 
 from __future__ import annotations
 
 from collections.abc import Set
+from functools import partial
 from itertools import chain
 from pathlib import Path
 from typing import TYPE_CHECKING, NamedTuple
@@ -13,19 +14,25 @@ from pkgupdate.builds.deployers.search import (
 )
 from pkgupdate.builds.outcome import failed_program_notes
 from pkgupdate.builds.usage import (
-    no_private_files,
     outermost_charts,
     reader_with_tree,
 )
 from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.git.hooks.merged_repository import MergedRepository
 from pkgupdate.git.repository.merge_state import MergeState
+from pkgupdate.git.repository.trees import GitTree
+from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.warnings import MergeWarning
 from pkgupdate.package.model.kustomization import kustomization_paths
 from pkgupdate.package.model.ownership import Ownership
 from pkgupdate.package.model.sources import path_in
 from pkgupdate.package.model.subpackages import find_kptfile
+from pkgupdate.package.tree import Tree
+from pkgupdate.planning.findings.deployment import Deployment, PlannedFiles, check_users_of
 from pkgupdate.planning.findings.repository_files import RepositoryFiles, repository_files
+from pkgupdate.planning.tracking.package import Package
+from pkgupdate.planning.trees import changes_between
+from pkgupdate.planning.update_options import PackageSettings
 from pkgupdate.references.files import referenced_files
 from pkgupdate.settings.config import Config
 from pkgupdate.util.file_names import YAML_SUFFIXES
@@ -92,11 +99,15 @@ def _team_files(around: RepositoryFiles, update: RepositoryUpdate) -> TeamFiles:
     return TeamFiles(update, around.paths, around.remotes)
 
 
-def _find_users(root: Path, state: MergeState, package: str, *, may_build: bool) -> _PackageUsers:
+def _repository(root: Path, tree: GitTree, other: GitTree) -> MergedRepository:
     repository = find_repository(root.resolve())
     assert repository is not None
-    before = repository_files(MergedRepository(*repository, state.ours, state.index))
-    after = repository_files(MergedRepository(*repository, state.index, state.ours))
+    return MergedRepository(*repository, tree, other)
+
+
+def _find_users(root: Path, state: MergeState, package: str, *, may_build: bool) -> _PackageUsers:
+    before = repository_files(_repository(root, state.ours, state.index))
+    after = repository_files(_repository(root, state.index, state.ours))
     paths = {*before.paths, *after.paths}
     kustomizations = {*before.kustomizations, *after.kustomizations}
     around = after._replace(paths=paths, kustomizations=kustomizations)
@@ -115,14 +126,20 @@ def check_merged_builds(
     *,
     notes_all_rejections: bool = False,
 ) -> BuildReport | None:
-    """Compare the builds of ours and of the index. Return None if nothing uses the package."""
+    """Judge the package's users in ours and in the index. Return None if nothing uses it."""
+    settings = PackageSettings.from_config(config)
+    # A merge has no verdict, so it need not prove that each change is routine.
+    settings = settings._replace(versions=settings.versions._replace(is_strict=False))
+    planned = _merged_files(state, package, known)
     with shared_runs() as runs:
-        users = _find_users(root, state, package, may_build=config["build"])
-        report = _compare_builds(
-            users, state, config, known, notes_all_rejections=notes_all_rejections
-        )
-    builds = report.builds if report else ()
-    gaps = [*users.around.notes(), *failed_program_notes(runs.failures, builds)]
+        around, users, owner = _find_users(root, state, package, may_build=config["build"])
+        # The merge may also have changed the files beside an adopted one, and so their builds.
+        owner = owner.including(change.path for change in planned.changes)
+        deployment = Deployment(owner, users, around, notes_all_rejections=notes_all_rejections)
+        merged = partial(_repository, root, state.index, state.ours)
+        in_index = Package(owner.site, lambda: state.index.subtree(package), merged, root.resolve())
+        report = check_users_of(in_index, planned, settings, deployment)
+    gaps = failed_program_notes(runs.failures, report.builds if report else ())
     if not gaps:
         return report
     from pkgupdate.builds.findings import BuildReport
@@ -132,48 +149,9 @@ def check_merged_builds(
     return report
 
 
-def _compare_builds(
-    package_users: _PackageUsers,
-    state: MergeState,
-    config: Config,
-    known: list[MergeWarning],
-    *,
-    notes_all_rejections: bool,
-) -> BuildReport | None:
-    around, users, owner = package_users
-    site = owner.site
-    package = site.folder
-    files = state.ours.subtree(package)
-    merged = state.index.subtree(package).entries
-    changed = [path for path, entry in merged.items() if files.entries.get(path) != entry]
-    has_charts = bool(outermost_charts(merged))
-    if not (has_charts or users.need_checking(package, changed, known)):
-        return None
-    from pkgupdate.builds.check import RepositoryUpdate, check_builds
-
-    original = reader_with_tree(users.before, package, state.base.subtree(package))
-    # The merge may also have changed the files beside an adopted one, and so their builds.
-    owner = owner.including(map(site.stored_name, changed))
-    update = RepositoryUpdate(owner, original, users.before, users.after, files, changed)
-    if state.theirs:
-        theirs = reader_with_tree(users.before, package, state.theirs[0].subtree(package))
-        update = update._replace(upstream=theirs)
-    charts = None
-    if has_charts:
-        from pkgupdate.builds.chart_check import ChartCheck
-
-        team_files = _team_files(around, update)
-        # The readers give what Git stores, which is no plain text of an encrypted file.
-        charts = ChartCheck(
-            team_files, no_private_files, config.policy(), is_enabled=config["build"]
-        )
-    return check_builds(
-        update,
-        users,
-        config.policy(),
-        known,
-        is_enabled=config["build"],
-        builds_all=config["build_all"],
-        notes_all_rejections=notes_all_rejections,
-        charts=charts,
-    )
+def _merged_files(state: MergeState, package: str, known: list[MergeWarning]) -> PlannedFiles:
+    """The merged branch stands for upstream. Without one, the result does."""
+    theirs = state.theirs[0] if state.theirs else state.index
+    sides = Sides[Tree](*(tree.subtree(package) for tree in (state.base, theirs, state.ours)))
+    changes = changes_between(sides.local, state.index.subtree(package))
+    return PlannedFiles(sides.local, changes, {"": sides}, known)

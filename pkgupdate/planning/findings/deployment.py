@@ -1,4 +1,11 @@
-"""Add the checks that need more than the merged files to a plan: builds and a trial render."""
+"""Judge what a change of a package does to its users. Every route asks `check_users_of`.
+
+the change                                  the finding
+removes a CRD's field that others set       `schema-violation`
+breaks an overlay, a deployer or a release  `build-failed`, `stale-override` and others
+adds a kind that an AppProject forbids      `undeployed`
+removes a path or a chart's value           see `unbuilt_users.py`
+"""
 
 from __future__ import annotations
 
@@ -17,6 +24,7 @@ from pkgupdate.builds.usage import (
     outermost_charts,
     reader_with_tree,
 )
+from pkgupdate.merge.resource_id import CRD_KIND
 from pkgupdate.merge.warnings import MergeWarning, apply_warning_rules
 from pkgupdate.package.model.ownership import Ownership
 from pkgupdate.package.model.sources import path_in
@@ -44,8 +52,9 @@ if TYPE_CHECKING:
     from pkgupdate.merge.sides import Sides
     from pkgupdate.package.changes import FileChange
     from pkgupdate.package.tree import Tree
-    from pkgupdate.planning.tracking.team_repository import TeamRepository
+    from pkgupdate.planning.tracking.package import Package
     from pkgupdate.planning.update_options import PackageSettings
+    from pkgupdate.verdict.notes import NamedNote
 
 
 class PlannedFiles(NamedTuple):
@@ -67,6 +76,26 @@ class PlannedFiles(NamedTuple):
         owner = Ownership.of(find_kptfile(self.before), site, self.before)
         return owner.including(change.path for change in self.changes)
 
+    def with_stored_names(self, site: PackageSite) -> PlannedFiles:
+        """Name the files as the repository does. An adopted file's Kptfile has another name."""
+        changes = [change._replace(path=site.stored_name(change.path)) for change in self.changes]
+        return self._replace(before=translated_tree(self.before, site), changes=changes)
+
+
+class Deployment(NamedTuple):
+    """What may deploy a package, in the repository before and after a change.
+
+    owner: includes the changed files. pending, notes_all_rejections: see `check_builds`.
+    find_private: answers for any file, also for the package's.
+    """
+
+    owner: Ownership
+    users: Users
+    files: RepositoryFiles
+    pending: Sequence[str] = ()
+    find_private: FindPrivate = no_private_files
+    notes_all_rejections: bool = False
+
 
 type CheckBuilds = Callable[[PlannedFiles], BuildReport | None]
 """Builds and searches what uses a package, and returns None if nothing does."""
@@ -74,7 +103,7 @@ type CheckBuilds = Callable[[PlannedFiles], BuildReport | None]
 
 def check_deployment(
     checkout: Checkout,
-    around: TeamRepository | None,
+    package: Package,
     planned: PlannedFiles,
     settings: PackageSettings,
     others: Mapping[Path, Sequence[FileChange]],
@@ -82,10 +111,10 @@ def check_deployment(
 ) -> BuildReport | None:
     """Build and search what uses the package. Return None if nothing does.
 
-    around: the checkout's repository. pending: see `UpdateRequest`.
+    package: that of the checkout. pending: see `UpdateRequest`.
     others: the unwritten changes to other packages, by folder.
     """
-    repository, files = checkout.repository, repository_files(around)
+    repository, files = checkout.repository, repository_files(package.repository)
     disk = files.read
     for other, changes in others.items():
         if repository and find_repository(other) == repository:
@@ -94,7 +123,7 @@ def check_deployment(
             disk = reader_with_tree(disk, other_site.folder, tree)
     find_private = partial(_private_files, checkout)
     files = files._replace(read=disk)
-    return check_in_repository(checkout.site, files, settings, planned, pending, find_private)
+    return check_in_repository(package, files, settings, planned, pending, find_private)
 
 
 def _private_files(checkout: Checkout, paths: Collection[str]) -> list[str]:
@@ -107,28 +136,76 @@ def _private_files(checkout: Checkout, paths: Collection[str]) -> list[str]:
 
 
 def check_in_repository(
-    site: PackageSite,
+    package: Package,
     files: RepositoryFiles,
     settings: PackageSettings,
     planned: PlannedFiles,
     pending: Sequence[str] = (),
     find_private: FindPrivate = no_private_files,
 ) -> BuildReport | None:
-    """Like `check_deployment`, for the package in a folder of any repository.
+    """Like `check_deployment`, for a package in any repository. The rest: see `Deployment`."""
+    deployment = planned_deployment(package.site, files, settings, planned)
+    deployment = deployment._replace(pending=pending, find_private=find_private)
+    return check_users_of(package, planned, settings, deployment)
 
-    pending: see `check_builds`. find_private: answers for any file, also for the package's.
-    """
-    owner, package = planned.ownership(site), site.folder
-    planned = planned._replace(
-        before=translated_tree(planned.before, site),
-        changes=[c._replace(path=site.stored_name(c.path)) for c in planned.changes],
-    )
-    changed = [change.path for change in planned.changes]
-    in_package = [path_in(package, path) for path in (*planned.before.entries, *changed)]
-    before = reader_with_tree(files.read, package, planned.before)
-    result = changed_tree(planned.before, planned.changes)
-    after = reader_with_tree(files.read, package, result)
+
+def planned_deployment(
+    site: PackageSite, files: RepositoryFiles, settings: PackageSettings, planned: PlannedFiles
+) -> Deployment:
+    """Find the users of a package in a repository that does not have the planned changes yet."""
+    owner, stored = planned.ownership(site), planned.with_stored_names(site)
+    names = (*stored.before.entries, *(change.path for change in stored.changes))
+    in_package = [path_in(site.folder, name) for name in names]
+    before = reader_with_tree(files.read, site.folder, stored.before)
+    after = reader_with_tree(files.read, site.folder, changed_tree(stored.before, stored.changes))
     users = files.users(owner, before, after, in_package, may_build=bool(settings.build))
+    return Deployment(owner, users, files)
+
+
+def check_users_of(
+    package: Package,
+    planned: PlannedFiles,
+    settings: PackageSettings,
+    deployment: Deployment | None,
+) -> BuildReport | None:
+    """Judge what a change does to the rest of the repository. Return None if nothing is found.
+
+    package: gives the place and the repository; its files are the `planned` ones.
+    deployment: None for a route that builds nothing. It still learns of the users of CRDs.
+    """
+    crd_warnings, crd_notes = _check_crd_users(package, planned, settings)
+    # A build reports no problem again that is known, and may clear one.
+    planned = planned._replace(warnings=[*planned.warnings, *crd_warnings])
+    report = _check_deployed(deployment, planned, settings) if deployment else None
+    if not (crd_warnings or crd_notes):
+        return report
+    from pkgupdate.builds.findings import BuildReport
+
+    report = report or BuildReport(planned.warnings)
+    return replace(report, notes=[*crd_notes, *report.notes])
+
+
+def _check_crd_users(
+    package: Package, planned: PlannedFiles, settings: PackageSettings
+) -> tuple[list[MergeWarning], list[NamedNote]]:
+    if not any(c.before and CRD_KIND.encode() in c.before.content for c in planned.changes):
+        return [], []
+    from pkgupdate.planning.findings.crd_users import broken_crd_users
+
+    updated = package.with_files(changed_tree(planned.before, planned.changes))
+    warnings, notes = broken_crd_users(planned.changes, updated)
+    return apply_warning_rules(warnings, settings.policy), notes
+
+
+def _check_deployed(
+    deployment: Deployment, planned: PlannedFiles, settings: PackageSettings
+) -> BuildReport | None:
+    """Build what can be built, and search the rest."""
+    owner, users, files = deployment.owner, deployment.users, deployment.files
+    package, find_private = owner.site.folder, deployment.find_private
+    planned = planned.with_stored_names(owner.site)
+    changed = [change.path for change in planned.changes]
+    result = changed_tree(planned.before, planned.changes)
 
     def find_private_outside(paths: Collection[str]) -> Collection[str]:
         """The package's own private values are hidden in the whole report, with more knowledge."""
@@ -150,7 +227,7 @@ def check_in_repository(
     if charts or users.need_checking(package, changed, planned.warnings):
         update = _repository_update(owner, users, planned)
         update = update._replace(find_private=find_private_outside)
-        report = _build(update, users, pending, planned, settings, charts)
+        report = _build(update, deployment, planned, settings, charts)
         report.review_reasons += _forbidden_by_projects(report, open_files, package, settings)
 
     followed = report.followed_paths if report else set
@@ -197,8 +274,7 @@ def _repository_update(owner: Ownership, users: Users, planned: PlannedFiles) ->
 
 def _build(
     update: RepositoryUpdate,
-    users: Users,
-    pending: Sequence[str],
+    deployment: Deployment,
     planned: PlannedFiles,
     settings: PackageSettings,
     charts: ChartCheck | None,
@@ -207,15 +283,16 @@ def _build(
 
     return check_builds(
         update,
-        users,
+        deployment.users,
         settings.policy,
         planned.warnings,
         is_enabled=bool(settings.build),
         builds_all=settings.build_all,
         is_strict=settings.is_strict,
         steps=planned.steps,
-        pending=pending,
+        pending=deployment.pending,
         progress=planned.progress,
+        notes_all_rejections=deployment.notes_all_rejections,
         charts=charts,
     )
 

@@ -20,8 +20,7 @@ from typing import TYPE_CHECKING
 
 from pkgupdate.field_paths import positional_segments
 from pkgupdate.kptfile import KPTFILE
-from pkgupdate.merge.resource_id import CRD_KIND
-from pkgupdate.merge.warnings import MergeWarning, apply_warning_rules
+from pkgupdate.merge.warnings import MergeWarning
 from pkgupdate.package.model.file_types import is_lfs_pointer
 from pkgupdate.package.model.sources import ancestors, path_in
 from pkgupdate.package.tree import DiskTree, read_file_state
@@ -45,7 +44,7 @@ if TYPE_CHECKING:
     from pkgupdate.package.changes import FileChange
     from pkgupdate.package.tree import Tree
     from pkgupdate.planning.fetch_and_merge import Planner
-    from pkgupdate.planning.findings.deployment import CheckBuilds
+    from pkgupdate.planning.findings.deployment import CheckBuilds, PlannedFiles
     from pkgupdate.planning.merging import MergeLog
     from pkgupdate.planning.plan import Plan
     from pkgupdate.planning.record import PackageRecord
@@ -67,7 +66,6 @@ def check_files(
     _try_pipelines(plan, workspace, log, settings)
     _check_changes(plan, workspace, settings, request)
     _try_outer_pipelines(plan, workspace, package, log, settings)
-    _check_crd_users(plan, package, settings)
 
 
 def check_users(
@@ -94,6 +92,17 @@ def check_users(
 
         compare_with_earlier_stages(plan, tree, package, builds)
     return builds
+
+
+def check_users_without_builds(
+    plan: Plan, tree: Tree, package: Package, settings: PackageSettings
+) -> None:
+    """Add the findings about the package's users that a preview or a replay can afford."""
+    from pkgupdate.planning.findings.deployment import PlannedFiles, check_users_of
+
+    planned = PlannedFiles(tree, plan.changes, {}, plan.warnings)
+    if report := check_users_of(package, planned, settings, None):
+        _add_findings(plan, planned, report)
 
 
 def check_held_images(
@@ -242,15 +251,6 @@ def _check_changes(
     plan.found = replace(plan.found, subpackage_steps=nested_steps, effect=effect.value)
 
 
-def _check_crd_users(plan: Plan, package: Package, settings: PackageSettings) -> None:
-    if any(c.before and CRD_KIND.encode() in c.before.content for c in plan.changes):
-        from pkgupdate.planning.findings.crd_users import broken_crd_users
-
-        warnings, notes = broken_crd_users(plan.changes, package)
-        plan.packages[0].warnings += apply_warning_rules(warnings, settings.policy)
-        plan.notes += notes
-
-
 def _is_own_change(plan: Plan) -> bool:
     """Only upstream's changes need proof, not what the team's new values or rules cause."""
     records = [package.record for package in plan.packages]
@@ -280,6 +280,13 @@ def _may_have_pins(package: Package, step: PackageRecord) -> bool:
     return not step.has_images and package.may_have_neighbours
 
 
+def _add_findings(plan: Plan, planned: PlannedFiles, report: BuildReport) -> None:
+    # A build sees the overlays' patches, so it may clear a warning about the files, or add one.
+    plan.withdraw(warnings=lambda warning: warning not in report.warnings)
+    plan.packages[0].warnings += [w for w in report.warnings if w not in planned.warnings]
+    plan.notes += report.notes
+
+
 def _add_builds(
     plan: Plan,
     tree: Tree,
@@ -295,10 +302,7 @@ def _add_builds(
     report = check_builds(planned)
     if not report:
         return None
-    # A build sees the overlays' patches, so it may clear a warning about the files, or add one.
-    plan.withdraw(warnings=lambda warning: warning not in report.warnings)
-    plan.packages[0].warnings += [w for w in report.warnings if w not in planned.warnings]
-    plan.notes += report.notes
+    _add_findings(plan, planned, report)
     if report.users is None:  # only the searches found something
         return None
     # The note only lists the users of a changed CRD; a warning says which of them break.
