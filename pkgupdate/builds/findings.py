@@ -81,6 +81,7 @@ class BuildReport:
     rendered_templates: those of which the renders show all that is deployed.
     undeployed_files: the documentation and tests of those charts, which may look like manifests.
     used_from_outside: the files that an affected overlay or deployer reads, from the package.
+    of_superprojects: the reports of the repositories around a submodule, with their own paths.
     """
 
     warnings: list[MergeWarning]
@@ -99,6 +100,7 @@ class BuildReport:
     used_from_outside: set[str] = field(default_factory=set)
     chart_uses: Callable[[str], Sequence[ChartUse]] = lambda folder: ()
     undeployed_files: set[str] = field(default_factory=set)
+    of_superprojects: Sequence[BuildReport] = ()
 
     def followed_paths(self) -> set[tuple[str, str]]:
         """Return each path that a checked build follows, after the file that has it."""

@@ -7,6 +7,7 @@ never applied to a cluster. docs/policy.md describes every field.
 from __future__ import annotations
 
 import os
+from collections import defaultdict
 from collections.abc import Callable, Container, Iterator, Mapping, Sequence
 from contextlib import suppress
 from pathlib import Path
@@ -296,12 +297,35 @@ def package_roots(top: Path) -> Iterator[Path]:
 def _walk_repository(top: Path) -> Iterator[tuple[Path, list[str]]]:
     full = top.resolve()
     is_in_repository = any((folder / ".git").exists() for folder in (full, *full.parents))
-    for name, directories, files in os.walk(top):
+    unlisted: list[OSError] = []
+    for name, directories, files in os.walk(top, onerror=unlisted.append):
         if is_in_repository and name != str(top) and ".git" in (*directories, *files):
             directories.clear()
             continue
         directories[:] = sorted(name for name in directories if name != ".git")
         yield Path(name), files
+    for error in unlisted:
+        if isinstance(error, PermissionError):
+            yield from _tracked_files_in(Path(error.filename))
+
+
+def _tracked_files_in(unreadable: Path) -> Iterator[tuple[Path, list[str]]]:
+    """Ask Git what an unreadable folder has. A database's volume, say, has nothing tracked."""
+    repository = find_repository(unreadable.resolve().parent)
+    if repository is None:
+        return
+    from pkgupdate.upstream.gateway import Gateway, GitFailure
+
+    top, git_directory = repository
+    folder = unreadable.resolve().relative_to(top)
+    command = ("--literal-pathspecs", "ls-files", "-z", "--", folder.as_posix())
+    by_folder = defaultdict(list)
+    with suppress(GitFailure):  # every command that needs the repository reports that
+        listing = Gateway(git_directory, work_tree=top).run(*command).stdout
+        for path in map(Path, filter(None, os.fsdecode(listing).split("\0"))):
+            if path != folder:  # a submodule
+                by_folder[unreadable / path.parent.relative_to(folder)].append(path.name)
+    yield from by_folder.items()
 
 
 def folder_and_parents(folder: Path) -> Iterator[tuple[Path, str]]:

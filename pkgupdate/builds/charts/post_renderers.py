@@ -51,7 +51,7 @@ def post_rendered(render: Render, user: ChartUser) -> tuple[PostRendered, PostRe
         return None
     try:
         before, after = (
-            _apply_all(builder, user.post_renderers, _patched_resources(side, render.chart))
+            _apply_all(builder, user.post_renderers, _patched_resources(side, render.chart, user))
             for side in (render.before, render.after)
         )
     except BuildSkipped:  # the runner has recorded it
@@ -93,7 +93,7 @@ def _stale_overrides(
         return
     versions = []
     for rendered, patched in ((render.before, before), (render.after, after)):
-        inputs = Layers([_patched_resources(rendered, render.chart)])
+        inputs = Layers([_patched_resources(rendered, render.chart, user)])
         versions.append(BuildVersion(patched.resources, inputs, Layers([])))
     name = f"{user.title} with its `postRenderers`"
     comparison = BuildComparison(name, versions[0], versions[1], list, lambda _: [], None, False)
@@ -102,12 +102,15 @@ def _stale_overrides(
             yield warning._replace(file=user.file)
 
 
-def _patched_resources(resources: Sequence[Manifest], chart: str) -> list[Manifest]:
-    """Helm installs `crds/` as it is, and only some versions pass hooks to a post-renderer."""
+def _patched_resources(
+    resources: Sequence[Manifest], chart: str, user: ChartUser
+) -> list[Manifest]:
+    """Helm installs `crds/` as it is. Hooks are patched since helm-controller 1.6."""
     patched = []
     for resource in resources:
         is_installed_apart = is_in_crds_folder(relative_path(resource.file, chart))
-        if not (is_installed_apart or hook_events(resource.text)):
+        is_skipped_hook = not user.post_renders_hooks and hook_events(resource.text)
+        if not (is_installed_apart or is_skipped_hook):
             patched.append(resource)
     return patched
 

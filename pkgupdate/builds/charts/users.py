@@ -72,7 +72,7 @@ class ChartUser(NamedTuple):
     kind: empty for the stand-in of a chart that has no known user. file: where it is written.
     overlay: the folder that deploys it, if it is deployed in several ways.
     has_all_keys: all that is unknown is among the `open_values` of its release.
-    post_renderers: those of a HelmRelease.
+    post_renderers: those of a HelmRelease. post_renders_hooks: they also get the chart's hooks.
     cluster: see `Route`. crd_upgrade: Flux's `upgrade.crds`; empty unless Flux installs `crds/`.
     unknown: the sources of values that `release` lacks, in words.
     inputs: the files that its values may come from. sync: None unless Argo CD deploys it.
@@ -88,6 +88,7 @@ class ChartUser(NamedTuple):
     cluster: str = ""
     crd_upgrade: str = ""
     post_renderers: Sequence[Any] = ()
+    post_renders_hooks: bool = True
     unknown: tuple[str, ...] = ()
     inputs: frozenset[str] = frozenset()
     sync: SyncPolicy | None = None
@@ -228,6 +229,8 @@ class _UserReader:
         user = _user(HELM_RELEASE, written.name, written, release, merged)
         if value_at_path(data, "spec.postRenderers"):
             user = user._replace(unknown=(*user.unknown, _POST_RENDERERS))
+        if value_at_path(data, "spec.postRenderStrategy") == "nohooks":
+            user = user._replace(post_renders_hooks=False)
         chart = value_at_path(data, "spec.chart.spec")
         follows_commits = value_at_path(chart, "reconcileStrategy") == "Revision"
         return user._replace(waits_for_version=bool(chart) and not follows_commits)

@@ -70,7 +70,23 @@ def held_image_reasons(update: ImageUpdate) -> list[MergeWarning]:
 
 
 def find_held_images(update: ImageUpdate) -> HeldImages:
-    """Return the images that stay behind, with those reasons."""
+    """Return the images that stay behind, with those reasons.
+
+    A pin in a superproject gives only a reason, since no update edits a different repository.
+    """
+    images = _held_in_repository(update)
+    reports = update.builds.of_superprojects if update.builds else ()
+    for report in reports:
+        if report.comparisons is None:
+            continue
+        outer = update._replace(folder=report.comparisons.update.package, builds=report)
+        known = {(reason.file, reason.resource, reason.path) for reason in images.reasons}
+        reasons = _held_in_repository(outer).reasons
+        images.reasons.extend(r for r in reasons if (r.file, r.resource, r.path) not in known)
+    return images
+
+
+def _held_in_repository(update: ImageUpdate) -> HeldImages:
     held = [*_held_images(update), *_held_in_rendered_chart(update)]
     reasons = list(_unread_neighbours(update.packages))
     if not held:

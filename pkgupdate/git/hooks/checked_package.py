@@ -15,6 +15,7 @@ from pkgupdate.package.model.sources import FilteredTree, is_below
 from pkgupdate.package.tree import DiskTree, Tree
 from pkgupdate.planning.checkout import Checkout
 from pkgupdate.planning.packages import convert_read_errors
+from pkgupdate.planning.refusals import require_readable_folder
 
 
 class CheckedPackage(NamedTuple):
@@ -32,6 +33,7 @@ class CheckedPackage(NamedTuple):
 
 def open_checked_package(root: Path, start: Path) -> CheckedPackage:
     """List a package, whose path in messages is from `start`. Raises PackageError `unreadable`."""
+    require_readable_folder(root)
     with convert_read_errors(root):
         ignored: Set[str] = set()
         with suppress(PkgUpdateError):  # without Git, check all files

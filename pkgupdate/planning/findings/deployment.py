@@ -177,12 +177,49 @@ def check_users_of(
     # A build reports no problem again that is known, and may clear one.
     planned = planned._replace(warnings=[*planned.warnings, *crd_warnings])
     report = _check_deployed(deployment, planned, settings) if deployment else None
-    if not (crd_warnings or crd_notes):
+    if crd_warnings or crd_notes:
+        from pkgupdate.builds.findings import BuildReport
+
+        report = report or BuildReport(planned.warnings)
+        report = replace(report, notes=[*crd_notes, *report.notes])
+    if deployment:
+        report = _with_superproject(report, package, planned, settings, deployment)
+    return report
+
+
+def _with_superproject(
+    report: BuildReport | None,
+    package: Package,
+    planned: PlannedFiles,
+    settings: PackageSettings,
+    inner: Deployment,
+) -> BuildReport | None:
+    """Add the findings in the repository that has the package's as a submodule."""
+    around = find_repository(package.top.parent) if package.top and package.repository else None
+    if around is None or around[0] == package.top or not (around[0] / ".gitmodules").is_file():
         return report
     from pkgupdate.builds.findings import BuildReport
+    from pkgupdate.planning.findings.superprojects import superproject_of, with_findings_of
 
-    report = report or BuildReport(planned.warnings)
-    return replace(report, notes=[*crd_notes, *report.notes])
+    outer = superproject_of(package, inner.files, around)
+    if outer is None:
+        return report
+    checkout, prefix = Checkout(around[0]), f"{outer.submodule}/"
+
+    def find_private(paths: Collection[str]) -> list[str]:
+        inside = [path.removeprefix(prefix) for path in paths if path.startswith(prefix)]
+        outside = [path for path in paths if not path.startswith(prefix)]
+        private_inside = (prefix + path for path in inner.find_private(inside))
+        return [*private_inside, *_private_files(checkout, outside)]
+
+    deployment = planned_deployment(outer.package.site, outer.files, settings, planned)
+    deployment = deployment._replace(find_private=find_private)
+    findings = check_users_of(outer.package, planned, settings, deployment)
+    if findings is None:
+        return report
+    report = with_findings_of(findings, outer.submodule, report or BuildReport(planned.warnings))
+    # Without `users`, a report says that nothing was to be built.
+    return replace(report, users=report.users or inner.users) if findings.users else report
 
 
 def _check_crd_users(

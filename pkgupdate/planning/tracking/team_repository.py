@@ -24,6 +24,7 @@ from pkgupdate.upstream.gateway import Gateway, GitFailure
 from pkgupdate.util.file_names import MANIFEST_SUFFIXES, YAML_SUFFIXES
 from pkgupdate.util.lines import plain_lines
 from pkgupdate.util.locks import locked_file
+from pkgupdate.util.permissions import is_denied
 from pkgupdate.util.regex import regex
 from pkgupdate.util.repository import LIST_FILES, WITH_UNTRACKED
 
@@ -364,9 +365,16 @@ class WorkTree(TeamRepository):
         """Git cannot search UTF-16, so all such files are returned."""
         # `grep --untracked` would skip the committed files that match a `.gitignore`.
         paths = {*self._grep("--no-cached", words, only_yaml=only_yaml), *self._untracked_paths}
+        paths.update(self._unreadable_paths)
         if self._stored_paths:
             paths.update(self._search_index(words, only_yaml=only_yaml))
         return paths
+
+    @cached_property
+    def _unreadable_paths(self) -> list[str]:
+        """Git skips a file that it may not read. Whoever reads a search's results reports it."""
+        searched = (path for path in self.entries if _is_searched(path))
+        return [path for path in searched if is_denied(self._disk.full_path(path))]
 
     def _search_index(self, words: Collection[str], *, only_yaml: bool) -> list[str]:
         self._fetch_searched_files()

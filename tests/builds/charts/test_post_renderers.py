@@ -69,11 +69,14 @@ def test_a_patch_that_stops_working_is_reported_at_the_release(old, new, problem
 
 
 @pytest.mark.usefixtures("scripted_kustomize")
-def test_crds_and_hooks_are_not_patched():
+@pytest.mark.parametrize(("gets_hooks", "patched"), [(True, {"web", "hook"}), (False, {"web"})])
+def test_crds_are_not_patched_and_hooks_by_default(gets_hooks, patched):
     hook = OLD.replace("name: web", "name: hook\n  annotations:\n    helm.sh/hook: pre-install")
     files = {"templates/a.yaml": OLD, "templates/hook.yaml": hook, "crds/a.yaml": RENAMED}
-    _, after = post_rendered(render_of(files, files), PATCHING)
-    assert [resource.name for resource in after.resources] == ["web"]
+    _, after = post_rendered(
+        render_of(files, files), PATCHING._replace(post_renders_hooks=gets_hooks)
+    )
+    assert {resource.name for resource in after.resources} == patched
 
 
 @pytest.mark.usefixtures("scripted_kustomize")
