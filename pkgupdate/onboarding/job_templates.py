@@ -13,11 +13,15 @@ from pkgupdate.util.lines import plain_lines
 
 
 class Program(NamedTuple):
-    """How CI installs a program. names: any of them in a job shows that it does."""
+    """How CI installs a program. names: any of them in a job shows that it does.
+
+    commands: what GitLab's job runs after it has installed the conda package.
+    """
 
     action: str
     conda_package: str
     names: tuple[str, ...]
+    commands: tuple[str, ...] = ()
 
 
 # Actions are pinned by commit, since a tag can be moved and the job holds a write token.
@@ -39,6 +43,7 @@ PROGRAMS: Final = {
         ("kustomize", "kubectl"),
     ),
 }
+HELM_DOWNLOADS: Final = "https://get.helm.sh"
 _NO_PIPELINE: Final = Placement()
 
 
@@ -70,10 +75,15 @@ def render_template(
     def packages(needed: Sequence[Program]) -> str:
         return " ".join(["python=3.14", "pip", *(tool.conda_package for tool in needed)])
 
+    def commands(needed: Sequence[Program]) -> str:
+        return "\n".join(f"    - {command}" for tool in needed for command in tool.commands)
+
     rules = "".join(f"\n    - if: {condition}" for condition in placement.check_conditions)
     values = {
         "build_step": steps(builders),
         "check_packages": packages(builders),
+        "check_commands": commands(builders),
+        "program_commands": commands(tools),
         "requirement": requirement,
         "program_steps": steps(tools),
         "conda_packages": packages(tools),
@@ -94,12 +104,21 @@ def _build_programs(programs: Sequence[str], has_forked_chart: bool) -> list[str
 
 
 def _pinned_helm(version: str) -> Program:
-    """Releases of Helm render differently. conda-forge does not build every patch."""
+    """Releases of Helm render differently, and conda-forge builds only some of them."""
     helm = PROGRAMS["helm"]
-    minor_version = version.removeprefix("v").rpartition(".")[0]
+    archive = f"helm-{version}-$helm_platform.tar.gz"
     return helm._replace(
         action=f"{helm.action}\n        with: {{version: {version}}}",
-        conda_package=f"{helm.conda_package}={minor_version}",
+        conda_package="curl",
+        commands=(
+            "helm_platform=linux-$(uname -m | sed 's/x86_64/amd64/; s/aarch64/arm64/')",
+            f"helm_archive={archive}",
+            "curl --fail --silent --show-error --location --output-dir /tmp/tools --remote-name-all"
+            f' "{HELM_DOWNLOADS}/$helm_archive" "{HELM_DOWNLOADS}/$helm_archive.sha256sum"',
+            'env -C /tmp/tools sha256sum --check "$helm_archive.sha256sum"',
+            'tar -xzf "/tmp/tools/$helm_archive" -C /tmp/tools/bin --strip-components=1'
+            ' "$helm_platform/helm"',
+        ),
     )
 
 

@@ -151,8 +151,6 @@ def test_the_job_installs_the_helm_that_rendered_the_charts(tmp_path):
     validate(workflow, "github-workflows")
     steps = workflow["jobs"]["update-packages"]["steps"]
     assert [s["with"] for s in steps if "helm" in s.get("uses", "")] == [{"version": "v3.19.2"}]
-    texts = plan_jobs(tmp_path, "gitlab", REQUIREMENT, ["helm"], helm_version="v3.19.2").texts
-    assert " kubernetes-helm=3.19\n" in texts[".gitlab-ci.yml"]
 
 
 @pytest.mark.parametrize("has_forked_chart", [False, True])

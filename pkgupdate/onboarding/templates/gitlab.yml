@@ -8,6 +8,7 @@ check-packages:
   script:
     - conda create --quiet --yes --prefix /tmp/tools %{check_packages}
     - export PATH="/tmp/tools/bin:$PATH"
+%{check_commands}
     - env -u PUSH_TOKEN pip install --quiet "%{requirement}"
     - pkgupdate check --build
 
@@ -26,6 +27,7 @@ update-packages:
   script:
     - conda create --quiet --yes --prefix /tmp/tools %{conda_packages}
     - export PATH="/tmp/tools/bin:$PATH"
+%{program_commands}
     - env -u PUSH_TOKEN pip install --quiet "%{requirement}"
     - git remote set-url --push origin "$CI_SERVER_PROTOCOL://token:$PUSH_TOKEN@${CI_PROJECT_URL#*://}.git"
     - pkgupdate bot --branch package-updates --requests release --auto-merge squash --dashboard
