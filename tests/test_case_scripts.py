@@ -69,6 +69,7 @@ def run_script(script, tmp_path, variant):
     variables["PATH"] = f"{Path(sys.executable).parent}{os.pathsep}{variables['PATH']}"
     for name in ("age", "gitea", "helm", "kustomize", "sops"):
         variables["PATH"] += f"{os.pathsep}{Path(conda_programs.program(name)).parent}"
+    variables["NEW_GIT"] = conda_programs.program("git")
     done = subprocess.run(["bash", script], env=variables, capture_output=True, text=True)
     assert done.returncode == 0, done.stdout + done.stderr
 

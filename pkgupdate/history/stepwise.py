@@ -24,6 +24,7 @@ from pkgupdate.git.repository.commit import (
     stepwise_commit_message,
     undo_update,
 )
+from pkgupdate.git.repository.commit_gate import CommitGate
 from pkgupdate.git.repository.process import PATHS_FROM_STDIN, Git, work_tree_root
 from pkgupdate.git.repository.trees import tree_of_commit
 from pkgupdate.history.function_replay import StepReplay, prepare_replay
@@ -92,6 +93,8 @@ class StepOutcome(StrEnum):
     SKIPPED = "skipped"
 
 
+_STEP_GATE = CommitGate(confirm=lambda _findings: True, accepts_broken=True)
+"""A person confirms a step before it is written, and only the last one has to be deployable."""
 _STOPS: Final = (StepOutcome.COLLIDED, StepOutcome.RENDER_FAILED)
 _WITHOUT_CHANGES: Final = (StepOutcome.NO_EFFECT, *_STOPS)
 
@@ -254,7 +257,9 @@ class Walk:
         report = report_plan("update", plan)
         message = stepwise_commit_message(report, step.commit, step.ref, release=step.release)
         message += trailers
-        commit = commit_updates([Written.by(plan)], message, date=step.commit.date)
+        written = Written.by(plan)
+        commit = commit_updates([written], [plan], _STEP_GATE, message, date=step.commit.date)
+        assert commit
         self._record_step(step, outcome, plan, commit, report.items)
         self.state = self.state._replace(base="", head=commit, made=(*self.state.made, commit))
 

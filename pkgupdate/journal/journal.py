@@ -247,6 +247,18 @@ def can_undo(root: Path) -> bool:
         return record is not None and not _edited_paths(_entries_to_revert(folder, record))
 
 
+def edits_since_last_update(root: Path) -> dict[str, bytes]:
+    """Return the contents that `undo` with `edited_too` would discard. Raises like `can_undo`."""
+    with lock_package(root) as state, _open_folder(root) as folder:
+        record = _record_to_undo(state)
+        left = _entries_to_revert(folder, record, everything=True) if record else []
+    return {
+        entry.path: found.content
+        for entry, found in left
+        if found and not found.has_same_content(entry.after)
+    }
+
+
 def protections_from_last_update(root: Path, *, whole_walk: bool = False) -> tuple[Target, ...]:
     """Return the protections added during the last update. Raises like `undo_changes`."""
     entries = _last_record(root, whole_walk=whole_walk).entries

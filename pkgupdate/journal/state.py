@@ -23,6 +23,8 @@ from pkgupdate.util.user_folders import user_folder
 STATE_DIR_VARIABLE: Final = "PKGUPDATE_STATE_DIR"
 PENDING: Final = "pending"
 """Name of the record of a change that has begun; see `pkgupdate.journal.journal`."""
+FAILED_COMMIT: Final = "failed-commit"
+"""Name of the record of an update that must still be taken back; see `failed_commit.py`."""
 LOCK_TIMEOUT: Final = 10.0
 """Seconds that an update waits for another one of the same package."""
 
@@ -41,7 +43,8 @@ def state_directory(root: Path) -> Path:
 def has_unfinished_change(root: Path) -> bool:
     """Return whether a change is unfinished; False if the journal belongs to another user."""
     with suppress(PermissionError):
-        return (state_directory(root) / PENDING).exists()
+        state = state_directory(root)
+        return (state / PENDING).exists() or (state / FAILED_COMMIT).exists()
     return False
 
 

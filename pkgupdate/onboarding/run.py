@@ -13,7 +13,8 @@ from pkgupdate.errors import ApplyError, PackageError, UsageError
 from pkgupdate.git.hooks.checked_package import open_checked_package
 from pkgupdate.git.hooks.checks import check_packages
 from pkgupdate.git.hooks.findings import PackageProblem
-from pkgupdate.git.repository.commit import check_commit, commit_updates
+from pkgupdate.git.repository.commit import RETRY_ADVICE, check_commit, commit_updates
+from pkgupdate.git.repository.commit_gate import CommitGate
 from pkgupdate.git.repository.host_markup import neutralize_prose
 from pkgupdate.git.repository.process import Git, work_tree_root
 from pkgupdate.journal.journal import apply_changes, forget_last_change, undo
@@ -369,12 +370,15 @@ def _commit(
     subject = neutralize_prose(with_prefix(prefix, "Set up pkgupdate"))
     try:
         changed = [Written.without_plan(root, changes) for root, changes in written.items()]
-        commit = commit_updates(changed, escape_ci_commands(f"{subject}\n\n{body}\n"))
+        message = escape_ci_commands(f"{subject}\n\n{body}\n")
+        commit = commit_updates(changed, (), CommitGate(), message)
+        assert commit  # nobody is asked
     except ApplyError as error:
-        hint = (
-            "the files and the index were restored; fix the cause and run setup again, "
+        remedy = (
+            "fix the cause and run setup again, "
             "or run `pkgupdate setup --no-commit` and commit them yourself"
         )
+        hint = error.hint.replace(RETRY_ADVICE, remedy)
         raise ApplyError(error.code, "setup could not commit", why=error.why, hint=hint) from error
     # `undo` works by folder, and would take this commit apart. `git revert` reverts it whole.
     for root in written:

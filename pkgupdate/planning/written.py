@@ -6,10 +6,12 @@ from collections.abc import Iterable, Mapping, Sequence
 from pathlib import Path
 from typing import TYPE_CHECKING, NamedTuple
 
+from pkgupdate.package.tree import FileKind
 from pkgupdate.planning.checkout import Checkout
 from pkgupdate.planning.policy.policies import creates_policy_file
 from pkgupdate.planning.record import Staging
 from pkgupdate.settings.policy_file import policy_schema_path
+from pkgupdate.util.package_site import package_path
 
 if TYPE_CHECKING:
     from pkgupdate.package.changes import FileChange
@@ -46,3 +48,16 @@ class Written(NamedTuple):
     def staged(self) -> list[FileChange]:
         """The changes that may be staged."""
         return [change for change in self.changes if change.path not in self.staging.left_out]
+
+    @property
+    def executable_bits(self) -> dict[Path, bool]:
+        """The staged files that become executable, or cease to be."""
+        bits = {}
+        for path, before, after in self.staged:
+            if after is None or after.kind is FileKind.LINK:
+                continue
+            was_executable = before is not None and before.kind is FileKind.EXEC
+            is_executable = after.kind is FileKind.EXEC
+            if is_executable != was_executable:
+                bits[package_path(self.root.resolve(), path)] = is_executable
+        return bits

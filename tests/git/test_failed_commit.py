@@ -1,6 +1,12 @@
 """After a refused commit, the package is as it was, and nobody's work is lost."""
 
+import os
 import re
+import signal
+import subprocess
+import sys
+import time
+from itertools import product
 from pathlib import Path
 
 import pytest
@@ -90,3 +96,107 @@ def test_the_bots_hooks_get_no_token_and_may_stage_their_output(team, tmp_path):
     hooks = ("post-checkout", "pre-commit", "pre-push")
     assert set(log.read_text().splitlines()) == {f"{name} [] kept" for name in hooks}
     assert team.git("show", "origin/updates:p/README.md") == "large\n"
+
+
+def test_an_edit_of_a_written_file_is_kept_and_named(team):
+    error = refused_update(team, "echo '# mine' >>p/cm.yaml; echo mine >p/old.yaml")
+    assert team.git("status", "--porcelain") == ""
+    copies = Path(re.search(r"\S+/refused-\S+", error)[0])
+    assert (copies / "p/cm.yaml").read_text().endswith("# mine\n")
+    assert (copies / "p/old.yaml").read_text() == "mine\n"
+
+
+def test_recover_finishes_what_a_locked_index_kept_from_being_restored(team):
+    install_hook(team, "touch .git/index.lock; exit 1")
+    done = team.pkgupdate("update", "p", "--commit")
+    assert "rollback-failed" in done.stderr and "pkgupdate recover p" in done.stderr
+    (team.path / ".git/index.lock").unlink()
+    team.write({"p/new.txt": "later\n"})
+
+    done = team.pkgupdate("recover", "p")
+
+    assert team.git("status", "--porcelain") == ""
+    assert Path(re.search(r"\S+/refused-\S+", done.stderr)[0], "p/new.txt").read_text() == "later\n"
+    assert "nothing to recover" in team.pkgupdate("recover", "p").stdout
+
+
+def test_a_commit_with_a_part_of_the_update_is_not_reversed(team):
+    error = refused_update(team, "unset GIT_INDEX_FILE; git commit -qn -m part p/cm.yaml")
+    assert "commit the rest" in error
+    assert "p/cm.yaml" not in team.git("status", "--porcelain")
+
+
+def test_the_executable_bit_is_committed_beside_staged_work_without_file_mode(team, tmp_path):
+    upstream = tmp_path / "catalog.git"
+    (upstream / "p/new.txt").chmod(0o755)
+    team.git("-C", str(upstream), "commit", "-qam", "three")
+    team.git("config", "core.fileMode", "false")
+    team.write({"other.txt": "b\n"})
+    team.git("add", "other.txt")
+    assert team.pkgupdate("update", "p", "--commit").returncode == 0
+    assert team.git("ls-tree", "HEAD", "p/new.txt").startswith("100755")
+    assert team.git("status", "--porcelain") == "M  other.txt\n"
+
+
+HOOKS = ("pre-commit", "prepare-commit-msg", "commit-msg", "reference-transaction", "post-commit")
+SIGNALS = (signal.SIGINT, signal.SIGTERM, signal.SIGHUP, signal.SIGKILL)
+
+
+def interruptions():
+    """Each hook with each signal; by default, they take turns at the two ways to send it."""
+    for (row, hook), (column, ending) in product(enumerate(HOOKS), enumerate(SIGNALS)):
+        for to_group in (False, True):
+            marks = [] if (row + column) % 2 == to_group else [pytest.mark.full]
+            name = f"{hook}-{ending.name}-{'group' if to_group else 'alone'}"
+            yield pytest.param(hook, ending, to_group, id=name, marks=marks)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("hook", "ending", "to_group"), list(interruptions()))
+def test_a_signal_leaves_the_package_as_head_has_it_and_loses_no_work(team, hook, ending, to_group):
+    team.write({"other.txt": "staged\n"})
+    team.git("add", "other.txt")
+    team.write({"other.txt": "staged\nunstaged\n"})
+    started, released = team.path.parent / "started", team.path.parent / "released"
+    waiting = f"for _ in $(seq 600); do [ -e {released} ] || sleep 0.05; done"
+    install_hook(team, f"[ -e {started} ] && exit 0; echo $PPID >{started}; {waiting}", hook)
+    update = subprocess.Popen(
+        [sys.executable, "-c", WITH_DEFAULT_SIGNALS, "update", "p", "--commit"],
+        cwd=team.path,
+        stderr=subprocess.DEVNULL,
+        process_group=0,
+    )
+    wait_until(lambda: started.exists() and started.read_text())
+
+    (os.killpg if to_group else os.kill)(update.pid, ending)
+    status = update.wait(20)
+    released.touch()
+
+    if ending == signal.SIGKILL:
+        if to_group:  # a killed Git leaves its locks, as it does without us
+            for lock in (team.path / ".git").rglob("*.lock"):
+                lock.unlink()
+        wait_until(lambda: not any((team.path / ".git").rglob("*.lock")))
+        if "pkgupdate undo p" in team.pkgupdate("recover", "p").stderr:
+            assert team.pkgupdate("undo", "p").returncode == 0
+    else:
+        assert status == 130
+        assert not (team.path / ".git/index.lock").exists()
+    assert team.git("status", "--porcelain") == "MM other.txt\n"
+    assert team.git("show", ":other.txt") == "staged\n"
+
+
+# A test run in the background would pass on that it ignores some signals.
+WITH_DEFAULT_SIGNALS = """
+import runpy, signal
+signal.signal(signal.SIGINT, signal.default_int_handler)
+signal.signal(signal.SIGHUP, signal.SIG_DFL)
+runpy.run_module("pkgupdate", run_name="__main__")
+"""
+
+
+def wait_until(condition):
+    end = time.monotonic() + 60
+    while not condition():
+        assert time.monotonic() < end
+        time.sleep(0.02)

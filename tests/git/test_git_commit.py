@@ -11,6 +11,7 @@ from pathlib import Path
 import pytest
 
 from pkgupdate.git.repository.commit import commit_updates, stepwise_commit_message
+from pkgupdate.git.repository.commit_gate import CommitGate
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.tree import FileKind, FileState
 from pkgupdate.planning.written import Written
@@ -335,7 +336,9 @@ def test_a_deletion_is_committed_although_the_disk_seems_to_have_the_file(consum
     consumer.git("add", *staged)
     state = FileState.whole(FileKind.FILE, CM.encode())
     rename = [FileChange("cm.yaml", state, None), FileChange("CM.yaml", None, state)]
-    commit_updates([Written.without_plan(consumer.path / "shop", rename)], "Rename\n")
+    commit_updates(
+        [Written.without_plan(consumer.path / "shop", rename)], (), CommitGate(), "Rename\n"
+    )
     assert consumer.git("ls-tree", "--name-only", "HEAD:shop").split() == ["CM.yaml", "Kptfile"]
     assert consumer.git("diff", "--cached", "--name-only").split() == staged
 

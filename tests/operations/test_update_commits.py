@@ -15,6 +15,7 @@ from pkgupdate.operations.keyword_frontend import KeywordFrontend
 from pkgupdate.operations.target import PackageTarget, Targets
 from pkgupdate.planning.record import Staging
 from pkgupdate.verdict.notes import NamedNote, Note
+from tests.git.git_repository import Repository
 from tests.support.memory_storage import changes, kptfile, plan_of
 
 OLD, NEW = {"values.yaml": "size: small\n"}, {"values.yaml": "size: large\n"}
@@ -35,24 +36,26 @@ def planned(name):
 
 
 @pytest.fixture
-def updated(tmp_path, monkeypatch):
+def updated(processes, tmp_path, monkeypatch):
+    repository = Repository(tmp_path / "team")
     commits = []
 
-    def record_commit(packages, _message):
+    def record_commit(_git, packages, *_):
         commits.append([str(package.root) for package in packages])
-        return "c0ffee"
 
-    monkeypatch.chdir(tmp_path)
+    repository.commit("start", {"notes.txt": "a\n"})
+    monkeypatch.chdir(repository.path)
     monkeypatch.setattr(update, "plan_update", lambda root, *_: planned(root.name))
     monkeypatch.setattr(batch, "plan_in_parallel", lambda *_: {})
     monkeypatch.setattr(commit, "check_commit", lambda _: None)
-    monkeypatch.setattr(commit, "commit_updates", record_commit)
+    monkeypatch.setattr(commit, "_commit", record_commit)
 
     def run(*names, confirm=None, **options):
         for name in names:
             Path(name).mkdir()
             for file, text in (OLD | {"Kptfile": kptfile()}).items():
                 Path(name, file).write_text(text)
+        repository.commit("get", {})
         ui = KeywordFrontend({})
         ui.commit_gate = lambda _: CommitGate(confirm)
         targets = Targets(tuple(PackageTarget(Path(n), None) for n in names), len(names) > 1)

@@ -11,6 +11,7 @@ import pytest
 
 from pkgupdate.errors import UpstreamError
 from pkgupdate.upstream.repository import Upstream
+from tests.support import conda_programs
 from tests.support.upstream_servers import smart_http
 from tests.upstream.upstream_repos import Repo
 
@@ -199,3 +200,17 @@ def test_git_config_inside_a_package_is_ignored(
     monkeypatch.chdir(package)
     with pytest.raises(UpstreamError), Upstream("https://nowhere.invalid/up") as upstream:
         upstream.refs()
+
+
+def test_a_hook_that_is_a_setting_does_not_run_in_the_cache(
+    here: Repo, up: Repo, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    up.commit({"pkg/a": "1"})
+    up.git("tag", "v1")
+    monkeypatch.setenv("PATH", str(Path(conda_programs.program("git")).parent), prepend=":")
+    hook = f"'hook.note.command=touch {tmp_path}/ran; :' 'hook.note.event=reference-transaction'"
+    monkeypatch.setenv("GIT_CONFIG_PARAMETERS", hook)
+    assert reaches(up.url)
+    assert not (tmp_path / "ran").exists()
+    subprocess.run(["git", "tag", "v2"], cwd=up.path, check=True)
+    assert (tmp_path / "ran").exists(), "this Git knows such hooks"

@@ -25,14 +25,14 @@ def top(tmp_path_factory, monkeypatch, processes):
 
 @pytest.fixture
 def started(monkeypatch):
-    commands, run = [], subprocess.run
+    commands, run = [], subprocess.Popen
 
     def record(words, **options):
         if words[0] == "git":
             commands.append(words[1])
         return run(words, **options)
 
-    monkeypatch.setattr(subprocess, "run", record)
+    monkeypatch.setattr(subprocess, "Popen", record)
     return commands
 
 

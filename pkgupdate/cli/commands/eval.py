@@ -7,7 +7,7 @@ from typing import Annotated
 
 import typer
 
-from pkgupdate.cli import output
+from pkgupdate.cli import console, output
 from pkgupdate.cli.completion import complete_package
 from pkgupdate.cli.options import Format, FormatOption, load_settings
 from pkgupdate.cli.terminal import commit_gate
@@ -73,5 +73,7 @@ def eval_function(
     config = load_settings(context, package)
     invocation = Invocation(image, tuple(selector_flags(context.params)), tuple(arguments or ()))
     gate = commit_gate(config) if commit else None
-    report = evaluate_function(package, invocation, config, commit=gate, dry_run=dry_run)
+    report = evaluate_function(
+        package, invocation, config, commit=gate, dry_run=dry_run, show_note=console.print_note
+    )
     output.print_report(report, form, config.policy())

@@ -22,6 +22,11 @@ Package = Annotated[
 
 def recover(package: Package = Path()) -> None:
     """Finish or roll back an interrupted update."""
+    from pkgupdate.advice import command
+    from pkgupdate.git.repository.failed_commit import (
+        finish_taking_back,
+        is_last_update_uncommitted,
+    )
     from pkgupdate.journal.journal import Recovery, recover
     from pkgupdate.planning.refusals import check_package
 
@@ -32,10 +37,18 @@ def recover(package: Package = Path()) -> None:
     }
     package = enclosing_package(package)
     outcome = recover(package)
+    kept = finish_taking_back(package)
+    if kept is not None:
+        outcome = Recovery.RESTORED
     if outcome is None:
         _refuse_folder_of_packages(package)
         check_package(package)
     console.print_result(f"{_display_name(package)}: {words[outcome]}\n")
+    for line in kept or ():
+        console.print_note(f"note: {line}")
+    if outcome is not Recovery.RESTORED and is_last_update_uncommitted(package):
+        remedy = f"commit it, or run: {command('undo', package)}"
+        console.print_note(f"note: its last update is written, but not committed; {remedy}")
 
 
 def _refuse_folder_of_packages(folder: Path) -> None:

@@ -11,9 +11,9 @@ from pkgupdate.advice import command, fill_in
 from pkgupdate.errors import Location, PkgUpdateError
 from pkgupdate.git.hooks.checks import path_for_user
 from pkgupdate.git.repository.commit_gate import Checked, CommitGate, report_to_show
+from pkgupdate.git.repository.failed_commit import take_back_unstaged
 from pkgupdate.git.repository.own_work import unstaged_among
 from pkgupdate.git.repository.process import Git
-from pkgupdate.journal.journal import undo
 from pkgupdate.merge.decisions import Decision
 from pkgupdate.merge.policy import OnConflict
 from pkgupdate.planning.on_disk import plan_update
@@ -60,14 +60,16 @@ def update_and_stage(root: Path, packages: Mapping[str, Config]) -> list[Package
 def _stage_together(root: Path, written: Mapping[str, Plan]) -> dict[str, PkgUpdateError]:
     """Stage the updates, or revert them all: they share the merge commit. Return their errors."""
     if error := _GATE.broken_refusal([*map(Checked.of, written.values())]):
-        for plan in reversed([*written.values()]):
-            undo(plan.root, edited_too=True)
+        kept = take_back_unstaged(plan.root for plan in written.values())
         errors = {package: copy(error) for package in written}
         for package, own in errors.items():
-            own.hint = f"{_update_later(root / package)}, repair the result, and commit both"
+            remedy = f"{_update_later(root / package)}, repair the result, and commit both"
+            own.hint = "\n".join([remedy, *kept])
         return errors
     try:
         Git(root).stage(path for plan in written.values() for path in _paths_to_stage(plan))
+        for plan in written.values():
+            Git(root).stage_executable_bits(Written.by(plan).executable_bits)
     except PkgUpdateError as failure:
         return dict.fromkeys(written, failure)
     return {}

@@ -6,12 +6,13 @@ import os
 import shutil
 from collections.abc import Iterable, Iterator, Mapping, Sequence, Set
 from contextlib import suppress
+from itertools import chain
 from pathlib import Path
 from tempfile import TemporaryDirectory
 from typing import TYPE_CHECKING
 
 from pkgupdate.errors import ApplyError, PackageError, PkgUpdateError
-from pkgupdate.git.repository.failed_commit import Attempt
+from pkgupdate.git.repository.failed_commit import Attempt, take_back_unstaged
 from pkgupdate.git.repository.git_state import resolve_ref
 from pkgupdate.git.repository.host_markup import (
     acts_on_host,
@@ -35,17 +36,21 @@ from pkgupdate.report.report import (
 from pkgupdate.report.title import earlier_titles, step_title, update_title
 from pkgupdate.secrets.printable import escape_ci_commands, printable
 from pkgupdate.util.lines import to_lf
+from pkgupdate.util.listing import abbreviate_names
 from pkgupdate.util.package_site import package_folder, package_path, site_on_disk
 from pkgupdate.util.regex import regex
+from pkgupdate.util.stop_signals import StopSignals, catching_stop_signals
 from pkgupdate.util.subjects import with_prefix
 from pkgupdate.verdict.versions import version_of
 
 if TYPE_CHECKING:
-    from pkgupdate.planning.plan import PackagePlan
+    from pkgupdate.git.repository.commit_gate import CommitGate
+    from pkgupdate.planning.plan import PackagePlan, Plan
     from pkgupdate.planning.repositories import Repositories
     from pkgupdate.planning.update_options import RunOptions
     from pkgupdate.upstream.commits import Commit
 
+RETRY_ADVICE = "fix the cause, or update without --commit"
 _IN_PROGRESS = {
     "MERGE_HEAD": "merge",
     "CHERRY_PICK_HEAD": "cherry-pick",
@@ -124,72 +129,124 @@ def author_and_committer(place: Path | None = None) -> tuple[str, str]:
     return found[0].text, found[1].text
 
 
-def commit_updates(packages: Sequence[Written], message: str, *, date: str = "") -> str:
+def commit_updates(
+    packages: Sequence[Written],
+    updates: Sequence[Plan | Report],
+    gate: CommitGate,
+    message: str,
+    *,
+    date: str = "",
+) -> str | None:
     """Commit only the files that updates wrote in one repository, and return the commit id.
 
-    date: the author date; by default, now.
+    Return None if a person keeps their private values out of Git; the files then stay written.
+    updates: what was found about the packages, for the gate. date: the author's; by default, now.
 
-    Helm values and the schema that a new policy file references are included.
-    On failure, the files and their index entries are restored. Raises ApplyError `commit-failed`.
+    Helm values and the schema that a new policy file references are included. After a refusal, a
+    failure or a signal, the updates are taken back, unless HEAD has them.
+    Raises the gate's errors, ApplyError `commit-failed` and `rollback-failed`, KeyboardInterrupt.
     """
-    written = {package.root: package.changes for package in packages}
+    if refusal := gate.commit_refusal(packages, updates):
+        lines = take_back_unstaged(package.root for package in packages)
+        refusal.hint = "\n".join([refusal.hint, *lines])
+        raise refusal
+    if not gate.is_confirmed(updates):
+        return None
     git = Git(work_tree_root(packages[0].root))
-    results = {
-        package_path(package.root.resolve(), change.path): change.after
-        for package in packages
-        for change in package.staged
-    }
-    removed = {path for path, after in results.items() if after is None}
-    paths = list(results)
-    paths += (path.resolve() for path in new_schema_files(written))
-    paths += [path for package in packages for path in uncommitted_values_files(package)]
-    hooks = _commit_hooks(git)
-    attempt = Attempt(git, _git_paths(git)["index"], packages, paths, has_hooks=bool(hooks))
+    paths = {package.root: _paths_to_commit(package) for package in packages}
+    attempt = Attempt(paths)
+    with catching_stop_signals() as signals:
+        try:
+            attempt.begin()
+            _commit(git, packages, list(dict.fromkeys(chain(*paths.values()))), message, date)
+            signals.hold()
+        except BaseException as error:
+            signals.hold()
+            # It is not tried again: what a hook has changed is in no report, and passed no check.
+            _settle_failure(git, attempt, error, signals)
+        attempt.forget()
+    if signals.is_received:
+        raise KeyboardInterrupt("the update was committed")
+    return git.run_checked("rev-parse", "HEAD").text
+
+
+def _paths_to_commit(package: Written) -> list[Path]:
+    root = package.root.resolve()
+    written = [package_path(root, change.path) for change in package.staged]
+    schemas = [path.resolve() for path in new_schema_files({package.root: package.changes})]
+    return [*written, *schemas, *uncommitted_values_files(package)]
+
+
+def _commit(
+    git: Git, packages: Sequence[Written], paths: Sequence[Path], message: str, date: str
+) -> None:
+    if not paths:
+        raise PackageError("commit-impossible", "", why="Git ignores every file that it changed")
+    removed: set[Path] = set()
+    bits: dict[Path, bool] = {}
+    for package in packages:
+        root = package.root.resolve()
+        removed.update(package_path(root, c.path) for c in package.staged if c.after is None)
+        bits |= package.executable_bits
+    if bits and git.run("config", "--type=bool", "core.fileMode").text != "false":
+        bits.clear()  # Git reads them from the disk
+
+    def stage(index: Git) -> None:
+        index.stage(paths, removed=removed)
+        index.stage_executable_bits(bits)
+
     # Prefer a full commit: after `--only`, the index lacks changes that a hook staged.
     staged = ("diff", "--cached", "--quiet", "--no-ext-diff", "--ignore-submodules=none")
     is_whole = git.run(*staged).status == 0
-    try:
-        for package in packages:
-            if refusal := package.staging.error:
-                raise refusal
-        if not paths:
-            raise PackageError(
-                "commit-impossible", "", why="Git ignores every file that it changed"
-            )
-        git.stage(paths, removed=removed)
-        with TemporaryDirectory(prefix="pkgupdate-") as folder:
-            message_file = Path(folder, "message")  # it may exceed the argument limit
-            message_file.write_bytes(message.encode("utf-8", "surrogateescape"))
-            options = ["-q", "--cleanup=whitespace", "-F", str(message_file)]
-            options += [f"--date={date}"] if date else []
-            commit = ("-c", "i18n.commitEncoding=UTF-8", "commit", *options)
-            if is_whole:
-                git.run_checked(*commit, seconds=None)
-            elif any(map(os.path.lexists, removed)):
-                # `--only` reads the disk, and would add the old name of a rename by case again.
-                aside = Git(git.directory, env={"GIT_INDEX_FILE": str(Path(folder, "index"))})
-                aside.run_checked("read-tree", "HEAD")
-                aside.stage(paths, removed=removed)
-                aside.run_checked(*commit, seconds=None)
-            else:
-                # Not --literal-pathspecs, which hooks would inherit.
-                listed = b"\0".join(b":(literal)" + os.fsencode(path) for path in paths)
-                git.run_checked(*commit, "--only", *PATHS_FROM_STDIN, stdin=listed, seconds=None)
-    except BaseException as error:
-        # It is not tried again: what a hook has changed is in no report, and passed no check.
-        outcome = attempt.revert()
-        if not isinstance(error, PkgUpdateError):
+    stage(git)
+    with TemporaryDirectory(prefix="pkgupdate-") as folder:
+        message_file = Path(folder, "message")  # it may exceed the argument limit
+        message_file.write_bytes(message.encode("utf-8", "surrogateescape"))
+        options = ["-q", "--cleanup=whitespace", "-F", str(message_file)]
+        options += [f"--date={date}"] if date else []
+        commit = ("-c", "i18n.commitEncoding=UTF-8", "commit", *options)
+        if is_whole:
+            git.run_checked(*commit, seconds=None)
+        elif bits or any(map(os.path.lexists, removed)):
+            # `--only` reads the disk: it would lose the bits, and undo a rename by case.
+            aside = Git(git.directory, env={"GIT_INDEX_FILE": str(Path(folder, "index"))})
+            aside.run_checked("read-tree", resolve_ref(git, "HEAD") or "--empty")
+            stage(aside)
+            aside.run_checked(*commit, seconds=None)
+        else:
+            # Not --literal-pathspecs, which hooks would inherit.
+            listed = b"\0".join(b":(literal)" + os.fsencode(path) for path in paths)
+            git.run_checked(*commit, "--only", *PATHS_FROM_STDIN, stdin=listed, seconds=None)
+
+
+def _settle_failure(git: Git, attempt: Attempt, error: BaseException, signals: StopSignals) -> None:
+    """Return if HEAD has the whole update after all. Otherwise say what became of it, and raise."""
+    if not attempt.has_reached_head():
+        try:
+            outcome = "\n".join(["the files and the index were restored", *attempt.take_back()])
+        except ApplyError as failure:
+            if signals.is_received:  # an error would let the run go on to the next package
+                raise KeyboardInterrupt(f"{failure.what}\n{failure.hint}") from failure
             raise
-        hint = f"{outcome}\nfix the cause, or update without --commit"
-        if hooks:
-            hint += f"\nhooks that can refuse a commit here: {', '.join(map(str, hooks))}"
-        raise ApplyError(
-            "commit-failed",
-            "the update could not be committed",
-            why=error.why,
-            hint=hint,
-        ) from error
-    return git.run_checked("rev-parse", "HEAD").text
+        remedy = RETRY_ADVICE
+    elif left := attempt.files_not_in_head():
+        attempt.forget()
+        outcome = "another commit has a part of the update, so nothing was restored"
+        remedy = f"commit the rest: {printable(abbreviate_names(left))}"
+    elif signals.is_received or isinstance(error, PkgUpdateError):
+        return
+    else:
+        raise error
+    if signals.is_received:
+        raise KeyboardInterrupt(outcome) from error
+    if not isinstance(error, PkgUpdateError | OSError):
+        raise error
+    hint = f"{outcome}\n{remedy}"
+    if hooks := _commit_hooks(git):
+        hint += f"\nhooks that can refuse a commit here: {', '.join(map(str, hooks))}"
+    why = error if isinstance(error, OSError) else error.why
+    what = "the update could not be committed"
+    raise ApplyError("commit-failed", what, why=why, hint=hint) from error
 
 
 def uncommitted_values_files(package: Written) -> list[Path]:
@@ -320,7 +377,7 @@ def _why_hook_cannot_start(hook: Path, top: Path) -> str:
 
 def _git_paths(git: Git) -> dict[str, Path]:
     """Locate all that a commit needs in the Git directory, with one question."""
-    names = (*_IN_PROGRESS, "reftable", "index", "index.lock", *(f"hooks/{h}" for h in _HOOKS))
+    names = (*_IN_PROGRESS, "reftable", "index.lock", *(f"hooks/{h}" for h in _HOOKS))
     options = (word for name in names for word in ("--git-path", name))
     lines = git.run_checked("rev-parse", *options).text.split("\n")
     if len(lines) != len(names):  # a folder's name has a line break

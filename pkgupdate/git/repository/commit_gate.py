@@ -6,7 +6,8 @@
     no longer builds, or is no valid resource   only as a proposal; else `broken-result`
     needs a review for any other reason         yes, since it may be right
 
-A policy can waive each of these by name.
+A policy can waive each of these by name. `commit_updates` always asks; a route asks earlier only so
+that it need not write what is refused.
 """
 
 from __future__ import annotations
@@ -24,6 +25,7 @@ from pkgupdate.verdict.reasons import ReasonName
 if TYPE_CHECKING:
     from pkgupdate.merge.warnings import MergeWarning
     from pkgupdate.planning.plan import Plan
+    from pkgupdate.planning.written import Written
     from pkgupdate.verdict.rules import VerdictRules
 
 ConfirmPrivateValues = Callable[[Sequence[str]], bool]
@@ -64,6 +66,14 @@ class CommitGate(NamedTuple):
     def refusal(self, update: Plan | Report) -> PkgUpdateError | None:
         """Return why an update that is a commit of its own must not be written."""
         return self.private_refusal(update) or self.broken_refusal([Checked.of(update)])
+
+    def commit_refusal(
+        self, packages: Sequence[Written], updates: Sequence[Plan | Report]
+    ) -> PkgUpdateError | None:
+        """Return why written changes must not become one commit."""
+        errors = [package.staging.error for package in packages]
+        errors += map(self.private_refusal, updates)
+        return next(filter(None, errors), None) or self.broken_refusal([*map(Checked.of, updates)])
 
     def private_refusal(self, update: Plan | Report) -> PkgUpdateError | None:
         """Return why Git must not get the files of an update, whatever else the commit has."""

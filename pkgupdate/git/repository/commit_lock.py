@@ -6,7 +6,7 @@ takes this lock before it plans, and before the lock of any package.
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from contextlib import ExitStack, contextmanager, suppress
 from pathlib import Path
 from typing import Final
@@ -21,7 +21,9 @@ _READ_AND_WRITE: Final = 0o666
 
 
 @contextmanager
-def turn_to_commit(roots: Iterable[Path], seconds: float = LOCAL_SECONDS) -> Iterator[None]:
+def turn_to_commit(
+    roots: Iterable[Path], show_note: Callable[[str], None], seconds: float = LOCAL_SECONDS
+) -> Iterator[None]:
     """Lock the work trees of some packages. Reentrant. Raises PackageError `commit-impossible`."""
     repositories = filter(None, (find_repository(root.resolve()) for root in roots))
     git_directories = {git_directory for _, git_directory in repositories}
@@ -29,7 +31,11 @@ def turn_to_commit(roots: Iterable[Path], seconds: float = LOCAL_SECONDS) -> Ite
         for git_directory in sorted(git_directories):  # one order for all runs, so none deadlocks
             lock = git_directory / _LOCK_FILE
             try:
-                locks.enter_context(locked_file(lock, seconds))
+                try:
+                    locks.enter_context(locked_file(lock, 0))
+                except TimeoutError:
+                    show_note("note: waiting for another run that is committing in this work tree")
+                    locks.enter_context(locked_file(lock, seconds))
             except OSError as error:
                 is_busy = isinstance(error, TimeoutError)
                 raise PackageError(

@@ -8,9 +8,10 @@ the driver runs once per file, and importing GitPython takes longer than a merge
 from __future__ import annotations
 
 import os
+import signal
 import subprocess
 from collections.abc import Container, Iterable, Iterator, Mapping
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from dataclasses import dataclass
 from functools import cached_property
 from pathlib import Path
@@ -36,6 +37,7 @@ _REPOSITORY_VARIABLES = (
 )
 PATHS_FROM_STDIN: Final = ("--pathspec-from-file=-", "--pathspec-file-nul")
 _RUNS_HOOKS: Final = {"add", "checkout-index", "commit", "reset", "switch", "update-index"}
+_GRACE_SECONDS: Final = 3.0
 _hidden_from_hooks: list[str] = []
 
 
@@ -90,6 +92,12 @@ class Git:
         """The Git directory of this work tree. Raises PackageError `git-failed`."""
         return Path(self.run_checked("rev-parse", "--absolute-git-dir").text)
 
+    @cached_property
+    def index_file(self) -> Path:
+        """The index that the commands use."""
+        index = self._env.get("GIT_INDEX_FILE") or self.own_folder / "index"
+        return Path(self.directory or "", index)
+
     def run(self, *args: str, stdin: bytes = b"", seconds: float | None = LOCAL_SECONDS) -> Result:
         """Run `git ARGS` and return the result, whatever its exit status.
 
@@ -101,15 +109,16 @@ class Git:
             env = {name: value for name, value in env.items() if name not in _hidden_from_hooks}
 
         def start() -> subprocess.CompletedProcess[bytes]:
-            return subprocess.run(
-                ["git", *args],
-                cwd=self.directory,
-                env=env,
-                input=stdin,
-                capture_output=True,
-                check=False,
-                timeout=seconds,
-            )
+            pipe = subprocess.PIPE
+            with subprocess.Popen(
+                ["git", *args], cwd=self.directory, env=env, stdin=pipe, stdout=pipe, stderr=pipe
+            ) as child:
+                try:
+                    output, errors = child.communicate(stdin, timeout=seconds)
+                except BaseException:
+                    _interrupt(child)
+                    raise
+            return subprocess.CompletedProcess(child.args, child.returncode, output, errors)
 
         try:
             done = ask_once(args, self.directory, self._env, start)
@@ -157,6 +166,14 @@ class Git:
         if present:
             self._add(b"\0".join(present))
 
+    def stage_executable_bits(self, is_executable: Mapping[Path, bool]) -> None:
+        """Set the mode of staged files. With `core.fileMode=false`, `stage` ignores the disk's."""
+        for wanted, option in ((True, "--chmod=+x"), (False, "--chmod=-x")):
+            paths = [os.fsencode(path) for path, bit in is_executable.items() if bit is wanted]
+            if paths:
+                listed = b"".join(path + b"\0" for path in paths)
+                self.run_checked("update-index", option, "-z", "--stdin", stdin=listed)
+
     def _add(self, paths: bytes) -> None:
         adding = ["--literal-pathspecs", "add", "--all", "--force", *PATHS_FROM_STDIN]
         is_sparse = self.run("config", "--type=bool", "core.sparseCheckout").text == "true"
@@ -171,6 +188,16 @@ class Git:
 
         batch = ("cat-file", "--batch")
         return read_blob_batch(names, lambda feed: self.run_checked(*batch, stdin=feed).stdout)
+
+
+def _interrupt(child: subprocess.Popen[bytes]) -> None:
+    """End Git, and wait for it. It removes its lock files, unless it has to be killed."""
+    # A shell's background job inherits that SIGINT is ignored.
+    for ending in (signal.SIGINT, signal.SIGTERM, signal.SIGKILL):
+        child.send_signal(ending)
+        with suppress(subprocess.TimeoutExpired):
+            child.wait(_GRACE_SECONDS)
+            return
 
 
 def _git_environment(directory: Path | None) -> dict[str, str]:
