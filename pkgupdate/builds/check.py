@@ -7,6 +7,7 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 from concurrent.futures import Future, ThreadPoolExecutor
 from dataclasses import replace
 from functools import cached_property, partial
+from itertools import filterfalse
 from typing import TYPE_CHECKING, Final, NamedTuple
 
 from pkgupdate.builds.comparison import BuildComparison, BuildVersion, ChangedCrds
@@ -19,6 +20,7 @@ from pkgupdate.builds.kustomize import Builder, BuildOutput, BuildSkipped
 from pkgupdate.builds.local_patches import LocalPatches
 from pkgupdate.builds.outcome import Build
 from pkgupdate.builds.own_crds import own_crds
+from pkgupdate.builds.own_generators import outdated_stand_ins
 from pkgupdate.builds.remote_parts import add_stand_ins
 from pkgupdate.builds.resources import (
     Layers,
@@ -97,6 +99,7 @@ def check_builds(
     deployed, unused = targets.select()
     if builds_all:
         deployed, unused = deployed + unused, []
+    findings.add_about_files(outdated_stand_ins(update, deployed))
     affected = list(filter(check.is_affected, deployed))
     findings.note_shared_base(affected)
     if charts:
@@ -375,7 +378,8 @@ class _BuildCheck:
             base = self._without_local_overlays(target, before)
             deployers = partial(self._deployments.of_build, target.folder)
             crds = self._changed_crds
-            warnings += comparison.resource_warnings(base, crds, self._policy, deployers)
+            own = filterfalse(self._is_from_upstream, target.before.resources)
+            warnings += comparison.resource_warnings(base, crds, self._policy, deployers, own)
         if target.after.deployer.post_build:
             from pkgupdate.builds.deployers.substitution import substitution_warnings
 
@@ -388,6 +392,9 @@ class _BuildCheck:
             for text in unknown_tags(comparison):
                 self._findings.add_note(Note.UNKNOWN_IMAGE_TAG, text)
         return comparison.changed_resource_count
+
+    def _is_from_upstream(self, path: str) -> bool:
+        return self._update.is_in_package(path) and self._update.original(path) is not None
 
     def _review_reasons(
         self, target: Target, comparison: BuildComparison

@@ -9,6 +9,7 @@ from functools import cached_property
 from typing import Any
 
 from pkgupdate.builds.inputs import BuildInputs
+from pkgupdate.builds.own_generators import own_generators
 from pkgupdate.builds.targets import RepositoryUpdate, Target
 from pkgupdate.builds.usage import RepositoryFile
 from pkgupdate.document.encoding import decode_lenient
@@ -55,6 +56,15 @@ class LocalPatches:
             return set()
         removed = before - _patched_values(self._after, versions)
         return local.keys() - removed.keys()
+
+    def config_keys(self, versions: Sequence[Manifest]) -> set[str]:
+        """Return the keys that local patches and generators give a ConfigMap, in any layer."""
+        patched = (keys for keys, _ in self.kept_values(versions))
+        own = {keys[1] for keys in patched if len(keys) > 1 and keys[0] == "data"}
+        for generator in own_generators(self._build.after, self._update):
+            if any(generator.name in version.name for version in versions):
+                own.update(generator.data(self._update.after))
+        return own
 
     @cached_property
     def _shipped(self) -> list[Patch]:

@@ -111,10 +111,11 @@ def check_result(
     *,
     deployers_of: DeployersOf = unknown_deployers,
     wanted: Set[str] | None = None,
+    local_files: Set[str] = frozenset(),
 ) -> list[MergeWarning]:
     """Run only the checks, on a result that Git or a whole-file strategy produced.
 
-    wanted: the names of the checks to run; None for all.
+    wanted: the names of the checks to run; None for all. local_files: see `CheckContext`.
     """
     options = MergeOptions((), True, False, True, None, Sides({}, {}, {}), reads_templates=False)
     loaded = Loaded(sides, policy, options)
@@ -126,7 +127,10 @@ def check_result(
     }
     in_local = PathPairing(loaded, loaded.sources.local)
     draft = Draft(files, [], [], {})
-    return _run_post_merge_checks(loaded, in_local, draft, draft, [], deployers_of, wanted).warnings
+    merge = _run_post_merge_checks(
+        loaded, in_local, draft, draft, [], deployers_of, wanted, local_files
+    )
+    return merge.warnings
 
 
 def _run_stages(trees: Sides[Tree], policy: Policy, options: MergeOptions) -> PackageMerge:
@@ -161,6 +165,7 @@ def _run_post_merge_checks(
     clashes: list[Decision],
     deployers_of: DeployersOf = unknown_deployers,
     wanted: Set[str] | None = None,
+    local_files: Set[str] = frozenset(),
 ) -> PackageMerge:
     """Check `result`, in which templates are still YAML. `written` has the final files."""
     context = CheckContext(
@@ -178,6 +183,7 @@ def _run_post_merge_checks(
         is_complete=loaded.options.writes,
         deployers_of=deployers_of,
         wanted=wanted,
+        local_files=local_files,
     )
     merge = run_checks(context, loaded.stats)
     if loaded.options.finds_neighbours and result.resources:

@@ -92,3 +92,10 @@ def test_a_container_that_only_shares_its_name_with_upstreams_new_one_misses_not
     fields = [inner for _, inner in overridden_fields(FieldVersions([], new, own, own), CONTAINERS)]
     assert fields
     assert not any(isinstance(field, MissedItem) for field in fields)
+
+
+@pytest.mark.parametrize(("own_path", "is_missed"), [("/tmp", False), ("/cache", True)])
+def test_a_mount_is_known_by_its_path(own_path, is_missed):
+    data, added = {"name": "data", "mountPath": "/data"}, {"name": "tmp", "mountPath": "/tmp"}
+    built = [data, {"name": "scratch", "mountPath": own_path}]
+    assert bool(missed("volumeMounts", [data], [data, added], built, built)) == is_missed

@@ -73,6 +73,7 @@ class CheckContext:
     is_complete: false if the merge only made decisions, so that `results` lacks some edits.
     deployers_of: finds the Flux and Argo CD resources that deploy a resource of the result.
     wanted: the names of the checks to run; None for all.
+    local_files: those of `original` that upstream never had, as in the base of a build.
     reported: the detector and the file of each earlier finding.
     """
 
@@ -90,6 +91,7 @@ class CheckContext:
     is_complete: bool = True
     deployers_of: DeployersOf = unknown_deployers
     wanted: Set[str] | None = None
+    local_files: Set[str] = frozenset()
     reported: set[tuple[Detector, str]] = field(default_factory=set)
 
     def __post_init__(self) -> None:
@@ -124,6 +126,14 @@ class CheckContext:
     def changed_files(self) -> Sequence[str]:
         """The text files that the update adds, edits or deletes."""
         return [p for p in sorted(self.results) if self.local.text(p) != self.result.text(p)]
+
+    @cached_property
+    def shipped_versions(self) -> Sequence[ReferenceIndex]:
+        """Upstream's known versions. For a build, `upstream` is only a stand-in for `local`."""
+        _, upstream, local = self.sources
+        has_upstream = any(upstream.entry(path) != local.entry(path) for path in self.changed_files)
+        original = self.original.for_files(self.original.paths - self.local_files)
+        return (original, self.upstream) if has_upstream else (original,)
 
     @cached_property
     def customized_files(self) -> Sequence[str]:

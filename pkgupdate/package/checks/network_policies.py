@@ -1,4 +1,4 @@
-"""Decide whether a NetworkPolicy allows traffic that its earlier version did not.
+"""Decide what NetworkPolicies allow, and whether one allows more than its earlier version.
 
 Source: NetworkPolicySpec in the Kubernetes API reference. Only a rule that visibly includes another
 covers it, so several narrow rules do not add up to a wide one.
@@ -6,8 +6,9 @@ covers it, so several narrow rules do not add up to a wide one.
 
 from __future__ import annotations
 
+from collections.abc import Mapping, Sequence
 from ipaddress import ip_network
-from itertools import product
+from itertools import chain, product
 from typing import Any, Final
 
 from pkgupdate.references.fields import field_values, value_at_path
@@ -40,6 +41,39 @@ def widened_traffic(old: Any, new: Any) -> dict[str, str]:
         if is_wider:
             widened[direction] = _traffic_words(added, direction) if added else ""
     return widened
+
+
+def selects_pod(spec: Any, labels: Mapping[str, str]) -> bool:
+    """Return whether a policy applies to a pod in its namespace."""
+    for expression in field_values(spec, "podSelector.matchExpressions.*"):
+        value = labels.get(str(value_at_path(expression, "key")))
+        operator = value_at_path(expression, "operator")
+        has_value = value in [*map(str, field_values(expression, "values.*"))]
+        matches = has_value if operator in ("In", "NotIn") else value is not None
+        if matches == (operator in ("NotIn", "DoesNotExist")):
+            return False
+    return labels_at_path(spec, "podSelector.matchLabels") <= labels.items()
+
+
+def isolates(specs: Sequence[Any], direction: str) -> bool:
+    """Return whether the policies of a pod deny it any traffic in a direction."""
+    allowed = _allowed_by_all(specs, direction)
+    return allowed is not None and (None, None) not in allowed
+
+
+def admits_port(specs: Sequence[Any], number: int, name: str, protocol: str) -> bool:
+    """Return whether the policies of a pod let any peer reach one of its ports."""
+    allowed = _allowed_by_all(specs, "ingress")
+    if allowed is None:
+        return True
+    spellings = [{"port": port, "protocol": protocol} for port in (number, name) if port]
+    return any(_covers_port(rule, port) for (_, rule), port in product(allowed, spellings))
+
+
+def _allowed_by_all(specs: Sequence[Any], direction: str) -> list[tuple[Any, Any]] | None:
+    """Policies add up."""
+    isolating = [pairs for spec in specs if (pairs := _allowed(spec, direction)) is not None]
+    return list(chain.from_iterable(isolating)) if isolating else None
 
 
 def _traffic_words(pairs: list[tuple[Any, Any]], direction: str) -> str:

@@ -11,10 +11,9 @@ What the team replaced in a Secret or `secretGenerator` shows what a placeholder
 
 from __future__ import annotations
 
-import posixpath
 from collections.abc import Iterator, Mapping
 from difflib import SequenceMatcher
-from typing import Any, Final
+from typing import Final
 
 from pkgupdate.document.values import parse_plain_scalar
 from pkgupdate.merge.decisions import Place
@@ -22,11 +21,10 @@ from pkgupdate.merge.sides import Sides
 from pkgupdate.package.checks.context import CheckContext, Finding, place_of
 from pkgupdate.package.checks.moved_values import split_words
 from pkgupdate.package.model.container_settings import data_entries
+from pkgupdate.package.model.generators import generated_data
 from pkgupdate.package.model.kustomization import kustomizations_in
 from pkgupdate.references.fields import field_values, value_at_path
-from pkgupdate.references.files import join_path
 from pkgupdate.references.index import Manifest, ReferenceIndex
-from pkgupdate.util.lines import plain_lines
 from pkgupdate.util.listing import abbreviate_names
 
 MIN_SIMILARITY: Final = 0.75
@@ -81,28 +79,10 @@ def _generated_secrets(index: ReferenceIndex) -> dict[tuple[str, str], _Values]:
     for kustomization in kustomizations_in(index, _GENERATOR):
         for entry in field_values(kustomization.data, f"{_GENERATOR}.*"):
             name = str(value_at_path(entry, "name"))
-            secrets[kustomization.path, name] = _generated_values(
-                entry, kustomization.folder, index
+            secrets[kustomization.path, name] = generated_data(
+                entry, kustomization.folder, index.text
             )
     return secrets
-
-
-def _generated_values(entry: Any, folder: str, index: ReferenceIndex) -> _Values:
-    def read(name: str) -> str:
-        return index.text(join_path(folder, name))
-
-    assignments = [str(literal) for literal in field_values(entry, "literals.*")]
-    for name in field_values(entry, "envs.*", "env"):
-        lines = map(str.strip, plain_lines(read(str(name))))
-        assignments += (line for line in lines if not line.startswith("#"))
-    values = {}
-    for key, equals, value in (assignment.partition("=") for assignment in assignments):
-        if equals:
-            values[key] = value.strip("\"'")
-    for source in field_values(entry, "files.*"):
-        key, _, name = str(source).rpartition("=")
-        values[key or posixpath.basename(name)] = read(name).strip()
-    return values
 
 
 def _keys_with_placeholder(sides: Sides[_Values], merged: _Values) -> list[str]:

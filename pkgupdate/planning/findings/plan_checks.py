@@ -78,7 +78,8 @@ def check_users(
 ) -> BuildReport | None:
     """Add the findings of the builds that use the package, earlier stages, and pins beside it."""
     builds = None
-    if plan.changes_content:
+    # The team may deploy something else in place of what it has deleted.
+    if plan.changes_content or any(decision.is_deleted_locally for decision in plan.decisions):
         builds = _add_builds(plan, tree, sides, check_builds, progress)
     step = plan.packages[0].record
     if package and step.version_step and (builds or _may_have_pins(package, step)):

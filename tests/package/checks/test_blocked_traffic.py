@@ -1,0 +1,94 @@
+"""Upstream's NetworkPolicies and Services must suit the team's own ports and pods."""
+
+import pytest
+import yaml
+
+from tests.package.support import merge
+
+HTTP, METRICS = {"name": "http", "containerPort": 8080}, {"name": "metrics", "containerPort": 9121}
+
+
+def resource(api, kind, name, spec):
+    return yaml.safe_dump(
+        {"apiVersion": api, "kind": kind, "metadata": {"name": name}, "spec": spec}
+    )
+
+
+def workload(name, *ports):
+    pod = {"containers": [{"name": "main", "image": f"{name}:1", "ports": list(ports)}]}
+    template = {"metadata": {"labels": {"app": name}}, "spec": pod}
+    return resource("apps/v1", "Deployment", name, {"template": template})
+
+
+def service(*targets, name="web"):
+    ports = [{"name": f"p{t}", "port": 80 + n, "targetPort": t} for n, t in enumerate(targets)]
+    return resource("v1", "Service", name, {"selector": {"app": "web"}, "ports": ports})
+
+
+def policy(*ports, pods=None, name="web", **more):
+    spec = {"podSelector": {"matchLabels": {"app": "web"}} if pods is None else pods}
+    spec["ingress"] = [{"ports": list(ports)}] if ports else []
+    return {
+        f"{name}-policy.yaml": resource("networking.k8s.io/v1", "NetworkPolicy", name, spec | more)
+    }
+
+
+WEB = {"web.yaml": workload("web", HTTP), "service.yaml": service("http")}
+EXPORTER = {"web.yaml": workload("web", HTTP, METRICS), "service.yaml": service("http", "metrics")}
+WORKER = {"worker.yaml": workload("worker")}
+ONLY_HTTP = policy({"port": 8080})
+NOT_WORKER = {"matchExpressions": [{"key": "app", "operator": "NotIn", "values": ["worker"]}]}
+LISTED = {"kustomization.yaml": "resources: [web.yaml, service.yaml]\n"}
+CLOSED = ["now closes port 9121 of Deployment web, which you expose"]
+
+# What upstream had besides WEB, what it changes, the team's files, and the messages.
+CASES = {
+    "a new policy": ({}, ONLY_HTTP, EXPORTER, CLOSED),
+    "a narrowed policy": (policy({"port": 1, "endPort": 9999}), ONLY_HTTP, EXPORTER, CLOSED),
+    "another protocol": ({}, policy({"port": 8080}, {"protocol": "UDP"}), EXPORTER, CLOSED),
+    "a range has it": ({}, policy({"port": 8080, "endPort": 9200}), EXPORTER, []),
+    "it was closed before": (policy({"port": "http"}), ONLY_HTTP, EXPORTER, []),
+    "the team admits it": ({}, ONLY_HTTP, EXPORTER | policy({"port": "metrics"}, name="own"), []),
+    "no Service has it": ({}, ONLY_HTTP, {"web.yaml": EXPORTER["web.yaml"]}, []),
+    "upstream closes its own": (EXPORTER, ONLY_HTTP, WORKER, []),
+    "the policy is optional": (LISTED, ONLY_HTTP, EXPORTER, []),
+    "an own pod": (
+        {},
+        policy(pods={}),
+        WORKER,
+        ["now restricts the ingress of your Deployment worker"],
+    ),
+    "an own pod that is not selected": ({}, policy(pods=NOT_WORKER), WORKER, []),
+    "all is allowed": ({}, policy(pods={}, ingress=[{}]), WORKER, []),
+    "upstream adds the same pod": ({}, policy(pods={}) | WORKER, WORKER, []),
+}
+
+
+def messages(check, old, changed, own):
+    old = WEB | old
+    return [w.message for w in merge(old, old | changed, old | own).warnings if w.check == check]
+
+
+@pytest.mark.parametrize(("old", "changed", "own", "expected"), CASES.values(), ids=CASES)
+def test_a_policy_that_cuts_off_what_only_the_team_has(old, changed, own, expected):
+    assert messages("blocked-traffic", old, changed, own) == expected
+
+
+MOVED = {"web.yaml": workload("web", HTTP | {"containerPort": 8081})}
+PORTS = {
+    "the team moved it": ({}, {"new.yaml": service(8080, name="new")}, MOVED, 1),
+    "a policy names it": ({}, ONLY_HTTP, MOVED, 1),
+    "by name": ({}, {"new.yaml": service("http", name="new")}, MOVED, 0),
+    "upstream lacks it too": ({}, {"new.yaml": service(7000, name="new")}, MOVED, 0),
+    "it dangled before": (
+        {"new.yaml": service(8080, name="new")},
+        {"new.yaml": service("http", 8080, name="new")},
+        MOVED,
+        0,
+    ),
+}
+
+
+@pytest.mark.parametrize(("old", "changed", "own", "count"), PORTS.values(), ids=PORTS)
+def test_a_new_reference_to_a_port_that_only_upstream_has(old, changed, own, count):
+    assert len(messages("dangling-reference", old, changed, own)) == count
