@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import random
 import re
 import shutil
 from pathlib import Path
@@ -29,6 +30,7 @@ from tests.krm.krm_package import (
     written_by_kpt,
 )
 from tests.support.installed_kpt import by_version
+from tests.support.seeds import seeds
 
 pytestmark = [
     pytest.mark.slow,
@@ -310,3 +312,42 @@ def test_the_manuals_pipeline_step_follows_the_kptfile(shop: Shop) -> None:
     for root in shop.root, by_command:
         kpt("render", str(root), "--allow-exec")
         assert values(root)["Kptfile"][0]["upstreamLock"]["git"]["ref"] == "v2"
+
+
+def with_variables(name: str, variables: list[str], without_setter: str = "") -> str:
+    """Every other letter has a setter, and every third a comment above it."""
+    text = f"apiVersion: v1\nkind: Pod\nmetadata:\n  name: {name}\n"
+    text += "spec:\n  containers:\n  - name: main\n    env:\n"
+    for letter in variables:
+        above = "" if ord(letter) % 3 else f"    # about {letter}\n"
+        has_setter = ord(letter) % 2 and letter != without_setter
+        setter = f" # kpt-set: ${{{letter}}}" if has_setter else ""
+        text += f"{above}    - name: VAR_{letter}\n      value: of-{letter}{setter}\n"
+    return text
+
+
+@pytest.mark.parametrize("seed", seeds(10, default=1))
+def test_comments_equal_the_update_command_after_insertions_and_removals(
+    shop: Shop, seed: int
+) -> None:
+    chance = random.Random(seed)
+    before, after = {}, {}
+    for number in range(20):
+        name, old = f"pod{number}", chance.sample("abcdef", 4)
+        new = [letter for letter in old if chance.random() < 0.7]
+        for letter in chance.sample("ghij", chance.randint(1, 2)):
+            new.insert(chance.randint(0, len(new)), letter)
+        before[f"{name}.yaml"] = with_variables(name, old)
+        after[f"{name}.yaml"] = with_variables(name, new, without_setter=chance.choice(old))
+    shop.publish(before, "v3")
+    shop.publish(after, "v4")
+    shop.root = shop.place / "pods" / "shop"
+    program("get", f"{shop.upstream}.git/@v3", str(shop.root))
+    for name in chance.sample(sorted(before), 10):
+        edit(shop.root / name, "    env:\n", "    env:\n    - name: OWN # ours\n")
+    expected = shop.copy("by-command")
+    program("update", f"{expected}@v4")
+    evaluate(shop.root, "--", "ref=v4")
+    for name in before:
+        lines = [(root / name).read_text().split() for root in (shop.root, expected)]
+        assert lines[0] == lines[1], name
