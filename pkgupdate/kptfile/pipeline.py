@@ -168,7 +168,7 @@ def merge_functions(
     is_refined = merge.policy.refinements.pairs_items
     if strategy is PipelineStrategy.REPLACE:
         kept = _local_package_variant_functions(items) if is_refined else []
-        replace_function_list(record, sides, path, matching, kept)
+        replace_function_list(merge, sides, path, _FUNCTION, matching, kept)
         return
     first = len(record.decisions)
     if is_refined:

@@ -7,28 +7,47 @@ and upstream's `a B`, in which `b` is edited:
     a b c    a B       c is lost                       a B c
     A b c    a B       c and the edit of a are lost    A B c
     b        a B       a is restored                   B
-    b a c    a B       the order and c are lost        b a c
+    b a c    a B       the order and c are lost        B a c
+
+The list is edited step by step, so a step that stays keeps its comments.
 """
 
 from __future__ import annotations
 
-from collections import Counter, defaultdict
-from collections.abc import Mapping
+from collections import Counter
+from collections.abc import Mapping, Sequence
 from typing import Final
 
 from pkgupdate.document.values import MISSING, MaybeValue, Missing, Value
-from pkgupdate.document.write.edits import FromData
+from pkgupdate.document.write.edits import Reorder
 from pkgupdate.field_paths import Foreign, Path, Segment
 from pkgupdate.kptfile.function_identity import function_short_name, unversioned_function_key
-from pkgupdate.merge.decisions import Decision, Kind, Rule
+from pkgupdate.merge.decisions import Kind, Rule, Subject
 from pkgupdate.merge.judge import Verdict
 from pkgupdate.merge.match.order import common_orders
-from pkgupdate.merge.match.rows import Items, ListMatching, Row, list_items, row_order_by_side
+from pkgupdate.merge.match.rows import (
+    Items,
+    ListMatching,
+    Row,
+    list_items,
+    row_order_by_side,
+    row_slots,
+)
 from pkgupdate.merge.record import Record
 from pkgupdate.merge.rules.values import winning_content
 from pkgupdate.merge.sides import Sides
-from pkgupdate.merge.slots import SlotSides, edits_to_set_value, slot_value, to_hashable
-from pkgupdate.merge.three_way import decide_three_way
+from pkgupdate.merge.slots import (
+    InsertionPoint,
+    Slot,
+    SlotSides,
+    edits_to_set_value,
+    slot_collection,
+    slot_value,
+    to_hashable,
+)
+from pkgupdate.merge.three_way import forced_collision
+from pkgupdate.merge.walk import DocumentMerge
+from pkgupdate.schema import Schema
 
 _REMEDY: Final = "`pipelineFallback: align` (--pipeline-fallback align) merges the lists instead"
 _LOST: Final = f"this local function is lost; {_REMEDY}"
@@ -36,43 +55,57 @@ _RESTORED: Final = f"upstream's list restores this locally deleted function; {_R
 _REORDERED: Final = f"the local order is lost; {_REMEDY}"
 _START: Final = -1
 """The position before the first function."""
+_REPLACED: Final = forced_collision(Rule.PIPELINE_REPLACED, "upstream")
 
 
 def replace_function_list(
-    record: Record, sides: SlotSides, path: Path, matching: ListMatching, kept: list[Value]
+    merge: DocumentMerge,
+    sides: SlotSides,
+    path: Path,
+    step_schema: Schema,
+    matching: ListMatching,
+    kept: list[Value],
 ) -> None:
     """Replace the local list by the `kept` local functions, followed by upstream's list."""
-    values = sides.map(slot_value)
-    outcome = decide_three_way(*values)
-    assert outcome is not None  # both sides changed the list
-    outcome = outcome._replace(rule=Rule.PIPELINE_REPLACED, winner="upstream")
+    record, items = merge.record, sides.map(list_items)
     restriction = record.restriction_at(path, is_leaf=True)
 
     def judge(at: Path, versions: Sides[MaybeValue]) -> Verdict:
-        return record.pick_winner(outcome, record.make_case(at, versions), restriction)
+        return record.pick_winner(_REPLACED, record.make_case(at, versions), restriction)
 
-    list_verdict = judge(path, values)
-    is_decided_by_policy = list_verdict.rule is not Rule.PIPELINE_REPLACED
-    if is_decided_by_policy or list_verdict.winner == "local":
+    list_verdict = judge(path, sides.map(slot_value))
+    if list_verdict.rule is not Rule.PIPELINE_REPLACED:  # the policy decides the entire list
         _write_entire_list(record, sides, list_verdict)
         return
 
-    items = sides.map(list_items)
+    assert isinstance(sides.local, Slot)
+    local_list = slot_collection(sides.local)
     disputed = {**_restored_functions(items, matching), **_lost_functions(items, matching, kept)}
-    verdicts = {segment: judge((*path, segment), disputed[segment]) for segment in disputed}
-    choices = {segment: verdict.result for segment, verdict in verdicts.items()}
-    result = kept + _apply_choices(items, matching, choices)
-
-    content = winning_content(list_verdict, sides.upstream)  # with upstream's comments
-    if result != items.upstream:
-        content = FromData(result)
-    edits = edits_to_set_value(content, sides.local, None)
-    if record.policy.refinements.orders_items and _loses_local_order(matching):
-        record.add_verdict(list_verdict, edits, result=result, note=_REORDERED)
-    else:  # each loss has its own collision, so the list needs none
-        record.add_verdict(list_verdict._replace(kind=Kind.APPLIED), edits, result=result)
-    for segment, verdict in verdicts.items():
-        record.decisions.append(_function_decision(verdict, segment, disputed[segment]))
+    rows, order_verdict = _decide_order(record, path, items, matching, kept)
+    survivors: list[int] = []
+    first_of_list = len(record.decisions)
+    for row in rows:
+        segment = _segment(row)
+        slots, first = row_slots(sides, row), len(record.decisions)
+        after = survivors[-1] if survivors else _START
+        insertion_point = InsertionPoint(local_list, after, None)
+        if segment in disputed:
+            verdict = judge((*path, segment), disputed[segment])
+            survives = _write_disputed_step(record, verdict, slots, insertion_point)
+        elif slot_value(slots.local) in kept:
+            survives = True
+        else:
+            unedited = _as_unedited(slots)
+            survives = merge.merge_value(unedited, (*path, segment), step_schema, insertion_point)
+        if survives and row.local is not None:
+            survivors.append(row.local)
+        name = _step_name(items, row)
+        record.decisions[first:] = (d._replace(function=name) for d in record.decisions[first:])
+    if order_verdict:
+        edits = () if survivors == sorted(survivors) else (Reorder(local_list, tuple(survivors)),)
+        is_lost = order_verdict.rule is Rule.PIPELINE_REPLACED and order_verdict.winner != "local"
+        decision = order_verdict.decision(edits=edits, note=_REORDERED if is_lost else "")
+        record.decisions.insert(first_of_list, decision)
 
 
 def _write_entire_list(record: Record, sides: SlotSides, verdict: Verdict) -> None:
@@ -83,50 +116,74 @@ def _write_entire_list(record: Record, sides: SlotSides, verdict: Verdict) -> No
         record.add_verdict(verdict, edits_to_set_value(content, sides.local, None))
 
 
-def _function_decision(verdict: Verdict, segment: Segment, versions: Sides[MaybeValue]) -> Decision:
-    """Return the decision about one lost or restored function, with its name."""
-    is_in_local = isinstance(segment, int)
-    note = _LOST if is_in_local else _RESTORED
-    decision = verdict.decision(note=note if verdict.rule is Rule.PIPELINE_REPLACED else "")
-    function = next(f for f in reversed(versions) if not isinstance(f, Missing))
-    return decision._replace(function=function_short_name(function))
+def _write_disputed_step(
+    record: Record, verdict: Verdict, slots: SlotSides, insertion_point: InsertionPoint
+) -> bool:
+    """Return whether the local entry stays."""
+    if verdict.result == slot_value(slots.local):
+        record.add_verdict(verdict)
+        return True
+    # The match is a guess, so the local step's comments must not end up on the winner.
+    removal = edits_to_set_value(None, slots.local, None)
+    content = winning_content(verdict, slots.upstream)
+    insertion = edits_to_set_value(content, MISSING, insertion_point)
+    note = _RESTORED if isinstance(slots.local, Missing) else _LOST
+    is_explained = verdict.rule is not Rule.PIPELINE_REPLACED
+    record.add_verdict(verdict, (*removal, *insertion), note="" if is_explained else note)
+    return False
 
 
-def _apply_choices(
-    items: Items, matching: ListMatching, results: Mapping[Segment, MaybeValue]
-) -> list[Value]:
-    """Return upstream's functions with the result of each collision applied.
+def _as_unedited(slots: SlotSides) -> SlotSides:
+    """A step without a collision becomes upstream's, even if it was matched to a different one."""
+    original, upstream, local = slots.map(slot_value)
+    return slots if local in (original, upstream) else slots._replace(original=slots.local)
 
-    A local function takes the place of upstream's version, or else follows its local predecessor.
-    """
-    in_upstream_order = [
-        results.get(Foreign("+", position), function)
-        for position, function in enumerate(items.upstream)
-    ]
-    upstream_position = _upstream_positions(matching)
-    inserted_after: dict[int, list[MaybeValue]] = defaultdict(list)
-    predecessor = _START
-    for position in range(len(items.local)):
-        predecessor = upstream_position.get(position, predecessor)
-        if position not in results:
-            continue
-        if position in upstream_position:
-            in_upstream_order[upstream_position[position]] = results[position]
+
+def _segment(row: Row) -> Segment:
+    if row.local is not None:
+        return row.local
+    assert row.upstream is not None
+    return Foreign("+", row.upstream)
+
+
+def _step_name(items: Items, row: Row) -> str:
+    """Return the short name of a row's function, preferring the local one."""
+    steps = [side[index] for side, index in zip(items, row, strict=True) if index is not None]
+    return function_short_name(steps[-1])
+
+
+def _decide_order(
+    record: Record, path: Path, items: Items, matching: ListMatching, kept: list[Value]
+) -> tuple[list[Row], Verdict | None]:
+    """Return the rows that either side has in their final order, and a verdict if any moves."""
+    orders = row_order_by_side(matching.rows).map(lambda order: [matching.rows[n] for n in order])
+    in_front = [row for row in orders.local if items.local[row.local or 0] in kept]
+    others = [row for row in orders.local if row not in in_front]
+    as_upstream = in_front + _interleave(orders.upstream, others)
+    if [row for row in as_upstream if row.local is not None] == orders.local:
+        return as_upstream, None
+
+    names: Sides[MaybeValue] = orders.map(lambda rows: [_step_name(items, row) for row in rows])
+    case = record.make_case(path, names, Subject.ORDER)
+    verdict = record.pick_winner(_REPLACED, case)
+    is_reported = record.policy.refinements.orders_items or verdict.winner == "local"
+    if not (_loses_local_order(matching) and is_reported):
+        verdict = record.pick_winner(_REPLACED._replace(kind=Kind.APPLIED, rule=Rule.ORDER), case)
+    if verdict.winner == "upstream":
+        return as_upstream, verdict
+    return _interleave(orders.local, orders.upstream), verdict
+
+
+def _interleave(leading: Sequence[Row], following: Sequence[Row]) -> list[Row]:
+    """Return the leading rows in their order. Each of the others follows its own predecessor."""
+    merged, position = list(leading), _START
+    for row in following:
+        if row in leading:
+            position = merged.index(row)
         else:
-            inserted_after[predecessor].append(results[position])
-    merged = inserted_after[_START]
-    for position, function in enumerate(in_upstream_order):
-        merged += [function, *inserted_after[position]]
-    return [function for function in merged if not isinstance(function, Missing)]
-
-
-def _upstream_positions(matching: ListMatching) -> dict[int, int]:
-    """Map the position of each local function that upstream has too to its position there."""
-    return {
-        row.local: row.upstream
-        for row in matching.rows
-        if row.upstream is not None and row.local is not None
-    }
+            position += 1
+            merged.insert(position, row)
+    return merged
 
 
 def _lost_functions(

@@ -94,7 +94,21 @@ def set_upstream(kptfile: Kptfile, upstream: UpstreamSection, lock: LockSection)
         "upstream": {"type": "git", "git": follows, **strategy},
         "upstreamLock": {"type": "git", "git": fetched},
     }
-    return _set_sections(kptfile.document, sections)
+    document = kptfile.document
+    if git_section_fields(document.data, "upstreamLock").get("commit", lock.commit) != lock.commit:
+        document = _without_porch_revision(document)
+    return _set_sections(document, sections)
+
+
+def _without_porch_revision(document: Document) -> Document:
+    """Remove `upstream.ref`, from which Porch would take the old revision as its next base."""
+    upstream = _mapping_at_path(document, ("upstream",))
+    if upstream is None or not isinstance(upstream.get("ref"), MappingNode):
+        return document
+    from pkgupdate.document.write.edits import DeleteEntry
+
+    text = _apply_document_edits(document, [DeleteEntry(upstream, upstream.index("ref"))])
+    return Document(text, name=document.name)
 
 
 def set_tracking(kptfile: Kptfile, values: Mapping[str, str]) -> bytes:

@@ -62,7 +62,7 @@ def steps(letters):
 
 @pytest.mark.parametrize(
     ("local", "collisions", "if_local"),
-    [("abc", 1, "aBc"), ("Abc", 2, "ABc"), ("b", 1, "B"), ("bac", 2, "bac")],
+    [("abc", 1, "aBc"), ("Abc", 2, "ABc"), ("b", 1, "B"), ("bac", 2, "Bac")],
 )
 def test_a_replaced_list_reports_each_loss(local, collisions, if_local):
     sides = [package(*steps(letters)) for letters in ("ab", "aB", local)]

@@ -9,15 +9,19 @@ from tests.support.forks import Fork, config_map
 FIELDS = "  ref:\n    name: catalog.app.v1\n  preserveNulls: true\n"
 
 
-def test_check_passes_and_an_update_keeps_them(tmp_path, run, monkeypatch, processes):  # noqa: F811
+def test_porchs_revision_goes_when_the_lock_moves(tmp_path, run, monkeypatch, processes):  # noqa: F811
     fork = Fork(tmp_path, run)
     monkeypatch.chdir(fork.local)
     fork.release({"cm.yaml": config_map(a=1)}, "v1")
     fork.get("v1")
     fork.edit({"Kptfile": fork.read("Kptfile").replace("upstream:\n", f"upstream:\n{FIELDS}")})
+    fork.ok("update", "p@main", "--commit")  # the same commit
+    assert FIELDS in fork.read("Kptfile") and "ref: main" in fork.read("Kptfile")
+    fork.ok("check", "p")
     fork.release({"cm.yaml": config_map(a=2)}, "v2")
     fork.ok("update", "p@v2")
-    assert FIELDS in fork.read("Kptfile") and "a: 2" in fork.read("cm.yaml")
+    assert "upstream:\n  preserveNulls: true\n" in fork.read("Kptfile")
+    assert "catalog.app.v1" not in fork.read("Kptfile") and "a: 2" in fork.read("cm.yaml")
     fork.ok("check", "p")
 
 

@@ -176,7 +176,7 @@ BACK = "mutators[+1]"
     ("here", "told"),
     [
         (["image: f:1", "image: g:1"], [("f", BACK)]),
-        (["image: r.io/f:2", "image: g:1"], [("f", BACK), ("f", "mutators[0]")]),
+        (["image: r.io/f:2", "image: g:1"], [("f", "mutators[0]"), ("f", BACK)]),
         (
             ["image: f:1", "image: f:1, c: 3", "image: g:1", "image: g:1"],
             [("f", "mutators[1]"), ("g", "mutators[2]")],
@@ -215,9 +215,9 @@ def test_a_protected_function_is_not_lost(path: str) -> None:
     assert merged.text == NO_KEY[2].replace("f:1, c: 1", "f:1, c: 2")
 
 
-def test_local_side_can_win_the_whole_function_list() -> None:
+def test_local_side_wins_only_the_functions_that_it_changed() -> None:
     merged = merge_kptfile(*NO_KEY, on_conflict=OnConflict.LOCAL)
-    assert (merged.text, len(merged.collisions)) == (NO_KEY[2], 1)
+    assert (merged.text, len(merged.collisions)) == (NO_KEY[2].replace("c: 1", "c: 2"), 2)
 
 
 @pytest.mark.parametrize("added", [[], ["image: new:1"]])

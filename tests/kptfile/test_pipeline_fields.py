@@ -77,9 +77,10 @@ def test_package_variant_functions_stay_in_front(second, added, direction):
 
 def test_the_fallback_keeps_variant_functions_and_suggests_align():
     old, new = ({"image": "f:v1", "configMap": {"a": a}} for a in "12")
-    local = package(VARIANT, old, {"name": "own", "image": "f:v1"})
-    mutators, (lost,), _ = merge(package(old), package(new), local)
-    assert (mutators, lost.function) == ([VARIANT, new], "own")
+    second = {"image": "f:v1", "configMap": {"b": "1"}}
+    local = package(VARIANT, old, second, {"name": "own", "image": "f:v1"})
+    mutators, (lost,), _ = merge(package(old, second), package(new, second), local)
+    assert (mutators, lost.function) == ([VARIANT, new, second], "own")
     assert "--pipeline-fallback align" in lost.note
 
 

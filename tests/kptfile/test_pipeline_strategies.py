@@ -370,7 +370,8 @@ def test_a_replacement_does_not_report_a_step_that_both_sides_deleted():
 
 def test_choosing_upstreams_list_settles_each_lost_step():
     sides = package(ONE, TWO), package(ONE, EDITED), package(ONE, TWO, NAMESPACE)
-    _, [whole_list], _ = merge(*sides, on_conflict="local")
+    _, [lost], _ = merge(*sides)
+    whole_list = lost._replace(path=lost.path[:-1])
     merged = merge_package(*sides, policy=Policy(choices={whole_list.key: "upstream"}))
     assert mutators_after(sides, merged) == [ONE, EDITED]
     assert [decision.path for decision in merged.decisions] == [("pipeline", "mutators")]
