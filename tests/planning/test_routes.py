@@ -32,9 +32,6 @@ pytestmark = pytest.mark.slow
 COLLIDE_WITHOUT_EDITS = {
     # Upstream deletes `metadata`, into which `get` wrote the name.
     "merges/kptfiles/k06-selectors-here-exclude-there",
-    # Upstream never had the subpackage's files, so the merge cannot know that they are unedited.
-    "packages/follower-deleted-upstream",
-    "packages/follower-deleted-upstream-edited-here",
 }
 
 
