@@ -41,8 +41,8 @@ class TextAdditions:
 
     def __init__(self, name: str, winner: Winner = "local") -> None:
         self._winner = winner
-        self._name = name.rpartition("/")[2]
-        self._is_flat = in_profile_table("flat_name", self._name)
+        self.name = name.rpartition("/")[2]
+        self._is_flat = in_profile_table("flat_name", self.name)
         self._texts: Sides[list[str]] = Sides([], [], [])
         self._pieces: list[Piece] = []
         self._unordered: list[list[Piece]] = []
@@ -51,7 +51,7 @@ class TextAdditions:
     def apply_addition_rule(self, pieces: list[Piece], texts: Sides[list[str]]) -> list[Piece]:
         """Return the pieces with the rule for additions applied, if the text is a config text."""
         is_edited = bool(texts.original)  # two texts that were written independently do not combine
-        if not is_edited or not all(is_config_text(self._name, lines) for lines in texts[1:]):
+        if not is_edited or not all(is_config_text(self.name, lines) for lines in texts[1:]):
             return pieces
         self._texts = texts
         self._pieces = [*self._keep_both_insertions(pieces)]

@@ -37,6 +37,7 @@ from pkgupdate.util.regex import regex
 
 if TYPE_CHECKING:
     from pkgupdate.merge.text.additions import TextAdditions
+    from pkgupdate.merge.text.spacing import Spacing
 
 type MarkerStyle = Literal["merge", "diff3", "zdiff3"]
 type _Balance = Callable[[Iterable[str]], Counter[str]]
@@ -97,7 +98,8 @@ def merge_lines(
 
     markers: write Git's conflict markers in place of the `on_conflict` winner.
     adds_beside: let an insertion combine with the other side's edit of an adjacent line.
-    additions: settles what both sides added to a config text, and collects what to report.
+    additions: settles what both sides added to a config text, and collects what to report. In such
+        a text, a change of only the spaces between words yields to an edit.
     """
     newline = detect_newline(local)
     ends = [text.endswith("\n") for text in (original, upstream, local)]
@@ -149,6 +151,11 @@ def _merge_text_lines(
     additions: TextAdditions | None,
 ) -> TextMerge:
     regions = _regions_with_fewest_conflicts(original, upstream, local)
+    if additions and any(region.collides for region in regions):
+        from pkgupdate.merge.text.spacing import spacing_of_config
+
+        if spacing := spacing_of_config(additions.name, Sides(original, upstream, local)):
+            regions = _regions_with_fewest_conflicts(original, upstream, local, spacing)
     if markers is None:
         for balance in (_bracket_balance, _template_block_balance):
             regions = _balance_regions(original, regions, balance)
@@ -236,7 +243,7 @@ class _Region(NamedTuple):
 
 
 def _regions_with_fewest_conflicts(
-    original: list[str], upstream: list[str], local: list[str]
+    original: list[str], upstream: list[str], local: list[str], spacing: Spacing | None = None
 ) -> list[_Region]:
     """Return the changed regions, sliding ambiguous edits if that avoids all collisions."""
     found: list[_Region] = []
@@ -254,7 +261,7 @@ def _regions_with_fewest_conflicts(
             for now, before, others in zip(edits, first, reversed(first), strict=True)
         ):
             continue
-        regions = list(_changed_regions(original, *edits))
+        regions = list(_changed_regions(original, edits[0], edits[1], spacing))
         if not any(region.collides for region in regions):
             return regions
         found = found or regions
@@ -262,7 +269,7 @@ def _regions_with_fewest_conflicts(
 
 
 def _changed_regions(
-    original: list[str], upstream: list[LineEdit], local: list[LineEdit]
+    original: list[str], upstream: list[LineEdit], local: list[LineEdit], spacing: Spacing | None
 ) -> Iterator[_Region]:
     """Yield the changed regions in order, with collisions minimized and adjacent ones joined."""
     for hunk in _group_overlapping_edits(upstream, local):
@@ -274,6 +281,8 @@ def _changed_regions(
         parts: list[_Region] = []
         for edits in _group_overlapping_edits(*by_line):
             region = _make_region(original, *edits)
+            if spacing and region.collides:
+                region = region._replace(sides=spacing.settle(region.sides))
             if parts and _is_block_of_rewritten_line(original, parts[-1], region, edits):
                 region = _join_regions(parts.pop(), region)
             if parts and parts[-1].end == region.start and parts[-1].collides and region.collides:

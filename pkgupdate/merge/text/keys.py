@@ -136,7 +136,7 @@ def _decide_all_keys(
     for path in files.local.values | files.upstream.values:
         values = Sides(*(file.values.get(path, MISSING) for file in files))
         sides = Sides(*(f.named[path] if path in f.values else None for f in files))
-        outcome, result = disputed.get(section_of[path]) or decide_three_way(*values), sides.local
+        outcome, result = disputed.get(section_of[path]) or _decide_key(values, sides), sides.local
         if outcome and outcome.kind in (Kind.APPLIED, Kind.COLLISION):
             is_edited = outcome.rule is Rule.EDIT_EDIT
             combined = _merge_multiline_value(sides, format, merge_data) if is_edited else None
@@ -160,6 +160,21 @@ def _decide_all_keys(
         if name in used or name not in disputed
     }
     return headers | merged, decisions
+
+
+def _decide_key(values: Sides[MaybeValue], sides: Sides[Statement | None]) -> Outcome | None:
+    """Decide one key. A change of only the spaces in its value yields to any other change."""
+    outcome = decide_three_way(*values)
+    original, upstream, local = sides
+    if not (outcome and outcome.kind is Kind.COLLISION and original) or "\n" in original.raw:
+        return outcome
+    from pkgupdate.merge.text.spacing import is_respaced
+
+    if upstream and is_respaced(original.raw, upstream.raw):
+        return decide_three_way(*values._replace(upstream=values.original))
+    if local and is_respaced(original.raw, local.raw):
+        return decide_three_way(*values._replace(local=values.original))
+    return outcome
 
 
 def _surviving_headers(
