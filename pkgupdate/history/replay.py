@@ -33,12 +33,14 @@ from pkgupdate.package.tree import FileState, MemoryTree, Overlay, Tree
 from pkgupdate.planning.checkout import Checkout
 from pkgupdate.planning.clean_work_tree import require_clean_work_tree
 from pkgupdate.planning.packages import own_view
+from pkgupdate.planning.private.filters import is_ciphertext_file
 from pkgupdate.planning.refusals import check_package
 from pkgupdate.planning.tracking.own_view import view_without_upstream
 from pkgupdate.planning.tracking.package import Package
 from pkgupdate.planning.tracking.team_repository import PastCommit, WorkTree
-from pkgupdate.planning.trees import Workspace, changed_paths
+from pkgupdate.planning.trees import Workspace, changed_paths, changes_between
 from pkgupdate.planning.upstream_directory import has_same_upstream
+from pkgupdate.secrets.locked import is_locked
 from pkgupdate.secrets.printable import printable
 from pkgupdate.util.package_site import site_among
 from pkgupdate.util.repository import find_repository, path_in_repository
@@ -134,14 +136,19 @@ class _Replayer:
             self._add_note(f"{pick.title}, from {pick.directory or 'the repository root'}")
 
     def reapply_own_commits(self, picks: Sequence[_Pick]) -> None:
-        """Reapply the package's own commits. Their values win, even over protected ones."""
+        """Reapply the package's own commits. Their values win, even over protected ones.
+
+        An encrypted file wins only as a whole, which would also undo its later changes, such as a
+        new password. So it collides if it has changed since.
+        """
         policy = self.settings.policy
         filters = tuple(rule for rule in policy.rules if rule.name == "--where")
         winning = Policy(on_conflict=OnConflict.UPSTREAM, kpt_compat=policy.kpt_compat)
         current = self.checkout.tree_in_stored_form(
             self.workspace.tree(""), picks[0].before, picks[-1].after
         )
-        restored = Workspace(current)
+        base, restored = Workspace(current), Workspace(current)
+        encrypted: dict[str, FileState | None] = {}
         for pick in picks:
             if _is_update_commit(pick):  # it would overwrite the restored values again
                 self._add_note(f"{pick.title}, skipped because it moves the upstream lock")
@@ -149,8 +156,15 @@ class _Replayer:
             sides = Sides(_cherry_pick_base(pick, current), pick.after, restored.tree(""))
             restored.add_changes("", self._merge_package(sides, winning).changes)
             self._add_note(f"{pick.title}, reapplied")
-        # Report the net effect, in which nothing collides.
-        self._apply_commit(current, restored.tree(""), replace(policy, protected=(), rules=filters))
+            for change in filter(_is_encrypted, changes_between(pick.before, pick.after)):
+                if change.path not in encrypted:
+                    base.set_file(change.path, change.before)
+                encrypted[change.path] = change.after
+        for path, state in encrypted.items():
+            restored.set_file(path, state)
+        # Report the net effect, in which nothing else collides.
+        policy = replace(policy, protected=(), rules=filters)
+        self._apply_commit(base.tree(""), restored.tree(""), policy)
 
     def _apply_commit(self, before: Tree, after: Tree, policy: Policy) -> None:
         sides = self.checkout.sides_in_stored_form(
@@ -166,6 +180,11 @@ class _Replayer:
 
     def _add_note(self, text: str) -> None:
         self.result.notes.append(NamedNote(Note.REPLAYED, printable(text)))
+
+
+def _is_encrypted(change: FileChange) -> bool:
+    contents = (state.content for state in (change.before, change.after) if state)
+    return any(is_locked(change.path, c) or is_ciphertext_file(c) for c in contents)
 
 
 def _cherry_pick_base(pick: _Pick, current: Tree) -> Tree:

@@ -70,3 +70,30 @@ def test_an_added_resource_that_changed_its_namespace_is_not_duplicated(overwrit
     overwritten.edit({file: moved})
     overwritten.ok("replay", "HEAD~1", "--onto", "p")
     assert overwritten.read(file) == moved
+
+
+@pytest.fixture
+def encrypted(fork):
+    """HEAD~1 and HEAD each change a file that a filter stores as git-crypt would."""
+    scramble = "tr a-z n-za-m"
+    git(fork.local, "config", "filter.vault.clean", f"printf '\\000GITCRYPT\\000'; {scramble}")
+    git(fork.local, "config", "filter.vault.smudge", f"tail -c +11 | {scramble}")
+    (fork.local / ".gitattributes").write_text("cm.yaml filter=vault\n")
+    fork.release({"cm.yaml": config_map(user="shop", word="initial")}, "v1")
+    fork.get("v1")
+    for old, new in (("shop", "ours"), ("initial", "rotated")):
+        fork.edit({"cm.yaml": fork.read("cm.yaml").replace(old, new)})
+    return fork
+
+
+def test_an_encrypted_file_that_changed_since_collides(encrypted):
+    report = encrypted.ok("replay", "HEAD~1", "--onto", "p")
+    assert "1 collided" in report and "rotated" not in report
+    assert "word: rotated" in encrypted.read("cm.yaml")
+
+
+def test_an_encrypted_file_is_restored_if_nothing_else_is_lost(encrypted):
+    git(encrypted.local, "checkout", "HEAD~2", "--", "p/cm.yaml")
+    encrypted.edit({})
+    assert "collided" not in encrypted.ok("replay", "HEAD~3..HEAD~1", "--onto", "p")
+    assert encrypted.read("cm.yaml").endswith("user: ours\n  word: rotated\n")
