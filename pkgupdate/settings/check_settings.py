@@ -25,6 +25,7 @@ FINDINGS: Final = (
     "config-clash",
     "invalid-pipeline",
     "merge-leftover",
+    "protected-changed",
     "chart-not-rendered",
     "invalid-policy",
 )

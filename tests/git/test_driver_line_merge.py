@@ -209,11 +209,12 @@ def test_workflow_file_is_not_read_as_a_policy() -> None:
 
 
 def branches(repository: Repository, theirs: str, ours: str) -> None:
-    repository.commit("base", {"shop/web.yaml": POD, "shop/pkgupdate.yaml": POLICY + PROTECT})
+    """Only our branch has the protection, so it holds against theirs."""
+    repository.commit("base", {"shop/web.yaml": POD})
     repository.git("checkout", "-q", "-b", "theirs")
     repository.commit("theirs", {"shop/web.yaml": theirs})
     repository.git("checkout", "-q", "main")
-    repository.commit("ours", {"shop/web.yaml": ours})
+    repository.commit("ours", {"shop/web.yaml": ours, "shop/pkgupdate.yaml": POLICY + PROTECT})
     use_driver(repository)
 
 

@@ -7,6 +7,7 @@ import subprocess
 import pytest
 import yaml
 
+from pkgupdate.git.repository.markers import resolve_conflicts_with_side
 from tests.support.command_fixtures import fork, isolated_home, run
 from tests.support.example import git
 from tests.support.forks import config_map
@@ -316,3 +317,31 @@ def attempt(package, command, *words):
         try_git(command, "--abort")
         git(package.fork.local, "reset", "-q", "--hard")
     return not done.returncode
+
+
+def worker(name):
+    return (
+        "apiVersion: apps/v1\nkind: Deployment\nmetadata:\n  name: shop\n"
+        "spec:\n  template:\n    spec:\n      containers:\n"
+        f"      - name: {name}\n        image: example.org/shop-{name}:1\n"
+        "        workingDir: /srv\n        tty: true\n"
+    )
+
+
+@pytest.mark.parametrize("enable", [False, True])
+def test_resolve_asks_about_a_guess_whose_lines_git_merged(fork, enable):
+    versions = {
+        number: {"app.yaml": worker(name), "cm.yaml": config_map(version=f"v{number}")}
+        for number, name in ((1, "indexer"), (2, "indexer"), (3, "mailer"))
+    }
+    package = Package(fork, "git", versions)
+    if enable:
+        package.enable()
+    package.diverge(3, 2)
+    fork.edit({"app.yaml": fork.read("app.yaml") + "        args: [--reindex]\n"})
+    assert try_git("merge", "other").returncode
+    fork.run("resolve")
+    assert git(fork.local, "diff", "--name-only", "--diff-filter=U").split() == ["p/app.yaml"]
+    ours = resolve_conflicts_with_side(fork.read("app.yaml"), "ours")
+    containers = yaml.safe_load(ours)["spec"]["template"]["spec"]["containers"]
+    assert {c["name"]: "args" in c for c in containers} == {"indexer": True, "mailer": False}

@@ -36,7 +36,7 @@ def doubt_about_merge(texts: Sides[str], merged: TwoWays) -> str | None:
     """Return why Git's conflict has to stay; None if the file proves the result."""
     if merged.lost_moves:
         return "one branch seems to have moved what the other changed"
-    if _rests_on_guess(texts, merged):
+    if rests_on_guess(texts, merged):
         return "one branch seems to have renamed or replaced what the other changed"
     bases = possible_bases(texts.original) if has_conflict_markers(texts.original) else texts[:1]
     if any(both_removed_something(texts._replace(original=base)) for base in bases):
@@ -46,7 +46,7 @@ def doubt_about_merge(texts: Sides[str], merged: TwoWays) -> str | None:
     return None
 
 
-def _rests_on_guess(texts: Sides[str], merged: TwoWays) -> bool:
+def rests_on_guess(texts: Sides[str], merged: TwoWays) -> bool:
     """A wrong guess misplaces no value if one branch changed only comments or layout."""
     if not any(place.matched_by for d in merged.decisions for place in (d, *d.places)):
         return False

@@ -41,6 +41,7 @@ class Code(StrEnum):
     CONFIG = "config-clash"
     INVALID_PIPELINE = "invalid-pipeline"
     LEFTOVER = "merge-leftover"
+    PROTECTED = "protected-changed"
     PENDING_RENDER = "chart-not-rendered"
     INVALID_POLICY = "invalid-policy"
     BUILD = "build-failed"
@@ -56,6 +57,7 @@ _DESCRIPTIONS: Final = {
     Code.LOCK: "A package's upstream and lock are inconsistent.",
     Code.INVALID_PIPELINE: "kpt rejects the Kptfile or its pipeline.",
     Code.LEFTOVER: "A merge kept something that the locked version or a branch removed.",
+    Code.PROTECTED: "A merged update changes a value that only the other branch protects.",
     Code.PENDING_RENDER: "A merge combined two renders of a chart, which was not rendered again.",
     Code.INVALID_POLICY: "A policy file cannot be used, so the package cannot be updated.",
     Code.BUILD: "A kustomization builds on the target branch, but not on this one.",

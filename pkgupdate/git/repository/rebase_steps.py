@@ -16,6 +16,7 @@ from pkgupdate.util.lines import plain_lines
 _RECORD = "pkgupdate-dropped-commits"
 _FORMAT = "1"
 _DROP = ("drop", "d")
+_PICK = ("pick", "p", "reword", "r", "edit", "e")
 _SQUASH = ("squash", "s", "fixup", "f")
 _SHORTEST_ID = 7
 
@@ -27,6 +28,14 @@ def is_stopped_after_pick(git: Git) -> bool:
     # Git also intends to amend HEAD if a squash has a conflict.
     waits_for_amendment = read_state_file(git, "rebase-merge/amend") and steps[-1][0] not in _SQUASH
     return bool(waits_for_amendment) or not (git.own_folder / "MERGE_MSG").exists()
+
+
+def commit_being_picked(git: Git) -> str:
+    """Return the commit that a rebase is applying or has stopped at; empty if there is none."""
+    if steps := _done_steps(git):
+        is_pick = steps[-1][0] in (*_PICK, *_SQUASH)
+        return next(iter(_operands(steps[-1:])), "") if is_pick else ""
+    return read_state_file(git, "rebase-apply/original-commit").strip()
 
 
 def dropped_commits(

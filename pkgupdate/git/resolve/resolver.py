@@ -130,7 +130,7 @@ class Resolver:
         try:
             if own & self._renamed_twice:
                 raise _AskFirst(self._renamed_twice)
-            policy = branch_policy(self._root / package, self.settings)
+            policy = branch_policy(self._root, self.state, package, self.settings)
             if package not in self._merged_with_parent and not self._merge_chart(package, inner):
                 self._merge_as_whole(package, inner)
         except UnsettledLock:

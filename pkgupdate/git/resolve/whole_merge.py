@@ -346,11 +346,14 @@ class WholeMerge:
         """
         if not (paths or if_settled):
             return current
-        theirs, ours, doubts = self._merge_from_each(bases, branches)
+        theirs, ours, doubts = self._merge_from_each(bases, branches, self._policy)
         settled = {self._site.path(name) for name in ours if theirs[name] == ours[name]}
         paths |= if_settled & settled
+        guesses = [warning for warning in doubts if warning.check == _GUESS]
+        guessed = set[str]().union(*map(self._files_of_doubt, guesses))
         if self.preferred_side:
             theirs = ours = theirs if self.preferred_side == "theirs" else ours
+            guessed.clear()
         elif self.updates or not self._needs_all_files:
             # Git's conflict is all that is left of a change which this merge may lose or misplace.
             for warning in self._with_their_doubts(doubts):
@@ -363,7 +366,14 @@ class WholeMerge:
                     by_lines = self._line_conflicts(conflicts & settled, ours)
                     theirs, ours = {**theirs, **by_lines.theirs}, {**ours, **by_lines.ours}
                     conflicts -= set(map(self._site.path, by_lines.ours))
+                    guessed -= self._with_linked_files(set(map(self._site.path, by_lines.ours)))
                 paths -= self._with_linked_files(conflicts & settled)
+        if guessed & paths and not self._is_rendered_next:
+            # No conflict of Git asks about these guesses, so the changes that follow them collide.
+            exact = self._merge_from_each(bases, branches, replace(self._policy, matching="exact"))
+            asked = [name for name in exact.ours if self._site.path(name) in guessed]
+            theirs = {**theirs, **{name: exact.theirs[name] for name in asked}}
+            ours = {**ours, **{name: exact.ours[name] for name in asked}}
         before = [tree.only(paths) for tree in current]
         names = [
             name
@@ -394,9 +404,9 @@ class WholeMerge:
                 ours[name] = with_text(state, by_lines.text)
         return _BothWays(theirs, ours, [])
 
-    def _merge_from_each(self, bases: Readings, branches: Readings) -> _BothWays:
+    def _merge_from_each(self, bases: Readings, branches: Readings, policy: Policy) -> _BothWays:
         def merge_from(base: GitTree) -> _BothWays:
-            return _merge_both_ways(Sides(base, *branches).map(self._own_files), self._policy)
+            return _merge_both_ways(Sides(base, *branches).map(self._own_files), policy)
 
         merged = merge_from(bases.ours)
         if not bases.open_paths:
