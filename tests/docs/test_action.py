@@ -180,6 +180,27 @@ def test_ref_changed_by_another_bot_is_followed(job: Job) -> None:
         assert job.subjects("renovate/shop") == [subject("shop"), "Move"]
 
 
+def test_the_recipe_for_renovate_pushes_no_update_that_needs_a_review(job: Job) -> None:
+    """A push would start a second run, which passes."""
+    page = (ROOT / "docs" / "ci.md").read_text()
+    recipe = yaml.safe_load(page[page.index("name: renovate\n") :].partition("```")[0])
+    step = recipe["jobs"]["merge"]["steps"][-1]
+    (job.home / ".upstream" / "shop" / "new.yaml").write_text("a: 1\n")
+    job.run("git", "-C", "../.upstream", "add", "--all")
+    job.run("git", "-C", "../.upstream", "commit", "--quiet", "--message=Go on")
+    job.run("git", "-C", "../.upstream", "tag", "v9.0.0")
+    kptfile = job.folder / "shop" / "Kptfile"
+    kptfile.write_text(kptfile.read_text().replace(f"ref: {OLD}", "ref: v9.0.0", 1))
+    job.run("git", "commit", "--quiet", "--all", "--message=Move")
+    job.run("git", "push", "--quiet", "origin", "HEAD:renovate/shop")
+    inputs = {name: str(value) for name, value in step["with"].items()}
+    with pytest.MonkeyPatch.context() as patch, pytest.raises(AssertionError, match="needs-review"):
+        patch.setattr(job, "env", job.env | step["env"])
+        job.act(**inputs | {"branch": "renovate/shop"})
+    assert job.subjects("renovate/shop") == ["Move"]
+    assert "lock-mismatch" in job.run("pkgupdate", "check", "shop", check=False)
+
+
 def test_one_pull_request_covers_all_packages(job: Job) -> None:
     for _ in range(2):
         job.run("git", "switch", "--quiet", "main")

@@ -198,7 +198,12 @@ def test_renovate_moves_the_ref_and_an_update_follows(tmp_path: Path) -> None:
     }
     kptfile.write_text(kptfile.read_text().replace("ref: v1", "ref: v2", 1))
     (task,) = TASK["packageRules"][0]["postUpgradeTasks"]["commands"]
-    run(*shlex.split(task.replace("{{{packageFile}}}", "shop/Kptfile")))
+    command = shlex.split(task.replace("{{{packageFile}}}", "shop/Kptfile"))
+    for refused in (command, ["pkgupdate", "check"]):  # a major step needs a review
+        with pytest.raises(subprocess.CalledProcessError):
+            run(*refused)
+    run(*command, "--no-fail-on-review")
+    run("pkgupdate", "check")
     data = yaml.safe_load(kptfile.read_text())
     assert data["upstream"]["git"]["ref"] == data["upstreamLock"]["git"]["ref"] == "v2"
     assert "--metrics=:9090" in (tmp_path / "config" / "shop" / "web.yaml").read_text()
