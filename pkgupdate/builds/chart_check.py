@@ -43,7 +43,8 @@ from pkgupdate.builds.charts.post_renderers import stale_post_renderers
 from pkgupdate.builds.charts.render import ChartUse, Render, Renderer, RenderFailure, Version
 from pkgupdate.builds.charts.rendered_chart import is_supporting_file
 from pkgupdate.builds.charts.stand_ins import working_renderer
-from pkgupdate.builds.charts.users import ChartUser, ChartUsers, default_user, find_chart_users
+from pkgupdate.builds.charts.user_search import find_chart_users
+from pkgupdate.builds.charts.users import ChartUser, ChartUsers, default_user
 from pkgupdate.builds.findings import BuildReport
 from pkgupdate.builds.kustomize import SECONDS_IN_TOTAL
 from pkgupdate.builds.outcome import Build
@@ -79,6 +80,12 @@ class _Coverage(NamedTuple):
     old_templates: Collection[str] = ()
 
 
+class _UsedChart(NamedTuple):
+    old: ChartCopy
+    new: ChartCopy
+    users: ChartUsers
+
+
 class ChartCheck:
     """The renders of one package's charts. Paths start at the top of the repository.
 
@@ -91,7 +98,7 @@ class ChartCheck:
         self._files, self._update, self._find_private = files, files.update, find_private
         self._policy, self._is_enabled = policy, is_enabled
         self._deadline = time.monotonic() + SECONDS_IN_TOTAL
-        self._users: dict[str, tuple[ChartCopy, Sequence[ChartUser]]] = {}
+        self._users: dict[str, _UsedChart] = {}
         self.results = ChartResults(files.update, policy)
         self.inputs: set[str] = set()
         self._deployed_files: Callable[[], set[str]] = set
@@ -119,7 +126,7 @@ class ChartCheck:
     def _check_chart(self, old: ChartCopy, new: ChartCopy) -> None:
         update, folder = self._update, new.folder
         users = earlier = find_chart_users(self._files, folder, may_build=self._is_enabled)
-        self._users[folder] = old, users.known
+        self._users[folder] = _UsedChart(old, new, users)
         inputs = {path for user in users.known for path in user.inputs}
         if any(update.before(path) != update.after(path) for path in inputs):
             files = self._files.before_update()
@@ -138,7 +145,7 @@ class ChartCheck:
             self.results.notes.append(chart_notes.not_rendered(folder, why))
             return
         self.inputs |= inputs
-        previous = {user.build_name: user.release for user in earlier.known}
+        previous = {user.build_name: user.release for user in _with_distinct_names(earlier.known)}
         groups: dict[str, list[ChartUser]] = defaultdict(list)
         for user in _with_distinct_names(users.known) or [default_user(folder)]:
             groups[repr((previous.get(user.build_name, user.release), user.release))].append(user)
@@ -227,7 +234,7 @@ class ChartCheck:
         def is_deployed_apart(crd: Manifest) -> bool:
             return crd.file in self._deployed_files() or has_own_definition(self._files, crd)
 
-        _, users = self._users[render.chart]
+        users = self._users[render.chart].users.known
         warnings = (*deleted_crds(render), *outdated_crds(render, chart, users, is_deployed_apart))
         self.results.warnings += (shown_finding(warning, render) for warning in warnings)
 
@@ -320,20 +327,48 @@ class ChartCheck:
 
     def added_to(self, report: BuildReport) -> BuildReport:
         """Return the report of the other builds together with the findings of the renders."""
-        return replace(self.results.added_to(report), chart_uses=self._uses_of)
+        return replace(
+            self.results.added_to(report),
+            chart_uses=self._uses_of,
+            possible_chart_uses=self._possible_uses_of,
+            team_files=self._files,
+        )
 
     def _uses_of(self, folder: str) -> list[ChartUse]:
         if folder not in self._users:
             return []
-        chart, known = self._users[folder]
+        chart, _, users = self._users[folder]
         renders = [render for render in self.results.renders if render.chart == folder]
         uses = []
-        for user in _with_distinct_names(known) or [default_user(folder)]:
+        for user in _with_distinct_names(users.known) or [default_user(folder)]:
             if render := next((r for r in renders if user in r.users), None):
                 uses.append(ChartUse(user, render, render.is_private))
             else:
                 uses.append(ChartUse(user, None, self._has_private_input(chart, [user])))
         return uses
+
+    def _possible_uses_of(self, folder: str) -> Iterator[ChartUse]:
+        """No other check sees these renders, since the values may be only an example."""
+        if folder not in self._users:
+            return
+        old, new, users = self._users[folder]
+        tried = [user.release for user in users.known]
+        for user in (user for user in users.possible if user.release not in tried):
+            is_private = self._has_private_input(old, [user])
+            yield ChartUse(user, self._trial_render(old, new, user, is_private), is_private)
+
+    def _trial_render(
+        self, old: ChartCopy, new: ChartCopy, user: ChartUser, is_private: bool
+    ) -> Render | None:
+        if not (self._is_enabled and shutil.which("helm")) or time.monotonic() > self._deadline:
+            return None
+        try:
+            renderer = Renderer(Version(old, user.release), Version(new, user.release))
+            before, after, masks = renderer.compare()
+        except RenderFailure, NoAnswer:
+            return None
+        name, package = user.build_name, self._update.package
+        return Render(name, new.folder, [user], before, after, is_private, masks, package)
 
 
 def _has_all_values(user: ChartUser, failure: RenderFailure) -> bool:

@@ -36,6 +36,7 @@ from pkgupdate.verdict.rules import VerdictRules
 
 if TYPE_CHECKING:
     from pkgupdate.builds.charts.render import ChartUse, Render
+    from pkgupdate.builds.search.team_files import TeamFiles
 
 _MAX_NAMED: Final = 3
 """How many builds or fields a note names."""
@@ -76,6 +77,8 @@ class BuildReport:
     outputs: each changed build, after the update.
     all_review_reasons: also those that `review_reasons` has only for an earlier build.
     chart_uses: returns the ways in which the chart in a folder is installed.
+    possible_chart_uses: renders those with a values file that only may be in use.
+    team_files: the repository, if the package has a chart.
     users: None if nothing was to be built. checked: the builds that were compared, or now fail.
     renders: each forked chart that renders before and after, once for each set of values.
     rendered_templates: those of which the renders show all that is deployed.
@@ -99,6 +102,8 @@ class BuildReport:
     comparisons: Comparisons | None = None
     used_from_outside: set[str] = field(default_factory=set)
     chart_uses: Callable[[str], Sequence[ChartUse]] = lambda folder: ()
+    possible_chart_uses: Callable[[str], Iterable[ChartUse]] = lambda folder: ()
+    team_files: TeamFiles | None = None
     undeployed_files: set[str] = field(default_factory=set)
     of_superprojects: Sequence[BuildReport] = ()
 

@@ -271,6 +271,8 @@ def newer_side(outcome: Outcome, policy: Policy, case: Case) -> Winner | None:
         return None
     if case.is_secret:  # a password may look like a version
         return None
+    if (case.place.file, case.path) in policy.own_images:  # its numbers are not upstream's
+        return None
     if not case.is_comparable or not _is_edit_of_both_sides(outcome, case):
         return None
     from pkgupdate.merge.versions import compare_versions
@@ -383,6 +385,8 @@ def default_winner(outcome: Outcome, policy: Policy, case: Case) -> Winner:
     # Under `--kpt-compat`, upstream wins even if one side deleted the value.
     if case.subject is Subject.VALUE and not policy.refinements.spares_edits:
         return "upstream"
+    if (case.place.file, case.path) in policy.own_images:
+        return "local"
     # A literal in place of `{{ .Values.replicas }}` would disconnect the team's own tool.
     if not policy.kpt_compat and has_local_template_tag(*case.values):
         return "local"

@@ -187,6 +187,10 @@ _REFINED: Final = Refinements()
 _LIKE_KPT: Final = Refinements(*(False for _ in Refinements._fields))
 
 
+type OwnImages = Mapping[tuple[str, Path], frozenset[str]]
+"""For a map, the fields over which it splits the image; for a single value, none."""
+
+
 @dataclass(frozen=True, slots=True)
 class Policy:
     """Settings that override the default merge rules.
@@ -204,6 +208,7 @@ class Policy:
     matching: `exact` turns changes that would follow a heuristic match into collisions.
     merges_branches: the sides are peers, so the winner of a colliding image takes all of it.
     sees_one_file: a resource that upstream removed may have moved, so any local edit collides.
+    own_images: by file and path, the team's own images in a chart, whose collisions local wins.
 
     Strings are accepted for enumerations (`on_conflict="local"`) and for target paths. Raises
     PolicyError `bad-setting` or UsageError `path-syntax` for invalid values.
@@ -227,6 +232,7 @@ class Policy:
     matching: Literal["heuristic", "exact"] = field(default="heuristic", kw_only=True)
     merges_branches: bool = field(default=False, kw_only=True)
     sees_one_file: bool = field(default=False, kw_only=True)
+    own_images: OwnImages = field(default_factory=dict, kw_only=True)
 
     def __post_init__(self) -> None:
         """Convert strings to their types and reject invalid values."""

@@ -4,31 +4,38 @@ the first checks find                                the edit
 a pin that holds an image, and `preferNewer`         raise it, if the new builds confirm that
 a HelmRelease that waits for a new chart version     raise the fork's version
 
+The numbers that a fork has from a stamped archive need no check, and follow the release first.
 The plan that is returned has been checked with exactly its own files.
 """
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterable, Sequence
 from dataclasses import replace
+from functools import cached_property
 from typing import TYPE_CHECKING, NamedTuple
 
 from pkgupdate.advice import PKG, command
+from pkgupdate.builds.usage import outermost_charts
 from pkgupdate.merge.decisions import Rule
 from pkgupdate.package.tree import read_file_state
 from pkgupdate.planning.strategies import DEFAULT_STRATEGY
 from pkgupdate.util.file_names import CHART_FILE
 from pkgupdate.verdict.reasons import ReasonName
+from pkgupdate.verdict.versions import version_of
 
 if TYPE_CHECKING:
     from pkgupdate.builds.findings import BuildReport
     from pkgupdate.builds.held_images.check import HeldImages
     from pkgupdate.builds.held_images.findings import HeldImage
+    from pkgupdate.merge.sides import Sides
+    from pkgupdate.package.tree import Tree
     from pkgupdate.planning.fetch_and_merge import Planner
     from pkgupdate.planning.forks.release_version import ForkUpdate
     from pkgupdate.planning.pins import Pin
     from pkgupdate.planning.plan import FileEdit, Plan
     from pkgupdate.planning.update_options import PackageSettings
+    from pkgupdate.verdict.notes import NamedNote
 
 
 class Checked(NamedTuple):
@@ -54,9 +61,9 @@ class LateEdits:
 
     def checked_plan(self, *, offers_pins: bool) -> Plan:
         """offers_pins: add a decision for each pin that an answer can raise."""
-        checked = self._check(_copy_of(self._unchecked))
-        is_merge = checked.plan.packages[0].strategy == DEFAULT_STRATEGY
+        is_merge = self._unchecked.packages[0].strategy == DEFAULT_STRATEGY
         may_edit = is_merge and not (self._policy.kpt_compat or self._policy.merges_branches)
+        checked = self._check_with(self._stamp_edits() if may_edit else ())
         if may_edit and checked.held.unintended:
             checked = self._with_chosen_pins(checked)
             checked = self._with_mirror_pins(checked)
@@ -66,6 +73,7 @@ class LateEdits:
             fork = self._fork_update(checked)
         if fork:
             checked.plan.notes += fork.notes()
+        checked.plan.notes += self._dependency_notes(checked)
         if fork and checked.plan.verdict_rules.is_strict:
             from pkgupdate.planning.forks.strict_reasons import judge_fork_strictly
 
@@ -77,12 +85,37 @@ class LateEdits:
         return checked.plan
 
     def _check_with(self, edits: Sequence[FileEdit]) -> Checked:
-        from pkgupdate.planning.field_edits import apply_file_edit
-
         self._unchecked = _copy_of(self._unchecked)
         for edit in edits:
+            from pkgupdate.planning.field_edits import apply_file_edit
+
             apply_file_edit(self._unchecked, self._workspace, edit)
         return self._check(_copy_of(self._unchecked))
+
+    @cached_property
+    def _sides_with_charts(self) -> Sides[Tree] | None:
+        """Upstream's releases and the package on disk, if that has a chart."""
+        sides, before = self._planner.merger.log.sides.get(""), self._workspace.on_disk
+        return sides._replace(local=before) if sides and outermost_charts(before.entries) else None
+
+    def _stamp_edits(self) -> Sequence[FileEdit]:
+        if self._sides_with_charts is None:
+            return ()
+        from pkgupdate.planning.forks.stamped import stamp_edits
+
+        merged = self._sides_with_charts._replace(local=self._workspace.tree(""))
+        return list(
+            stamp_edits(merged, self._unchecked.packages[0].record.version_step, self._policy)
+        )
+
+    def _dependency_notes(self, checked: Checked) -> Iterable[NamedNote]:
+        if self._sides_with_charts is None:
+            return ()
+        from pkgupdate.planning.forks.dependency_check import dependency_notes
+
+        package, changed = self._planner.package(""), [c.path for c in checked.plan.changes]
+        after = self._workspace.tree("")
+        return dependency_notes(package, self._sides_with_charts, after, changed, checked.builds)
 
     def _pins(self, checked: Checked) -> list[Pin]:
         from pkgupdate.planning.pins import raisable_pins
@@ -151,7 +184,9 @@ class LateEdits:
 
         package, changed = self._planner.package(""), [c.path for c in checked.plan.changes]
         before, after = self._workspace.on_disk, self._workspace.tree("")
-        return ForkUpdate(package, before, after, sides.upstream, changed, checked.builds)
+        release = version_of(checked.plan.packages[0].to_ref)
+        number = release.number if release else ""
+        return ForkUpdate(package, before, after, sides.upstream, changed, checked.builds, number)
 
 
 def _copy_of(plan: Plan) -> Plan:

@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+import posixpath
+from dataclasses import replace
 from typing import TYPE_CHECKING, NamedTuple
 
-from pkgupdate.util.file_names import CHART_FILE
+from pkgupdate.util.file_names import CHART_FILE, VALUES_FILE
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping
@@ -100,12 +102,29 @@ def resource_merge(sides: Sides[Tree], settings: MergeSettings) -> PackageMerge:
         from pkgupdate.planning.forks.merge_view import with_fork_version, with_one_sided_locks
 
         sides = with_one_sided_locks(with_fork_version(sides))
+    policy = settings.policy
+    if not is_plain_merge and (folders := _charts_with_own_values(sides)):
+        from pkgupdate.planning.forks.own_images import own_image_fields
+
+        policy = replace(policy, own_images=own_image_fields(sides, folders))
     return merge_trees(
         without_upstream_inventories(sides),
-        policy=settings.policy,
+        policy=policy,
         schema_entries=settings.schema_entries,
         merge_comments=settings.merge_comments,
         around=settings.around,
         fetched_names=settings.fetched_names or AS_MERGED,
         finds_neighbours=settings.finds_neighbours,
     )
+
+
+def _charts_with_own_values(sides: Sides[Tree]) -> list[str]:
+    """Return the folders of the charts whose `values.yaml` the team edited."""
+    original, _, local = (side.entries for side in sides)
+    folders = []
+    for path in (path for path in local if path.endswith(VALUES_FILE)):
+        folder, name = posixpath.split(path)
+        is_of_chart = name == VALUES_FILE and posixpath.join(folder, CHART_FILE) in original
+        if is_of_chart and local[path] != original.get(path):
+            folders.append(folder)
+    return folders

@@ -6,9 +6,12 @@ and `--original` or `--accept-upstream` says that the lock cannot be relied on.
 
 from __future__ import annotations
 
+from contextlib import suppress
 from typing import TYPE_CHECKING
 
 from pkgupdate.advice import PKG
+from pkgupdate.errors import UpstreamError
+from pkgupdate.kptfile.kptfile import SELECT, Kptfile, LockSection
 from pkgupdate.planning.strategies import RESETTING
 from pkgupdate.planning.versions.answers import VersionChoice
 from pkgupdate.planning.versions.choice import Followed, VersionRequest, choose_version
@@ -63,12 +66,27 @@ def examined_root(
     repositories: Repositories,
 ) -> Followed:
     """Compare the root package with its lock, and find earlier stages, unless that is done."""
+    if package.lock and SELECT in copy.kptfile.tracking:
+        _require_selected_files(copy.kptfile, package.lock, repositories, request)
     if request.applies_limits and not request.choice:
         package = package.for_update(copy, settings.versions, repositories)
     strategy = settings.strategy or package.follows.strategy
     if request.choice or not relies_on_lock(strategy, request):
         return package
     return package._replace(copy=examine_copy(copy, package.lock, repositories, request))
+
+
+def _require_selected_files(
+    kptfile: Kptfile, lock: LockSection, repositories: Repositories, request: UpdateRequest
+) -> None:
+    from pkgupdate.planning.tracking.path_selection import refuse_empty_selection
+    from pkgupdate.planning.tracking.selected_files import locked_tree
+
+    with suppress(UpstreamError):  # the fetch reports a base that is gone
+        upstream = repositories.open(lock.repo)
+        upstream.cache_commits([lock.commit], lock.directory)
+        released = locked_tree(upstream, lock, kptfile).entries
+        refuse_empty_selection(kptfile.tracking[SELECT], released, request.root or PKG)
 
 
 def relies_on_lock(strategy: str, request: UpdateRequest) -> bool:

@@ -51,10 +51,55 @@ def test_vendir_claims_only_what_is_below_an_entry(tmp_path, copy, is_claimed):
     ("field", "takes_tests"), [("excludePaths", False), ("includePaths", True)]
 )
 def test_either_list_of_paths_becomes_a_selection(tmp_path, field, takes_tests):
-    annotation = claim(tmp_path, "vendor/p", CONFIG.replace("excludePaths", field)).selection("/p")
+    annotation = claim(tmp_path, "vendor/p", CONFIG.replace("excludePaths", field)).selection()
     assert parse_selection(annotation).selects("a_test.yaml") is takes_tests
 
 
 def test_an_entry_that_takes_all_files_needs_no_selection(tmp_path):
     config = CONFIG.replace(", excludePaths: ['**/*_test.yaml']", "")
-    assert claim(tmp_path, "vendor/p", config).selection("/p") == ""
+    assert claim(tmp_path, "vendor/p", config).selection() == ""
+
+
+@pytest.mark.parametrize(
+    ("copy", "fields", "pattern"),
+    [
+        pytest.param("vendor/p", "directory: {path: x}", "templates/**", id="a directory"),
+        pytest.param("vendor/p", "git: {}, newRootPath: c/web", "c/web/templates/*", id="new root"),
+        pytest.param("vendor/p/web", "git: {}, newRootPath: c", "c/*/templates/*", id="below"),
+    ],
+)
+def test_patterns_start_at_what_the_entry_fetched(tmp_path, copy, fields, pattern):
+    config = CONFIG.replace(SOURCE, f"{fields}, includePaths: ['{pattern}']")
+    selection = parse_selection(claim(tmp_path, copy, config).selection())
+    assert selection.selects("templates/a.yaml")
+    assert not selection.selects("b.yaml")
+
+
+@pytest.mark.parametrize("has_entry", [True, False])
+@pytest.mark.parametrize("target", ["v1.0.1", "v1.0.2"])
+def test_a_stored_selection_that_matches_nothing_is_refused_until_adopted_again(
+    fork, has_entry, target
+):
+    """1.1.0 started the patterns at upstream's top, and its empty updates moved the lock."""
+    config = CONFIG.replace(SOURCE, "directory: {path: x}, includePaths: [a.yaml]")
+    adopt(fork, config)
+    fork.edit({})
+    fork.ok("update", "vendor/p@v1.0.1")
+    kptfile = Path("vendor/p/Kptfile").read_text()
+    assert r"\"root\": \"\"" in kptfile
+    stored = {
+        "../vendor/p/Kptfile": kptfile.replace(r"\"root\": \"\"", r"\"root\": \"p\""),
+        "../vendor/p/a.yaml": config_map("a", size="1"),
+    }
+    fork.edit(stored | ({} if has_entry else {"../vendir.yml": None}))
+    fork.release({"a.yaml": config_map("a", size="3")}, "v1.0.2")
+
+    refusal = fork.run("update", f"vendor/p@{target}")
+    assert "error[selection-empty]" in refusal.err
+    assert "pkgupdate adopt vendor/p" in " ".join(refusal.err.split())
+
+    fork.ok("adopt", "vendor/p")
+    fork.edit({})
+    assert "Verdict: clean" in fork.ok("update", "vendor/p@v1.0.2")
+    assert Path("vendor/p/a.yaml").read_text() == config_map("a", size="3")
+    assert ("pkgupdate.dev/select" in Path("vendor/p/Kptfile").read_text()) is has_entry

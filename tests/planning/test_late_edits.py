@@ -6,6 +6,7 @@ from types import SimpleNamespace
 import pytest
 import yaml
 
+from pkgupdate.builds.charts.flux_values import VersionWait
 from pkgupdate.builds.charts.render import ChartUse
 from pkgupdate.builds.findings import BuildReport
 from pkgupdate.builds.held_images.check import HeldImages
@@ -134,7 +135,7 @@ def test_any_other_pin_stays(circumstances, policy):
     ],
 )
 def test_only_an_ordinary_merge_edits_or_offers_anything(policy, strategy):
-    update = Update(user=chart_user(waits_for_version=True))
+    update = Update(user=chart_user(version_wait=VersionWait("apps/web.yaml")))
     plan = update.run(policy, upstream=RELEASED, strategy=strategy, offers_pins=True)
     assert list(changed_files(plan)) == ["templates/web.yaml"]
     assert plan.decisions == []
@@ -164,7 +165,7 @@ def test_only_the_reason_about_an_offered_pin_suggests_choose():
 
 
 def test_a_waiting_release_gets_a_new_version_and_needs_no_review():
-    update = Update(user=chart_user(waits_for_version=True))
+    update = Update(user=chart_user(version_wait=VersionWait("apps/web.yaml")))
     plan = update.run(Policy(), upstream=RELEASED)
     assert changed_files(plan)["Chart.yaml"] == b"name: web\nversion: 6.2.1\n"
     assert plan.notes == []

@@ -174,6 +174,11 @@ class ChartCopy:
         """Return whether one of its templates has a `define` of that name."""
         return helper in self._helpers
 
+    @property
+    def helper_names(self) -> list[str]:
+        """The names that its templates `define`."""
+        return list(self._helpers)
+
     def depends_on_cluster(self, template: str) -> bool:
         """Return whether a template, or a helper that it calls, may ask about the cluster."""
         return self.may_execute(template, ASKS_CLUSTER)

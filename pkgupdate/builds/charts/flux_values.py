@@ -22,6 +22,19 @@ _PATCH_LISTS: Final = ("patches.*", "patchesStrategicMerge.*", "spec.patches.*")
 _GENERATORS: Final = {"ConfigMap": "configMapGenerator", "Secret": "secretGenerator"}
 
 
+class VersionWait(NamedTuple):
+    """Flux packages a chart again only once that has a new version.
+
+    file, field: where `reconcileStrategy` belongs. parent: that chart, if it is not the fork.
+    ignores_metadata: Flux replaces the part of the version after a `+`.
+    """
+
+    file: str
+    field: str = "chart.spec"
+    ignores_metadata: bool = False
+    parent: str = ""
+
+
 class _Release(NamedTuple):
     """A HelmRelease, or a patch of one. name: that of the patch's target."""
 
@@ -93,6 +106,16 @@ class FluxValues:
             single_values.append(layer._replace(form=form, key=target, is_target_path=True))
         inline = Layer(Form.MAP, value_at_path(data, "spec.values"))
         return [*self._default_files(specs[-1]), *maps, inline, *single_values]
+
+    def version_wait(self, written: Manifest, data: Any, chart: str) -> VersionWait | None:
+        """Return None if a release gets every commit of its chart. data: after its patches."""
+        field = "spec" if value_at_path(data, "spec.chartRef") else "chart.spec"
+        for file, spec in self._chart_specs(_Release(written.file, data, written.name)):
+            follows_commits = value_at_path(spec, "reconcileStrategy") == "Revision"
+            if self._is_folder(file, spec, chart) and not follows_commits:
+                has_files = bool(field_values(spec, "valuesFile", "valuesFiles.*"))
+                return VersionWait(file, field, has_files)
+        return None
 
     def _specs_of_folder(self, release: _Release, chart: str) -> list[Any]:
         specs = self._chart_specs(release)

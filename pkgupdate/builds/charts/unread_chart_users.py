@@ -1,4 +1,4 @@
-"""Find the files that may install a chart, but whose values `users.py` cannot read.
+"""Find the files that may install a chart, but whose values `user_search.py` cannot read.
 
 a file of the team has                                          it is
 a HelmRelease or Application in plain YAML                      read, and so not listed here

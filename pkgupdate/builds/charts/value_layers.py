@@ -246,6 +246,13 @@ def _parsed_setting(text: str) -> Any:
     return _CONSTANTS.get(text.lower(), text)
 
 
+def value_at_keys(values: Any, keys: Iterable[str]) -> Any:
+    """Return a nested value; None if there is none. A key may have dots."""
+    for key in keys:
+        values = values.get(key) if isinstance(values, dict) else None
+    return values
+
+
 def with_value(data: Any, steps: Sequence[Any], value: Any) -> Any:
     """Return a copy of some data with one value set. A list grows to have the index."""
     if not steps:

@@ -19,10 +19,8 @@ from pkgupdate.builds.charts.value_layers import Form, Layer, located_maps
 from pkgupdate.builds.search.located_data import Located
 from pkgupdate.builds.search.team_files import TeamFiles
 from pkgupdate.package.checks.helm_values import (
-    DEPENDENCY_FILES,
     Keys,
     condition_keys,
-    dependency_key,
     keys_used_in,
 )
 from pkgupdate.package.model.file_types import is_kustomization
@@ -30,7 +28,7 @@ from pkgupdate.package.model.kustomization import Kustomization, local_charts
 from pkgupdate.package.model.sources import is_below, path_in
 from pkgupdate.references.fields import field_values, value_at_path
 from pkgupdate.references.files import join_path
-from pkgupdate.util.file_names import CHART_FILE, YAML_SUFFIXES
+from pkgupdate.util.file_names import YAML_SUFFIXES
 
 
 class GivenValue(NamedTuple):
@@ -56,26 +54,24 @@ class ChartValues:
         for layer in layers:
             for values in located_maps(layer, self._files):
                 yield from _leaves(values)
-        for parent, name in self._parents(chart):
-            if parent not in (chart, *subcharts):
-                yield from self._of_parent(parent, name, (chart, *subcharts))
+        for parent in self._files.charts.parents_of(chart):
+            if parent.folder not in subcharts:
+                yield from self._of_parent(parent.folder, parent.key, (chart, *subcharts))
 
     def indirect_users(self, chart: str) -> Iterator[str]:
-        """Describe the users of a chart that are neither HelmReleases nor Applications."""
+        """Describe the `helmCharts` entries that use a chart."""
         files = dict.fromkeys(layer.file for layer in self._of_kustomizations(chart))
         yield from (f"`helmCharts` in `{file}`" for file in files)
-        parents = dict.fromkeys(parent for parent, _ in self._parents(chart) if parent != chart)
-        yield from (f"the parent chart `{parent or '.'}`" for parent in parents)
 
-    def has_user(self, chart: str, subcharts: Sequence[str] = ()) -> bool:
+    def has_user(self, chart: str) -> bool:
         """Return whether `given_to` searches any user. A parent chart only passes values on."""
+        above = (chain[-1].folder for chain in self._files.charts.chains_above(chart))
+        return any(map(self._is_installed, (chart, *above)))
+
+    def _is_installed(self, chart: str) -> bool:
         if self._flux.release_names(chart) or self._argo.has_user(chart):
             return True
-        if any(self._of_kustomizations(chart)):
-            return True
-        visited = (chart, *subcharts)
-        parents = (parent for parent, _ in self._parents(chart) if parent not in visited)
-        return any(self.has_user(parent, visited) for parent in parents)
+        return any(self._of_kustomizations(chart))
 
     def _of_kustomizations(self, chart: str) -> Iterator[Layer]:
         for file, data in self._files.documents_with("helmCharts"):
@@ -86,32 +82,6 @@ class ChartValues:
                 yield Layer(Form.MAP, value_at_path(entry, "valuesInline"), file=file)
                 for name in field_values(entry, "valuesFile", "additionalValuesFiles.*"):
                     yield Layer(Form.PATH, join_path(kustomization.folder, str(name)), file=file)
-
-    def _metadata(self, chart: str) -> Any:
-        documents = self._files.documents(path_in(chart, CHART_FILE))
-        return next(filter(None, documents), None)
-
-    def _dependencies(self, chart: str) -> Iterator[Any]:
-        for name in DEPENDENCY_FILES:
-            yield from field_values(self._files.documents(path_in(chart, name)), "*.dependencies.*")
-
-    def _parents(self, chart: str) -> Iterator[tuple[str, str]]:
-        """Yield each chart that includes this one, with the key of its values there."""
-        name = str(value_at_path(self._metadata(chart), "name") or posixpath.basename(chart))
-        for path in self._files.paths:
-            if posixpath.basename(path) != CHART_FILE:
-                continue
-            parent = posixpath.dirname(path)
-            is_subchart = posixpath.dirname(chart) == path_in(parent, "charts")
-            keys = []
-            for dependency in self._dependencies(parent):
-                scheme, _, folder = str(value_at_path(dependency, "repository")).partition("://")
-                is_linked = scheme == "file" and join_path(parent, folder) == chart
-                if is_linked or (is_subchart and value_at_path(dependency, "name") == name):
-                    keys.append(dependency_key(dependency))
-            if is_subchart and not keys:
-                keys.append(name)
-            yield from ((parent, key) for key in keys)
 
     def _of_parent(self, parent: str, name: str, subcharts: Sequence[str]) -> Iterator[GivenValue]:
         given = list(self.given_to(parent, subcharts))
@@ -131,7 +101,7 @@ class ChartValues:
         for path in self._files.paths:
             if is_below(path, path_in(chart, "templates")):
                 keys |= keys_used_in(self._files.text(path))
-        for dependency in self._dependencies(chart):
+        for _, dependency in self._files.charts.dependencies_of(chart):
             keys |= condition_keys(dependency)
         return keys
 

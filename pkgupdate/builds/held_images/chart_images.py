@@ -14,13 +14,21 @@ from collections.abc import Iterator
 from typing import Any, Final, NamedTuple
 
 from pkgupdate import profiles
-from pkgupdate.builds.charts.value_layers import merged_maps
+from pkgupdate.builds.charts.value_layers import merged_maps, value_at_keys
 from pkgupdate.builds.held_images.versions import Raise, version_text
+from pkgupdate.builds.usage import Reader
+from pkgupdate.document.encoding import file_text
+from pkgupdate.document.values import to_plain
 from pkgupdate.merge.versions import is_image_key
+from pkgupdate.package.model.manifests import split_manifests
+from pkgupdate.package.model.sources import path_in
 from pkgupdate.references.fields import field_values
-from pkgupdate.references.image_ref import ImageRef, base_name, split_image
+from pkgupdate.references.image_fields import REGISTRY
+from pkgupdate.references.image_ref import ImageRef, base_name, is_mirror_of, split_image
 from pkgupdate.sources.source import ChartDefaults
+from pkgupdate.util.file_names import CHART_FILE, VALUES_FILE
 
+VERSION_FILES: Final = (CHART_FILE, VALUES_FILE)
 _TAG: Final = "tag"
 _IMAGE_TAG: Final = "imagetag"
 Keys = tuple[str, ...]
@@ -38,6 +46,27 @@ class ChartImage(NamedTuple):
     def keys(self) -> Keys:
         """The value that decides which program runs."""
         return self.digest_keys or self.version_keys
+
+
+def read_chart(read: Reader, folder: str) -> ChartDefaults:
+    """Return the `Chart.yaml` and the `values.yaml` in a folder."""
+    metadata, values = (_read_map(read, path_in(folder, name)) for name in VERSION_FILES)
+    return ChartDefaults(metadata, values)
+
+
+def _read_map(read: Reader, path: str) -> dict[str, Any]:
+    """A tag such as 1.10 must stay as it is written."""
+    for document in split_manifests(path, file_text(read(path))):
+        if isinstance(data := to_plain(document.value, as_written=True), dict):
+            return data
+    return {}
+
+
+def stamps_version(original: Reader, upstream: Reader, folder: str) -> bool:
+    """Return whether two releases have one `version`, as if only their archives get the number."""
+    path = path_in(folder, CHART_FILE)
+    old, new = (_read_map(read, path).get("version") for read in (original, upstream))
+    return old is not None and old == new
 
 
 def chart_images(
@@ -80,6 +109,26 @@ def is_own_image(pin: ChartImage, raised: Raise, upstream: ChartDefaults) -> boo
     return is_empty_slot and bool(pin.image.name) and not had_app_version
 
 
+def own_images(original: ChartDefaults, fork: ChartDefaults) -> list[ChartImage]:
+    """Return the images to which a fork gave another tag, and a name that is no mirror."""
+    released, own = chart_images(original), []
+    for keys, local in chart_images(fork).items():
+        default = released.get(keys)
+        if default is None or version_text(default.image) == version_text(local.image):
+            continue
+        name, source = _full_name(fork, local), _full_name(original, default)
+        if name and source and not is_mirror_of(name, source):
+            own.append(local)
+    return own
+
+
+def _full_name(chart: ChartDefaults, image: ChartImage) -> str:
+    registry = value_at_keys(chart.values, (*image.version_keys[:-1], REGISTRY))
+    has_registry = registry and isinstance(registry, str) and not image.is_whole_reference
+    name = image.image.name
+    return f"{registry.rstrip('/')}/{name}" if has_registry and name else name
+
+
 def comes_from(rendered: ImageRef, pinned: ImageRef) -> bool:
     """Recognize the image of some values. A template may add a registry, a `v` or a variant."""
     if pinned.digest:
@@ -90,9 +139,7 @@ def comes_from(rendered: ImageRef, pinned: ImageRef) -> bool:
 
 def has_value(values: Any, keys: Keys) -> bool:
     """Return whether a value is set, and not empty."""
-    for key in keys:
-        values = values.get(key) if isinstance(values, dict) else None
-    return bool(values)
+    return bool(value_at_keys(values, keys))
 
 
 def _images_in(fields: Any, keys: Keys, app_version: str) -> Iterator[ChartImage]:

@@ -20,6 +20,7 @@ from pkgupdate.builds.held_images.containers import (
     previous_containers,
 )
 from pkgupdate.builds.held_images.package import PackageFiles
+from pkgupdate.builds.held_images.release_numbers import ReleaseNumbers
 from pkgupdate.builds.held_images.rule import Held, Releases
 from pkgupdate.builds.held_images.versions import (
     Raise,
@@ -40,8 +41,10 @@ from pkgupdate.util.runner import NoAnswer
 class RenderedImages:
     """The containers of one render. kept: those whose version does not change."""
 
-    def __init__(self, package: PackageFiles, render: Render) -> None:
-        self._package, self._render = package, render
+    def __init__(
+        self, package: PackageFiles, render: Render, numbers: ReleaseNumbers | None = None
+    ) -> None:
+        self._package, self._render, self._numbers = package, render, numbers
         self._before, self._after = _containers(render.before), _containers(render.after)
         self.kept = kept_containers(self._before, self._after)
 
@@ -76,7 +79,7 @@ class RenderedImages:
             original, upstream, _ = Renderer(old, new).compare()
         except RenderFailure, NoAnswer:
             return None
-        return Releases(_containers(original), _containers(upstream))
+        return Releases(_containers(original), _containers(upstream), self._numbers)
 
     def _own_text(self) -> str:
         """Return the user's values, and the lines of the fork that upstream lacks."""

@@ -2,26 +2,32 @@
 
 The values say what upstream raised, and where the team pinned it. If the chart is rendered,
 `chart_renders.py` decides whether that image runs, and finds the pins that values do not show.
+`unread_values.py` finds those in files that no render reads.
 """
 
 from __future__ import annotations
 
 import posixpath
-from collections.abc import Iterator
+from collections.abc import Iterator, Set
 from functools import cached_property
-from typing import TYPE_CHECKING, Any, Final
+from typing import TYPE_CHECKING
 
 from pkgupdate.builds.charts.post_renderers import post_rendered
 from pkgupdate.builds.charts.render import ChartUse, Render
-from pkgupdate.builds.charts.users import Release, default_user
+from pkgupdate.builds.charts.through_parents import GLOBAL
+from pkgupdate.builds.charts.users import ChartUser, Release, ValueSource, default_user
 from pkgupdate.builds.held_images.chart_images import (
+    VERSION_FILES,
     ChartImage,
     Keys,
     chart_images,
     comes_from,
     has_value,
     is_own_image,
+    own_images,
     raised_defaults,
+    read_chart,
+    stamps_version,
 )
 from pkgupdate.builds.held_images.chart_renders import RenderedImages, held_after_render
 from pkgupdate.builds.held_images.containers import Container
@@ -29,16 +35,14 @@ from pkgupdate.builds.held_images.findings import HeldImage
 from pkgupdate.builds.held_images.package import PackageFiles
 from pkgupdate.builds.held_images.remedies import replace_value, replace_version
 from pkgupdate.builds.held_images.rule import Held
+from pkgupdate.builds.held_images.unread_values import UnreadValues, literal_tag
 from pkgupdate.builds.held_images.versions import (
     Raise,
     has_arrived,
+    is_later,
     keeps_version,
     tag_of,
 )
-from pkgupdate.builds.usage import Reader
-from pkgupdate.document.encoding import file_text
-from pkgupdate.document.values import to_plain
-from pkgupdate.package.model.manifests import split_manifests
 from pkgupdate.package.model.sources import path_in
 from pkgupdate.references.files import relative_path
 from pkgupdate.references.image_ref import ImageRef
@@ -47,42 +51,62 @@ from pkgupdate.util.file_names import CHART_FILE, VALUES_FILE
 
 if TYPE_CHECKING:
     from pkgupdate.builds.findings import BuildReport
-
-_VERSION_FILES: Final = (CHART_FILE, VALUES_FILE)
+    from pkgupdate.builds.search.team_files import TeamFiles
 
 
 def held_in_charts(package: PackageFiles, builds: BuildReport | None) -> Iterator[HeldImage]:
     """Yield what each of the package's charts keeps, for each of its users."""
-    changed = package.from_top(package.merged.changed_files())
-    folders = {posixpath.dirname(p) for p in changed if posixpath.basename(p) in _VERSION_FILES}
+    merged = package.merged
+    paths = package.from_top(merged.changed_files())
+    if merged.numbers:
+        paths |= package.from_top(merged.sides.upstream.entries)
+    folders = {posixpath.dirname(p) for p in paths if posixpath.basename(p) in VERSION_FILES}
     for folder in sorted(folders):
         path = path_in(folder, CHART_FILE)
         readers = package.original, package.upstream, package.before, package.after
         if all(read(path) for read in readers):
-            chart = _Chart(package, folder)
-            uses = builds.chart_uses(folder) if builds else ()
-            for use in uses or [ChartUse(default_user(folder))]:
-                yield from chart.held_images(use)
+            yield from _Chart(package, folder).held_images(builds)
 
 
 class _Chart:
     def __init__(self, package: PackageFiles, folder: str) -> None:
         self._package, self._folder = package, folder
-        self._upstream = _read_chart(package.upstream, folder)
-        self._raises = raised_defaults(_read_chart(package.original, folder), self._upstream)
+        self._original = read_chart(package.original, folder)
+        self._upstream = read_chart(package.upstream, folder)
+        self._defaults = chart_images(self._original), chart_images(self._upstream)
+        self._raises = raised_defaults(self._original, self._upstream)
+        self._numbers = package.merged.numbers
+        if self._numbers and stamps_version(package.original, package.upstream, folder):
+            self._numbers = self._numbers._replace(is_stamped=True)
 
     @cached_property
     def _local(self) -> list[ChartDefaults]:
         """The fork before and after the update."""
         readers = self._package.before, self._package.after
-        return [_read_chart(read, self._folder) for read in readers]
+        return [read_chart(read, self._folder) for read in readers]
 
-    def held_images(self, use: ChartUse) -> Iterator[HeldImage]:
+    @cached_property
+    def _own_images(self) -> list[ChartImage]:
+        """Their numbers say nothing about upstream's releases."""
+        return own_images(self._original, self._local[1])
+
+    def held_images(self, builds: BuildReport | None) -> Iterator[HeldImage]:
+        uses = [*builds.chart_uses(self._folder)] if builds else []
+        for use in uses or [ChartUse(default_user(self._folder))]:
+            yield from self._held_for(use)
+        if builds and builds.team_files and uses:
+            for use in builds.possible_chart_uses(self._folder):
+                uses.append(use)
+                yield from self._held_for(use)
+            read = {path for use in uses for path in use.user.inputs}
+            yield from self._held_by_unread_values(builds.team_files, read)
+
+    def _held_for(self, use: ChartUse) -> Iterator[HeldImage]:
         if use.render is None:
             for pin, raised in self._pins(use):
                 yield self._pinned_value(use, pin, pin.image, raised)
             return
-        rendered = RenderedImages(self._package, use.render)
+        rendered = RenderedImages(self._package, use.render, self._numbers)
         explained: set[Container] = set()
         for pin, raised in self._pins(use):
             running = [c for c in rendered.kept if comes_from(c.image, pin.image)]
@@ -92,9 +116,38 @@ class _Chart:
                 finding = self._pinned_value(use, pin, held[0].image, wanted)
                 yield finding._replace(containers=tuple(container.place for container in held))
         for container, found in rendered.held.items():
-            if container not in explained:
+            is_own = found.missed.is_presumed and self._is_own(container.image)
+            if not (is_own or container in explained):
                 yield self._pinned_template(use, container, found.missed.images)
         yield from self._pinned_by_post_renderers(use, use.render)
+
+    def _is_own(self, image: ImageRef) -> bool:
+        return any(comes_from(image, own.image) for own in self._own_images)
+
+    def _held_by_unread_values(self, files: TeamFiles, read: Set[str]) -> Iterator[HeldImage]:
+        wanted = [*self._raises, *filter(self._lacks_tag, self._defaults[1])]
+        if not wanted:
+            return
+        for keys, text, values in UnreadValues(files, self._folder, read).at(wanted):
+            pin = _literal_pin(chart_images(self._local[1], values).get(keys), text)
+            raised = pin and self._missed_raise(pin, pin)
+            if not (pin and raised) or is_later(pin.image, raised.new):
+                continue
+            where = f"`{text.file}`, line {text.line}"
+            yield HeldImage(
+                subject=f"{text.file}:{text.line}",
+                file=relative_path(text.file, self._package.root),
+                resource="",
+                path=keys,
+                image=pin.image,
+                wanted=raised.new,
+                remedy=replace_value(where, pin, raised),
+                is_private=bool(files.update.find_private([text.file])),
+            )
+
+    def _lacks_tag(self, keys: Keys) -> bool:
+        old, new = (images.get(keys) for images in self._defaults)
+        return bool(self._numbers and old and new and self._numbers.applies(old.image, new.image))
 
     def _pinned_by_post_renderers(self, use: ChartUse, render: Render) -> Iterator[HeldImage]:
         versions = post_rendered(render, use.user)
@@ -107,26 +160,35 @@ class _Chart:
             yield self._finding(use, use.user.file, image, raised, remedy)
 
     def _pins(self, use: ChartUse) -> Iterator[tuple[ChartImage, Raise]]:
-        if not self._raises:
+        if not (self._raises or self._numbers):
             return
         before, after = (_images_of(use.user.release, chart) for chart in self._local)
-        for keys, raised in self._raises.items():
-            if keys not in before or keys not in after:
-                continue
-            if is_own_image(after[keys], raised, self._upstream):
-                continue
-            is_kept = keeps_version(before[keys].image, after[keys].image)
-            if is_kept and not has_arrived(before[keys].image, raised):
-                yield after[keys], raised
+        for keys, pin in after.items():
+            if keys in before and (raised := self._missed_raise(before[keys], pin)):
+                yield pin, raised
+
+    def _missed_raise(self, before: ChartImage, pin: ChartImage) -> Raise | None:
+        keys = pin.version_keys
+        if not keeps_version(before.image, pin.image):
+            return None
+        if raised := self._raises.get(keys):
+            is_own = is_own_image(pin, raised, self._upstream)
+            return None if is_own or has_arrived(before.image, raised) else raised
+        numbers = self._numbers
+        if numbers and self._lacks_tag(keys) and numbers.is_old(tag_of(pin.image)):
+            images = numbers.images_for(pin.image, self._defaults[1][keys].image)
+            return None if self._is_own(pin.image) else Raise(*images)
+        return None
 
     def _pinned_value(
         self, use: ChartUse, pin: ChartImage, image: ImageRef, raised: Raise
     ) -> HeldImage:
         """Its place is the same with and without Helm, so that one waiver serves both."""
-        user, release, keys = use.user, use.user.release, pin.keys
-        if has_value(release.values, pin.keys) or has_value(release.defaults, pin.keys):
-            file = user.file
-            remedy = replace_value(f"the values of {user.title} (`{file}`)", pin, raised)
+        keys = pin.keys
+        if given := _given_pin(use.user, pin):
+            source, written = given
+            file, keys = source.file, written.keys
+            remedy = replace_value(source.place, written, raised)
         elif has_value(self._local[1].values, pin.keys):
             file = path_in(self._folder, VALUES_FILE)
             remedy = replace_value(f"`{file}`", pin, raised)
@@ -134,7 +196,8 @@ class _Chart:
             file, keys = path_in(self._folder, CHART_FILE), ("appVersion",)
             remedy = replace_version(f"`{file}`", pin.image, raised, "`appVersion`")
         finding = self._finding(use, file, image, raised, remedy)
-        return finding._replace(path=keys, previous=raised.old, pinned_in=finding.file)
+        previous = raised.old if pin.version_keys in self._raises else None
+        return finding._replace(path=keys, previous=previous, pinned_in=finding.file)
 
     def _pinned_template(self, use: ChartUse, container: Container, raised: Raise) -> HeldImage:
         where = f"`{container.file}`, or in the values that it reads"
@@ -158,6 +221,27 @@ class _Chart:
         )
 
 
+def _given_pin(user: ChartUser, pin: ChartImage) -> tuple[ValueSource, ChartImage] | None:
+    """Return the user's values that have a pin, and the pin with its keys there."""
+    for source in user.value_sources:
+        prefixes = [(), source.prefix] if pin.keys[0] == GLOBAL else [source.prefix]
+        for prefix in prefixes:
+            if has_value(source.values, (*prefix, *pin.keys)):
+                digest_keys = pin.digest_keys and (*prefix, *pin.digest_keys)
+                version_keys = (*prefix, *pin.version_keys)
+                return source, pin._replace(version_keys=version_keys, digest_keys=digest_keys)
+    return None
+
+
+def _literal_pin(pin: ChartImage | None, text: str) -> ChartImage | None:
+    """Give an image only the tag that a value spells out. A digest may be in an expression."""
+    if pin is None:
+        return None
+    name = pin.image.name
+    tag = literal_tag(tag_of(pin.image) if pin.is_whole_reference else text)
+    return pin._replace(image=ImageRef(name, f":{tag}", ""), digest_keys=()) if tag else None
+
+
 def _as_rendered(raised: Raise, pin: ChartImage, held: Held | None) -> Raise:
     """A template may put `v` before `appVersion`, but use a pinned tag as it is."""
     if held is None or held.container.image.tag != pin.image.tag:
@@ -170,16 +254,3 @@ def _images_of(release: Release, chart: ChartDefaults) -> dict[Keys, ChartImage]
     if release.defaults is not None:
         chart = chart._replace(values=release.defaults)
     return chart_images(chart, release.values)
-
-
-def _read_chart(read: Reader, folder: str) -> ChartDefaults:
-    metadata, values = (_read_map(read, path_in(folder, name)) for name in _VERSION_FILES)
-    return ChartDefaults(metadata, values)
-
-
-def _read_map(read: Reader, path: str) -> dict[str, Any]:
-    """A tag such as 1.10 must stay as it is written."""
-    for document in split_manifests(path, file_text(read(path))):
-        if isinstance(data := to_plain(document.value, as_written=True), dict):
-            return data
-    return {}

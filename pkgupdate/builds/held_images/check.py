@@ -14,15 +14,25 @@ chooses what it reads:
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Sequence, Set
+from contextlib import suppress
 from typing import TYPE_CHECKING, NamedTuple
 
-from pkgupdate.builds.held_images.package import MergedPackage, PackageFiles, tree_reader
+from pkgupdate.builds.held_images.package import (
+    MergedPackage,
+    PackageFiles,
+    may_have_images,
+    tree_reader,
+)
+from pkgupdate.builds.held_images.release_numbers import ReleaseNumbers
 from pkgupdate.builds.held_images.scan import ImageScan, image_mentions
 from pkgupdate.builds.usage import outermost_charts
 from pkgupdate.document.encoding import file_text
+from pkgupdate.errors import PkgUpdateError
 from pkgupdate.kptfile import KPTFILE
+from pkgupdate.kptfile.kptfile import read_kptfile
 from pkgupdate.package.model.sources import path_in
 from pkgupdate.verdict.reasons import not_checked
+from pkgupdate.verdict.versions import VersionStep
 
 if TYPE_CHECKING:
     from pkgupdate.builds.findings import BuildReport, Comparisons
@@ -119,18 +129,54 @@ def _held_images(update: ImageUpdate) -> list[HeldImage]:
     builds = update.builds
     bases_change = _bases_change_images(builds.comparisons if builds else None)
     for merged in update.packages:
+        merged = merged._replace(numbers=_release_numbers(update, merged.directory))
         scan = merged.scan()
         # A replacement may take a version from any file.
         scan.is_indirect |= bases_change and not scan.may_raise
-        if scan.may_raise:
-            if not builds and (update.builds_always or _may_hold_itself(update, merged, scan)):
-                builds = update.build()
+        if not builds and _needs_builds(update, merged, scan):
+            builds = update.build()
+        if merged.numbers and not _mentions_old_release(update, merged, builds):
+            merged = merged._replace(numbers=None)
+        if scan.may_raise or merged.numbers:
             held += _held_in_package(update, merged, scan, builds)
     return held
 
 
-def _may_hold_itself(update: ImageUpdate, merged: MergedPackage, scan: ImageScan) -> bool:
-    return scan.may_hold(_deployed_texts(_without_repository(update, merged), None))
+def _release_numbers(update: ImageUpdate, directory: str) -> ReleaseNumbers | None:
+    """The locks show them on every route, also in a Git merge."""
+    path, refs = path_in(directory, KPTFILE), []
+    for tree in (update.before, update.after):
+        with suppress(PkgUpdateError):  # the merge reports a broken Kptfile
+            if path in tree.entries and (lock := read_kptfile(tree.read(path), path).lock):
+                refs.append(lock.ref)
+    return ReleaseNumbers.of(VersionStep(directory, refs[0], refs[1])) if len(refs) == 2 else None
+
+
+def _needs_builds(update: ImageUpdate, merged: MergedPackage, scan: ImageScan) -> bool:
+    if update.builds_always:
+        return scan.may_raise or merged.numbers is not None
+    texts = _deployed_texts(_without_repository(update, merged), None)
+    return scan.may_raise and scan.may_hold(texts)
+
+
+def _mentions_old_release(
+    update: ImageUpdate, merged: MergedPackage, builds: BuildReport | None
+) -> bool:
+    """Rule out a pin of that number from the team's texts, without reading upstream's files."""
+    assert merged.numbers
+    original, local = merged.sides.original.entries, merged.sides.local.entries
+    read = tree_reader(update.after)
+    own = (name for name in filter(may_have_images, local) if local[name] != original.get(name))
+    files = [read(path_in(merged.directory, name)) for name in own]
+    if builds and builds.comparisons:
+        for inputs in (target.after for target in builds.comparisons.targets):
+            files += (inputs.files[path] for path in inputs.non_resource_files)
+    if builds and (around := builds.team_files):
+        from pkgupdate.builds.held_images.unread_values import may_have_values
+
+        paths = (p for p in filter(may_have_values, around.paths) if not around.is_from_upstream(p))
+        files += map(around.update.after, paths)
+    return any(merged.numbers.is_pinned_in(file_text(file)) for file in files)
 
 
 def _held_in_package(
@@ -142,7 +188,7 @@ def _held_in_package(
         package = PackageFiles(merged, around.package, around.before, around.after, update.after)
     else:
         package = _without_repository(update, merged)
-    if not scan.may_hold(_deployed_texts(package, comparisons)):
+    if not (merged.numbers or scan.may_hold(_deployed_texts(package, comparisons))):
         return
     if outermost_charts(merged.sides.upstream.entries):
         from pkgupdate.builds.held_images.charts import held_in_charts

@@ -28,7 +28,7 @@ class HeldImage(NamedTuple):
     subject: what deploys it, such as `the build of prod`.
     sources: the other files in which upstream raises it, or the team pins it.
     is_private: its image may come from a file that reports must not quote.
-    previous: the image of upstream's previous release.
+    previous: the image of upstream's previous release; None if no update may raise the pin.
     pinned_in: the file to edit. containers: the `place` of each container that it holds.
     """
 

@@ -41,7 +41,8 @@ class Outputs:
         """A build that the update leaves alone is the very sign of a version that never arrives."""
         files = target.after.files.keys()
         held = (held.container.file for held in self._manifests.held_in_files)
-        if files.isdisjoint(changed) and files.isdisjoint(held):
+        may_pin_release = self._package.merged.numbers is not None
+        if not may_pin_release and files.isdisjoint(changed) and files.isdisjoint(held):
             return
         builder = self._comparisons.builder
         if output := try_build(builder, target.after, is_unrestricted=target.is_unrestricted):
@@ -76,7 +77,7 @@ class Outputs:
             h.container: h for h in releases.held_containers(before, after, self._package.is_own)
         }
         # The merge carries a raise through the team's renames, and its bases then show that.
-        merged = Releases(*map(containers_of_bases, output))
+        merged = Releases(containers_of_bases(output[0]), containers_of_bases(output[1]))
         for found in merged.held_containers(before, after, self._package.is_own):
             if not releases.overrides_with(found.container, found.running):
                 held.setdefault(found.container, found)
@@ -90,9 +91,9 @@ class Outputs:
         if not (old or new):
             return self._manifests.releases
         listed = set(filter(self._package.is_own, target.before.resources | target.after.resources))
-        return Releases(
-            self._original.containers(old, listed), self._upstream.containers(new, listed)
-        )
+        original = self._original.containers(old, listed)
+        upstream = self._upstream.containers(new, listed)
+        return Releases(original, upstream, self._package.merged.numbers)
 
     def _is_deployed(self, container: Container, target: Target) -> bool:
         """The users of a base may override its pin. An overlay of the team may be deployed too."""

@@ -5,9 +5,10 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Sequence
 from functools import cache, cached_property
 from itertools import filterfalse
-from posixpath import basename
+from posixpath import basename, dirname
 from typing import Final, NamedTuple
 
+from pkgupdate.builds.held_images.release_numbers import ReleaseNumbers
 from pkgupdate.builds.held_images.scan import ImageScan, sets_versions
 from pkgupdate.builds.usage import Reader, RepositoryFile, reader_of_tree, reader_with_tree
 from pkgupdate.document.encoding import file_text
@@ -44,11 +45,15 @@ class Neighbours(NamedTuple):
 
 
 class MergedPackage(NamedTuple):
-    """directory: from the root package. sides: the trees of its merge."""
+    """directory: from the root package. sides: the trees of its merge.
+
+    numbers: those of its releases; None if they have none, or no pin can have the old one.
+    """
 
     directory: str
     sides: Sides[Tree]
     neighbours: Neighbours = Neighbours()
+    numbers: ReleaseNumbers | None = None
 
     def changed_files(self) -> list[str]:
         """Return the files of the previous release that may have images, and that have changed."""
@@ -126,9 +131,18 @@ class PackageFiles:
         return self.from_top(filter(may_have_images, {*original.entries, *upstream.entries}))
 
     def _release_reader(self, release: Tree, outer: Reader) -> Reader:
-        """Upstream's kustomizations may include other packages, which are as the team has them."""
+        """Upstream's kustomizations may include other packages, which are as the team has them.
+
+        But beside a released file, a kustomization that the release lacks is the team's overlay.
+        """
         inner = reader_with_tree(outer, self.folder, release)
-        return lambda path: _readable(inner, path) if self.is_own(path) else outer(path)
+        folders = cache(lambda: set(map(dirname, self.from_top(release.entries))))
+
+        def read(path: str) -> RepositoryFile | None:
+            is_beside = is_kustomization(path) and dirname(path) in folders()
+            return _readable(inner, path) if is_beside or self.is_own(path) else outer(path)
+
+        return read
 
 
 def may_have_images(path: str) -> bool:

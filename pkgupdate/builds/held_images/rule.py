@@ -9,6 +9,8 @@ This checks the outcome, so it does not matter what kept the version. Upstream t
     `web:1` in a container `web` of its own Deployment `web-eu`     yes, a copy
     `web:1` in a container `migrate` of its own Job                 no, its own affair
     `web:1` in upstream's Deployment `demo`, which stays at that    no
+
+Where upstream's files give no version, `release_numbers.py` decides.
 """
 
 from __future__ import annotations
@@ -18,16 +20,27 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 from typing import NamedTuple
 
 from pkgupdate.builds.held_images.containers import Container, previous_containers
-from pkgupdate.builds.held_images.versions import Raise, has_arrived, keeps_version, version_text
+from pkgupdate.builds.held_images.release_numbers import ReleaseNumbers
+from pkgupdate.builds.held_images.versions import (
+    Raise,
+    has_arrived,
+    keeps_version,
+    tag_of,
+    version_text,
+)
 from pkgupdate.references.image_ref import ImageRef, base_name
 
 
 class UpstreamChange(NamedTuple):
-    """A container of upstream whose version changes."""
+    """A container of upstream whose version changes.
+
+    is_presumed: only the numbers of the releases suggest that these images exist.
+    """
 
     old: Container
     new: Container
     images: Raise
+    is_presumed: bool = False
 
 
 class Held(NamedTuple):
@@ -44,14 +57,20 @@ class Held(NamedTuple):
 class Releases:
     """The containers that upstream's previous and new release deploy."""
 
-    def __init__(self, original: Sequence[Container], upstream: Sequence[Container]) -> None:
+    def __init__(
+        self,
+        original: Sequence[Container],
+        upstream: Sequence[Container],
+        numbers: ReleaseNumbers | None = None,
+    ) -> None:
+        self._numbers = numbers
         self.files = {container.file for container in (*original, *upstream)}
         self.changes: list[UpstreamChange] = []
         # The containers that upstream adds, or leaves at their version.
         self._others: dict[tuple[str, str], list[Container]] = defaultdict(list)
-        previous = previous_containers(original, upstream)
+        self._previous = previous_containers(original, upstream)
         for new in upstream:
-            old = previous.get(new)
+            old = self._previous.get(new)
             if old and (images := _raised_images(old, new)):
                 self.changes.append(UpstreamChange(old, new, images))
             else:
@@ -91,10 +110,22 @@ class Releases:
             changes = self._changes_for(earlier, container)
             if container not in previous:  # nothing shows that it kept any other version
                 changes = [c for c in changes if keeps_version(c.images.old, running)]
+            if not changes and (missed := self._missed_release(container, running)):
+                yield Held(container, running, missed)
             if not changes or any(has_arrived(running, change.images) for change in changes):
                 continue
             if not self._stays_upstream(container, running, changes):
                 yield Held(container, running, changes[0])
+
+    def _missed_release(self, container: Container, running: ImageRef) -> UpstreamChange | None:
+        if not (self._numbers and self._numbers.is_old(tag_of(running))):
+            return None
+        for new, old in self._previous.items():
+            is_related = _is_same(container, new) or container.image_name == new.image_name
+            if is_related and self._numbers.applies(old.image, new.image):
+                images = Raise(*self._numbers.images_for(running, new.image))
+                return UpstreamChange(old, new, images, is_presumed=True)
+        return None
 
     def _changes_for(self, earlier: Container, container: Container) -> list[UpstreamChange]:
         """Return the changes to upstream's own version of a container, or to what it copies."""

@@ -69,6 +69,12 @@ def has_arrived(running: ImageRef, raised: Raise) -> bool:
     return old_number != new_number and not is_other_build
 
 
+def is_later(image: ImageRef, other: ImageRef) -> bool:
+    """Return whether the number in a tag is higher, also in a different major version."""
+    number, other_number = (version_number(version_text(each)) for each in (image, other))
+    return _compare_tags(number, other_number) > 0
+
+
 def is_variant_of(version: str, release: str) -> bool:
     """Return whether a tag is that of a release with a suffix, and not one of its prereleases.
 

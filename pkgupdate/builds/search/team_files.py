@@ -6,7 +6,7 @@ import os
 import posixpath
 from collections.abc import Callable, Iterable, Iterator
 from functools import cache, cached_property
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 from pkgupdate.builds.deployers.deployer import known_url
 from pkgupdate.builds.deployers.flux_sources import FluxSources
@@ -19,6 +19,9 @@ from pkgupdate.package.model.manifests import split_manifests
 from pkgupdate.references.files import join_path
 from pkgupdate.util.file_names import MANIFEST_SUFFIXES, YAML_SUFFIXES
 from pkgupdate.util.package_site import split_own_file
+
+if TYPE_CHECKING:
+    from pkgupdate.builds.search.chart_parents import RepositoryCharts
 
 
 class TeamFiles:
@@ -33,6 +36,13 @@ class TeamFiles:
         self.update, self.paths = update, sorted(set(paths))
         self._listed, self._remotes = set(self.paths), cache(remotes)
         self.documents = cache(self._read_documents)
+
+    @cached_property
+    def charts(self) -> RepositoryCharts:
+        """Its Helm charts, and which contains which."""
+        from pkgupdate.builds.search.chart_parents import RepositoryCharts
+
+        return RepositoryCharts(self.paths, self.update.after)
 
     def is_from_upstream(self, path: str) -> bool:
         """Return whether upstream ships a file. It may then be only an example."""

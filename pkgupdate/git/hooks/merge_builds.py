@@ -83,7 +83,7 @@ def _values_of_charts(
     charts = outermost_charts(path_in(package, name) for name in files.entries)
     if not charts:
         return set()
-    from pkgupdate.builds.charts.users import find_chart_users
+    from pkgupdate.builds.charts.user_search import find_chart_users
     from pkgupdate.builds.targets import RepositoryUpdate
 
     original = reader_with_tree(users.before, package, state.base.subtree(package))

@@ -111,6 +111,9 @@ def merge_exclusive_fields(
     groups = _field_groups(fields, schema, keeps_mirror=not record.policy.merges_branches)
     if schema.shape != "struct" and schema.type_name != FUNCTION:
         groups = _join_name_to_colliding_version(groups, fields, record.policy, outcome_alone)
+    if own := record.policy.own_images.get((record.place.file, path)):
+        others = (group for group in groups if not group.fields & own)
+        groups = (*others, FieldGroup(own, together=True))
     for group in groups:
         parts = group.values_in(fields)
         if (proposal := _field_group_outcome(group, parts)) is None:

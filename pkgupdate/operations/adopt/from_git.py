@@ -39,6 +39,7 @@ from pkgupdate.package.comparison import Difference, diff_trees
 from pkgupdate.planning.packages import fetched_files
 from pkgupdate.planning.repositories import Repositories
 from pkgupdate.planning.strategies import DEFAULT_STRATEGY
+from pkgupdate.planning.tracking.path_selection import parse_selection
 from pkgupdate.planning.tracking.selected_files import (
     SelectedFile,
     format_paths,
@@ -594,8 +595,7 @@ def _write_upstream_and_lock(
     else:
         tracking = copy.tracking_annotations(files)
         if not files:  # otherwise the listed files are the selection
-            selection = copy.vendir.selection(base.path) if copy.vendir else ""
-            tracking[SELECT] = selection or copy.kptfile.tracking.get(SELECT, "")
+            tracking[SELECT] = _selection(copy, upstream, base)
     # kpt needs a folder that exists at the followed ref.
     is_branch = address.ref in upstream.refs().branches
     # A former parent still exists in later versions, so no update would notice the move.
@@ -609,6 +609,16 @@ def _write_upstream_and_lock(
         follows, lock = follows._replace(directory=path), lock._replace(directory=path)
     copy.workspace.rewrite_file(KPTFILE, record_git_upstream(copy.kptfile, follows, lock, tracking))
     return files
+
+
+def _selection(copy: LocalCopy, upstream: Upstream, base: Candidate) -> str:
+    """Return vendir's selection of files, or the recorded one, unless it matches nothing."""
+    of_vendir = copy.vendir.selection() if copy.vendir else ""
+    selection = of_vendir or copy.kptfile.tracking.get(SELECT, "")
+    if not selection:
+        return ""
+    released = CommitTree(upstream, base.commit, base.path)
+    return "" if parse_selection(selection).selects_nothing(released.entries) else selection
 
 
 def _notes_on_file_bases(found: FoundBase) -> Iterator[str]:

@@ -13,7 +13,7 @@ from pkgupdate.adoption.base import Coverage
 from pkgupdate.advice import shell_line
 from pkgupdate.errors import PackageError, UpstreamError
 from pkgupdate.journal.journal import apply_changes
-from pkgupdate.kptfile.kptfile import GIT_FILES, GIT_JOINED, GIT_TYPES, format_upstream
+from pkgupdate.kptfile.kptfile import GIT_FILES, GIT_JOINED, GIT_TYPES, SELECT, format_upstream
 from pkgupdate.merge.resource_id import parse_resource_id
 from pkgupdate.merge.sides import Sides
 from pkgupdate.operations.adopt.copy import Adoption, LocalCopy, RuleStore
@@ -32,6 +32,7 @@ from pkgupdate.planning.local_masks import local_masks
 from pkgupdate.planning.packages import convert_read_errors
 from pkgupdate.planning.repositories import Repositories
 from pkgupdate.planning.source_adapters import has_other_versions
+from pkgupdate.planning.tracking.path_selection import parse_selection
 from pkgupdate.planning.update_options import PackageSettings, RunOptions, UpdateRequest
 from pkgupdate.references.importance import is_workload
 from pkgupdate.report.brief import kind_and_name
@@ -196,6 +197,9 @@ def _adds_to_tracked_package(
     """Decide whether files are added to a tracked package. Raises `already-tracked`."""
     kptfile, lock = copy.kptfile, copy.kptfile.require_lock()
     is_selection = kptfile.source_type == GIT_FILES
+    # Empty updates may have moved such a package's lock past its files.
+    if selection := kptfile.tracking.get(SELECT):
+        replaces_base |= parse_selection(selection).selects_nothing(copy.contents)
     new = {name: text for name, text in copy.contents.items() if name not in copy.tracked}
     if kptfile.source_type in GIT_TYPES and not isinstance(address, SourceAddress):
         if is_selection and replaces_base and copy.is_file:

@@ -10,22 +10,31 @@ from pkgupdate.document.encoding import file_text
 from pkgupdate.package.model.sources import is_below
 from pkgupdate.package.tree import DiskTree, read_file_state
 from pkgupdate.planning.tracking.path_selection import PathSelection
+from pkgupdate.references.files import join_path
 from pkgupdate.secrets.printable import printable
 from pkgupdate.settings.policy_file import folder_and_parents
 
 
 class VendirClaim(NamedTuple):
-    """The entry of a configuration file by which vendir writes a copy."""
+    """The entry of a configuration file by which vendir writes a copy.
+
+    inner: the copy's path below the entry's.
+    """
 
     file: Path
     entry: VendirEntry
+    inner: str
 
-    def selection(self, upstream_path: str) -> str:
-        """Return the annotation for its selection of files; empty if it takes all."""
+    def selection(self) -> str:
+        """Return the annotation for its selection of files; empty if it takes all.
+
+        The patterns start at the top of what the entry fetched, which need not be a repository.
+        """
         entry = self.entry
         if not (entry.include or entry.exclude):
             return ""
-        return PathSelection(upstream_path.strip("/"), entry.include, entry.exclude).format()
+        new_root = str(entry.content.get("newRootPath") or "").strip("/")
+        return PathSelection(join_path(new_root, self.inner), entry.include, entry.exclude).format()
 
     @property
     def handover(self) -> str:
@@ -47,5 +56,6 @@ def vendir_claim(copy: Path) -> VendirClaim | None:
             config = read_file_state(DiskTree(folder, paths=[name]), name)
             for entry in vendir_entries("", file_text(config)):
                 if is_below(f"{below}/", entry.path):
-                    return VendirClaim(folder / name, entry)
+                    inner = below.removeprefix(entry.path).strip("/")
+                    return VendirClaim(folder / name, entry, inner)
     return None

@@ -1,54 +1,48 @@
-"""Report the dependencies of charts that an update breaks. Helm mentions none while it renders.
+"""Report the dependencies of a chart that an update breaks. Helm mentions none while it renders.
 
-after the update                                              the remedy
-`Chart.yaml` wants cache 1.0.1; `charts/` has cache-1.0.0.tgz   `helm dependency update`
-it no longer lists cache, whose archive is still rendered       the same
-`Chart.lock` fits neither side's dependencies                   the same
-the team's chart `mail` wants the fork's previous version       edit `mail/Chart.yaml`
+after the update, Git has                                       what would happen
+cache-1.0.0.tgz, but `Chart.yaml` wants cache 1.0.1             Helm deploys the old version
+the archive of a dependency that is no longer listed            Helm still deploys it
+a `Chart.lock` with cache 1.0.0                                 Flux deploys that; Argo CD fails
+a `Chart.lock` that was made for one side's dependencies        Argo CD fails
 """
 
 from __future__ import annotations
 
 import posixpath
-from collections.abc import Callable, Iterator
-from typing import TYPE_CHECKING, Any, Final
+from collections.abc import Iterator, Sequence
+from typing import TYPE_CHECKING, Final
 
-from pkgupdate.advice import shell_line
+from pkgupdate.builds.search.chart_parents import SUBCHARTS, dependencies_in
 from pkgupdate.errors import UpstreamError
 from pkgupdate.package.checks.helm_values import DEPENDENCY_FILES
 from pkgupdate.package.model.sources import path_in
 from pkgupdate.package.tree import Tree
 from pkgupdate.planning.field_edits import field_text
-from pkgupdate.references.fields import field_values
-from pkgupdate.references.files import join_path
+from pkgupdate.planning.forks.chart_lock import LOCK_FILES, ChartLock, Entry
 from pkgupdate.secrets.printable import printable
-from pkgupdate.sources.helm_chart import load_values
 from pkgupdate.upstream.versions import parse_constraint, parse_version
 from pkgupdate.util.file_names import CHART_FILE
 from pkgupdate.util.regex import regex
 from pkgupdate.verdict.notes import NamedNote, Note
 
 if TYPE_CHECKING:
-    from pkgupdate.planning.tracking.package import Package
+    from pkgupdate.planning.forks.final_charts import FinalCharts
 
-LOCK_FILES: Final = ("Chart.lock", "requirements.lock")
 _ARCHIVE: Final = regex(r"(?P<name>.+?)-(?P<version>v?\d+\.\d.*)\.tgz")
 _HAS_PRERELEASE: Final = regex(r"\d-\w")
-_LOCAL_REPOSITORY: Final = "file://"
+_WITHOUT_DOWNLOAD: Final = (
+    "replace it by hand, since Helm would download a chart beside an unpacked one in `charts/`"
+)
 
 
-def dependencies_in(content: bytes) -> list[dict[str, Any]]:
-    """Return the entries of a `Chart.yaml` or a lock."""
-    entries = field_values(load_values(content), "dependencies.*")
-    return [_without_empty_fields(entry) for entry in entries if isinstance(entry, dict)]
+def archived_chart(path: str) -> tuple[str, str]:
+    """Return the name and the version in an archive's file name; empty for any other file."""
+    archive = _ARCHIVE.fullmatch(posixpath.basename(path))
+    return (archive["name"], archive["version"]) if archive else ("", "")
 
 
-def _without_empty_fields(entry: dict[str, Any]) -> dict[str, Any]:
-    """`helm package` adds `repository: ""`, which changes neither an entry nor a lock's digest."""
-    return {key: value for key, value in entry.items() if value}
-
-
-def listed_dependencies(tree: Tree, folder: str) -> list[dict[str, Any]]:
+def listed_dependencies(tree: Tree, folder: str) -> list[Entry]:
     """Return the dependencies of the chart in a folder."""
     paths = (path_in(folder, name) for name in DEPENDENCY_FILES)
     return [e for path in paths if _is_file(tree, path) for e in dependencies_in(tree.read(path))]
@@ -68,33 +62,57 @@ def satisfies(version: str, constraint: object) -> bool:
 
 
 def subchart_notes(
-    package: Package, before: Tree, after: Tree, upstream: Tree, folder: str
+    charts: FinalCharts, before: Tree, after: Tree, upstream: Tree, folder: str
 ) -> Iterator[NamedNote]:
     """Name what no longer fits the dependencies of the chart in a folder of the package."""
     old, new = listed_dependencies(before, folder), listed_dependencies(after, folder)
     if not (old or new):
         return
-    place = package.path_for_command(package.site.path(folder)) or "."
-    mend = f"run `{shell_line('helm', 'dependency', 'update', place)}`, and commit the result"
+    listing, problems = path_in(folder, CHART_FILE), {}
     known = _misfits(before, folder, old, old)
-    misfits = _misfits(after, folder, new, old)
-    ignored = package.ignored_files(misfits)
-    listing = path_in(folder, CHART_FILE)
-    for path, problem in misfits.items():
-        if path not in known and path not in ignored:
-            remedy = mend if path.endswith(".tgz") else "change one of the two versions"
-            text = f"{path} no longer fits {listing}, which {problem}; {remedy}"
-            yield NamedNote(Note.DEPENDENCY_IS_STALE, printable(text))
-    if new not in (old, listed_dependencies(upstream, folder)):
-        for lock in (path_in(folder, name) for name in LOCK_FILES):
-            if lock in after.entries and not package.ignored_files([lock]):
-                text = f"you and upstream both changed the dependencies, so {lock} is outdated"
-                yield NamedNote(Note.DEPENDENCY_IS_STALE, printable(f"{text}; {mend}"))
+    for path, problem in _misfits(after, folder, new, old).items():
+        if known.get(path) != problem:
+            problems[path] = f"no longer fits {listing}, which {problem}"
+    for path in (path_in(folder, name) for name in LOCK_FILES):
+        if new != old and _is_file(after, path):
+            lock = ChartLock.parse(after.read(path))
+            was_refused = _is_file(before, path) and not _was_made_for(before, path, old)
+            other_lists = () if was_refused else (old, listed_dependencies(upstream, folder))
+            if _is_outdated(lock, old, new, other_lists):
+                problems[path] = "is outdated, since the dependencies changed"
+    site = charts.package.site
+    checked = charts.checked(map(site.path, problems))
+    for path, problem in problems.items():
+        if site.path(path) in checked:
+            remedy = "change one of the two versions"
+            if posixpath.basename(path) != CHART_FILE:
+                chart = posixpath.dirname(site.path(listing))
+                remedy = charts.refresh_advice(chart) or _WITHOUT_DOWNLOAD
+            yield NamedNote(Note.DEPENDENCY_IS_STALE, printable(f"{path} {problem}; {remedy}"))
 
 
-def _misfits(
-    tree: Tree, folder: str, wanted: list[dict[str, Any]], earlier: list[dict[str, Any]]
-) -> dict[str, str]:
+def _was_made_for(tree: Tree, lock: str, wanted: Sequence[Entry]) -> bool:
+    return ChartLock.parse(tree.read(lock)).was_made_for(wanted)
+
+
+def _is_outdated(
+    lock: ChartLock, old: list[Entry], new: list[Entry], other_lists: Sequence[list[Entry]]
+) -> bool:
+    """Judge only what the update changes. other_lists: those that it may have been made for."""
+    if lock.was_made_for(new):
+        return False
+    if any(map(lock.was_made_for, other_lists)):
+        return True
+    for entry in (entry for entry in new if entry not in old):
+        versions, wanted = lock.versions_of(entry.get("name")), entry.get("version")
+        # For a subchart without a repository, a lock repeats the constraint.
+        if not any(satisfies(version, wanted) for version in versions):
+            return True
+    removed = {str(e.get("name")) for e in old} - {str(e.get("name")) for e in new}
+    return any(map(lock.versions_of, removed))
+
+
+def _misfits(tree: Tree, folder: str, wanted: list[Entry], earlier: list[Entry]) -> dict[str, str]:
     """Map the files of subcharts to what the list of dependencies says against them."""
     subcharts = list(_subcharts(tree, folder))
     earlier_names = {entry.get("name") for entry in earlier}
@@ -113,45 +131,14 @@ def _misfits(
 
 def _subcharts(tree: Tree, folder: str) -> Iterator[tuple[str, str, str]]:
     """Yield the file, the name and the version of each chart in `charts/`."""
-    charts = path_in(folder, "charts")
+    charts = path_in(folder, SUBCHARTS)
     for path in sorted(tree.entries):
         parent, name = posixpath.split(path)
-        if parent == charts and (archive := _ARCHIVE.fullmatch(name)):
-            yield path, archive["name"], archive["version"]
+        if parent == charts and all(archive := archived_chart(name)):
+            yield path, *archive
         elif name == CHART_FILE and posixpath.dirname(parent) == charts and _is_file(tree, path):
             content = tree.read(path)
             yield path, field_text(content, ("name",)), field_text(content, ("version",))
-
-
-def dependent_chart_notes(package: Package, name: str, old: str, new: str) -> Iterator[NamedNote]:
-    """Name the repository's other charts that accepted a fork's old version, but not its new."""
-    repository, fork = package.repository, package.site.folder
-    if repository is None:
-        return
-    for path in sorted(p for p in repository.paths if posixpath.basename(p) in DEPENDENCY_FILES):
-        for entry in _entries_for(fork, name, path, repository.read):
-            constraint = entry.get("version")
-            if satisfies(old, constraint) and not satisfies(new, constraint):
-                text = (
-                    f"{path} depends on {name} {constraint}, but that chart is now {new}; "
-                    "change the dependency's version"
-                )
-                yield NamedNote(Note.DEPENDENCY_IS_STALE, printable(text))
-
-
-def _entries_for(
-    fork: str, name: str, listing: str, read: Callable[[str], bytes | None]
-) -> Iterator[dict[str, Any]]:
-    """Yield the entries of a file that mean the chart in the folder `fork`."""
-    folder = posixpath.dirname(listing)
-    is_parent = posixpath.dirname(fork) == path_in(folder, "charts")
-    for entry in dependencies_in(read(listing) or b""):
-        source = str(entry.get("repository") or "")
-        if source.startswith(_LOCAL_REPOSITORY):
-            if join_path(folder, source.removeprefix(_LOCAL_REPOSITORY)) == fork:
-                yield entry
-        elif is_parent and entry.get("name") == name:
-            yield entry
 
 
 def _is_file(tree: Tree, path: str) -> bool:

@@ -13,12 +13,14 @@ from __future__ import annotations
 import posixpath
 from typing import Final
 
+from pkgupdate.builds.search.chart_parents import dependencies_in
 from pkgupdate.document.encoding import decode, detect_encoding, encode
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.versions import compare_versions
 from pkgupdate.package.tree import FileState, MemoryTree, Overlay, Tree
 from pkgupdate.planning.field_edits import field_text, with_field
-from pkgupdate.planning.forks.dependencies import LOCK_FILES, dependencies_in, listed_dependencies
+from pkgupdate.planning.forks.chart_lock import LOCK_FILES
+from pkgupdate.planning.forks.dependencies import listed_dependencies
 from pkgupdate.planning.forks.numbering import (
     next_fork_version,
     repeats_version,

@@ -6,11 +6,14 @@ what the chart renders, and would leave its version alone:
     the version is     the update
     the fork's own     raises its last number
     upstream's         needs a review, which names `reconcileStrategy: Revision`
+    a parent chart's   the same, since Flux looks only at the chart that a release names
+
+With `valuesFiles`, Flux replaces what follows a `+`, so that part does not count.
 """
 
 from __future__ import annotations
 
-import posixpath
+from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence
 from functools import partial
 from typing import TYPE_CHECKING, Final
@@ -27,10 +30,9 @@ from pkgupdate.merge.decisions import Kind, Place, Rule, Subject
 from pkgupdate.merge.judge import Case, pick_winner
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.three_way import Outcome
-from pkgupdate.package.checks.helm_values import DEPENDENCY_FILES
+from pkgupdate.package.model.sources import path_in
 from pkgupdate.package.tree import Tree, fingerprint
 from pkgupdate.planning.field_edits import field_text, with_field
-from pkgupdate.planning.forks.dependencies import dependent_chart_notes, subchart_notes
 from pkgupdate.planning.forks.merge_view import README, VERSION, edited_readme
 from pkgupdate.planning.forks.numbering import raised_fork_version
 from pkgupdate.planning.plan import FileEdit
@@ -43,6 +45,7 @@ from pkgupdate.util.regex import regex
 from pkgupdate.verdict.notes import NamedNote, Note
 
 if TYPE_CHECKING:
+    from pkgupdate.builds.charts.flux_values import VersionWait
     from pkgupdate.builds.charts.render import ChartUse
     from pkgupdate.builds.findings import BuildReport
     from pkgupdate.merge.policy import Policy
@@ -53,7 +56,10 @@ _NOTE: Final = "Flux deploys a chart only if its version changes"
 
 
 class ForkUpdate:
-    """The update of a package whose top is a chart. changed: the paths that it writes."""
+    """The update of a package whose top is a chart. changed: the paths that it writes.
+
+    release: the number of upstream's new release, which its archive may have as the version.
+    """
 
     def __init__(
         self,
@@ -63,16 +69,20 @@ class ForkUpdate:
         upstream: Tree,
         changed: Sequence[str],
         builds: BuildReport | None,
+        release: str = "",
     ) -> None:
-        self._package, self._changed, self._builds = package, changed, builds
-        self._before, self._after, self._upstream = before, after, upstream
-        self._old, self._new, self._released = map(_version_in, (before, after, upstream))
+        self._after, self._changed, self._builds = after, changed, builds
+        self._old, self._new, self._released = map(version_in, (before, after, upstream))
+        if release and self._new.removeprefix("v") == release:
+            self._released = self._new
         self._uses = builds.chart_uses(package.site.folder) if builds else ()
 
     def version_edits(self, policy: Policy) -> list[FileEdit]:
         """Return the edits that give a waiting HelmRelease its new version."""
         raised = raised_fork_version(self._new, self._released)
-        if raised is None or not self._waiting_users():
+        if raised is None:
+            return []
+        if not any(_deploys(wait, self._old, raised) for wait in self._waits()):
             return []
         case = Case(Place(CHART_FILE), VERSION, values=Sides(self._old, raised, self._old))
         outcome = Outcome(Kind.APPLIED, Rule.CHART_VERSION, "upstream")
@@ -93,41 +103,46 @@ class ForkUpdate:
 
     def notes(self) -> Iterator[NamedNote]:
         """Yield what needs a review in the final files."""
-        if waiting := self._waiting_users():
-            text = (
-                f"the chart's version stays {self._new}, so Flux will not deploy this update; set "
-                f"`reconcileStrategy: Revision` in the `chart.spec` of {abbreviate_names(waiting)}"
-            )
+        places: dict[str, list[str]] = defaultdict(list)
+        for wait in self._waits():
+            places[self._describe_stay(wait)].append(wait.file)
+        for stay, files in places.items():
+            text = f"{stay} of {abbreviate_names(files)}"
             yield NamedNote(Note.CHART_VERSION_STAYS, printable(text))
-        if self._new != self._old:
-            name = field_text(self._after.read(CHART_FILE), ("name",))
-            yield from dependent_chart_notes(self._package, name, self._old, self._new)
         if self._new not in (self._old, self._released) and self._has_image_with_version():
             text = (
                 f"an image takes the chart's version as its tag, which is now {self._new}; "
                 "make sure that its registry has that tag"
             )
             yield NamedNote(Note.UNKNOWN_IMAGE_TAG, printable(text))
-        listings = (path for path in self._changed if posixpath.basename(path) in DEPENDENCY_FILES)
-        folders = {"", *map(posixpath.dirname, listings)}
-        for folder in sorted(folders):
-            yield from subchart_notes(
-                self._package, self._before, self._after, self._upstream, folder
-            )
 
-    def _waiting_users(self) -> list[str]:
-        """Return the files of the HelmReleases that would keep their old output."""
-        if self._new != self._old:
-            return []
-        waiting = (use for use in self._uses if use.user.waits_for_version)
-        return sorted({use.user.file for use in waiting if self._may_change_output(use)})
+    def _waits(self) -> list[VersionWait]:
+        """Return those of the HelmReleases that would keep their old output."""
+        waits = set()
+        for use in self._uses:
+            wait = use.user.version_wait
+            if wait and not _deploys(wait, self._old, self._new) and self._may_change_output(use):
+                waits.add(wait)
+        return sorted(waits)
+
+    def _describe_stay(self, wait: VersionWait) -> str:
+        stay = f"the chart's version stays {self._new}"
+        if wait.parent:
+            stay = f"the version of the parent chart `{wait.parent}` stays"
+        elif wait.ignores_metadata and "+" in self._new:
+            release = self._new.partition("+")[0]
+            stay = f"with `valuesFiles`, the chart's version counts as {release} before and after"
+        return (
+            f"{stay}, so Flux will not deploy this update; "
+            f"set `reconcileStrategy: Revision` in the `{wait.field}`"
+        )
 
     def _may_change_output(self, use: ChartUse) -> bool:
         """Without a render that shows it all, any change of what Helm reads may do so."""
         assert self._builds
         if use.render and comparison_of(use.render).changes_data:
             return True
-        inputs = list(filter(_is_read_by_helm, self._changed))
+        inputs = list(filter(is_read_by_helm, self._changed))
         if use.render is None or not use.user.is_complete or self._lacks_dependencies():
             return bool(inputs)
         templates = (path for path in inputs if path.startswith("templates/"))
@@ -155,6 +170,15 @@ class ForkUpdate:
         return False
 
 
+def _deploys(wait: VersionWait, old: str, new: str) -> bool:
+    """Return whether a change of the fork's version makes Flux package a chart again."""
+    if wait.parent:
+        return False
+    if wait.ignores_metadata:
+        return old.partition("+")[0] != new.partition("+")[0]
+    return old != new
+
+
 def _as_tags(version: str) -> tuple[str, ...]:
     """A tag cannot have a `+`, so a template replaces that, or cuts the version there."""
     return version.replace("+", "_"), version.replace("+", "-"), version.partition("+")[0]
@@ -167,9 +191,12 @@ def _image_tags(resources: Iterable[Manifest]) -> str:
     return " ".join(tags)
 
 
-def _version_in(tree: Tree) -> str:
-    return field_text(tree.read(CHART_FILE), VERSION) if CHART_FILE in tree.entries else ""
+def version_in(tree: Tree, folder: str = "") -> str:
+    """Return the version of the chart in a folder; empty if there is none."""
+    path = path_in(folder, CHART_FILE)
+    return field_text(tree.read(path), VERSION) if path in tree.entries else ""
 
 
-def _is_read_by_helm(path: str) -> bool:
+def is_read_by_helm(path: str) -> bool:
+    """Return whether a file of a chart can change what it deploys."""
     return not (is_supporting_file(path) or is_kptfile(path) or is_policy_file(path))

@@ -1,7 +1,7 @@
 """Limit an upstream folder to the paths that the team selected with vendir before.
 
 The patterns are those of vendir's `includePaths` and `excludePaths`, which start at the top of
-upstream's repository. An exclusion wins. Source: vendir's `FileFilter`.
+what vendir fetched. An exclusion wins. Source: vendir's `FileFilter`.
 
 >>> selection = PathSelection("deploy", exclude=["deploy/**/*_{test,demo}.yaml"])
 >>> [selection.selects(path) for path in ("web.yaml", "load_test.yaml", "a/b_demo.yaml")]
@@ -12,11 +12,13 @@ from __future__ import annotations
 
 import json
 import posixpath
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from fnmatch import fnmatchcase
 from functools import cache
+from pathlib import Path
 from typing import Final, NamedTuple, TypeGuard
 
+from pkgupdate.advice import command
 from pkgupdate.errors import PackageError
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.util.regex import regex
@@ -26,7 +28,7 @@ _ALTERNATIVES: Final = regex(r"\{([^{}]*)\}")
 
 
 class PathSelection(NamedTuple):
-    """root: where the package was in upstream's repository. Without `include`, all is included."""
+    """root: where the package was in what vendir fetched. Without `include`, all is included."""
 
     root: str
     include: Sequence[str] = ()
@@ -38,6 +40,10 @@ class PathSelection(NamedTuple):
         is_included = not self.include or any(_matches(glob, full) for glob in self.include)
         is_excluded = any(_matches(glob, full) for glob in self.exclude)
         return path == KPTFILE or (is_included and not is_excluded)
+
+    def selects_nothing(self, paths: Iterable[str]) -> bool:
+        """Return whether it leaves out all files of a package."""
+        return not any(self.selects(path) for path in paths if path != KPTFILE)
 
     def format(self) -> str:
         """Return the Kptfile's annotation."""
@@ -60,6 +66,20 @@ def parse_selection(text: str) -> PathSelection:
         why="the annotation pkgupdate.dev/select was edited, or a newer release wrote it",
         hint="restore it from Git, or upgrade pkgupdate",
     )
+
+
+def refuse_empty_selection(text: str, paths: Iterable[str], package: Path | str) -> None:
+    """Raise PackageError `selection-empty`, since an update would move only the lock.
+
+    paths: the files of upstream's locked version.
+    """
+    if parse_selection(text).selects_nothing(paths):
+        raise PackageError(
+            "selection-empty",
+            "the selection of upstream's paths matches no file",
+            why="earlier updates changed nothing, so the lock may be ahead of your files",
+            hint=f"find the real base, and drop the selection: {command('adopt', package)}",
+        )
 
 
 def _is_glob_list(value: object) -> TypeGuard[list[str]]:

@@ -5,7 +5,7 @@ import json
 import pytest
 import yaml
 
-from pkgupdate.builds.charts.users import find_chart_users
+from pkgupdate.builds.charts.user_search import find_chart_users
 from tests.support.deployers import URL
 from tests.support.team_files import PACKAGE, helm_application, helm_release, team_files
 

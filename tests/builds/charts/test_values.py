@@ -123,8 +123,3 @@ def test_the_values_of_a_chart_are_found(local, places):
 def test_a_chart_has_a_user_if_something_installs_it_or_its_parent(local, expected):
     files = team_files(local, {"Chart.yaml": "name: web\n"}, package=CHART)
     assert ChartValues(files).has_user(CHART) is expected
-
-
-def test_a_parent_chart_is_an_indirect_user():
-    files = team_files(PARENT, {"Chart.yaml": "name: web\n"}, package=CHART)
-    assert list(ChartValues(files).indirect_users(CHART)) == ["the parent chart `shop`"]

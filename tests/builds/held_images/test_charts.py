@@ -1,11 +1,11 @@
 import json
 from pathlib import Path
-from types import SimpleNamespace
 
 import pytest
 
 from pkgupdate.builds.charts.render import ChartUse
 from pkgupdate.builds.charts.users import ChartUser, Release
+from pkgupdate.builds.findings import BuildReport
 from tests.support.forks import POLICY
 from tests.support.held_images import advice, held_in_memory
 from tests.support.pinned_charts import VALUES, chart, held, release_with
@@ -73,7 +73,7 @@ def test_a_chart_that_upstream_removes_holds_nothing():
 def held_by_user(values, defaults=None, is_private=False):
     release = Release("web", "default", values, defaults)
     use = ChartUse(ChartUser("HelmRelease", "web", "apps/web.yaml", release), None, is_private)
-    builds = SimpleNamespace(comparisons=None, chart_uses=lambda folder: [use])
+    builds = BuildReport([], chart_uses=lambda folder: [use])
     return held_in_memory(OLD, NEW, {}, builds=builds)
 
 

@@ -1,9 +1,13 @@
 """Which subcharts no longer fit their parent."""
 
+import json
+
 import pytest
 
 from pkgupdate.package.tree import MemoryTree
-from pkgupdate.planning.forks.dependencies import dependent_chart_notes, satisfies, subchart_notes
+from pkgupdate.planning.forks.chart_lock import lock_digest
+from pkgupdate.planning.forks.dependencies import satisfies, subchart_notes
+from pkgupdate.planning.forks.final_charts import FinalCharts
 from pkgupdate.planning.tracking.package import Package
 from tests.package.support import link, tree
 from tests.planning.stand_ins import MemoryRepository, package_at
@@ -26,6 +30,11 @@ def test_a_constraint_is_read_as_helm_does(version, constraint, fits):
     assert satisfies(version, constraint) == fits
 
 
+def notes_in_memory(before, after, upstream):
+    charts = FinalCharts(Package.in_memory(after), before, after)
+    return list(subchart_notes(charts, before, after, upstream, ""))
+
+
 def chart(*constraints, archives=("1.0.0",)):
     entries = "".join(f"- {{name: db, version: {constraint}}}\n" for constraint in constraints)
     files = {f"charts/db-{version}.tgz": b"" for version in archives}
@@ -39,6 +48,7 @@ def chart(*constraints, archives=("1.0.0",)):
         pytest.param(chart("1.0.0"), chart(), "no longer lists db", id="removed"),
         pytest.param(chart("1.0.0"), chart("1.x"), "", id="it still fits"),
         pytest.param(chart("2.0.0"), chart("2.0.0"), "", id="it did not fit before"),
+        pytest.param(chart("2.0.0"), chart("2.0.1"), "asks for db 2.0.1", id="nor does it now"),
         pytest.param(chart("1.0.0"), chart("1.0.1", archives=["1.0.1"]), "", id="replaced"),
         pytest.param(chart(), chart("1.0.1"), "asks for db 1.0.1", id="newly listed"),
         pytest.param(
@@ -50,19 +60,46 @@ def chart(*constraints, archives=("1.0.0",)):
     ],
 )
 def test_an_archive_that_no_longer_fits_is_named(before, after, problem):
-    notes = list(subchart_notes(Package.in_memory(after), before, after, after, ""))
+    notes = notes_in_memory(before, after, after)
     assert [problem in note for note in notes] == ([True] if problem else [])
 
 
-@pytest.mark.parametrize(("repository", "is_outdated"), [('""', False), ("oci://mirror", True)])
-def test_only_a_changed_entry_outdates_the_lock(repository, is_outdated):
-    def locked(fields):
-        listing = f"dependencies:\n- {{name: db, {fields}}}\n".encode()
-        return MemoryTree({"Chart.yaml": listing, "Chart.lock": b""})
+def entries(**versions):
+    return [{"name": name, "version": version} for name, version in versions.items()]
 
-    before, after = (locked(f"version: {v}, repository: {repository}") for v in ("1.0.0", "1.0.1"))
-    notes = subchart_notes(Package.in_memory(after), before, after, locked("version: 1.0.1"), "")
-    assert any("Chart.lock is outdated" in note for note in notes) == is_outdated
+
+def lock(wanted, **versions):
+    """wanted: the list that Helm made it for; None for a digest that cannot be reproduced."""
+    digest = lock_digest(wanted, entries(**versions)) if wanted else "sha256:00"
+    return json.dumps({"dependencies": entries(**versions), "digest": digest})
+
+
+OLD, NEW = entries(db="1.0.0", mq="2.x"), entries(db="1.0.1", mq="2.x")
+WIDER, BOTH = entries(db="1.x", mq="2.x"), entries(db="1.0.1", mq="3.x")
+OLD_LOCK, NEW_LOCK = lock(OLD, db="1.0.0", mq="2.0.0"), lock(NEW, db="1.0.1", mq="2.0.0")
+FOREIGN_LOCK = lock(None, db="1.0.0", mq="0.1.0")
+
+
+@pytest.mark.parametrize(
+    ("old_lock", "listed", "new_lock", "is_outdated"),
+    [
+        pytest.param(OLD_LOCK, NEW, NEW_LOCK, False, id="upstream renews it"),
+        pytest.param(OLD_LOCK, NEW, OLD_LOCK, True, id="nobody renews it"),
+        pytest.param(OLD_LOCK, WIDER, OLD_LOCK, True, id="only its digest is outdated"),
+        pytest.param(OLD_LOCK, BOTH, NEW_LOCK, True, id="it fits only upstream's list"),
+        pytest.param(FOREIGN_LOCK, OLD, FOREIGN_LOCK, False, id="no dependency changes"),
+        pytest.param(FOREIGN_LOCK, WIDER, FOREIGN_LOCK, False, id="a mismatch elsewhere"),
+        pytest.param(FOREIGN_LOCK, NEW, FOREIGN_LOCK, True, id="a mismatch of the changed one"),
+        pytest.param(FOREIGN_LOCK, OLD[1:], FOREIGN_LOCK, True, id="it has a removed one"),
+    ],
+)
+def test_a_lock_must_fit_the_dependencies_that_change(old_lock, listed, new_lock, is_outdated):
+    def locked(wanted, text):
+        return tree({"Chart.yaml": json.dumps({"dependencies": wanted}), "Chart.lock": text})
+
+    before, after = locked(OLD, old_lock), locked(listed, new_lock)
+    notes = notes_in_memory(before, after, locked(NEW, NEW_LOCK))
+    assert ["Chart.lock is outdated" in note for note in notes] == ([True] if is_outdated else [])
 
 
 def wants(version, name="db", repository=""):
@@ -78,7 +115,8 @@ def notes_after(listing, files, *, upstream=None, ignored=(), folder="web"):
     after = files | {"Chart.yaml": listing}
     package = package_at(folder, after, MemoryRepository({}, ignored=ignored))
     before, released = ({"Chart.yaml": text} for text in (wants("1.0.0"), upstream or listing))
-    return list(subchart_notes(package, tree(before), tree(after), tree(released), ""))
+    charts = FinalCharts(package, tree(before), tree(after))
+    return list(subchart_notes(charts, tree(before), tree(after), tree(released), ""))
 
 
 @pytest.mark.parametrize(
@@ -115,33 +153,16 @@ def test_a_linked_list_of_dependencies_is_not_read_as_one():
     assert notes_after(wants("1.0.0"), ARCHIVE | {"requirements.yaml": link("../deps.yaml")}) == []
 
 
-@pytest.mark.parametrize(
-    ("path", "listing", "is_named"),
-    [
-        pytest.param("shop/Chart.yaml", wants("1.0.0"), True, id="its parent"),
-        pytest.param("shop/requirements.yaml", wants("1.0.0"), True, id="a parent for Helm 2"),
-        pytest.param("shop/Chart.yaml", wants("1.x"), False, id="a range that still fits"),
-        pytest.param("shop/Chart.yaml", wants("0.9.0"), False, id="it did not fit before"),
-        pytest.param("shop/Chart.yaml", wants("1.0.0", "cache"), False, id="a different subchart"),
-        pytest.param(
-            "mail/Chart.yaml",
-            wants("1.0.0", repository="file://../shop/charts/db"),
-            True,
-            id="a path to it",
-        ),
-        pytest.param(
-            "mail/Chart.yaml", wants("1.0.0", repository="file://../db"), False, id="a namesake"
-        ),
-        pytest.param(
-            "mail/Chart.yaml", wants("1.0.0", repository="oci://acme"), False, id="a download"
-        ),
-    ],
-)
-def test_a_chart_that_no_longer_accepts_the_fork_is_named(path, listing, is_named):
-    package = package_at("shop/charts/db", {}, MemoryRepository({path: listing}))
-    notes = dependent_chart_notes(package, "db", "1.0.0", "1.0.1")
-    assert [note.split()[0] for note in notes] == ([path] if is_named else [])
+@pytest.mark.parametrize("is_committed", [True, False])
+def test_a_download_that_git_ignores_stops_nothing(is_committed):
+    before, after = (tree(ARCHIVE | {"Chart.yaml": wants(v)}) for v in ("1.0.0", "2.0.0"))
+    committed = ["Chart.yaml", *ARCHIVE] if is_committed else ["Chart.yaml"]
+    package = package_at("", {}, MemoryRepository(dict.fromkeys(committed, "")))
+    notes = subchart_notes(FinalCharts(package, before, after), before, after, after, "")
+    assert len(list(notes)) == is_committed
 
 
-def test_outside_a_repository_no_chart_depends_on_the_fork():
-    assert list(dependent_chart_notes(package_at("db", {}), "db", "1.0.0", "1.0.1")) == []
+def test_no_download_is_advised_beside_an_unpacked_subchart():
+    listing = "dependencies: [{name: db, version: 1.x, repository: 'oci://acme'}]\n"
+    [note] = notes_after(listing, {"charts/db/Chart.yaml": DB, "Chart.lock": ""})
+    assert "dependency update" not in note

@@ -2,16 +2,17 @@
 
 import pytest
 
+from pkgupdate.builds.charts.flux_values import VersionWait
 from pkgupdate.builds.charts.render import ChartUse
 from pkgupdate.builds.findings import BuildReport
 from pkgupdate.merge.policy import Policy, Target
 from pkgupdate.planning.forks.release_version import ForkUpdate
 from pkgupdate.verdict.notes import Note
 from tests.package.support import link, tree
-from tests.planning.stand_ins import MemoryRepository, chart_user, deployment, package_at, render
+from tests.planning.stand_ins import chart_user, deployment, package_at, render
 
 TEMPLATE = "templates/web.yaml"
-WAITING = chart_user(waits_for_version=True)
+WAITING = chart_user(version_wait=VersionWait("apps/web.yaml"))
 NEW_OUTPUT = ChartUse(WAITING, render(deployment("web:1"), deployment("web:2")))
 SAME_OUTPUT = ChartUse(WAITING, render(deployment("web:1"), deployment("web:1")))
 NO_RENDER = ChartUse(WAITING)
@@ -131,7 +132,16 @@ def test_without_a_render_the_templates_show_where_a_tag_comes_from(field, is_re
     assert (Note.UNKNOWN_IMAGE_TAG in names) is is_reported
 
 
-def test_a_chart_that_wants_the_earlier_version_is_named():
-    listing = "dependencies: [{name: web, version: 6.2.0, repository: 'file://../web'}]\n"
-    [note] = update(new="6.2.1", repository=MemoryRepository({"mail/Chart.yaml": listing})).notes()
-    assert note.startswith("mail/Chart.yaml depends on web 6.2.0")
+@pytest.mark.parametrize(
+    ("wait", "old", "new", "words"),
+    [
+        (VersionWait("r.yaml", parent="mail"), "1.0.0", "1.0.1", "parent chart `mail` stays"),
+        (VersionWait("r.yaml", parent="mail"), "6.2.0", "6.2.0", "parent chart `mail` stays"),
+        (VersionWait("r.yaml", ignores_metadata=True), "1.0.1+a.1", "1.0.1+a.2", "counts as 1.0.1"),
+        (VersionWait("c.yaml", "spec"), "1.0.1", "1.0.1", "in the `spec` of c.yaml"),
+    ],
+)
+def test_the_version_that_flux_computes_decides(wait, old, new, words):
+    fork = update(NEW_OUTPUT._replace(user=chart_user(version_wait=wait)), old=old, new=new)
+    [note] = fork.notes()
+    assert (edited_files(fork), words in note) == ([], True)

@@ -2,7 +2,8 @@
 
 import pytest
 
-from pkgupdate.builds.charts.users import default_user, find_chart_users
+from pkgupdate.builds.charts.user_search import find_chart_users
+from pkgupdate.builds.charts.users import default_user
 from pkgupdate.builds.search.team_files import TeamFiles
 from tests.support.deployers import resource
 from tests.support.team_files import PACKAGE, helm_application, helm_release, team_files
@@ -382,4 +383,4 @@ def test_flux_upgrades_only_the_crds_that_it_installs(spec, policy):
 @pytest.mark.parametrize(("fields", "waits"), [("", True), ("reconcileStrategy: Revision", False)])
 def test_flux_waits_for_a_new_version_unless_it_follows_commits(fields, waits):
     [user] = users({"r.yaml": helm_release("", chart_fields=fields)}).known
-    assert user.waits_for_version is waits
+    assert bool(user.version_wait) is waits

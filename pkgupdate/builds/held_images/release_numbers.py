@@ -1,0 +1,64 @@
+"""Take the version of an image from the release, where upstream's files do not give one.
+
+Upstream goes from v1.0.0 to v1.0.1, and the team runs `shop:1.0.0`:
+
+    both releases have                                      the pin is held
+    `shop`, or `shop:latest`                                yes
+    `shop:0.0.0`, in a chart whose `version` stays too      yes; its archives get the number
+    `shop:1.0.0`, or any other tag                          no
+"""
+
+from __future__ import annotations
+
+import re
+from typing import Final, NamedTuple
+
+from pkgupdate.references.image_ref import ImageRef
+from pkgupdate.verdict.versions import VersionStep, version_of
+
+_MOVING_TAGS: Final = ("", ":latest")
+
+
+class ReleaseNumbers(NamedTuple):
+    """The numbers of two releases, without a `v`.
+
+    is_stamped: upstream writes them only into the archives of a chart.
+    """
+
+    old: str
+    new: str
+    is_stamped: bool = False
+
+    @staticmethod
+    def of(step: VersionStep | None) -> ReleaseNumbers | None:
+        """Return None unless a step leads from one release to a different one."""
+        old, new = (version_of(step.old), version_of(step.new)) if step else (None, None)
+        if old is None or new is None or old.number == new.number:
+            return None
+        return ReleaseNumbers(old.number, new.number)
+
+    def is_old(self, text: str) -> bool:
+        """Return whether a tag or a field has the old number."""
+        return text.removeprefix("v") == self.old
+
+    def is_pinned_in(self, text: str) -> bool:
+        """Return False if no value of a text ends with the old number."""
+        number = re.escape(self.old)  # a literal start makes the search fast
+        return bool(re.search(rf"{number}(?<![\d.]{number})(?![\w.-])", text))
+
+    def new_like(self, text: str) -> str:
+        """Return the new number in the spelling of the old one."""
+        return text.removesuffix(self.old) + self.new
+
+    def applies(self, original: ImageRef, upstream: ImageRef) -> bool:
+        """Return whether upstream's two versions of an image leave its tag to the release."""
+        if original.digest or upstream.digest:
+            return False
+        if original.tag in _MOVING_TAGS and upstream.tag in _MOVING_TAGS:
+            return True
+        is_placeholder = not self.is_old(original.tag.removeprefix(":"))
+        return self.is_stamped and original.tag == upstream.tag and is_placeholder
+
+    def images_for(self, pin: ImageRef, upstream: ImageRef) -> tuple[ImageRef, ImageRef]:
+        """Return upstream's image with the two numbers, as a pin spells them."""
+        return upstream._replace(tag=pin.tag), upstream._replace(tag=self.new_like(pin.tag))

@@ -1,0 +1,127 @@
+"""Search the files that no render read for the tag of a chart's image, as Helmfile may set it.
+
+For `image.tag` of the chart `relay`:
+
+    the file                       has                                        a pin?
+    any YAML file or template      relay: {image: {tag: 1.4.0}}               yes
+    helmfile.d/relay/values.yaml   image: {tag: 1.4.0}                        yes
+    values/relay.gotmpl            image: {tag: {{ get "tag" "1.4.0" . }}}    yes
+    values/relay.gotmpl            image: {tag: {{ .Values.tag }}}            no
+    helmfile.d/wiki/values.yaml    image: {tag: 1.4.0}                        no
+    queue/values.yaml, in a chart  relay: {image: {tag: 1.4.0}}               only in a parent
+
+A search for the old tag, or for the image's name, gives hundreds of false lines on real
+repositories. So keep this one narrow.
+"""
+
+from __future__ import annotations
+
+import posixpath
+import re
+from collections.abc import Collection, Iterator, Set
+from functools import cached_property
+from typing import TYPE_CHECKING, Any, Final, NamedTuple
+
+from pkgupdate.builds.charts.value_layers import value_at_keys
+from pkgupdate.builds.search.located_data import Located
+from pkgupdate.package.model.sources import ancestors, is_below, path_in
+from pkgupdate.references.items import nested_maps
+from pkgupdate.util.file_names import VALUES_FILE, YAML_SUFFIXES
+from pkgupdate.util.package_site import split_own_file
+from pkgupdate.util.regex import regex
+
+if TYPE_CHECKING:
+    from pkgupdate.builds.held_images.chart_images import Keys
+    from pkgupdate.builds.search.team_files import TeamFiles
+
+_SUFFIXES: Final = (*YAML_SUFFIXES, ".gotmpl", ".tmpl", ".tpl", ".tftpl", ".j2")
+_PLAIN_TAG: Final = regex(r"(?P<tag>(?=[\w.-]*\d)\w[\w.-]*)(?:@\S*)?")
+_VERSION_IN_EXPRESSION: Final = regex(r"(?<![\w.])v?\d+\.\d[\w.-]*")
+
+
+class UnreadValue(NamedTuple):
+    """keys: the chart's. values: all that the file gives to the chart there."""
+
+    keys: Keys
+    text: Located
+    values: dict[str, Any]
+
+
+def may_have_values(path: str) -> bool:
+    """Return whether a file is YAML or a template."""
+    return path.endswith(_SUFFIXES) and not split_own_file(path)
+
+
+def literal_tag(text: str) -> str:
+    """Return the tag that a value spells out; empty if it only refers to one.
+
+    >>> [literal_tag(text) for text in ("1.4.0@sha256:ab", "${TAG:-v1.4.0}", "{{ .a1 }}", "latest")]
+    ['1.4.0', 'v1.4.0', '', '']
+    """
+    if plain := _PLAIN_TAG.fullmatch(text):
+        return plain["tag"]
+    in_expression = _VERSION_IN_EXPRESSION.search(text)
+    return in_expression[0] if in_expression else ""
+
+
+class UnreadValues:
+    """The search for the chart in a folder. read: the files whose values were rendered."""
+
+    def __init__(self, files: TeamFiles, chart: str, read: Set[str]) -> None:
+        self._files, self._chart, self._charts = files, chart, files.charts
+        self._read = {*read, path_in(chart, VALUES_FILE)}
+        self._name = self._charts.name_of(chart)
+        self._keys = {self._name, *(parent.key for parent in self._charts.parents_of(chart))}
+        self._parents = {chain[-1].folder for chain in self._charts.chains_above(chart)}
+        self._chart_folders = set(self._charts.folders)
+
+    def at(self, wanted: Collection[Keys]) -> Iterator[UnreadValue]:
+        """Yield the scalars that the files give to some keys of the chart."""
+        for path in self._files.paths:
+            if not self._is_searched(path):
+                continue
+            text = self._files.text(path)
+            if not any(all(key in text for key in keys) for keys in wanted):
+                continue
+            for values in self._maps_for_chart(path, text):
+                for keys in wanted:
+                    if isinstance(scalar := value_at_keys(values, keys), Located):
+                        yield UnreadValue(keys, scalar, values)
+
+    def _is_searched(self, path: str) -> bool:
+        if path in self._read or not may_have_values(path):
+            return False
+        folders = (*ancestors(path), "")
+        owner = next((folder for folder in folders if folder in self._chart_folders), None)
+        if owner == self._chart and is_below(path, path_in(owner, "templates")):
+            return False
+        is_in_other_chart = owner not in (None, self._chart, *self._parents)
+        return not (is_in_other_chart or self._files.is_from_upstream(path))
+
+    def _maps_for_chart(self, path: str, text: str) -> Iterator[dict[str, Any]]:
+        is_named = self._names_chart(path)
+        if not (is_named or any(key in text for key in self._keys)):
+            return
+        for document in self._files.documents(path):
+            if is_named and isinstance(document, dict):
+                yield document
+            for fields in nested_maps(document):
+                given: list[Any] = [fields.get(key) for key in self._keys]
+                yield from (values for values in given if isinstance(values, dict))
+
+    def _names_chart(self, path: str) -> bool:
+        """A parent's own values, and `relay-exporter/values.yaml`, may be for a different chart."""
+        is_of_parent = posixpath.dirname(path) in self._parents
+        if is_of_parent or not _has_word(path, self._name):
+            return False
+        return not any(_has_word(path, name) for name in self._longer_names)
+
+    @cached_property
+    def _longer_names(self) -> list[str]:
+        others = (folder for folder in self._chart_folders - self._parents if folder != self._chart)
+        names = map(posixpath.basename, others)
+        return [name for name in names if name != self._name and _has_word(name, self._name)]
+
+
+def _has_word(path: str, word: str) -> bool:
+    return bool(re.search(rf"(?<![^\W_]){re.escape(word)}(?![^\W_])", path))

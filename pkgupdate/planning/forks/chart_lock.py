@@ -1,0 +1,61 @@
+"""Read a chart's lock as `helm dependency build` does, without Helm and without a network."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Sequence
+from hashlib import sha256
+from typing import Any, Final, NamedTuple
+
+from pkgupdate.builds.search.chart_parents import dependencies_in
+from pkgupdate.sources.helm_chart import load_values
+
+type Entry = dict[str, Any]
+
+LOCK_FILES: Final = ("Chart.lock", "requirements.lock")
+"""In the order of `DEPENDENCY_FILES`."""
+_FIELDS: Final = (
+    *("name", "version", "repository", "condition"),
+    *("tags", "enabled", "import-values", "alias"),
+)
+_GO_ESCAPES: Final = {code: f"\\u{code:04x}" for code in (*b"<>&", 0x2028, 0x2029)}
+
+
+class ChartLock(NamedTuple):
+    """entries: in the order of the dependencies that it was made for."""
+
+    entries: Sequence[Entry]
+    digest: str
+
+    @staticmethod
+    def parse(content: bytes) -> ChartLock:
+        """What is no lock has no entries."""
+        return ChartLock(dependencies_in(content), str(load_values(content).get("digest", "")))
+
+    def was_made_for(self, wanted: Sequence[Entry]) -> bool:
+        """Return whether its digest proves that. It cannot for the alias of a repository."""
+        return self.digest == lock_digest(wanted, self.entries)
+
+    def versions_of(self, name: object) -> list[str]:
+        """Return the versions of a dependency. With aliases, there are several."""
+        return [str(e.get("version", "")) for e in self.entries if e.get("name") == name]
+
+
+def lock_digest(wanted: Sequence[Entry], locked: Sequence[Entry]) -> str:
+    """Follow `HashReq` in Helm's `internal/resolver`."""
+    lists = [list(map(_as_go_writes_it, entries)) for entries in (wanted, locked)]
+    text = json.dumps(lists, separators=(",", ":"), ensure_ascii=False, default=str)
+    return "sha256:" + sha256(text.translate(_GO_ESCAPES).encode(errors="replace")).hexdigest()
+
+
+def _as_go_writes_it(entry: Entry) -> Entry:
+    """Go keeps the order of a struct's fields, and sorts the keys of a map."""
+    present = {"repository": ""} | entry
+    fields: Entry = {key: present[key] for key in _FIELDS if key in present}
+    if isinstance(imports := fields.get("import-values"), list):
+        fields["import-values"] = list(map(_with_sorted_keys, imports))
+    return fields
+
+
+def _with_sorted_keys(item: object) -> object:
+    return dict(sorted(item.items(), key=str)) if isinstance(item, dict) else item

@@ -1,0 +1,59 @@
+"""The repository's charts as a deployer gets them after an update, and how to refresh one."""
+
+from __future__ import annotations
+
+import posixpath
+from collections.abc import Iterable
+from typing import TYPE_CHECKING
+
+from pkgupdate.advice import shell_line
+from pkgupdate.builds.search.chart_parents import LOCAL_REPOSITORY, SUBCHARTS, RepositoryCharts
+from pkgupdate.builds.usage import reader_with_tree
+from pkgupdate.package.model.sources import is_below, path_in
+from pkgupdate.planning.findings.repository_files import repository_files
+
+if TYPE_CHECKING:
+    from pkgupdate.package.tree import Tree
+    from pkgupdate.planning.tracking.package import Package
+
+
+class FinalCharts(RepositoryCharts):
+    """Has no file that Git ignores, since no deployer sees that. Paths start at the top."""
+
+    def __init__(self, package: Package, before: Tree, after: Tree) -> None:
+        self.package = package
+        around, folder = repository_files(package.repository), package.site.folder
+        old, new = ({path_in(folder, name) for name in tree.entries} for tree in (before, after))
+        paths = (set(around.paths) - (old - new)) | (new - old) if package.repository else new
+        super().__init__(paths, reader_with_tree(around.read, folder, after))
+
+    def checked(self, paths: Iterable[str]) -> list[str]:
+        """Return the committed files among some, except those that `pkgupdate-ignore` exempts."""
+        committed = [path for path in paths if path in self.paths]
+        repository, folder = self.package.repository, self.package.site.folder
+        own = [path for path in committed if is_below(path, folder)]
+        exempt = repository.ignored(own) if own and repository else ()
+        return [path for path in committed if path not in exempt]
+
+    def refresh_advice(self, *charts: str) -> str:
+        """Advise `helm dependency update` for some charts in turn; empty if that would harm one."""
+        if any(map(self._would_download_beside_folder, charts)):
+            return ""
+        places = (self.path_for_command(chart) for chart in charts)
+        commands = (shell_line("helm", "dependency", "update", place) for place in places)
+        return f"run `{' && '.join(commands)}`, and commit the result"
+
+    def path_for_command(self, path: str) -> str:
+        """Return a path as the user would type it."""
+        return self.package.path_for_command(path) or "."
+
+    def _would_download_beside_folder(self, chart: str) -> bool:
+        """Helm may then deploy the download, which lacks the edits of the folder."""
+        subcharts = path_in(chart, SUBCHARTS)
+        unpacked = {self.name_of(f) for f in self.folders if posixpath.dirname(f) == subcharts}
+        for _, entry in self.dependencies_of(chart):
+            source = str(entry.get("repository", ""))
+            is_remote = bool(source) and not source.startswith(LOCAL_REPOSITORY)
+            if is_remote and entry.get("name") in unpacked:
+                return True
+        return False

@@ -1,0 +1,54 @@
+"""The search for a tag in files that no render reads."""
+
+import pytest
+
+from pkgupdate.builds.held_images.unread_values import UnreadValues, literal_tag
+from tests.support.team_files import PACKAGE, team_files
+
+TAG, BELOW_NAME = "image:\n  tag: 1.4.0\n", "apps:\n  web:\n    image: {tag: 1.4.0}\n"
+PARENT = {"shop/Chart.yaml": "dependencies: [{alias: ui, repository: 'file://../vendor/web'}]\n"}
+
+
+def found_lines(local, read=(), upstream=None):
+    files = team_files(local, {"Chart.yaml": "name: web\n"} | (upstream or {}))
+    values = UnreadValues(files, PACKAGE, set(read)).at([("image", "tag")])
+    return [f"{value.text.file}:{value.text.line}" for value in values]
+
+
+@pytest.mark.parametrize(
+    ("files", "lines"),
+    [
+        ({"helmfile.d/web/values.yaml": TAG}, ["helmfile.d/web/values.yaml:2"]),
+        ({"env/web-operator.yaml.gotmpl": TAG}, ["env/web-operator.yaml.gotmpl:2"]),
+        ({"env/prod.yaml": BELOW_NAME}, ["env/prod.yaml:3"]),
+        ({f"{PACKAGE}/values-prod.yaml": TAG}, [f"{PACKAGE}/values-prod.yaml:2"]),
+        (PARENT | {"shop/env/a.yaml": "ui: {image: {tag: 1.4.0}}"}, ["shop/env/a.yaml:1"]),
+        ({"env/prod.yaml": TAG}, []),
+        ({"webhook/values.yaml": TAG}, []),
+        ({"web/notes.md": TAG}, []),
+        ({"web/values.yaml": "backup:\n  image: {tag: 1.4.0}\n"}, []),
+        ({"queue/Chart.yaml": "", "queue/values.yaml": BELOW_NAME}, []),
+        ({"web-exporter/Chart.yaml": "", "env/web-exporter.yaml": TAG}, []),
+    ],
+)
+def test_only_the_charts_own_key_path_is_found(files, lines):
+    assert found_lines(files) == lines
+
+
+def test_what_a_render_read_and_upstreams_examples_are_skipped():
+    assert found_lines({"web.yaml": TAG}, read=["web.yaml"], upstream={"ci/a.yaml": TAG}) == []
+
+
+@pytest.mark.parametrize(
+    ("text", "tag"),
+    [
+        ("a1b2c3d", "a1b2c3d"),
+        ('{{ $n | get "image.tag" "v1.7.1" }}', "v1.7.1"),
+        ("{{ tag | default('1.4.0-r2') }}", "1.4.0-r2"),
+        ('{{ .Values | get "tag" "" | quote }}', ""),
+        ("ENC[AES256_GCM,data:eA1.2==,type:str]", ""),
+        ("${TAG}", ""),
+    ],
+)
+def test_a_literal_tag_is_found_inside_an_expression(text, tag):
+    assert literal_tag(text) == tag
