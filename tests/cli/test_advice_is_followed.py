@@ -250,6 +250,14 @@ def files_moved_without_the_kptfile(team):
     return team.run("update", f"{SHOP}@v1.1.0")
 
 
+@provokes("selection-empty", "pkgupdate adopt")
+def selection_that_matches_nothing(team):
+    team.start(edits={"cm.yaml": config_map(a=1, b=1, c=1)})
+    selection = """'{"version": 1, "root": "p", "include": ["cm.yaml"], "exclude": []}'"""
+    team.rewrite("Kptfile", "  annotations:\n", f"\\g<0>    pkgupdate.dev/select: {selection}\n")
+    return team.update()
+
+
 @provokes("function-config", "check")
 def invalid_pipeline(team):
     team.start(old={"Kptfile": f"{KPTFILE}pipeline:\n  mutators:\n  - name: nothing\n"})
