@@ -73,7 +73,7 @@ class LateEdits:
             fork = self._fork_update(checked)
         if fork:
             checked.plan.notes += fork.notes()
-        checked.plan.notes += self._dependency_notes(checked)
+        checked.plan.notes += self._subchart_notes(checked)
         if fork and checked.plan.verdict_rules.is_strict:
             from pkgupdate.planning.forks.strict_reasons import judge_fork_strictly
 
@@ -108,14 +108,15 @@ class LateEdits:
             stamp_edits(merged, self._unchecked.packages[0].record.version_step, self._policy)
         )
 
-    def _dependency_notes(self, checked: Checked) -> Iterable[NamedNote]:
+    def _subchart_notes(self, checked: Checked) -> Iterable[NamedNote]:
         if self._sides_with_charts is None:
             return ()
-        from pkgupdate.planning.forks.dependency_check import dependency_notes
+        from pkgupdate.planning.forks.dependency_check import DependencyCheck
 
         package, changed = self._planner.package(""), [c.path for c in checked.plan.changes]
         after = self._workspace.tree("")
-        return dependency_notes(package, self._sides_with_charts, after, changed, checked.builds)
+        check = DependencyCheck(package, self._sides_with_charts, after, changed, checked.builds)
+        return check.notes_on_subcharts()
 
     def _pins(self, checked: Checked) -> list[Pin]:
         from pkgupdate.planning.pins import raisable_pins

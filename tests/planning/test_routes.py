@@ -161,6 +161,12 @@ OUTSIDE_FINDINGS = {
             "project.yaml": f"{ARGO_CD}kind: AppProject\nmetadata: {{name: shop}}\nspec: {{}}\n",
         },
     ),
+    "a parent chart wants the old version": (
+        "not-applied",
+        CHART,
+        {"Chart.yaml": CHART["Chart.yaml"].replace("1.0.0", "1.0.1")},
+        {"Chart.yaml": "dependencies: [{name: p, version: '<1.0.1', repository: 'file://../p'}]"},
+    ),
     "an overlay patches a removed field": (
         "build-failed",
         LISTED,

@@ -22,11 +22,12 @@ from collections.abc import Collection, Iterator, Set
 from functools import cached_property
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
-from pkgupdate.builds.charts.value_layers import value_at_keys
+from pkgupdate.builds.charts.value_layers import value_at_keys, with_value
 from pkgupdate.builds.search.located_data import Located
 from pkgupdate.package.model.sources import ancestors, is_below, path_in
 from pkgupdate.references.items import nested_maps
 from pkgupdate.util.file_names import VALUES_FILE, YAML_SUFFIXES
+from pkgupdate.util.lines import plain_lines
 from pkgupdate.util.package_site import split_own_file
 from pkgupdate.util.regex import regex
 
@@ -86,7 +87,8 @@ class UnreadValues:
             for values in self._maps_for_chart(path, text):
                 for keys in wanted:
                     if isinstance(scalar := value_at_keys(values, keys), Located):
-                        yield UnreadValue(keys, scalar, values)
+                        for branch in (scalar, *_other_branches(scalar, keys[-1], text)):
+                            yield UnreadValue(keys, branch, with_value(values, keys, branch))
 
     def _is_searched(self, path: str) -> bool:
         if path in self._read or not may_have_values(path):
@@ -121,6 +123,18 @@ class UnreadValues:
         others = (folder for folder in self._chart_folders - self._parents if folder != self._chart)
         names = map(posixpath.basename, others)
         return [name for name in names if name != self._name and _has_word(name, self._name)]
+
+
+def _other_branches(value: Located, key: str, text: str) -> Iterator[Located]:
+    """Yield what an `else` gives to the same key. The parser reads only the first branch."""
+    first, *following = plain_lines(text)[value.line - 1 :]
+    indent, has_key, _ = first.partition(f"{key}:")
+    for number, line in enumerate(following, value.line + 1):
+        if has_key and line.startswith(indent + has_key):
+            written = line.removeprefix(indent + has_key).partition(" #")[0].strip().strip("\"'")
+            yield Located.at(written, value.file, number)
+        elif not line.lstrip().startswith(("{{", "{%")):
+            return
 
 
 def _has_word(path: str, word: str) -> bool:

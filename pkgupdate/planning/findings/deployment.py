@@ -25,6 +25,7 @@ from pkgupdate.builds.usage import (
     reader_with_tree,
 )
 from pkgupdate.merge.resource_id import CRD_KIND
+from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.warnings import MergeWarning, apply_warning_rules
 from pkgupdate.package.model.ownership import Ownership
 from pkgupdate.package.model.sources import path_in
@@ -49,7 +50,6 @@ if TYPE_CHECKING:
     from pkgupdate.builds.findings import BuildReport
     from pkgupdate.builds.search.team_files import TeamFiles
     from pkgupdate.builds.targets import RepositoryUpdate
-    from pkgupdate.merge.sides import Sides
     from pkgupdate.package.changes import FileChange
     from pkgupdate.package.tree import Tree
     from pkgupdate.planning.tracking.package import Package
@@ -171,17 +171,18 @@ def check_users_of(
     """Judge what a change does to the rest of the repository. Return None if nothing is found.
 
     package: gives the place and the repository; its files are the `planned` ones.
-    deployment: None for a route that builds nothing. It still learns of the users of CRDs.
+    deployment: None for a route that builds nothing. It still checks CRD users and parent charts.
     """
     crd_warnings, crd_notes = _check_crd_users(package, planned, settings)
     # A build reports no problem again that is known, and may clear one.
     planned = planned._replace(warnings=[*planned.warnings, *crd_warnings])
     report = _check_deployed(deployment, planned, settings) if deployment else None
-    if crd_warnings or crd_notes:
+    notes = [*crd_notes, *_check_parent_charts(package, planned, report)]
+    if crd_warnings or notes:
         from pkgupdate.builds.findings import BuildReport
 
         report = report or BuildReport(planned.warnings)
-        report = replace(report, notes=[*crd_notes, *report.notes])
+        report = replace(report, notes=[*notes, *report.notes])
     if deployment:
         report = _with_superproject(report, package, planned, settings, deployment)
     return report
@@ -232,6 +233,19 @@ def _check_crd_users(
     updated = package.with_files(changed_tree(planned.before, planned.changes))
     warnings, notes = broken_crd_users(planned.changes, updated)
     return apply_warning_rules(warnings, settings.policy), notes
+
+
+def _check_parent_charts(
+    package: Package, planned: PlannedFiles, builds: BuildReport | None
+) -> list[NamedNote]:
+    if not outermost_charts(planned.before.entries):
+        return []
+    from pkgupdate.planning.forks.dependency_check import DependencyCheck
+
+    before, after = planned.before, changed_tree(planned.before, planned.changes)
+    sides = planned.sides.get("", Sides(before, before, before))._replace(local=before)
+    changed = [change.path for change in planned.changes]
+    return list(DependencyCheck(package, sides, after, changed, builds).notes_on_parents())
 
 
 def _check_deployed(

@@ -13,7 +13,7 @@ from pkgupdate.planning.forks.dependencies import subchart_notes
 from pkgupdate.planning.forks.final_charts import FinalCharts
 from pkgupdate.planning.forks.parent_notes import ChangedChart, parent_notes
 from pkgupdate.planning.forks.release_version import is_read_by_helm, version_in
-from pkgupdate.references.files import relative_path
+from pkgupdate.references.files import join_path, relative_path
 from pkgupdate.util.file_names import CHART_FILE
 
 if TYPE_CHECKING:
@@ -24,36 +24,51 @@ if TYPE_CHECKING:
     from pkgupdate.verdict.notes import NamedNote
 
 
-def dependency_notes(
-    package: Package,
-    sides: Sides[Tree],
-    after: Tree,
-    changed: Sequence[str],
-    builds: BuildReport | None,
-) -> Iterator[NamedNote]:
-    """sides: upstream's releases, and the package before the update. changed: in the package."""
-    before, root = sides.local, package.site.folder
-    charts = FinalCharts(package, before, after)
+class DependencyCheck:
+    """sides: upstream's releases, and the package before the update. changed: paths in that."""
 
-    def is_deployed(chart: str) -> bool:
-        """Upstream's examples, and a chart that comes with manifests, may be unused."""
-        if not is_below(f"{chart}/", root):
-            return True
-        folder = chart.removeprefix(root).strip("/")
-        if not folder or path_in(folder, CHART_FILE) not in sides.upstream.entries:
-            return True
-        return bool(builds and any(use.user.kind for use in builds.chart_uses(chart)))
+    def __init__(
+        self,
+        package: Package,
+        sides: Sides[Tree],
+        after: Tree,
+        changed: Sequence[str],
+        builds: BuildReport | None,
+    ) -> None:
+        self._before, self._after, self._upstream = sides.local, after, sides.upstream
+        self._root, self._changed, self._builds = package.site.folder, changed, builds
+        self._charts = FinalCharts(package, sides.local, after)
 
-    written = {path_in(root, path) for path in changed}
-    for folder in outermost_charts(after.entries):
-        inner = [relative_path(path, folder) for path in changed if is_below(path, folder)]
-        if not any(map(is_read_by_helm, inner)):
-            continue
-        chart = path_in(root, folder).rstrip("/")
-        versions = version_in(before, folder), version_in(after, folder)
-        yield from parent_notes(charts, ChangedChart(chart, *versions), written, is_deployed)
-        if is_deployed(chart):
-            listings = (path for path in inner if posixpath.basename(path) in DEPENDENCY_FILES)
+    def notes_on_parents(self) -> Iterator[NamedNote]:
+        """Name what keeps the charts that contain a changed one from deploying it."""
+        written = {path_in(self._root, path) for path in self._changed}
+        for folder, _ in self._changed_charts():
+            versions = version_in(self._before, folder), version_in(self._after, folder)
+            chart = ChangedChart(join_path(self._root, folder), *versions)
+            yield from parent_notes(self._charts, chart, written, self._is_deployed)
+
+    def notes_on_subcharts(self) -> Iterator[NamedNote]:
+        """Name the locks and archives of a changed chart that no longer fit it."""
+        for folder, changed in self._changed_charts():
+            if not self._is_deployed(join_path(self._root, folder)):
+                continue
+            listings = (path for path in changed if posixpath.basename(path) in DEPENDENCY_FILES)
+            trees = self._before, self._after, self._upstream
             for subchart in sorted({"", *map(posixpath.dirname, listings)}):
-                place = path_in(folder, subchart).rstrip("/")
-                yield from subchart_notes(charts, before, after, sides.upstream, place)
+                yield from subchart_notes(self._charts, *trees, join_path(folder, subchart))
+
+    def _changed_charts(self) -> Iterator[tuple[str, list[str]]]:
+        """Yield each folder, with the changed paths in it."""
+        for folder in outermost_charts(self._after.entries):
+            changed = [relative_path(p, folder) for p in self._changed if is_below(p, folder)]
+            if any(map(is_read_by_helm, changed)):
+                yield folder, changed
+
+    def _is_deployed(self, chart: str) -> bool:
+        """Upstream's examples, and a chart that comes with manifests, may be unused."""
+        if chart == self._root or not is_below(chart, self._root):
+            return True
+        if path_in(relative_path(chart, self._root), CHART_FILE) not in self._upstream.entries:
+            return True
+        uses = self._builds.chart_uses(chart) if self._builds else ()
+        return any(use.user.kind for use in uses)

@@ -6,6 +6,7 @@ from pkgupdate.builds.held_images.unread_values import UnreadValues, literal_tag
 from tests.support.team_files import PACKAGE, team_files
 
 TAG, BELOW_NAME = "image:\n  tag: 1.4.0\n", "apps:\n  web:\n    image: {tag: 1.4.0}\n"
+BRANCHES = "image:\n{{- if .a }}\n  tag: {{ .a }}\n{{- else }}\n  tag: 1.4.0\n{{- end }}\n"
 PARENT = {"shop/Chart.yaml": "dependencies: [{alias: ui, repository: 'file://../vendor/web'}]\n"}
 
 
@@ -23,6 +24,7 @@ def found_lines(local, read=(), upstream=None):
         ({"env/prod.yaml": BELOW_NAME}, ["env/prod.yaml:3"]),
         ({f"{PACKAGE}/values-prod.yaml": TAG}, [f"{PACKAGE}/values-prod.yaml:2"]),
         (PARENT | {"shop/env/a.yaml": "ui: {image: {tag: 1.4.0}}"}, ["shop/env/a.yaml:1"]),
+        ({"web.gotmpl": BRANCHES}, ["web.gotmpl:3", "web.gotmpl:5"]),
         ({"env/prod.yaml": TAG}, []),
         ({"webhook/values.yaml": TAG}, []),
         ({"web/notes.md": TAG}, []),

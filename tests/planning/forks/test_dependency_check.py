@@ -7,7 +7,7 @@ import pytest
 from pkgupdate.builds.search.chart_parents import dependencies_in
 from pkgupdate.merge.sides import Sides
 from pkgupdate.planning.forks.chart_lock import lock_digest
-from pkgupdate.planning.forks.dependency_check import dependency_notes
+from pkgupdate.planning.forks.dependency_check import DependencyCheck
 from tests.package.support import tree
 from tests.planning.stand_ins import MemoryRepository, package_at
 
@@ -28,7 +28,7 @@ def notes(files, new="1.0.1", changed=("Chart.yaml",), released=None):
     own = {f"shop/charts/db/{name}": text for name, text in before.items()}
     package = package_at("shop/charts/db", before, MemoryRepository(files | own))
     sides = Sides(before, after, before).map(tree)
-    return list(dependency_notes(package, sides, tree(after), changed, None))
+    return list(DependencyCheck(package, sides, tree(after), changed, None).notes_on_parents())
 
 
 def named(*arguments, **options):
