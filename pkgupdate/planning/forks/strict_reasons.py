@@ -4,6 +4,7 @@ the changed file                                       is judged
 documentation, a test, or values for upstream's CI     not at all, unless something reads it
 a template that the renders show whole                 by what changes in the output
 a helper, if the renders show every template whole     the same
+`Chart.yaml`, in its number and description            not at all
 any other, such as `values.yaml` or a CRD              by its own changes
 """
 
@@ -20,6 +21,7 @@ from pkgupdate.builds.review_reasons import strict_reasons
 from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.package.model.sources import path_in
 from pkgupdate.references.files import relative_path
+from pkgupdate.util.file_names import CHART_FILE
 from pkgupdate.util.lines import plain_lines
 from pkgupdate.util.regex import regex
 from pkgupdate.verdict.reasons import ReasonName
@@ -33,6 +35,9 @@ if TYPE_CHECKING:
 _STRICT: Final = (ReasonName.NOT_ROUTINE, ReasonName.STRUCTURAL_CHANGE)
 _REACHES_OTHER_TEMPLATES: Final = regex(
     r"\{\{-?\s*define\b|\b(?:set|unset|merge\w*|mustMerge\w*)\s"
+)
+_DESCRIPTION: Final = frozenset(
+    {"version", "description", "home", "icon", "keywords", "maintainers", "sources"}
 )
 _INCLUDES_FILE: Final = "Template.BasePath"
 
@@ -53,11 +58,20 @@ def judge_fork_strictly(
     unread = {path for path in unbuilt if _is_unread(path, templates)}
     shown = {path for path in files if builds and _is_shown(path, templates, after, builds)}
     settled = unread | shown
-    reasons = [r for r in plan.review_reasons if r.check not in _STRICT or r.file not in settled]
+
+    def is_settled(reason: MergeWarning) -> bool:
+        return reason.check in _STRICT and (reason.file in settled or _only_describes_chart(reason))
+
+    reasons = [reason for reason in plan.review_reasons if not is_settled(reason)]
     if builds and shown:
         of_output = plan.verdict_rules.without_waived(_reasons_of_output(plan, builds))
         reasons += (reason for reason in dict.fromkeys(of_output) if reason not in reasons)
     plan.found = replace(plan.found, review_reasons=tuple(reasons))
+
+
+def _only_describes_chart(reason: MergeWarning) -> bool:
+    """Upstream's release gives the size of the step, whatever number the chart has."""
+    return reason.file == CHART_FILE and bool(reason.path) and reason.path[0] in _DESCRIPTION
 
 
 def _templates(chart: Tree) -> dict[str, str]:

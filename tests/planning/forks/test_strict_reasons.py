@@ -98,3 +98,16 @@ def test_the_change_in_the_output_replaces_that_in_the_template():
 def test_a_changed_value_is_not_reported_again_for_its_output():
     reasons = [not_routine("values.yaml")]
     assert judged(reasons, builds=builds_that_change_the_output()) == reasons
+
+
+@pytest.mark.parametrize(
+    ("file", "field", "needs_review"),
+    [
+        ("Chart.yaml", "version", False),
+        ("Chart.yaml", "description", False),
+        ("Chart.yaml", "kubeVersion", True),
+        ("values.yaml", "version", True),
+    ],
+)
+def test_what_only_describes_the_chart_is_routine(file, field, needs_review):
+    assert bool(judged([not_routine(file)._replace(path=(field,))])) is needs_review

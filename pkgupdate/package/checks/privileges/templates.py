@@ -24,7 +24,8 @@ from pkgupdate.references.rbac import Permission, PolicyRule, read_plain_rule
 from pkgupdate.util.lines import plain_lines
 from pkgupdate.util.regex import regex
 
-_IS_OFF: Final = regex(r"[\s-]*\w+: +false\s*(?:#.*)?")
+_GRANTS_NOTHING: Final = regex(r"""[\s-]*(?:\w+: +false|scope: +["']\*["'])\s*(?:#.*)?""")
+"""A switch that is off, or the default scope of a webhook's rule."""
 _RULE_START: Final = regex(r"(?P<indent> *)- (?:apiGroups|resources|verbs):")
 
 
@@ -74,7 +75,7 @@ def _searched_lines(document: Manifest, is_on_own_crd: Callable[[Permission], bo
         if permissions and all(map(is_on_own_crd, permissions)):
             harmless.update(span)
     kept = (line for number, line in enumerate(lines) if number not in harmless)
-    return [line.strip() for line in kept if not _IS_OFF.fullmatch(line)]
+    return [line.strip() for line in kept if not _GRANTS_NOTHING.fullmatch(line)]
 
 
 def _literal_rules(lines: Sequence[str]) -> Iterator[tuple[range, PolicyRule]]:
