@@ -22,9 +22,11 @@ from collections.abc import Collection, Iterator, Set
 from functools import cached_property
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
+from pkgupdate.builds.charts.paths import is_template_or_crd
+from pkgupdate.builds.charts.rendered_chart import is_supporting_file
 from pkgupdate.builds.charts.value_layers import value_at_keys, with_value
 from pkgupdate.builds.search.located_data import Located
-from pkgupdate.package.model.sources import ancestors, is_below, path_in
+from pkgupdate.package.model.sources import ancestors, path_in
 from pkgupdate.references.items import nested_maps
 from pkgupdate.util.file_names import VALUES_FILE, YAML_SUFFIXES
 from pkgupdate.util.lines import plain_lines
@@ -95,10 +97,11 @@ class UnreadValues:
             return False
         folders = (*ancestors(path), "")
         owner = next((folder for folder in folders if folder in self._chart_folders), None)
-        if owner == self._chart and is_below(path, path_in(owner, "templates")):
+        name = path.removeprefix(path_in(self._chart, ""))
+        if owner == self._chart and (is_template_or_crd(name) or is_supporting_file(name)):
             return False
         is_in_other_chart = owner not in (None, self._chart, *self._parents)
-        return not (is_in_other_chart or self._files.is_from_upstream(path))
+        return not (is_in_other_chart or self._files.is_in_either_release(path))
 
     def _maps_for_chart(self, path: str, text: str) -> Iterator[dict[str, Any]]:
         is_named = self._names_chart(path)

@@ -48,6 +48,12 @@ class TeamFiles:
         """Return whether upstream ships a file. It may then be only an example."""
         return self.update.is_in_package(path) and self.update.original(path) is not None
 
+    def is_in_either_release(self, path: str) -> bool:
+        """Like `is_from_upstream`, but also for a file that the update adds."""
+        upstream = self.update.upstream
+        is_added = bool(upstream and self.update.is_in_package(path) and upstream(path))
+        return is_added or self.is_from_upstream(path)
+
     def text(self, path: str) -> str:
         """Return a file's text; empty if it is missing."""
         return file_text(self.update.after(path))

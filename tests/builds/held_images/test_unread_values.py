@@ -3,7 +3,7 @@
 import pytest
 
 from pkgupdate.builds.held_images.unread_values import UnreadValues, literal_tag
-from tests.support.team_files import PACKAGE, team_files
+from tests.support.team_files import PACKAGE, reader_of_files, team_files
 
 TAG, BELOW_NAME = "image:\n  tag: 1.4.0\n", "apps:\n  web:\n    image: {tag: 1.4.0}\n"
 BRANCHES = "image:\n{{- if .a }}\n  tag: {{ .a }}\n{{- else }}\n  tag: 1.4.0\n{{- end }}\n"
@@ -54,3 +54,12 @@ def test_what_a_render_read_and_upstreams_examples_are_skipped():
 )
 def test_a_literal_tag_is_found_inside_an_expression(text, tag):
     assert literal_tag(text) == tag
+
+
+def test_an_example_that_the_update_adds_and_a_leftover_for_ci_are_skipped():
+    chart = {"Chart.yaml": "name: web\n"}
+    files = team_files({f"{PACKAGE}/ci/old.yaml": TAG}, chart, chart | {"values-ha.yaml": TAG})
+    files.update = files.update._replace(
+        upstream=reader_of_files({f"{PACKAGE}/values-ha.yaml": TAG})
+    )
+    assert list(UnreadValues(files, PACKAGE, set()).at([("image", "tag")])) == []
