@@ -57,6 +57,7 @@ class RunOptions(NamedTuple):
     """How a run reaches upstreams, for all of its packages. See `Upstream` for most fields.
 
     look_up_releases: None looks for release notes only under the strict verdict.
+    reads_own_pages: otherwise, None still reads upstream's own pages. See `own_pages.py`.
     spares_history: list upstream's commits only if nothing else says what a step changed.
     fetch_history: completes the team's shallow clone, if finding a moved resource needs that.
     merge_time: returns when a commit was merged, or 0. A fast-forward leaves no date in Git.
@@ -72,6 +73,7 @@ class RunOptions(NamedTuple):
     spares_history: bool = False
     fetch_history: Callable[[], object] | None = None
     merge_time: Callable[[Arrival], int] | None = None
+    reads_own_pages: bool = False
 
     def for_pull_requests(self) -> RunOptions:
         """Return the options of the bot or a fleet, whose readers always need release notes."""

@@ -107,11 +107,18 @@ class MissingNotes(NamedTuple):
     """Releases of a step that no notes describe, the newest first. url: that one's page, if known.
 
     program: the repository's name, if they are releases of a chart's program.
+    is_looked_up: false if only files were searched, and their pages were not asked for.
     """
 
     versions: tuple[str, ...]
     url: str = ""
     program: str = ""
+    is_looked_up: bool = True
+
+    @property
+    def has_unasked_page(self) -> bool:
+        """Whether a page that nobody has read may have the notes."""
+        return bool(self.url) and not self.is_looked_up
 
     @property
     def text(self) -> str:

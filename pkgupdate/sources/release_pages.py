@@ -68,6 +68,8 @@ class ReleasePages:
         self._requests: dict[_Site, int] = {}
         self._failures: dict[tuple[str, bool], _ServerFailed] = {}
         self._refusing: set[str | _Site] = set()
+        self._clients: dict[object, WebClient] = {}
+        self._making_client = threading.Lock()
 
     def has_api(self, repo: str) -> bool:
         """Return whether a repository may be on GitHub, GitLab or Gitea. This may ask it."""
@@ -142,6 +144,15 @@ class ReleasePages:
             raise answer
         return answer
 
+    def _client(self, url: str, token: str) -> WebClient:
+        """Requests share a client, also across threads, since creating one is slow."""
+        origin = origin_of(url)
+        with self._making_client:
+            if (origin, token) not in self._clients:
+                credentials = {origin: {"Authorization": f"Bearer {token}"}} if token else {}
+                self._clients[origin, token] = WebClient(credentials)
+            return self._clients[origin, token]
+
     def _request(self, site: _Site, url: str) -> Any:
         token = token_for(site.server) if self._refusing.isdisjoint((site, site.server)) else ""
         client = site.server, bool(token)  # requests without a token have their own rate limit
@@ -149,7 +160,7 @@ class ReleasePages:
             raise self._failures[client]
         failure = _ServerFailed
         try:
-            return json.loads(_download_in_time(url, token, self._seconds))
+            return json.loads(_download_in_time(url, self._client(url, token), self._seconds))
         except HTTPError as error:
             if error.code == 404:
                 return None
@@ -203,13 +214,13 @@ def _is_rate_limit(error: HTTPError) -> bool:
     return error.headers.get("X-RateLimit-Remaining") == "0" or "Retry-After" in error.headers
 
 
-def _download_in_time(url: str, token: str, seconds: float) -> bytes:
+def _download_in_time(url: str, client: WebClient, seconds: float) -> bytes:
     """A socket's timeout bounds neither the name look-up nor a server that drips its answer."""
     result: Future[bytes] = Future()
 
     def download() -> None:
         try:
-            result.set_result(_download(url, token, seconds))
+            result.set_result(_download(url, client, seconds))
         except Exception as error:
             result.set_exception(error)
 
@@ -217,10 +228,9 @@ def _download_in_time(url: str, token: str, seconds: float) -> bytes:
     return result.result(seconds)
 
 
-def _download(url: str, token: str, seconds: float) -> bytes:
-    credentials = {origin_of(url): {"Authorization": f"Bearer {token}"}} if token else {}
+def _download(url: str, client: WebClient, seconds: float) -> bytes:
     try:
-        with WebClient(credentials).open(url, {"Accept": "application/json"}, seconds) as response:
+        with client.open(url, {"Accept": "application/json"}, seconds) as response:
             content = response.read(MAX_BYTES + 1)
     except HTTPError as error:
         error.close()

@@ -46,6 +46,10 @@ class CommitNames(CachedRepository):
             self._refs = parse_refs(listing)
         return self._refs
 
+    def fetched_address(self) -> str:
+        """Return the address that Git contacts, without doing so. It may have credentials."""
+        return self._run_with_recovery(self._fetcher.fetched_address)
+
     def take_refs_of(self, other: CommitNames) -> None:
         """Use the refs that another instance for this repository has listed, if it has."""
         self._refs = other._refs

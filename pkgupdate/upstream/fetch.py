@@ -8,6 +8,7 @@ refuses fetches by id, all branches and tags are fetched with their history.
 
 from __future__ import annotations
 
+import os
 from collections.abc import Callable, Iterable, Mapping
 from typing import Final
 
@@ -65,6 +66,12 @@ class Fetcher:
     def list_branches_and_tags(self) -> bytes:
         """Return git's list of all branches and tags. Raises GitFailure."""
         return self._run_remote_command("ls-remote", "--heads", "--tags", REMOTE).stdout
+
+    def fetched_address(self) -> str:
+        """Return the address after Git has applied `insteadOf`. Raises GitFailure."""
+        return os.fsdecode(
+            self._run_remote_command("ls-remote", "--get-url", REMOTE).stdout
+        ).strip()
 
     def list_head(self) -> bytes:
         """Return the `ls-remote` output for HEAD. Raises GitFailure."""

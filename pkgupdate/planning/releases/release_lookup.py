@@ -7,18 +7,20 @@ listings of refs and single commits without their files are fetched, never histo
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator
-from contextlib import contextmanager, suppress
+from contextlib import AbstractContextManager, contextmanager, suppress
 from functools import cached_property
 from typing import TYPE_CHECKING, Final, NamedTuple
 
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.planning.update_options import RunOptions
-from pkgupdate.releases.project import Release, UnreadNotes
+from pkgupdate.releases.notes_step import notes_step
+from pkgupdate.releases.project import ProjectStep, Release, UnreadNotes
 from pkgupdate.releases.project_tags import find_tag
 from pkgupdate.upstream.remote import parse_remote
 from pkgupdate.upstream.web_pages import release_url
 
 if TYPE_CHECKING:
+    from pkgupdate.planning.releases.own_pages import OwnPages
     from pkgupdate.sources.release_pages import ReleasePage, ReleasePages
     from pkgupdate.upstream.repository import Upstream
 
@@ -33,10 +35,18 @@ class TaggedRelease(NamedTuple):
 
 
 class ReleaseLookup:
-    """The look-ups of one run. open_git: opens a repository, once for the run."""
+    """The look-ups of one run.
 
-    def __init__(self, run: RunOptions, open_git: Callable[[str], Upstream]) -> None:
-        self._run, self._open_git = run, open_git
+    open_git: opens a repository, once for the run. open_apart: see `OwnPages`.
+    """
+
+    def __init__(
+        self,
+        run: RunOptions,
+        open_git: Callable[[str], Upstream],
+        open_apart: Callable[[str], AbstractContextManager[Upstream]],
+    ) -> None:
+        self._run, self._open_git, self._open_apart = run, open_git, open_apart
         self._unreachable: dict[str, PkgUpdateError] = {}
         self._other: ReleaseLookup | None = None
 
@@ -51,8 +61,35 @@ class ReleaseLookup:
         return self._run.look_up_releases is not False and not self._run.offline
 
     def is_wanted(self, *, is_strict: bool) -> bool:
-        """Return whether an update looks for notes. A plain one makes no request for them."""
+        """Return whether an update looks for all notes. Otherwise, see `own_pages_of`."""
         return self.is_allowed and (is_strict or bool(self._run.look_up_releases))
+
+    def own_pages_of(self, repo: str, *, is_strict: bool) -> OwnPages | None:
+        """Return the reader of an upstream's pages, if no setting decides about the look-up."""
+        is_default = self.is_allowed and not self.is_wanted(is_strict=is_strict)
+        if not (is_default and self._run.reads_own_pages and repo):
+            return None
+        hostname = parse_remote(repo).hostname
+        if not hostname:  # this spares a local repository the table of hosts
+            return None
+        from pkgupdate.upstream.hosts import HOSTS
+
+        is_public = any(host.public_server == hostname for host in HOSTS.values())
+        return self._own_pages if is_public else None
+
+    def ask_for_own_pages(self, project: ProjectStep, *, is_strict: bool) -> None:
+        """Start to read them, if the step leads up to a version."""
+        reader = self.own_pages_of(project.repo, is_strict=is_strict)
+        if reader and notes_step(project.old, project.new):
+            reader.ask_for(project)
+
+    @cached_property
+    def _own_pages(self) -> OwnPages:
+        from pkgupdate.planning.releases.own_pages import OwnPages
+
+        if self._other:
+            return self._other._own_pages
+        return OwnPages(self._run.timeout, self._open_apart)
 
     @cached_property
     def pages(self) -> ReleasePages:

@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from contextlib import suppress
 from functools import cache
-from typing import TYPE_CHECKING, Final
+from typing import TYPE_CHECKING
 
 from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.errors import PkgUpdateError
@@ -15,6 +15,7 @@ from pkgupdate.planning.releases.release_lookup import (
     TaggedRelease,
     unread_repository,
 )
+from pkgupdate.planning.releases.step_pages import may_skip_releases, pages_of_step
 from pkgupdate.releases.documents import (
     CHART_CHANGES,
     Excerpt,
@@ -33,28 +34,31 @@ from pkgupdate.releases.project import (
 )
 from pkgupdate.releases.project_tags import find_tag, tags_of_step
 from pkgupdate.secrets.printable import printable
-from pkgupdate.upstream.versions import parse_version
 from pkgupdate.upstream.web_pages import release_url
 
 if TYPE_CHECKING:
+    from pkgupdate.planning.releases.own_pages import OwnPages
+    from pkgupdate.sources.release_pages import ReleasePages
     from pkgupdate.sources.source import Download
     from pkgupdate.upstream.repository import Upstream
     from pkgupdate.upstream.versions import Version
 
 
-_MAX_PAGES: Final = 20
-_MAX_PAGES_OF_PATCHES: Final = 100
-"""A patch needs all of its pages to be clean. A larger step must not use up the rate limit."""
-
-
 class UpdateNotes:
     """Collects the notes of one package's update.
 
-    lookup: None if no request may be made for them.
+    lookup: None unless all notes are wanted. own_pages_of: may then give a repository's pages.
     """
 
-    def __init__(self, lookup: ReleaseLookup | None) -> None:
-        self._lookup = lookup
+    def __init__(
+        self,
+        lookup: ReleaseLookup | None,
+        own_pages_of: Callable[[str], OwnPages | None] = lambda repo: None,
+    ) -> None:
+        self._lookup, self._own_pages_of = lookup, own_pages_of
+        self._has_looked_up = self._lookup is not None
+        self._listed_tags: Collection[str] = ()
+        self._unread_tags: Collection[str] = ()
         self._projects: list[ProjectStep] = []
         self._found: list[FoundNotes] = []
         self._unread: list[UnreadNotes] = []
@@ -74,12 +78,14 @@ class UpdateNotes:
         except PkgUpdateError as error:
             self._unread.append(unread_repository(project.repo, error))
             files = []
-        pages = self._read_pages(project, project.old)
+        pages = [*self._read_pages(project, project.old), *self._read_own_pages(project)]
         excerpts = finder.excerpts(files, pages)
         self._add_excerpts(excerpts)
         # Listing the tags costs a request. Without any notes, it is enough to name the target.
         first = project.old if excerpts else ""
-        self._add_missing(excerpts, project, _releases_of_step(first, project.new, upstream))
+        self._add_missing(
+            excerpts, project, _releases_of_step(first, project.new, upstream, self._listed_tags)
+        )
 
     def add_source_step(
         self,
@@ -112,10 +118,12 @@ class UpdateNotes:
         old = own._replace(version=old_version, tag=old_tag)
         if not (step and self._lookup and self._add_tagged(old, own, step, included)):
             self._projects += [ProjectStep(repo, old_tag, own.tag) for repo in own.repos[:1]]
-            if step and (documents is not None or self._lookup):
-                excerpts = find_excerpts(included, step)
+            project = ProjectStep(next(iter(own.repos), ""), old_tag, own.tag)
+            # Only a release asset has a tag before any look-up, and is in its project's repository.
+            pages = self._read_own_pages(project) if step and own.tag else []
+            if step and (documents is not None or self._has_looked_up):
+                excerpts = find_excerpts([*included, *pages], step)
                 self._add_excerpts(excerpts)
-                project = ProjectStep(next(iter(own.repos), ""), old_tag, own.tag)
                 self._add_missing(excerpts, project, tags_of_step("", new_version, ()))
         if step and self._lookup:
             for program in programs:
@@ -125,7 +133,7 @@ class UpdateNotes:
     def _read_skipped_changes(
         self, old: str, new: str, all_changes: Callable[[], Mapping[str, str]]
     ) -> Mapping[str, str]:
-        if not _may_skip_releases(old, new):
+        if not may_skip_releases(old, new):
             return {}
         try:
             return _skipped_changes(old, new, all_changes())
@@ -152,10 +160,11 @@ class UpdateNotes:
             from pkgupdate.releases.excerpts import versions_without_notes
 
             tags = versions_without_notes(excerpts, releases)
+        tags = [tag for tag in tags if tag not in self._unread_tags]
         if tags:
             # A chart's version need not be a tag, so its project may only have a list of releases.
             url = release_url(project.repo, project.new and tags[0])
-            self._missing.append(MissingNotes(tuple(tags), url, program))
+            self._missing.append(MissingNotes(tuple(tags), url, program, self._has_looked_up))
 
     def _is_covered(self, program: Release) -> bool:
         """Return whether the chart's tag is also the program's, as for cert-manager."""
@@ -223,49 +232,38 @@ class UpdateNotes:
         """Read the page of every release of the step; then those of its release candidates."""
         if not (self._lookup and self._lookup.may_have_pages(project.repo)):
             return []
-        from pkgupdate.sources.release_pages import PagesUnavailable
-
         tags: Iterable[str] = (project.new,)
         try:
             with self._lookup.repository(project.repo) as upstream:
                 tags = upstream.refs().tags
         except PkgUpdateError as error:  # the releases in between stay unknown
             self._unread.append(unread_repository(project.repo, error))
-        versions = tags_of_step(old_version, project.new, tags)
-        is_extra = {v.tag: v.is_candidate and v.tag != project.new for v in versions}
-        # If there are too many, those of a minor release matter more than those of a patch.
-        versions.sort(key=lambda v: (is_extra[v.tag], v.tag != project.new and any(v.numbers[2:])))
-        pages, failed = [], dict[str, list[str]]()
-        releases = [version for version in versions if not is_extra[version.tag]]
-        limit = _MAX_PAGES
-        if len({version.numbers[:2] for version in releases}) == 1:
-            limit = max(limit, min(len(releases), _MAX_PAGES_OF_PATCHES))
-        failed[f"at most {limit} are read"] = [version.tag for version in releases[limit:]]
-        for version in versions[:limit]:
-            try:
-                if page := self._lookup.pages.read(project.repo, version.tag):
-                    name = f"release {version.tag}"
-                    pages.append(NotesDocument(name, None, page.text, page.url, version.tag))
-            except PagesUnavailable as failure:
-                if not is_extra[version.tag]:
-                    failed.setdefault(str(failure), []).append(version.tag)
-        self._unread += (
-            _unread_pages(project.repo, tags, why) for why, tags in failed.items() if tags
-        )
-        return self._with_previous_page(pages, project, old_version)
+        pages, failed = _pages_of(project, old_version, tags, self._lookup.pages)
+        self._unread += (_unread_pages(project.repo, tags, why) for why, tags in failed.items())
+        return pages
 
-    def _with_previous_page(
-        self, pages: list[NotesDocument], project: ProjectStep, old_version: str
-    ) -> list[NotesDocument]:
-        """Some projects repeat their warnings on every page. Unread, they count as new."""
+    def _read_own_pages(self, project: ProjectStep) -> list[NotesDocument]:
+        """Read the pages that need no setting. All that stays unread gets one line."""
+        reader = self._own_pages_of(project.repo)
+        if reader is None:
+            return []
         from pkgupdate.sources.release_pages import PagesUnavailable
 
-        assert self._lookup
-        step = notes_step(old_version, project.new)
-        if step and project.old and any(e.items for e in find_excerpts(pages, step)):
-            with suppress(PagesUnavailable):
-                if previous := self._lookup.pages.read(project.repo, project.old):
-                    return [page._replace(previous=previous.text) for page in pages]
+        reader.ask_for(project)
+        try:
+            if not reader.has_pages(project.repo):
+                return []
+            self._listed_tags, why_unlisted = reader.tags_of(project), ""
+        except PagesUnavailable as failure:
+            self._listed_tags, why_unlisted = (project.new,), str(failure)
+        self._has_looked_up = True
+        pages, failed = _pages_of(project, project.old, self._listed_tags, reader)
+        self._unread_tags = unread = [tag for tags in failed.values() for tag in tags]
+        if why_unlisted:
+            what = "all release pages of this update"
+            self._unread.append(UnreadNotes(what, why_unlisted, release_url(project.repo)))
+        elif unread:
+            self._unread.append(_unread_pages(project.repo, unread, "; ".join(failed)))
         return pages
 
     def added_to(
@@ -297,21 +295,45 @@ class UpdateNotes:
         )
 
 
-def _releases_of_step(old: str, new: str, upstream: Upstream) -> list[Version]:
-    """List the releases after `old`, starting with `new`. Release candidates do not count."""
-    tags = {new}
-    if _may_skip_releases(old, new):
+def _pages_of(
+    project: ProjectStep, old_version: str, tags: Iterable[str], reader: ReleasePages | OwnPages
+) -> tuple[list[NotesDocument], dict[str, list[str]]]:
+    """Return the pages of a step, and the releases whose pages stay unread, by the cause."""
+    from pkgupdate.sources.release_pages import PagesUnavailable
+
+    wanted = pages_of_step(old_version, project.new, tags)
+    pages, failed = [], dict[str, list[str]]()
+    if beyond_limit := wanted.releases[wanted.limit :]:
+        failed[f"at most {wanted.limit} are read"] = beyond_limit
+    for tag in wanted.to_read:
+        try:
+            if page := reader.read(project.repo, tag):
+                pages.append(NotesDocument(f"release {tag}", None, page.text, page.url, tag))
+        except PagesUnavailable as failure:
+            if tag in wanted.releases:
+                failed.setdefault(str(failure), []).append(tag)
+
+    # Some projects repeat their warnings on every page. Unread, they count as new.
+    step = notes_step(old_version, project.new)
+    if step and project.old and any(excerpt.items for excerpt in find_excerpts(pages, step)):
+        with suppress(PagesUnavailable):
+            if previous := reader.read(project.repo, project.old):
+                pages = [page._replace(previous=previous.text) for page in pages]
+    return pages, failed
+
+
+def _releases_of_step(
+    old: str, new: str, upstream: Upstream, listed: Collection[str] = ()
+) -> list[Version]:
+    """List the releases after `old`, starting with `new`. Release candidates do not count.
+
+    listed: the tags, if a look-up has them already.
+    """
+    tags = {new, *listed}
+    if may_skip_releases(old, new) and not listed:
         with suppress(PkgUpdateError):  # then only the target is known
             tags.update(upstream.refs().tags)
     return [v for v in tags_of_step(old, new, tags) if v.tag == new or not v.is_prerelease]
-
-
-def _may_skip_releases(old: str, new: str) -> bool:
-    """Listing the versions takes time, which the step to the next patch can save."""
-    first, last = parse_version(old), parse_version(new)
-    if not (first and last):
-        return False
-    return last.numbers != (*first.numbers[:-1], first.numbers[-1] + 1)
 
 
 def _skipped_changes(old: str, new: str, listed: Mapping[str, str]) -> dict[str, str]:

@@ -90,6 +90,8 @@ def _notes_of(package: PackageRecord) -> Iterator[str]:
         of_package = f" of {package.directory}" if package.directory else ""
         yield fold(f"Release notes{of_package}", blocks)
         yield from map(_missing_sentence, package.missing_notes)
+    elif any(missing.has_unasked_page for missing in package.missing_notes):
+        yield f"Release pages{_of_package(package)} were not looked up.{_where_to_look(package)}"
     elif package.release_notes is not None and not package.unread_notes:
         yield f"No release notes{_of_package(package)} were found.{_where_to_look(package)}"
     if package.unread_notes:
@@ -100,6 +102,8 @@ def _notes_of(package: PackageRecord) -> Iterator[str]:
 
 def _missing_sentence(missing: MissingNotes) -> str:
     page = f" See {_link('its release page', missing.url)}." if missing.url else ""
+    if missing.has_unasked_page:
+        return f"Release pages were not looked up for {escape(missing.text)}.{page}"
     return f"No notes were found for {escape(missing.text)}.{page}"
 
 
