@@ -27,6 +27,7 @@ from pkgupdate.builds.charts.rendered_chart import is_supporting_file
 from pkgupdate.builds.charts.value_layers import value_at_keys, with_value
 from pkgupdate.builds.search.located_data import Located
 from pkgupdate.package.model.sources import ancestors, path_in
+from pkgupdate.references.files import relative_path
 from pkgupdate.references.items import nested_maps
 from pkgupdate.util.file_names import VALUES_FILE, YAML_SUFFIXES
 from pkgupdate.util.lines import plain_lines
@@ -97,11 +98,11 @@ class UnreadValues:
             return False
         folders = (*ancestors(path), "")
         owner = next((folder for folder in folders if folder in self._chart_folders), None)
-        name = path.removeprefix(path_in(self._chart, ""))
-        if owner == self._chart and (is_template_or_crd(name) or is_supporting_file(name)):
-            return False
-        is_in_other_chart = owner not in (None, self._chart, *self._parents)
-        return not (is_in_other_chart or self._files.is_in_either_release(path))
+        if owner is not None:
+            is_related = owner == self._chart or owner in self._parents
+            if not (is_related and _may_be_deployed_values(relative_path(path, owner))):
+                return False
+        return not self._files.is_in_either_release(path)
 
     def _maps_for_chart(self, path: str, text: str) -> Iterator[dict[str, Any]]:
         is_named = self._names_chart(path)
@@ -126,6 +127,11 @@ class UnreadValues:
         others = (folder for folder in self._chart_folders - self._parents if folder != self._chart)
         names = map(posixpath.basename, others)
         return [name for name in names if name != self._name and _has_word(name, self._name)]
+
+
+def _may_be_deployed_values(name: str) -> bool:
+    """name: in a chart. Its tests have invented tags, such as Wikimedia's `.fixtures/ci.yaml`."""
+    return not (is_template_or_crd(name) or is_supporting_file(name) or name.startswith("."))
 
 
 def _other_branches(value: Located, key: str, text: str) -> Iterator[Located]:

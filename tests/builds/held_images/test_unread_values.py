@@ -26,6 +26,7 @@ def found_lines(local, read=(), upstream=None):
         (PARENT | {"shop/env/a.yaml": "ui: {image: {tag: 1.4.0}}"}, ["shop/env/a.yaml:1"]),
         ({"web.gotmpl": BRANCHES}, ["web.gotmpl:3", "web.gotmpl:5"]),
         ({"env/prod.yaml": TAG}, []),
+        ({f"{PACKAGE}/.fixtures/ci.yaml": TAG}, []),
         ({"webhook/values.yaml": TAG}, []),
         ({"web/notes.md": TAG}, []),
         ({"web/values.yaml": "backup:\n  image: {tag: 1.4.0}\n"}, []),
