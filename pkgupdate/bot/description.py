@@ -9,7 +9,7 @@ from typing import Final
 from pkgupdate.bot.hosts.host import PullRequest
 from pkgupdate.git.repository.commit import known_titles
 from pkgupdate.report.markdown import escape_prose, render_markdown, render_verdict
-from pkgupdate.report.masked import masked_report
+from pkgupdate.report.posted import posted_report
 from pkgupdate.report.release import render_release
 from pkgupdate.report.report import Report
 from pkgupdate.report.title import without_stage
@@ -32,7 +32,7 @@ _FOLDERS: Final = re.compile(r"(?<=\AUpdate )\S*/")
 
 def verdict_of(reports: Sequence[Report]) -> UpdateVerdict:
     """Return the verdict of a pull request."""
-    reports = [masked_report(report) for report in reports]
+    reports = [posted_report(report) for report in reports]
     if len(reports) == 1:
         return decide_verdict(reports[0])
     return combine_verdicts((report.directory, decide_verdict(report)) for report in reports)

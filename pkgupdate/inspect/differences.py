@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
 from pkgupdate.advice import command
-from pkgupdate.document.values import MaybeValue, Missing, to_plain
+from pkgupdate.document.values import MISSING, MaybeValue, Missing, to_plain
 from pkgupdate.field_paths import Foreign
 from pkgupdate.inspect.layout_differences import separate_layout
 from pkgupdate.merge.decisions import WHOLES, Decision, Subject
@@ -45,7 +45,9 @@ from pkgupdate.report.message import (
     path_text,
 )
 from pkgupdate.report.report import redact_decision
+from pkgupdate.secrets.documents import HIDDEN
 from pkgupdate.secrets.masks import Masks
+from pkgupdate.secrets.own_words import derived_from, field_of, hide_in_value, words_of
 from pkgupdate.secrets.printable import printable, redact
 
 if TYPE_CHECKING:
@@ -191,7 +193,7 @@ def render_markdown(versions: ComparedVersions, kind: DiffType, found: Found) ->
         if both:
             blocks.append([f"### ⚠ {count(len(both), 'change')} on both sides"])
             blocks.append([f"- {inline_code(format_location(d.place))}" for d in both])
-    for (_, changed), differences in found.items():
+    for (_, changed), differences in _without_own_words(found, versions.masks).items():
         if differences:
             blocks += [[f"### {changed.capitalize()}"]] if len(found) > 1 else []
             blocks.append(list(table_lines(("", "where", "what"), map(_table_cells, differences))))
@@ -199,6 +201,35 @@ def render_markdown(versions: ComparedVersions, kind: DiffType, found: Found) ->
         [f"> **Note:** {escape(_not_compared_note(d, versions))}"] for d in versions.left_out
     ]
     return "\n\n".join("\n".join(block) for block in blocks) + "\n"
+
+
+def _without_own_words(found: Found, masks: Masks) -> Found:
+    """Markdown gets posted, so the rule of `report/posted.py` applies."""
+    published: set[str] = set()
+    for (_, changed), differences in found.items():
+        for difference in differences:
+            published.update(words_of(difference.before))
+            if changed != "local":
+                published.update(words_of(difference.after))
+    is_given = derived_from(masks.own_words)
+
+    def is_own(word: str) -> bool:
+        return word not in published or is_given(word)
+
+    def posted(difference: Difference, *, is_local: bool) -> Difference:
+        place = difference.place
+        if is_local and place.file in masks.files:  # its keys may be private too
+            place = place._replace(path=(), names=(), text=None, note="")
+            return Difference(place, MISSING, HIDDEN)
+        if place.is_whole or place.subject is Subject.MODE:
+            return difference
+        values = (difference.before, difference.after)
+        return Difference(place, *(hide_in_value(v, is_own, field_of(place.path)) for v in values))
+
+    return {
+        pair: [posted(difference, is_local=pair[1] == "local") for difference in differences]
+        for pair, differences in found.items()
+    }
 
 
 def _table_cells(difference: Difference) -> tuple[str, str, str]:

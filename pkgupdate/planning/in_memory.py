@@ -16,6 +16,7 @@ from pkgupdate.planning.generator_masks import masks_of_generators
 from pkgupdate.planning.plan import Plan
 from pkgupdate.planning.policy.policies import add_subpackage_protections
 from pkgupdate.planning.policy.policy_changes import settle_policy_files
+from pkgupdate.planning.private.given_words import record_given_words
 from pkgupdate.planning.record import Staging
 from pkgupdate.planning.trees import Workspace
 from pkgupdate.planning.update_options import PackageSettings, UpdateRequest
@@ -162,6 +163,7 @@ def draft_plan(
 
         hide_in_plan(plan, masks)
     log = planner.merger.log
+    record_given_words(plan, log, planner.snapshot, request.root)
     return Draft(plan, tree, log.sides, planner.snapshot, repeat, log.fetched)
 
 

@@ -41,9 +41,11 @@ def local_masks(
     masks = masks_of_generators(checkout.files, changes, checkout.top, checkout.site.folder)
     if snapshot and snapshot.is_generating:
         from pkgupdate.planning.private.copied_secrets import masks_of_snapshot
+        from pkgupdate.planning.private.given_words import words_of_values
 
-        copied = masks_of_snapshot(snapshot, checkout.top / checkout.site.folder)
-        masks = combine_masks([masks, copied])
+        root = checkout.top / checkout.site.folder
+        given = Masks(own_words=words_of_values(snapshot, root))
+        masks = combine_masks([masks, masks_of_snapshot(snapshot, root), given])
     if not may_have_private_input:
         return masks
     from pkgupdate.planning.private.hiding import Hiding

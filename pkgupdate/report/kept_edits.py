@@ -53,6 +53,8 @@ def kept_edits(report: Report) -> KeptEdits:
         fields.sort(key=lambda item: importance_key(item.decision))
     counted = [count(len(fields) - most, "more field")] if len(fields) > most else []
     counted += (count(number, *nouns) for nouns, number in others.items())
+    if report.private_edits:
+        counted.append(f"{count(report.private_edits, 'edit')} of private files")
     if neighbours := report.kept_neighbours:
         counted.append(f"{count(neighbours, 'other resource')} in these files")
     return KeptEdits(fields[:most], counted)

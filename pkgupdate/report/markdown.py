@@ -18,7 +18,7 @@ from pkgupdate.report.markup import (
     join_blocks,
     table_lines,
 )
-from pkgupdate.report.masked import masked_report
+from pkgupdate.report.posted import posted_report
 from pkgupdate.report.report import Report, counts_line
 from pkgupdate.report.sections.actions import own_actions, render_actions, report_actions
 from pkgupdate.report.sections.all_changes import render_all_changes
@@ -78,7 +78,7 @@ class Sections(NamedTuple):
 
 def render_markdown(report: Report, *, has_heading: bool = True) -> str:
     """Return the report as GitHub-flavoured Markdown. A pull request has a title instead."""
-    report = masked_report(report.for_pull_request())
+    report = posted_report(report.for_pull_request())
     heading = [render_heading(report)] if has_heading else []
     # Without a verdict, as after `get`, nothing else would give the outcome.
     unfolded = [] if shows_verdict(report) else _counts_and_notes(report)

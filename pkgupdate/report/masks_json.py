@@ -15,12 +15,15 @@ from pkgupdate.secrets.masks import Masks, combine_masks
 def masks_json(masks: Masks, plan: object, changes: Iterable[FileChange]) -> dict[str, list[str]]:
     """Return the facts for a plan. They list only the texts that its data or new files have."""
     texts = _texts_in_plan(masks, plan, changes)
-    return {
+    facts = {
         "private_texts": texts,
         "secret_texts": sorted(masks.secrets.intersection(texts)),
         "private_files": sorted(masks.files),
         "public_names": sorted(masks.public_names),
     }
+    if own_words := _own_words_in_plan(masks, plan, changes):
+        facts["own_words"] = own_words
+    return facts
 
 
 def completed_masks(
@@ -39,8 +42,21 @@ def completed_masks(
 def _texts_in_plan(masks: Masks, plan: object, changes: Iterable[FileChange]) -> list[str]:
     if not masks.texts:
         return []
-    stored = "\n".join([repr(plan), *(file_text(change.after) for change in changes)])
-    return texts_in(stored, masks.texts)
+    return texts_in(_stored_text(plan, changes), masks.texts)
+
+
+def _own_words_in_plan(masks: Masks, plan: object, changes: Iterable[FileChange]) -> list[str]:
+    """List them in the forms that the plan has, such as in base64."""
+    if not masks.own_words:
+        return []
+    from pkgupdate.secrets.own_words import derived_from, words_of
+
+    stored = _stored_text(plan, changes).replace("\\n", "\n")
+    return sorted(filter(derived_from(masks.own_words), set(words_of(stored))))
+
+
+def _stored_text(plan: object, changes: Iterable[FileChange]) -> str:
+    return "\n".join([repr(plan), *(file_text(change.after) for change in changes)])
 
 
 def _read_masks(facts: Mapping[str, Any]) -> Masks:
@@ -49,4 +65,5 @@ def _read_masks(facts: Mapping[str, Any]) -> Masks:
         frozenset(map(str, facts.get("secret_texts", ()))),
         frozenset(map(str, facts.get("private_files", ()))),
         frozenset(map(str, facts.get("public_names", ()))),
+        own_words=frozenset(map(str, facts.get("own_words", ()))),
     )

@@ -17,7 +17,7 @@ from pkgupdate.report.copy_names import CopyNames
 from pkgupdate.report.display import count
 from pkgupdate.report.markdown import render_choices, report_sections
 from pkgupdate.report.markup import count_words, escape, fold, inline_code, join_blocks
-from pkgupdate.report.masked import masked_report
+from pkgupdate.report.posted import posted_report
 from pkgupdate.report.reason_words import plain_words
 from pkgupdate.report.report import Report
 from pkgupdate.report.sections.actions import render_actions
@@ -48,7 +48,7 @@ class _Part(NamedTuple):
 
 def render_release(reports: Sequence[Report], most: int) -> str:
     """Render two or more reports. Details are left out beyond `most` characters."""
-    shown = [masked_report(report.for_pull_request()) for report in reports]
+    shown = [posted_report(report.for_pull_request()) for report in reports]
     return _ReleasePage(shown).render(most)
 
 

@@ -163,6 +163,7 @@ class Report(UpdateRecord):
     subject_prefix: the start of its commit's subject and of its pull request's title.
     address: what the commands in its notes and hints call the package; see `readdressed`.
     shows_secrets: its diff masks nothing, so that `git apply` accepts it.
+    private_edits: the kept edits of private files, which a posted report has no items for.
     """
 
     command: str
@@ -182,11 +183,13 @@ class Report(UpdateRecord):
     address: Path | str = PKG
     shows_secrets: bool = False
     newer_versions: tuple[Item, ...] = ()
+    private_edits: int = 0
 
     @property
     def counts(self) -> Counter[Kind]:
         """The number of decisions of each kind, except those that restate warnings."""
-        return self.totals or _count_kinds(item.decision for item in self.items)
+        listed = self.totals or _count_kinds(item.decision for item in self.items)
+        return listed + Counter({Kind.KEPT: self.private_edits})
 
     @property
     def kept_neighbours(self) -> int:

@@ -24,7 +24,7 @@ from pkgupdate.report.display import count, fit_table
 from pkgupdate.report.fitting import Page
 from pkgupdate.report.markdown import render_details as markdown_details
 from pkgupdate.report.markup import escape, escape_html, escape_prose, inline_code, table_lines
-from pkgupdate.report.masked import masked_report
+from pkgupdate.report.posted import posted_report
 from pkgupdate.report.report import (
     NAMES,
     UP_TO_DATE,
@@ -235,7 +235,7 @@ def _without_fork_details(item: Item) -> Item:
 def render_markdown(packages: Sequence[PackageReport]) -> str:
     """Render a pull request body: the table first, and packages with collisions expanded."""
     packages = [p._replace(report=p.report and p.report.for_pull_request()) for p in packages]
-    packages = [p._replace(report=p.report and masked_report(p.report)) for p in packages]
+    packages = [p._replace(report=p.report and posted_report(p.report)) for p in packages]
     table = _table(packages)
     rows = [[inline_code(row[0]), *map(escape, row[1:])] for row in table.rows]
     verdict = shown_verdict_of_run(packages)

@@ -20,6 +20,7 @@ class Masks:
     secrets: those of the values that no format shows.
     files: those that have private values. public_names: see `ListedTexts`.
     secret_files: those of the files of which no format shows a line.
+    own_words: the team's words on upstream's side of the merge; only `report/posted.py` hides them.
     """
 
     texts: frozenset[str] = field(default=frozenset(), repr=False)
@@ -27,6 +28,7 @@ class Masks:
     files: frozenset[str] = frozenset()
     public_names: frozenset[str] = frozenset()
     secret_files: frozenset[str] = frozenset()
+    own_words: frozenset[str] = field(default=frozenset(), repr=False)
 
     def __bool__(self) -> bool:
         """Return whether anything is private."""
@@ -68,5 +70,6 @@ def combine_masks(parts: Iterable[Masks]) -> Masks:
             combined.files | masks.files,
             combined.public_names | masks.public_names,
             combined.secret_files | masks.secret_files,
+            combined.own_words | masks.own_words,
         )
     return combined

@@ -394,6 +394,7 @@ def collided_dashboards(number: int, panels: int) -> Report:
     return make_report("update", merged.decisions, merged.changes)
 
 
+@pytest.mark.usefixtures("own_words_shown")
 def test_each_collision_in_embedded_json_is_shown() -> None:
     report = collided_dashboards(1, 2)
     assert render_text(report).split("\n")[1:10] == [
@@ -498,6 +499,7 @@ def test_every_collision_has_its_three_values_however_many_there_are() -> None:
 
 
 @pytest.mark.parametrize("form", [render_text, render_markdown])
+@pytest.mark.usefixtures("own_words_shown")
 def test_lost_edit_is_visible_wherever_upstream_changed_the_value(
     form: Callable[..., str],
 ) -> None:
@@ -661,6 +663,7 @@ def test_long_values_that_collide_are_cut_where_they_differ() -> None:
 
 
 @pytest.mark.parametrize("form", [render_text, render_markdown])
+@pytest.mark.usefixtures("own_words_shown")
 def test_long_values_without_words_are_cut_at_the_same_offsets(form: Callable[..., str]) -> None:
     """Of a certificate, say: where upstream differs, and where the local side does."""
     key = "".join(sha256(bytes([n])).hexdigest() for n in range(50))
@@ -674,6 +677,7 @@ def test_long_values_without_words_are_cut_at_the_same_offsets(form: Callable[..
 
 
 @pytest.mark.parametrize("form", [render_text, render_markdown])
+@pytest.mark.usefixtures("own_words_shown")
 def test_texts_without_a_common_line_are_shown_line_by_line(form: Callable[..., str]) -> None:
     values = ["".join(f"{word}{n}{'.' * 90}\n" for n in range(5)) for word in ("old", "new", "own")]
     made = decision("data.t", *values[:2])._replace(kind=Kind.COLLISION, local=values[2])

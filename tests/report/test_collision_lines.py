@@ -64,6 +64,7 @@ def test_the_images_line_counts_the_images_that_a_collision_names():
 
 
 @pytest.mark.parametrize("seed", range(20))
+@pytest.mark.usefixtures("own_words_shown")
 def test_a_lost_edit_is_never_folded_behind_one_that_stays(seed):
     chance = random.Random(seed)
     keys = [f"key{n}" for n in range(chance.randint(1, 10))]
@@ -85,6 +86,7 @@ def test_an_edit_that_stays_is_shown_with_what_upstream_adds():
     assert "**your `any` stays,** while upstream adds `[443]`." in unfolded(report)
 
 
+@pytest.mark.usefixtures("own_words_shown")
 def test_a_shortened_text_says_how_many_lines_it_has():
     def hosts(*lines):
         text = "".join(f"    {line}\n" for line in ("first", *lines))
@@ -95,6 +97,7 @@ def test_a_shortened_text_says_how_many_lines_it_has():
     assert "(3 lines)" in actions(report)[0]
 
 
+@pytest.mark.usefixtures("own_words_shown")
 def test_lines_that_both_sides_add_are_not_offered_as_alternatives():
     def hosts(*lines):
         text = "".join(f"    {line}\n" for line in ("first", *lines))

@@ -183,6 +183,7 @@ def test_variant_files_repeat_neither_a_warning_nor_a_removal():
     assert "- Deployment web: it is frozen. **Thaw it.**" in unfolded(report)
 
 
+@pytest.mark.usefixtures("own_words_shown")
 def test_many_collisions_leave_room_for_the_changes():
     keys = [f"k{n}" for n in range(20)]
     old, new, local = ({"c.yaml": config_map(**{k: f"{v}{k}" for k in keys})} for v in "abc")

@@ -37,6 +37,7 @@ def test_equal_collisions_appear_once_with_their_number_and_resources(render, na
     assert all(name in text for name in names)
 
 
+@pytest.mark.usefixtures("own_words_shown")
 def test_a_collision_with_a_different_value_keeps_its_own_line(render):
     text = render(report_of(boards("p10"), boards("p14"), boards("p11", last="p12")))
     assert "plugin in 19 places" in text

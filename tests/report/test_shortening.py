@@ -69,6 +69,7 @@ def places(
 
 
 @pytest.mark.parametrize("seed", staged_seeds(4))
+@pytest.mark.usefixtures("own_words_shown")
 def test_changed_image_shows_its_tags_at_every_width(seed: int) -> None:
     rng = random.Random(seed)
     for _ in range(25):

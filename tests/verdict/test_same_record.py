@@ -29,7 +29,7 @@ from tests.support.forks import POLICY, config_map
 PRESENTATION = {
     *("command", "next_steps", "dry_run", "changelog", "standing", "steps", "versions"),
     *("way_on", "subject_prefix", "address", "shows_secrets", "newer_versions"),
-    *("items", "totals"),  # compared as decisions
+    *("items", "totals", "private_edits"),  # compared as decisions
     *("verdict_rules", "stored_verdict"),  # compared as the verdict
 }
 ROLE = (

@@ -25,10 +25,11 @@ from pkgupdate.package.model.identity import document_identity
 from pkgupdate.package.model.sources import path_in
 from pkgupdate.references.index import Manifest
 from pkgupdate.secrets.masks import Masks, combine_masks
+from pkgupdate.secrets.own_words import possible_passwords
 from pkgupdate.secrets.printable import sanitize_program_output
 from pkgupdate.secrets.words import secret_words
 from pkgupdate.sources.helm import split_render
-from pkgupdate.sources.helm_chart import builtin_api_versions, calls_now
+from pkgupdate.sources.helm_chart import builtin_api_versions, calls_now, load_values
 from pkgupdate.sources.render_masks import masks_of_render
 from pkgupdate.sources.source import Files
 from pkgupdate.util.file_names import VALUES_FILE
@@ -154,7 +155,10 @@ class Renderer:
         if new != old:
             new, random_words = self._without_random_changes(old, new)
         values = [text for side in (self._old, self._new) for text in values_files(side)]
-        masks = combine_masks([masks_of_render(values, [old, new]), Masks(frozenset(random_words))])
+        # The planner removes those that upstream published.
+        given = possible_passwords([*map(load_values, set(values))]) if new != old else ()
+        words = Masks(frozenset(random_words), own_words=frozenset(given))
+        masks = combine_masks([masks_of_render(values, [old, new]), words])
         return _resources(old, self._old), _resources(new, self._new), masks
 
     def with_defaults(self, original: ChartCopy) -> list[Manifest] | None:

@@ -447,11 +447,11 @@ def _report_blocks(reports: Sequence[Report]) -> Iterator[str]:
     """Yield the report body and its one-line summary."""
     from pkgupdate.report import several
     from pkgupdate.report.fitting import Page
-    from pkgupdate.report.masked import masked_report
+    from pkgupdate.report.posted import posted_report
     from pkgupdate.report.report import PackageReport
     from pkgupdate.report.text import render_body
 
-    reports = [masked_report(report) for report in reports]
+    reports = [posted_report(report) for report in reports]
     if len(reports) > 1:
         places = [PackageReport(report.directory or ".", report) for report in reports]
         rendered = several.render_text(places, width=_WIDTH, elsewhere=_DIFF, has_verdicts=False)

@@ -25,7 +25,7 @@ from pkgupdate.sources.snapshot import Snapshot
 def masks_of_snapshot(snapshot: Snapshot, root: Path | None) -> Masks:
     """Return the masks for both versions. root: the package, if it is on disk."""
     renders = file_states(snapshot.original), file_states(snapshot.upstream)
-    values, base = list(_values_files(snapshot, root)), snapshot.old
+    values, base = list(values_files(snapshot, root)), snapshot.old
     guesses = set(_words_in_masked_gaps(base, snapshot.original))
     masks = masks_of_render(values, renders, guesses)
     # A digest is slow, so only the guesses that would be hidden are checked.
@@ -36,7 +36,8 @@ def masks_of_snapshot(snapshot: Snapshot, root: Path | None) -> Masks:
     return masks_of_render(values, renders, guesses - wrong) if wrong else masks
 
 
-def _values_files(snapshot: Snapshot, root: Path | None) -> Iterator[bytes]:
+def values_files(snapshot: Snapshot, root: Path | None) -> Iterator[bytes]:
+    """Yield the content of each values file of a rendered chart."""
     if snapshot.download:
         yield from (content for _, content in snapshot.download.values)
     elif root:

@@ -33,7 +33,7 @@ def hide_in_plan(plan: Plan, masks: Masks, *, may_be_rendered: bool = False) -> 
 
     may_be_rendered: upstream's side of a private file may have private values too.
     """
-    if not masks:
+    if not (masks or masks.own_words):
         return
     hide_warning = partial(hide_in_warning, masks=masks)
     for package in plan.packages:
