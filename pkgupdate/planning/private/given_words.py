@@ -145,7 +145,9 @@ def _words_beyond(text: str, published: list[str]) -> frozenset[str]:
     published = list(map(_without_crds, published))
     known_lines = {line for other in published for line in other.split("\n")}
     lines = set(_without_crds(text).split("\n")) - known_lines
-    known_words = {word for other in published for word in other.split()} if lines else set()
+    if not lines:
+        return frozenset()
+    known_words = set("\n".join(published).split())
     edited = [line for line in lines if not known_words.issuperset(line.split())]
     values = [line for line in edited if not line.lstrip().startswith("#")]
     return unpublished(possible_passwords(values), published)
