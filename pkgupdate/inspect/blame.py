@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import json
 from collections.abc import Iterable, Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any, Final, NamedTuple
 
@@ -35,6 +35,7 @@ from pkgupdate.report.masked import masked_copy
 from pkgupdate.report.message import VALUE_WIDTH, join_location, path_text, source_text
 from pkgupdate.secrets.documents import hide_secrets, secret_locations_of_kind
 from pkgupdate.secrets.masks import Masks
+from pkgupdate.secrets.own_words import IsOwn, derived_from, field_of, hide_in_value
 from pkgupdate.secrets.printable import printable
 from pkgupdate.settings.table import did_you_mean
 from pkgupdate.util.listing import limit_length
@@ -62,12 +63,14 @@ class Blame:
 
     oldest: the boundary commit of a shallow clone, or empty.
     unknown: upstream versions that can no longer be fetched; their values count as local.
+    own_words: see `Masks`.
     """
 
     package: LocalPackage
     values: list[BlamedValue]
     oldest: str = ""
     unknown: tuple[str, ...] = ()
+    own_words: frozenset[str] = field(default=frozenset(), repr=False)
 
     @property
     def is_complete(self) -> bool:
@@ -107,6 +110,7 @@ def blame_package(
             [value._replace(line=_without_private_values(value.line, masks)) for value in found],
             origins.local.shallow_boundary_commit,
             tuple(origins.local.unavailable_versions),
+            masks.own_words,
         )
 
 
@@ -146,11 +150,12 @@ def render_blame(blame: Blame, *, style: Style = unstyled) -> str:
 
 def render_blame_markdown(blame: Blame) -> str:
     """Format the values as a Markdown table."""
+    is_given = derived_from(blame.own_words)
     head = ("where", "value", "source", "commit", "author", "since", "subject")
     rows = (
         (
             inline_code(join_location(*value.line[:3])),
-            inline_code(_format_value(value)),
+            inline_code(_format_value(_without_own_words(value, is_given))),
             escape(_format_source(value)),
             f"`{_short_commit_id(who)}`" if who.commit else "",
             escape(who.author),
@@ -163,6 +168,18 @@ def render_blame_markdown(blame: Blame) -> str:
     blocks = ["\n".join(table_lines(head, rows))]
     blocks += (f"> **Note:** {escape(note)}" for note in history_notes(blame.oldest, blame.unknown))
     return "\n\n".join(blocks) + "\n"
+
+
+def _without_own_words(value: BlamedValue, is_given: IsOwn) -> BlamedValue:
+    """Markdown gets posted, so the rule of `report/posted.py` applies."""
+    line = value.line
+    is_upstreams = line.origin.source is ValueSource.UPSTREAM
+
+    def is_own(word: str) -> bool:
+        return not is_upstreams or is_given(word)
+
+    shown = hide_in_value(line.value, is_own, field_of(line.path))
+    return value._replace(line=line._replace(value=shown))
 
 
 def render_blame_json(blame: Blame) -> str:

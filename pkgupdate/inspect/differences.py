@@ -217,14 +217,16 @@ def _without_own_words(found: Found, masks: Masks) -> Found:
         return word not in published or is_given(word)
 
     def posted(difference: Difference, *, is_local: bool) -> Difference:
-        place = difference.place
-        if is_local and place.file in masks.files:  # its keys may be private too
-            place = place._replace(path=(), names=(), text=None, note="")
-            return Difference(place, MISSING, HIDDEN)
-        if place.is_whole or place.subject is Subject.MODE:
+        if difference.place.is_whole or difference.place.subject is Subject.MODE:
             return difference
-        values = (difference.before, difference.after)
-        return Difference(place, *(hide_in_value(v, is_own, field_of(place.path)) for v in values))
+        # The other masks come first: they recognize a secret by the words around it.
+        place, old, new = _redact_difference(difference)
+        before, after = (hide_in_value(value, is_own, field_of(place.path)) for value in (old, new))
+        if is_local and place.file in masks.files:  # its own keys may be private too
+            after = after if after is MISSING else HIDDEN
+            if before is MISSING:
+                place = place._replace(path=(), names=(), text=None, note="")
+        return Difference(place, before, after)
 
     return {
         pair: [posted(difference, is_local=pair[1] == "local") for difference in differences]

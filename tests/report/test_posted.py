@@ -78,12 +78,13 @@ def test_no_posted_text_has_an_invented_password(fork, seed):
     fork.get("v1.0.0", version(passwords, "push"))
 
     texts = [
+        fork.ok("blame", "p", "--format=markdown"),
         fork.ok("diff", "p", "--format=markdown"),
         fork.ok("update", "p@v1.0.1", "--commit", "--format=markdown"),
         git(fork.local, "log", "-1", "--format=%B"),
     ]
 
-    assert all("(hidden)" in text for text in texts) and "mirror" in texts[1]
+    assert all("(hidden)" in text for text in texts) and "mirror" in texts[2]
     assert [word for word in passwords if word in "".join(texts)] == []
 
 
@@ -108,6 +109,13 @@ def test_a_warning_hides_the_edit_that_it_quotes(fork):
     fork.get("v1.0.0", {"app.yaml": app("--log=Rk4vNp82XqLs")})
     text = fork.ok("update", "p@v1.0.1", "--format=markdown")
     assert "warn" in text and "Rk4vNp82XqLs" not in text
+
+
+def test_a_comparison_with_the_cluster_shows_only_harmless_words(fork):
+    for name, word in (("desired.yaml", "Rk4vNp82XqLs"), ("live.yaml", "Blue-Kettle")):
+        (fork.local / name).write_text(f"{WORKLOAD}        args: [-k, {word}]\n")
+    text = fork.ok("match", "--desired=desired.yaml", "--live=live.yaml", "--format=markdown")
+    assert "args" in text and "Rk4vNp82XqLs" not in text and "Blue-Kettle" not in text
 
 
 def collision(local, **place):

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+from dataclasses import replace
 from enum import StrEnum
 from pathlib import Path
 from typing import Annotated, Any
@@ -27,6 +28,7 @@ from pkgupdate.report.markdown import escape, inline_code, table_lines
 from pkgupdate.report.message import path_text
 from pkgupdate.schema import SchemaSet
 from pkgupdate.secrets.documents import hide_secrets
+from pkgupdate.secrets.own_words import field_of, hide_in_value
 from pkgupdate.secrets.printable import printable
 
 _WIDTH = 60
@@ -157,9 +159,18 @@ def _render_markdown(found: list[Match], show_secrets: bool) -> str:
     rows = [
         (inline_code(str(m.identity)), m.state.value, escape(line))
         for m in drifted
-        for line in [_format_change(m, change, show_secrets) for change in m.changes] or [""]
+        for line in [_format_posted_change(m, change, show_secrets) for change in m.changes] or [""]
     ]
     return "\n".join([head, "", *table_lines(("resource", "state", "what"), rows)]) + "\n"
+
+
+def _format_posted_change(m: Match, change: FieldChange, show_secrets: bool) -> str:
+    """Nothing here shows what upstream published, so only harmless words are left."""
+    if not show_secrets:
+        sides = (hide_secrets(s, change.path, m.secrets) for s in (change.before, change.after))
+        before, after = (hide_in_value(s, lambda _: True, field_of(change.path)) for s in sides)
+        change = replace(change, before=before, after=after)
+    return _format_change(m, change, show_secrets)
 
 
 def _format_change(m: Match, change: FieldChange, show_secrets: bool) -> str:
