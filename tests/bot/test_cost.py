@@ -150,9 +150,9 @@ def test_edited_values_and_options_are_rendered(runner, host, charts):
     write_values(runner, "size: large  # no effect\n")
     assert "All packages are up to date" in runner.job()
 
-    write_values(runner, "size: huge\n")
+    write_values(runner, "size: 64Gi\n")
     runner.job()
-    assert ["huge" in request.body for request in host.requests] == [True, True]
+    assert ["64Gi" in request.body for request in host.requests] == [True, True]
 
 
 @pytest.mark.slow

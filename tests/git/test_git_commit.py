@@ -70,7 +70,7 @@ def test_the_commit_names_each_value_that_was_lost(consumer: Repository, tmp_pat
 
     def settings(side: str) -> str:
         return CM.replace("settings", "many") + "".join(
-            f"  a-setting-with-a-long-name-{n}: {side}-{n}-{'x' * 30}\n" for n in range(1_500)
+            f"  a-setting-with-a-long-name-{n}: {side}-{n}-{'x' * 26}:1.0\n" for n in range(1_500)
         )
 
     upstream = Repository(tmp_path / "catalog")
