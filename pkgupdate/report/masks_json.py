@@ -21,7 +21,7 @@ def masks_json(masks: Masks, plan: object, changes: Iterable[FileChange]) -> dic
         "private_files": sorted(masks.files),
         "public_names": sorted(masks.public_names),
     }
-    if own_words := _own_words_in_plan(masks, plan, changes):
+    if own_words := _own_words_in_plan(masks, plan):
         facts["own_words"] = own_words
     return facts
 
@@ -42,21 +42,18 @@ def completed_masks(
 def _texts_in_plan(masks: Masks, plan: object, changes: Iterable[FileChange]) -> list[str]:
     if not masks.texts:
         return []
-    return texts_in(_stored_text(plan, changes), masks.texts)
+    stored = "\n".join([repr(plan), *(file_text(change.after) for change in changes)])
+    return texts_in(stored, masks.texts)
 
 
-def _own_words_in_plan(masks: Masks, plan: object, changes: Iterable[FileChange]) -> list[str]:
-    """List them in the forms that the plan has, such as in base64."""
+def _own_words_in_plan(masks: Masks, plan: object) -> list[str]:
+    """List only those that its readable data has anyway, and in that form, such as base64."""
     if not masks.own_words:
         return []
     from pkgupdate.secrets.own_words import derived_from, words_of
 
-    stored = _stored_text(plan, changes).replace("\\n", "\n")
+    stored = repr(plan).replace("\\n", "\n")
     return sorted(filter(derived_from(masks.own_words), set(words_of(stored))))
-
-
-def _stored_text(plan: object, changes: Iterable[FileChange]) -> str:
-    return "\n".join([repr(plan), *(file_text(change.after) for change in changes)])
 
 
 def _read_masks(facts: Mapping[str, Any]) -> Masks:

@@ -217,7 +217,7 @@ def test_wrapping_starts_no_line_of_a_commit_message_with_a_ci_command(fork):
 
     fork.release(version("old"), "v1")
     fork.release(version("new"), "v2")
-    fork.get("v1", version("ours"))
+    fork.get("v1", version("old x"))
     fork.ok("update", "p@v2", "--commit")
     message = git(fork.local, "log", "-1", "--format=%B")
     starts = [line.strip()[:13] for line in message.splitlines()]
