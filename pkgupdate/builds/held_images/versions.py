@@ -70,9 +70,9 @@ def has_arrived(running: ImageRef, raised: Raise) -> bool:
 
 
 def is_later(image: ImageRef, other: ImageRef) -> bool:
-    """Return whether the number in a tag is higher, also in a different major version."""
+    """Return whether a tag's number is higher, in any major version, or is 1.27 for 1.27.0."""
     number, other_number = (version_number(version_text(each)) for each in (image, other))
-    return _compare_tags(number, other_number) > 0
+    return other_number == f"{number}.0" or _compare_tags(number, other_number) > 0
 
 
 def is_variant_of(version: str, release: str) -> bool:

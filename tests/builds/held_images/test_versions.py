@@ -1,7 +1,7 @@
 import pytest
 
-from pkgupdate.builds.held_images.versions import Raise, has_arrived, keeps_version
-from pkgupdate.references.image_ref import split_image
+from pkgupdate.builds.held_images.versions import Raise, has_arrived, is_later, keeps_version
+from pkgupdate.references.image_ref import ImageRef, split_image
 
 A, B = (f"@sha256:{letter * 64}" for letter in "ab")
 
@@ -57,3 +57,11 @@ def test_only_the_new_version_or_a_later_one_has_arrived(old, new, running, expe
 )
 def test_a_digest_decides_whether_the_version_stays(before, after, expected):
     assert keeps_version(split_image(before), split_image(after)) is expected
+
+
+@pytest.mark.parametrize(
+    ("tag", "expected"),
+    [("2.0.0", True), ("1.27-2026-04-30", True), ("1.27.0-rc1", False), ("a1b2c3d", False)],
+)
+def test_a_later_tag_may_have_any_major_version(tag, expected):
+    assert is_later(ImageRef("web", f":{tag}", ""), ImageRef("web", ":1.27.0", "")) is expected
