@@ -298,8 +298,10 @@ def release_notes_lines(report: Report, folder: str = "") -> Iterator[str]:
             )
             yield printable(f"upstream's {label}: {files}{_where_notes_are(package)}")
         for missing in package.missing_notes:
+            if missing.has_unasked_page:
+                yield printable(f"{label}: not looked up for {missing.text}; see {missing.url}")
             # Many packages never have notes. That matters only if a reader could look for them.
-            if package.release_notes or missing.url:
+            elif package.release_notes or missing.url:
                 page = missing.url and f"; see {missing.url}"
                 yield printable(f"no {label} were found for {missing.text}{page}")
         for what, why, url in package.unread_notes:

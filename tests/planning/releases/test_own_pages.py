@@ -105,7 +105,7 @@ def test_pages_that_are_not_asked_for_are_called_so(hosts, preview, fork, monkey
         monkeypatch.setenv("GIT_CONFIG_VALUE_0", "git@github.com:")
     else:
         monkeypatch.setenv("PKGUPDATE_LOOK_UP_RELEASES", "false")
-    assert "were not looked up" in preview("v1.0.1", "--format=markdown")
+    assert "release notes: not looked up for v1.0.1" in preview("v1.0.1")
     fork.ok("plan", "p@v1.0.1", "-o", "../plan.json")
     assert "were not looked up" in fork.ok("plan", "show", "../plan.json", "--format=markdown")
     assert not hosts.contacted
