@@ -1,16 +1,8 @@
 #!/bin/bash
 # What must hold: with `postRenderStrategy: nohooks`, a patch never sees a hook. A change of the hook stops nothing.
 . "$(dirname "$0")/../prelude.sh" || exit 2
+. "$CHECKOUT/testdata/cases/chart-users.sh"
 need helm
-flux_source() {
-  mkdir -p clusters/prod; git remote add origin https://git.example.com/acme/team.git
-  printf 'apiVersion: source.toolkit.fluxcd.io/v1\nkind: GitRepository\nmetadata:\n  name: team\n  namespace: apps\nspec:\n  interval: 1m\n  url: https://git.example.com/acme/team.git\n  ref:\n    branch: main\n' > clusters/prod/source.yaml
-}
-# helm_release NAME FOLDER [LINES OF chart.spec] [LINES OF spec]
-helm_release() {
-  flux_source
-  printf 'apiVersion: helm.toolkit.fluxcd.io/v2\nkind: HelmRelease\nmetadata:\n  name: %s\n  namespace: apps\nspec:\n  interval: 10m\n  chart:\n    spec:\n      chart: ./%s\n%b      sourceRef:\n        kind: GitRepository\n        name: team\n%b' "$1" "$2" "${3:-}" "${4:-}" > clusters/prod/release.yaml
-}
 need kustomize
 job() { printf 'apiVersion: batch/v1\nkind: Job\nmetadata:\n  name: migrate\n  annotations:\n    helm.sh/hook: pre-upgrade\nspec:\n%b  template:\n    spec:\n      restartPolicy: Never\n      containers:\n      - name: main\n        image: example.org/migrate:1.0.0\n' "$1"; }
 upstream; cd app; mkdir -p relay/templates; printf 'apiVersion: v2\nname: relay\nversion: 1.4.0\n' > relay/Chart.yaml; echo 'replicas: 1' > relay/values.yaml

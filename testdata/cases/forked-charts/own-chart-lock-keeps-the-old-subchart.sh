@@ -5,14 +5,9 @@
 # Flux takes the version in the lock, and silently deploys the old subchart. So the update renews the lock, or it stops.
 # CONTROL=1 commits no lock.
 . "$(dirname "$0")/../prelude.sh" || exit 2
+. "$CHECKOUT/testdata/cases/chart-users.sh"
 need helm
-# A chart repository on loopback, with the chart `cache` in two versions.
-mkdir -p served cache/templates; workload Deployment cache | sed 's|:1.0.0|:{{ .Chart.Version }}|' > cache/templates/deployment.yaml
-for v in 2.0.0 2.0.1; do printf 'apiVersion: v2\nname: cache\nversion: %s\n' $v > cache/Chart.yaml; helm package cache -d served > log 2>&1 || die "helm package"; done
-python3 -u -m http.server --bind 127.0.0.1 --directory served 0 > server.log 2>&1 & S="$S $!"
-for _ in $(seq 100); do grep -q port server.log && break; sleep 0.1; done
-CHARTS=http://127.0.0.1:$(sed -n 's/.* port \([0-9]*\).*/\1/p' server.log)
-{ helm repo index served --url "$CHARTS" && helm repo add acme "$CHARTS"; } > log 2>&1 || die "the chart repository"
+serve_cache
 chart() { printf 'apiVersion: v2\nname: relay\nversion: %s\ndependencies:\n- name: cache\n  version: %s\n  repository: %s\n' "$1" "$2" "$CHARTS" > relay/Chart.yaml; }
 upstream; rmdir app/deploy; cd app; mkdir -p relay/templates; chart 1.4.0 2.0.0; workload Deployment relay > relay/templates/deployment.yaml; echo 'replicas: 1' > relay/values.yaml
 release v1.4.0; chart 1.4.1 2.0.1; release v1.4.1

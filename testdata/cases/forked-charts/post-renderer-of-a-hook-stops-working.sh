@@ -4,16 +4,8 @@
 # of the migration Job, which upstream then drops. The upgrade fails.
 # CONTROL=1 makes the Job an ordinary resource, and expects the stop that it gets today.
 . "$(dirname "$0")/../prelude.sh" || exit 2
+. "$CHECKOUT/testdata/cases/chart-users.sh"
 need helm
-flux_source() {
-  mkdir -p clusters/prod; git remote add origin https://git.example.com/acme/team.git
-  printf 'apiVersion: source.toolkit.fluxcd.io/v1\nkind: GitRepository\nmetadata:\n  name: team\n  namespace: apps\nspec:\n  interval: 1m\n  url: https://git.example.com/acme/team.git\n  ref:\n    branch: main\n' > clusters/prod/source.yaml
-}
-# helm_release NAME FOLDER [LINES OF chart.spec] [LINES OF spec]
-helm_release() {
-  flux_source
-  printf 'apiVersion: helm.toolkit.fluxcd.io/v2\nkind: HelmRelease\nmetadata:\n  name: %s\n  namespace: apps\nspec:\n  interval: 10m\n  chart:\n    spec:\n      chart: ./%s\n%b      sourceRef:\n        kind: GitRepository\n        name: team\n%b' "$1" "$2" "${3:-}" "${4:-}" > clusters/prod/release.yaml
-}
 need kustomize
 job() {
   printf 'apiVersion: batch/v1\nkind: Job\nmetadata:\n  name: migrate\n'
