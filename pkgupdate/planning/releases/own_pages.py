@@ -9,6 +9,7 @@ this look-up, so it costs little and reaches nothing new:
     is on another server, or is a chart                 are not
 
 All requests run in threads, and a run waits for them at most `PATIENCE` seconds in total.
+What they need is imported here, because imports in two threads can deadlock.
 """
 
 from __future__ import annotations
@@ -18,16 +19,16 @@ import time
 from collections.abc import Callable, Collection, Hashable
 from concurrent.futures import Future, wait
 from contextlib import AbstractContextManager
-from functools import cache, partial
+from functools import partial
 from typing import TYPE_CHECKING, Any, Final
 
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.planning.releases.step_pages import may_skip_releases, pages_of_step
 from pkgupdate.releases.project import ProjectStep
+from pkgupdate.sources.release_pages import PagesUnavailable, ReleasePage, ReleasePages
 from pkgupdate.upstream.remote import parse_remote
 
 if TYPE_CHECKING:
-    from pkgupdate.sources.release_pages import ReleasePage, ReleasePages
     from pkgupdate.upstream.repository import Upstream
 
 PATIENCE: Final = 2.0
@@ -42,11 +43,12 @@ class OwnPages:
     def __init__(
         self, timeout: float | None, open_apart: Callable[[str], AbstractContextManager[Upstream]]
     ) -> None:
-        self._timeout, self._open_apart = timeout, open_apart
+        self._open_apart = open_apart
         self._tasks: dict[Hashable, Future[Any]] = {}
         self._lock = threading.Lock()
         self._requests = threading.Semaphore(_MAX_PARALLEL_REQUESTS)
-        self._reader = cache(self._make_reader)
+        # It is not that of the dates, so that no failure here changes which version is chosen.
+        self._reader = ReleasePages(timeout)
         self._seconds_left = PATIENCE
 
     def ask_for(self, project: ProjectStep) -> None:
@@ -61,8 +63,6 @@ class OwnPages:
 
     def tags_of(self, project: ProjectStep) -> Collection[str]:
         """Return at least the tags of a step. Raises PagesUnavailable."""
-        from pkgupdate.sources.release_pages import PagesUnavailable
-
         if not may_skip_releases(project.old, project.new):
             return (project.new,)
         try:
@@ -93,7 +93,7 @@ class OwnPages:
             if not self._is_direct(repo).result():
                 return None
             with self._requests:
-                return self._reader().read(repo, tag)
+                return self._reader.read(repo, tag)
 
         return self._start(repo, ("page", tag), download)
 
@@ -113,12 +113,6 @@ class OwnPages:
         with self._open_apart(repo) as upstream, upstream.git.unattended(_GIT_SECONDS):
             return upstream.refs().tags
 
-    def _make_reader(self) -> ReleasePages:
-        """It is not that of the dates, so that no failure here changes which version is chosen."""
-        from pkgupdate.sources.release_pages import ReleasePages
-
-        return ReleasePages(self._timeout)
-
     def _start[T](self, repo: str, name: Hashable, work: Callable[[], T]) -> Future[T]:
         """Run work once. An executor's threads would keep the program from ending."""
         key = parse_remote(repo).key, name
@@ -137,8 +131,6 @@ class OwnPages:
         return task
 
     def _await[T](self, task: Future[T]) -> T:
-        from pkgupdate.sources.release_pages import PagesUnavailable
-
         began = time.monotonic()
         is_done = bool(wait([task], max(self._seconds_left, 0)).done)
         self._seconds_left -= time.monotonic() - began

@@ -9,6 +9,7 @@ import threading
 import pytest
 
 from pkgupdate.planning.releases import own_pages
+from pkgupdate.util import preload
 from tests.support.command_fixtures import fork, isolated_home, run  # noqa: F401
 from tests.support.forks import config_map
 from tests.support.public_hosts import public_hosts
@@ -119,3 +120,11 @@ def test_a_release_asset_has_the_pages_of_its_repository(hosts, fork):  # noqa: 
     fork.ok("get", f"{assets}/v1.0.0/a.yaml", "q")
     fork.edit({})
     assert "Verdict: review (release-notes)" in fork.ok("update", "q@v1.0.1", "--dry-run")
+
+
+def test_a_thread_beside_the_update_preloads_no_module(monkeypatch):
+    monkeypatch.setattr(preload, "_wanted", ["json"])
+    thread = threading.Thread(target=preload.import_until, args=[lambda: False], daemon=True)
+    thread.start()
+    thread.join()
+    assert preload._wanted == ["json"]
