@@ -24,7 +24,6 @@ from pkgupdate.builds.held_images.chart_images import (
     comes_from,
     has_value,
     is_own_image,
-    own_images,
     raised_defaults,
     read_chart,
     stamps_version,
@@ -85,11 +84,6 @@ class _Chart:
         readers = self._package.before, self._package.after
         return [read_chart(read, self._folder) for read in readers]
 
-    @cached_property
-    def _own_images(self) -> list[ChartImage]:
-        """Their numbers say nothing about upstream's releases."""
-        return own_images(self._original, self._local[1])
-
     def held_images(self, builds: BuildReport | None) -> Iterator[HeldImage]:
         uses = [*builds.chart_uses(self._folder)] if builds else []
         for use in uses or [ChartUse(default_user(self._folder))]:
@@ -116,13 +110,9 @@ class _Chart:
                 finding = self._pinned_value(use, pin, held[0].image, wanted)
                 yield finding._replace(containers=tuple(container.place for container in held))
         for container, found in rendered.held.items():
-            is_own = found.missed.is_presumed and self._is_own(container.image)
-            if not (is_own or container in explained):
+            if container not in explained:
                 yield self._pinned_template(use, container, found.missed.images)
         yield from self._pinned_by_post_renderers(use, use.render)
-
-    def _is_own(self, image: ImageRef) -> bool:
-        return any(comes_from(image, own.image) for own in self._own_images)
 
     def _held_by_unread_values(self, files: TeamFiles, read: Set[str]) -> Iterator[HeldImage]:
         wanted = [*self._raises, *filter(self._lacks_tag, self._defaults[1])]
@@ -175,9 +165,8 @@ class _Chart:
             is_own = is_own_image(pin, raised, self._upstream)
             return None if is_own or has_arrived(before.image, raised) else raised
         numbers = self._numbers
-        if numbers and self._lacks_tag(keys) and numbers.is_old(tag_of(pin.image)):
-            images = numbers.images_for(pin.image, self._defaults[1][keys].image)
-            return None if self._is_own(pin.image) else Raise(*images)
+        if numbers and self._lacks_tag(keys) and numbers.is_old(tag_of(before.image)):
+            return Raise(*numbers.images_for(before.image, self._defaults[1][keys].image))
         return None
 
     def _pinned_value(

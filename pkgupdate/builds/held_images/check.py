@@ -24,7 +24,7 @@ from pkgupdate.builds.held_images.package import (
     tree_reader,
 )
 from pkgupdate.builds.held_images.release_numbers import ReleaseNumbers
-from pkgupdate.builds.held_images.scan import ImageScan, image_mentions
+from pkgupdate.builds.held_images.scan import ImageScan, image_mentions, sets_versions
 from pkgupdate.builds.usage import outermost_charts
 from pkgupdate.document.encoding import file_text
 from pkgupdate.errors import PkgUpdateError
@@ -166,8 +166,10 @@ def _mentions_old_release(
     assert merged.numbers
     original, local = merged.sides.original.entries, merged.sides.local.entries
     read = tree_reader(update.after)
-    own = (name for name in filter(may_have_images, local) if local[name] != original.get(name))
+    own = [name for name in filter(may_have_images, local) if local[name] != original.get(name)]
     files = [read(path_in(merged.directory, name)) for name in own]
+    if outermost_charts(local):  # a stamped number has just followed, but not a digest beside it
+        files += (tree_reader(merged.sides.local)(name) for name in own if sets_versions(name))
     if builds and builds.comparisons:
         for inputs in (target.after for target in builds.comparisons.targets):
             files += (inputs.files[path] for path in inputs.non_resource_files)

@@ -24,12 +24,15 @@ from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
 from pkgupdate.builds.charts.paths import is_template_or_crd
 from pkgupdate.builds.charts.rendered_chart import is_supporting_file
+from pkgupdate.builds.charts.user_search import find_chart_users
 from pkgupdate.builds.charts.value_layers import value_at_keys, with_value
+from pkgupdate.builds.deployers.deployer import nearest_to
 from pkgupdate.builds.search.located_data import Located
 from pkgupdate.package.model.sources import ancestors, path_in
-from pkgupdate.references.files import relative_path
+from pkgupdate.references.fields import field_values
+from pkgupdate.references.files import join_path, relative_path
 from pkgupdate.references.items import nested_maps
-from pkgupdate.util.file_names import VALUES_FILE, YAML_SUFFIXES
+from pkgupdate.util.file_names import CHART_FILE, VALUES_FILE, YAML_SUFFIXES
 from pkgupdate.util.lines import plain_lines
 from pkgupdate.util.package_site import split_own_file
 from pkgupdate.util.regex import regex
@@ -87,11 +90,10 @@ class UnreadValues:
             text = self._files.text(path)
             if not any(all(key in text for key in keys) for keys in wanted):
                 continue
-            for values in self._maps_for_chart(path, text):
-                for keys in wanted:
-                    if isinstance(scalar := value_at_keys(values, keys), Located):
-                        for branch in (scalar, *_other_branches(scalar, keys[-1], text)):
-                            yield UnreadValue(keys, branch, with_value(values, keys, branch))
+            maps = self._maps_for_chart(path, text)
+            found = [value for values in maps for value in _scalars_at(wanted, values, text)]
+            if found and not self._is_for_namesake(path):
+                yield from found
 
     def _is_searched(self, path: str) -> bool:
         if path in self._read or not may_have_values(path):
@@ -106,19 +108,49 @@ class UnreadValues:
 
     def _maps_for_chart(self, path: str, text: str) -> Iterator[dict[str, Any]]:
         is_named = self._names_chart(path)
-        if not (is_named or any(key in text for key in self._keys)):
+        words = (*self._keys, posixpath.basename(self._chart))
+        if not (is_named or any(word in text for word in words)):
             return
         for document in self._files.documents(path):
             if is_named and isinstance(document, dict):
                 yield document
             for fields in nested_maps(document):
                 given: list[Any] = [fields.get(key) for key in self._keys]
+                if self._is_release_of_chart(path, fields.get("chart")):
+                    given += field_values(fields, "values.*")
                 yield from (values for values in given if isinstance(values, dict))
+
+    def _is_release_of_chart(self, path: str, chart: object) -> bool:
+        """A Helmfile has the path of a chart, and may have its values inline."""
+        return isinstance(chart, str) and join_path(posixpath.dirname(path), chart) == self._chart
+
+    def _is_for_namesake(self, path: str) -> bool:
+        """Each stage may have a fork of its own."""
+        if self._chart not in nearest_to(path, [self._chart, *self._namesakes], _chart_file):
+            return True
+        return path in self._read_by_namesakes
+
+    @cached_property
+    def _namesakes(self) -> list[str]:
+        charts, name = self._charts, self._name.encode(errors="replace")
+        others = (folder for folder in charts.folders if folder != self._chart)
+        similar = (folder for folder in others if name in charts.content(_chart_file(folder)))
+        return [folder for folder in similar if charts.name_of(folder) == self._name]
+
+    @cached_property
+    def _read_by_namesakes(self) -> set[str]:
+        read: set[str] = set()
+        for namesake in self._namesakes:
+            for user in find_chart_users(self._files, namesake, may_build=False).known:
+                read |= user.inputs
+        return read
 
     def _names_chart(self, path: str) -> bool:
         """A parent's own values, and `relay-exporter/values.yaml`, may be for a different chart."""
-        is_of_parent = posixpath.dirname(path) in self._parents
-        if is_of_parent or not _has_word(path, self._name):
+        folder, name = posixpath.split(path)
+        if folder == self._chart and name.startswith("values"):
+            return True
+        if folder in self._parents or not _has_word(path, self._name):
             return False
         return not any(_has_word(path, name) for name in self._longer_names)
 
@@ -127,6 +159,15 @@ class UnreadValues:
         others = (folder for folder in self._chart_folders - self._parents if folder != self._chart)
         names = map(posixpath.basename, others)
         return [name for name in names if name != self._name and _has_word(name, self._name)]
+
+
+def _scalars_at(
+    wanted: Collection[Keys], values: dict[str, Any], text: str
+) -> Iterator[UnreadValue]:
+    for keys in wanted:
+        if isinstance(scalar := value_at_keys(values, keys), Located):
+            for branch in (scalar, *_other_branches(scalar, keys[-1], text)):
+                yield UnreadValue(keys, branch, with_value(values, keys, branch))
 
 
 def _may_be_deployed_values(name: str) -> bool:
@@ -144,6 +185,10 @@ def _other_branches(value: Located, key: str, text: str) -> Iterator[Located]:
             yield Located.at(written, value.file, number)
         elif not line.lstrip().startswith(("{{", "{%")):
             return
+
+
+def _chart_file(folder: str) -> str:
+    return path_in(folder, CHART_FILE)
 
 
 def _has_word(path: str, word: str) -> bool:

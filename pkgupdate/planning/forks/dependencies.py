@@ -3,6 +3,7 @@
 after the update, Git has                                       what would happen
 cache-1.0.0.tgz, but `Chart.yaml` wants cache 1.0.1             Helm deploys the old version
 the archive of a dependency that is no longer listed            Helm still deploys it
+cache-1.0.1.tgz beside the unpacked cache 1.0.0                 Helm deploys either
 a `Chart.lock` with cache 1.0.0                                 Flux deploys that; Argo CD fails
 a `Chart.lock` that was made for one side's dependencies        Argo CD fails
 """
@@ -15,6 +16,7 @@ from typing import TYPE_CHECKING, Final
 
 from pkgupdate.builds.search.chart_parents import SUBCHARTS, dependencies_in
 from pkgupdate.errors import UpstreamError
+from pkgupdate.merge.versions import compare_versions
 from pkgupdate.package.checks.helm_values import DEPENDENCY_FILES
 from pkgupdate.package.model.sources import path_in
 from pkgupdate.package.tree import Tree
@@ -31,8 +33,9 @@ if TYPE_CHECKING:
 
 _ARCHIVE: Final = regex(r"(?P<name>.+?)-(?P<version>v?\d+\.\d.*)\.tgz")
 _HAS_PRERELEASE: Final = regex(r"\d-\w")
+_COMPETES: Final = "lets Helm deploy"
 _WITHOUT_DOWNLOAD: Final = (
-    "replace it by hand, since Helm would download a chart beside an unpacked one in `charts/`"
+    "replace it by hand, since Helm would put an archive beside an unpacked chart in `charts/`"
 )
 
 
@@ -85,7 +88,9 @@ def subchart_notes(
     for path, problem in problems.items():
         if site.path(path) in checked:
             remedy = "change one of the two versions"
-            if posixpath.basename(path) != CHART_FILE:
+            if _COMPETES in problem:
+                remedy = "delete the earlier one"
+            elif posixpath.basename(path) != CHART_FILE:
                 chart = posixpath.dirname(site.path(listing))
                 remedy = charts.refresh_advice(chart) or _WITHOUT_DOWNLOAD
             yield NamedNote(Note.DEPENDENCY_IS_STALE, printable(f"{path} {problem}; {remedy}"))
@@ -126,6 +131,11 @@ def _misfits(tree: Tree, folder: str, wanted: list[Entry], earlier: list[Entry])
         for constraint in constraints:
             if not any(satisfies(other, constraint) for other in versions):
                 misfits[path] = f"asks for {name} {constraint} instead of {version}"
+        # Helm takes either of two, as after `helm pull --untar` and an update that adds an archive.
+        if path not in misfits and 0 < len(constraints) < len(versions):
+            others = (other for other in versions if other != version)
+            if any(compare_versions(other, version, ("version",)) > 0 for other in others):
+                misfits[path] = f"{_COMPETES} {name} {version} instead of a later one beside it"
     return misfits
 
 

@@ -7,7 +7,7 @@ from collections.abc import Iterable
 from typing import TYPE_CHECKING
 
 from pkgupdate.advice import shell_line
-from pkgupdate.builds.search.chart_parents import LOCAL_REPOSITORY, SUBCHARTS, RepositoryCharts
+from pkgupdate.builds.search.chart_parents import SUBCHARTS, RepositoryCharts
 from pkgupdate.builds.usage import reader_with_tree
 from pkgupdate.package.model.sources import is_below, path_in
 from pkgupdate.planning.findings.repository_files import repository_files
@@ -37,7 +37,7 @@ class FinalCharts(RepositoryCharts):
 
     def refresh_advice(self, *charts: str) -> str:
         """Advise `helm dependency update` for some charts in turn; empty if that would harm one."""
-        if any(map(self._would_download_beside_folder, charts)):
+        if any(map(self._would_pack_beside_folder, charts)):
             return ""
         places = (self.path_for_command(chart) for chart in charts)
         commands = (shell_line("helm", "dependency", "update", place) for place in places)
@@ -47,13 +47,9 @@ class FinalCharts(RepositoryCharts):
         """Return a path as the user would type it."""
         return self.package.path_for_command(path) or "."
 
-    def _would_download_beside_folder(self, chart: str) -> bool:
-        """Helm may then deploy the download, which lacks the edits of the folder."""
+    def _would_pack_beside_folder(self, chart: str) -> bool:
+        """Helm may then deploy that archive, which lacks the edits and updates of the folder."""
         subcharts = path_in(chart, SUBCHARTS)
         unpacked = {self.name_of(f) for f in self.folders if posixpath.dirname(f) == subcharts}
-        for _, entry in self.dependencies_of(chart):
-            source = str(entry.get("repository", ""))
-            is_remote = bool(source) and not source.startswith(LOCAL_REPOSITORY)
-            if is_remote and entry.get("name") in unpacked:
-                return True
-        return False
+        entries = (entry for _, entry in self.dependencies_of(chart))
+        return any("repository" in entry and entry.get("name") in unpacked for entry in entries)

@@ -209,3 +209,17 @@ def test_an_update_is_clean_just_if_the_new_image_runs(fork, monkeypatch, seed):
     assert tag in (OLD, NEW, "latest")
     reasons = {reason["name"] for reason in report["verdict"]["reasons"]}
     assert reasons == ({"held-image"} if layers.has_pin else set()), report["verdict"]
+
+
+@pytest.mark.parametrize(
+    ("fields", "number"),
+    [(f"repository: {IMAGE}, digest: 'sha256:{'a' * 64}'", NEW), ("repository: acme/shield", OLD)],
+    ids=["a digest", "another name"],
+)
+def test_what_keeps_the_image_of_a_stamped_chart_is_held(fork, fields, number):
+    for release in (OLD, NEW):
+        fork.release(chart_release(release, True), f"v{release}")
+    stamped = chart_release(OLD, False)["Chart.yaml"]
+    fork.get(f"v{OLD}", {"Chart.yaml": stamped, "values.yaml": f"image: {{{fields}, tag: ''}}\n"})
+    assert "review (held-image)" in fork.ok("update", f"p@v{NEW}")
+    assert f"appVersion: {number}" in fork.read("Chart.yaml")

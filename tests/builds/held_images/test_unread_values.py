@@ -3,10 +3,15 @@
 import pytest
 
 from pkgupdate.builds.held_images.unread_values import UnreadValues, literal_tag
-from tests.support.team_files import PACKAGE, reader_of_files, team_files
+from tests.support.team_files import PACKAGE, helm_application, reader_of_files, team_files
 
 TAG, BELOW_NAME = "image:\n  tag: 1.4.0\n", "apps:\n  web:\n    image: {tag: 1.4.0}\n"
 BRANCHES = "image:\n{{- if .a }}\n  tag: {{ .a }}\n{{- else }}\n  tag: 1.4.0\n{{- end }}\n"
+HELMFILE = "releases: [{chart: ../vendor/web, values: [a.yaml, {image: {tag: 1.4.0}}]}]"
+NAMESAKE = {
+    "prod/web/Chart.yaml": "name: web",
+    "app.yaml": helm_application("{valueFiles: [/web.yaml]}", "prod/web"),
+}
 PARENT = {"shop/Chart.yaml": "dependencies: [{alias: ui, repository: 'file://../vendor/web'}]\n"}
 
 
@@ -25,6 +30,11 @@ def found_lines(local, read=(), upstream=None):
         ({f"{PACKAGE}/values-prod.yaml": TAG}, [f"{PACKAGE}/values-prod.yaml:2"]),
         (PARENT | {"shop/env/a.yaml": "ui: {image: {tag: 1.4.0}}"}, ["shop/env/a.yaml:1"]),
         ({"web.gotmpl": BRANCHES}, ["web.gotmpl:3", "web.gotmpl:5"]),
+        ({"env/helmfile.yaml": HELMFILE}, ["env/helmfile.yaml:1"]),
+        ({"helmfile.yaml": HELMFILE}, []),
+        ({"prod/web/Chart.yaml": "name: web", "prod/values/web.yaml": TAG}, []),
+        ({"prod/web/Chart.yaml": "name: web", "web.yaml": TAG}, ["web.yaml:2"]),
+        (NAMESAKE | {"web.yaml": TAG}, []),
         ({"env/prod.yaml": TAG}, []),
         ({f"{PACKAGE}/.fixtures/ci.yaml": TAG}, []),
         ({"webhook/values.yaml": TAG}, []),
@@ -64,3 +74,10 @@ def test_an_example_that_the_update_adds_and_a_leftover_for_ci_are_skipped():
         upstream=reader_of_files({f"{PACKAGE}/values-ha.yaml": TAG})
     )
     assert list(UnreadValues(files, PACKAGE, set()).at([("image", "tag")])) == []
+
+
+def test_a_values_file_in_the_charts_folder_needs_no_name():
+    files = team_files(
+        {"helm/values-prod.yaml": TAG}, {"Chart.yaml": "name: web\n"}, package="helm"
+    )
+    assert len(list(UnreadValues(files, "helm", set()).at([("image", "tag")]))) == 1

@@ -166,3 +166,10 @@ def test_no_download_is_advised_beside_an_unpacked_subchart():
     listing = "dependencies: [{name: db, version: 1.x, repository: 'oci://acme'}]\n"
     [note] = notes_after(listing, {"charts/db/Chart.yaml": DB, "Chart.lock": ""})
     assert "dependency update" not in note
+
+
+@pytest.mark.parametrize("wanted", ["1.0.1", "1.x"])
+def test_an_old_unpacked_subchart_competes_with_a_new_archive(wanted):
+    files = {"charts/db/Chart.yaml": DB, "charts/db-1.0.1.tgz": ""}
+    [note] = notes_after(wants(wanted), files)
+    assert note.startswith("charts/db/Chart.yaml") and note.endswith("delete the earlier one")

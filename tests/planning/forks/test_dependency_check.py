@@ -83,10 +83,11 @@ def test_an_archive_ages_without_a_new_version(changed, count):
     assert len(notes(files, "1.0.0", [changed])) == count
 
 
-def test_the_lock_of_an_unpacked_fork_with_a_remote_repository_is_edited_by_hand():
-    old, new = (dependencies_in(wants(v, "db", "oci://acme").encode()) for v in ("1.0.0", "1.0.1"))
+@pytest.mark.parametrize("source", ["oci://acme", "file://charts/db"])
+def test_the_lock_of_an_unpacked_fork_with_a_repository_is_edited_by_hand(source):
+    old, new = (dependencies_in(wants(v, "db", source).encode()) for v in ("1.0.0", "1.0.1"))
     lock = json.dumps({"dependencies": old, "digest": lock_digest(old, old)})
-    found = notes({"shop/Chart.yaml": wants("1.0.0", "db", "oci://acme"), "shop/Chart.lock": lock})
+    found = notes({"shop/Chart.yaml": wants("1.0.0", "db", source), "shop/Chart.lock": lock})
     assert "dependency update" not in " ".join(found)
     assert found[1].endswith(f"the lock's `digest` to {lock_digest(new, new)}")
 
