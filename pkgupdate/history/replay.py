@@ -160,6 +160,9 @@ class _Replayer:
                 if change.path not in encrypted:
                     base.set_file(change.path, change.before)
                 encrypted[change.path] = change.after
+        for change in filter(_is_encrypted, changes_between(current, restored.tree(""))):
+            if change.path not in encrypted:  # renamed or encrypted since, so it has no base
+                base.set_file(change.path, None)
         for path, state in encrypted.items():
             restored.set_file(path, state)
         # Report the net effect, in which nothing else collides.

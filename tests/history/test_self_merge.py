@@ -97,3 +97,35 @@ def test_an_encrypted_file_is_restored_if_nothing_else_is_lost(encrypted):
     encrypted.edit({})
     assert "collided" not in encrypted.ok("replay", "HEAD~3..HEAD~1", "--onto", "p")
     assert encrypted.read("cm.yaml").endswith("user: ours\n  word: rotated\n")
+
+
+def sops_secret(user, password):
+    fields = {"user": user, "password": password, "mac": user + password}
+    user, password, mac = (
+        f"{key}: ENC[AES256_GCM,data:{value},iv:AA==,tag:AA==,type:str]\n"
+        for key, value in fields.items()
+    )
+    start = "apiVersion: v1\nkind: Secret\nmetadata:\n  name: db\nstringData:\n"
+    return f"{start}  {user}  {password}sops:\n  {mac}  version: 3.13.0\n"
+
+
+def plain_secret(user, password):
+    start = "apiVersion: v1\nkind: Secret\nmetadata:\n  name: db\nstringData:\n"
+    return f"{start}  user: {user}\n  password: {password}\n"
+
+
+@pytest.mark.parametrize(
+    ("earlier_secret", "path_now"),
+    [(sops_secret, "moved.yaml"), (plain_secret, "db.yaml"), (plain_secret, "moved.yaml")],
+    ids=["renamed", "encrypted", "encrypted and renamed"],
+)
+def test_a_file_that_was_renamed_or_encrypted_since_collides(fork, earlier_secret, path_now):
+    fork.release({"cm.yaml": config_map(a=1)}, "v1")
+    fork.get("v1")
+    fork.edit({"db.yaml": earlier_secret("shop", "initial")})
+    fork.edit({"db.yaml": earlier_secret("ours", "initial")})
+    (fork.local / "p/db.yaml").unlink()
+    fork.edit({path_now: sops_secret("ours", "rotated")})
+    report = fork.ok("replay", "HEAD~1", "--onto", "p")
+    assert git(fork.local, "status", "--short") == ""
+    assert "1 collided" in report
