@@ -42,6 +42,11 @@ def test_the_merge_waits_until_the_value_is_restored(branches, into, incoming):
     assert "limit: low" in branches.read("cm.yaml") and "ref: v2" in branches.read("Kptfile")
 
 
+@pytest.mark.parametrize(("rebased", "onto"), [("main", "update"), ("update", "main")])
+def test_a_rebase_reports_the_value_in_either_direction(branches, rebased, onto):
+    assert "p/cm.yaml: protected-changed" in try_git("rebase", onto, rebased).stderr
+
+
 def test_an_answer_to_the_drivers_conflict_stands(branches):
     branches.edit({"cm.yaml": branches.read("cm.yaml").replace("small", "large")})
     assert try_git("merge", "update").returncode

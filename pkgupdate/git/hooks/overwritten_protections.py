@@ -33,8 +33,6 @@ def overwritten_protections(root: Path, state: MergeState, package: str) -> list
         return []
     behind, updated = branches
     is_incoming = updated is packages.upstream
-    if operation is Operation.REBASE and not is_incoming:  # no picked commit moves the lock
-        return []
     obeyed = protections_in(sides.upstream if is_incoming else sides.local, package)
     lacked = protections_in(state.index, package) - obeyed
     if not lacked:
