@@ -120,6 +120,19 @@ def test_recover_finishes_what_a_locked_index_kept_from_being_restored(team):
     assert "nothing to recover" in team.pkgupdate("recover", "p").stdout
 
 
+def test_a_late_recover_does_not_reverse_a_commit_since(team):
+    install_hook(team, "touch .git/index.lock; exit 1")
+    assert "rollback-failed" in team.pkgupdate("update", "p", "--commit").stderr
+    (team.path / ".git/index.lock").unlink()
+    install_hook(team, "")
+    assert team.pkgupdate("undo", "p").returncode == 0
+    team.commit("mine", {"p/cm.yaml": config_map(size="m")})
+
+    assert team.pkgupdate("recover", "p").returncode == 0
+
+    assert team.git("status", "--porcelain") == ""
+
+
 def test_a_commit_with_a_part_of_the_update_is_not_reversed(team):
     error = refused_update(team, "unset GIT_INDEX_FILE; git commit -qn -m part p/cm.yaml")
     assert "commit the rest" in error

@@ -97,13 +97,16 @@ class Attempt:
 
     def has_reached_head(self) -> bool:
         """Return whether a commit since the start, ours or not, has any of the files."""
+        committed = self._committed_meanwhile()
+        written = (self._name_of(path) for root in self._roots for path in _written_files(root))
+        return bool(committed) and not committed.isdisjoint(written)
+
+    def _committed_meanwhile(self) -> set[str]:
         head = resolve_ref(self._git, "HEAD")
         if not head or head == self._start.head:
-            return False
+            return set()
         listing = ("diff-tree", self._start.head) if self._start.head else ("ls-tree",)
-        changed = self._git.run_checked(*listing, "-r", "-z", "--name-only", head).output_names
-        written = {self._name_of(path) for root in self._roots for path in _written_files(root)}
-        return not written.isdisjoint(changed)
+        return set(self._git.run_checked(*listing, "-r", "-z", "--name-only", head).output_names)
 
     def files_not_in_head(self) -> list[str]:
         """Return the files of the commit that are only staged."""
@@ -118,8 +121,11 @@ class Attempt:
         lines: list[str] = []
         with self._leaving_failure_to_recover(lines):
             regenerated, left = self._changed_meanwhile()
+            # The earlier index entry of a file that was committed since would reverse that commit.
+            committed = self._committed_meanwhile()
+            regenerated = [name for name in regenerated if name not in committed]
             lines += self._keep_copies(regenerated)
-            tracked = self._restore_index_entries({*self._own, *regenerated})
+            tracked = self._restore_index_entries({*self._own, *regenerated} - committed)
             self._restore_files(regenerated, tracked)
             # The journal's record goes last, since `recover` needs it for the steps above.
             for root in reversed(self._roots):
