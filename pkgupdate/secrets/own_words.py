@@ -30,7 +30,8 @@ _NUMBER: Final = r"\d{1,5}(?:\.\d{1,3})?"
 _VERSION: Final = r"v?\d{1,4}(?:\.\d{1,4}){1,2}(?:[-+][a-z]{1,12}(?:[.-]?\d{1,4}){0,2}|-\d{1,4})?"
 _REGISTRY: Final = r"(?:localhost|[a-z\d-]+(?:\.[a-z\d-]+)+)(?::\d+)?"
 _HARMLESS_SHAPE: Final = regex(
-    rf"-?{_NUMBER}(?:[kKMGTPE]i?[Bb]?|[mun%]|[mun]?s|[hd])?|(?:\d{{1,4}}[hms]){{2,3}}"  # a quantity
+    rf"[-+]?{_NUMBER}(?:[kKMGTPE]i?[Bb]?|[mun%]|[mun]?s|[hd])?"  # a quantity
+    r"|(?:\d{1,4}[hms]){2,3}"
     rf"|[<>~^]?{_VERSION}\.?"
     rf"|{_REGISTRY}(?:/[a-z\d._-]+)+:\w[\w.-]*"  # an image; `user:password` is none
     rf"|[a-z\d._/-]*:(?:{_VERSION}|latest)"

@@ -381,7 +381,7 @@ def test_warning_names_both_items_in_the_merge_driver(tmp_path, monkeypatch, cap
     assert driver.main(["base", "ours", "theirs", "app.yaml"]) == driver.CLEAN
     output = capsys.readouterr().err
     assert "possible-duplicate" in output
-    assert '`sources[+2]` has `targetRevision` "v2" (local: "v1")' in output
+    assert '`sources[+2]` has `targetRevision` `"v2"` (local: `"v1"`)' in output
 
 
 SETTINGS = {

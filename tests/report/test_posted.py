@@ -111,6 +111,18 @@ def test_a_warning_hides_the_edit_that_it_quotes(fork):
     assert "warn" in text and "Rk4vNp82XqLs" not in text
 
 
+@pytest.mark.parametrize("password", ["Rk4vNp82XqLs", "83749261"])
+def test_a_near_duplicate_hides_what_differs(fork, password):
+    start = "apiVersion: example.org/v1\nkind: Sync\nmetadata: {name: files}\n"
+    start += "targets:\n- {host: a.example.org, port: 1, mode: x, auth: none}\n"
+    added = start + "- {host: b.example.org, port: 2, mode: z, auth: WORD}\n"
+    fork.release({"sync.yaml": start}, "v1.0.0")
+    fork.release({"sync.yaml": added.replace("WORD", "none")}, "v1.0.1")
+    fork.get("v1.0.0", {"sync.yaml": added.replace("WORD", password)})
+    text = fork.ok("update", "p@v1.0.1", "--format=markdown")
+    assert "upstream's `targets[+1]` has `auth`" in text and password not in text
+
+
 def test_a_comparison_with_the_cluster_shows_only_harmless_words(fork):
     for name, word in (("desired.yaml", "Rk4vNp82XqLs"), ("live.yaml", "Blue-Kettle")):
         (fork.local / name).write_text(f"{WORKLOAD}        args: [-k, {word}]\n")

@@ -169,7 +169,8 @@ def _describe_difference(local: Value, upstream: Value, node: Node) -> str:
             return "…"
         if isinstance(value, Missing):
             return "unset"
-        return f'"{value}"' if isinstance(value, str) else key_text(value)
+        # Posted reports look for the team's words only between backticks.
+        return f'`"{value}"`' if isinstance(value, str) else f"`{key_text(value)}`"
 
     ours, theirs = (hide_secrets(item, (*node.path, 0)) for item in (local, upstream))
     if not isinstance(local, dict) or not isinstance(upstream, dict):
