@@ -244,6 +244,7 @@ def _plan_with(
     late_edits = LateEdits(plan, planner, settings, check)
     with shared_runs() as runs:
         plan = late_edits.checked_plan(offers_pins=request.offers_pins)
+    log.quoted_words |= runs.quoted_words
     plan.notes += failed_program_notes(runs.failures, plan.found.builds)
     show_step("preparing the report of", f"{len(plan.changes):,} changed files")
     return plan

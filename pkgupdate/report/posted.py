@@ -7,6 +7,7 @@ They have readers who cannot read the repository.
     a local value or a result               upstream's side of the report has it
     an original or upstream value           `given_words.py` did not find it to be the team's
     a file, a render or a message's quote   it is hidden in neither of those
+    the error of kustomize or Helm          `given_words.py` did not find it to be the team's
 
 Each value is masked in its place: a search of the finished text would also hit our own sentences.
 `secrets/own_words.py` says what is harmless.
@@ -47,11 +48,14 @@ from pkgupdate.util.regex import regex
 
 if TYPE_CHECKING:
     from pkgupdate.builds.charts.rendered_chart import RenderedChart
+    from pkgupdate.builds.outcome import Build
     from pkgupdate.merge.warnings import MergeWarning
     from pkgupdate.verdict.decide import Reason
     from pkgupdate.verdict.notes import NamedNote
 
 _QUOTE: Final = regex(r"`[^`\n]+`")
+_BEFORE_ERROR: Final = regex(r"\b(?:fails?|failed|no longer (?:renders|build))\b[^:(]*[:(]")
+"""How our messages introduce the error of a program, which quotes its input in any form."""
 _COMMANDS: Final = ("`pkgupdate ", "`git ", "`kubectl ", "`helm ")
 
 
@@ -77,6 +81,7 @@ def posted_report(report: Report) -> Report:
         private_edits=report.private_edits + private_edits,
         changes=tuple(map(words.change, report.changes)),
         renders=tuple(map(words.render, report.renders)),
+        builds=tuple(map(words.build, report.builds)),
         notes=tuple(map(words.note, report.notes)),
         warnings=tuple(map(words.finding, report.warnings)),
         review_reasons=tuple(map(words.finding, report.review_reasons)),
@@ -166,9 +171,15 @@ class _OwnWords:
             resources.append(resource._replace(before=before, after=after))
         return render._replace(resources=tuple(resources))
 
+    def build(self, build: Build) -> Build:
+        """Mask the error of a build."""
+        if build.status not in ("failed", "broken"):
+            return build
+        return build._replace(message=hide_words(build.message, self._is_given))
+
     def note(self, note: NamedNote) -> NamedNote:
         """Mask a note, which may be about any file."""
-        return note.with_text(_masked_quotes(note, self._hidden_in(*self._hidden_by_file)))
+        return note.with_text(self._message(note, self._hidden_in(*self._hidden_by_file)))
 
     def finding(self, finding: MergeWarning) -> MergeWarning:
         """Mask a warning. One about a private file loses its field."""
@@ -180,10 +191,15 @@ class _OwnWords:
         """Mask a reason of the verdict."""
         return reason._replace(**self._texts(reason, ("message", "brief")))
 
+    def _message(self, message: str, is_own: IsOwn) -> str:
+        if lead := _BEFORE_ERROR.search(message):
+            message = message[: lead.end()] + hide_words(message[lead.end() :], self._is_given)
+        return _masked_quotes(message, is_own)
+
     def _texts(self, record: MergeWarning | Reason, names: Iterable[str]) -> dict[str, Any]:
         files = [record.file] if record.file else self._hidden_by_file
         is_own = self._hidden_in(*files)
-        texts = {name: _masked_quotes(getattr(record, name), is_own) for name in names}
+        texts = {name: self._message(getattr(record, name), is_own) for name in names}
         if record.file not in self._private_files or not self._private_keys:
             return texts
         keys = "|".join(map(re.escape, sorted(self._private_keys, key=len, reverse=True)))

@@ -43,7 +43,7 @@ _HARMLESS_SHAPE: Final = regex(
 _HARMLESS_FIELD: Final = regex(
     r"(?i)(?!.*(?:user|login))"
     r"(?:.*(?:name|namespace|image|repository|registry|tag|version|kind|type|policy|mountPath)"
-    r"|verbs|apiGroups|resources|operator|effect|protocol|scheme)"
+    r"|verbs|apiGroups|resources|op|operator|effect|protocol|scheme)"
 )
 _NAME: Final = regex(r"[\w./:+-]+(?:@sha256:\w+)?")
 _KEY: Final = regex(r"[A-Za-z_./-]+\d?[A-Za-z_./-]*:?")
@@ -106,6 +106,16 @@ def possible_passwords(value: Any) -> set[str]:
     return words
 
 
+def quoted_in(message: str, values: Any) -> set[str]:
+    """Return the possible passwords of a program's input that its error repeats.
+
+    >>> quoted_in("'Blue-Kettle' is too short", {"login": "Blue-Kettle", "mode": "mirror"})
+    {'Blue-Kettle'}
+    """
+    message = message.lower()
+    return {word for word in possible_passwords(values) if word.lower() in message}
+
+
 def words_of(value: Any) -> Iterator[str]:
     """Yield every word of a value, also those of its keys."""
     if isinstance(value, dict):
@@ -131,6 +141,11 @@ def split_documents(text: str) -> list[str]:
     """Cut a text before each separator of YAML documents, losing nothing."""
     first, *others = text.split("\n---")
     return [first, *(f"\n---{other}" for other in others)]
+
+
+def without_crds(text: str) -> str:
+    """Return the other documents of a text; see `is_schema`."""
+    return "\n".join(part for part in split_documents(text) if not is_schema(part))
 
 
 def is_schema(document: str) -> bool:

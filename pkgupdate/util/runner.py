@@ -124,10 +124,14 @@ def _kill_group(group: int) -> None:
 
 
 class Runs:
-    """What went wrong with the programs of one update, whichever check started them."""
+    """What went wrong with the programs of one update, whichever check started them.
+
+    quoted_words: the possible passwords of their input that their errors repeat.
+    """
 
     def __init__(self) -> None:
         self.failures: list[str] = []
+        self.quoted_words: set[str] = set()
         self._timeouts: dict[Program, str] = {}
 
     @contextmanager

@@ -25,7 +25,7 @@ from pkgupdate.package.model.identity import document_identity
 from pkgupdate.package.model.sources import path_in
 from pkgupdate.references.index import Manifest
 from pkgupdate.secrets.masks import Masks, combine_masks
-from pkgupdate.secrets.own_words import possible_passwords
+from pkgupdate.secrets.own_words import possible_passwords, quoted_in
 from pkgupdate.secrets.printable import sanitize_program_output
 from pkgupdate.secrets.words import secret_words
 from pkgupdate.sources.helm import split_render
@@ -245,8 +245,13 @@ class Renderer:
             flags.append("--is-upgrade")
         flags += (f"--set={setting}" for setting in release.integers)
         words, values = (*flags, "--", release.name), _as_json(release.values)
-        with self._runs.of(HELM):
-            return _run_helm(words, tuple(files.items()), values, attempt)
+        try:
+            with self._runs.of(HELM):
+                return _run_helm(words, tuple(files.items()), values, attempt)
+        except RenderFailure as failure:
+            given = [*map(load_values, values_files(version))]
+            self._runs.quoted_words.update(quoted_in(failure.lines, given))
+            raise
 
 
 @lru_cache(maxsize=16)  # prompts, reviews and hooks plan the same files repeatedly

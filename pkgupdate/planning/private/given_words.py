@@ -6,6 +6,7 @@ a forked chart, its parent or its deployer        both renders
 a setter, a function's config or a rule           upstream's files, once those have been applied
 a file that the update rewrites or replaces       the earlier value of an applied change
 a file that the update does not change            a warning that quotes it
+an overlay, or the values of a forked chart       the error of kustomize or Helm
 """
 
 from __future__ import annotations
@@ -19,7 +20,7 @@ from pkgupdate.document.encoding import file_text
 from pkgupdate.package.model.sources import is_below, path_in
 from pkgupdate.package.tree import read_file_state
 from pkgupdate.planning.trees import changed_paths
-from pkgupdate.secrets.own_words import is_schema, possible_passwords, split_documents, unpublished
+from pkgupdate.secrets.own_words import possible_passwords, unpublished, without_crds
 from pkgupdate.util.file_names import CHART_FILE, VALUES_FILE
 from pkgupdate.util.package_site import split_own_file
 from pkgupdate.util.regex import regex
@@ -39,7 +40,7 @@ _DOCUMENTS: Final = (".md", ".rst")
 _CHART_NAME: Final = regex(r"(?m)^name:.*")
 _LOCATION: Final = regex(
     r"[a-z\d_.-]+(?:/[a-z\d_.-]+)+/?|\S+\.(?:ya?ml|json)"  # a file
-    r"|(?:spec|metadata)\.\S+"  # a field
+    r"|/?(?:spec|metadata)[./]\S+"  # a field
 )
 
 
@@ -52,6 +53,7 @@ def record_given_words(
     words = {*_words_of_edits(plan, log), *_quoted_words(plan, log)}
     if any(render.resources for render in plan.found.renders):
         words = set(_words_of_fork(words, plan, log))
+    words |= _words_of_errors(log)
     if snapshot and snapshot.is_generating:
         words |= words_of_values(snapshot, root)
         if snapshot.values_files:
@@ -140,21 +142,29 @@ def _quoted_words(plan: Plan, log: MergeLog) -> frozenset[str]:
     return unpublished(words, _upstream_texts(log, paths)) if words else frozenset()
 
 
+def _words_of_errors(log: MergeLog) -> frozenset[str]:
+    words = [word for word in log.quoted_words if not _LOCATION.fullmatch(word)]
+    return unpublished(words, _all_upstream_texts(log)) if words else frozenset()
+
+
+def _all_upstream_texts(log: MergeLog) -> Iterator[str]:
+    for directory, sides in log.fetched.items():
+        paths = sides.local.entries.keys() | changed_paths(sides.original, sides.upstream)
+        for path in paths:
+            yield from _upstream_texts(log, [path_in(directory, path)])
+
+
 def _words_beyond(text: str, published: list[str]) -> frozenset[str]:
     """Each step is slower than the one before, and gets only what that has left."""
-    published = list(map(_without_crds, published))
+    published = list(map(without_crds, published))
     known_lines = {line for other in published for line in other.split("\n")}
-    lines = set(_without_crds(text).split("\n")) - known_lines
+    lines = set(without_crds(text).split("\n")) - known_lines
     if not lines:
         return frozenset()
     known_words = set("\n".join(published).split())
     edited = [line for line in lines if not known_words.issuperset(line.split())]
     values = [line for line in edited if not line.lstrip().startswith("#")]
     return unpublished(possible_passwords(values), published)
-
-
-def _without_crds(text: str) -> str:
-    return "\n".join(part for part in split_documents(text) if not is_schema(part))
 
 
 def _upstream_texts(log: MergeLog, paths: Iterable[str]) -> list[str]:
