@@ -36,9 +36,11 @@ class PkgUpdateError(Exception):
     why: the reason, if it adds anything (a message from Git or a parser, or an OSError).
     hint: the next step, as a sentence or a command.
     exit_code: the exit status of the CLI.
+    posted_why: what the bot shows in place of a reason that quotes the team's values.
     """
 
     exit_code = 3
+    posted_why = ""
 
     def __init__(
         self,
@@ -55,6 +57,11 @@ class PkgUpdateError(Exception):
         self.where = where or Location()
         self.why = (why.strerror or str(why)) if isinstance(why, OSError) else why
         self.hint = hint
+
+    def as_posted(self) -> PkgUpdateError:
+        """Return the error for readers who cannot read the repository."""
+        why = self.posted_why or self.why
+        return PkgUpdateError(self.code, self.what, where=self.where, why=why, hint=self.hint)
 
     def __reduce__(self) -> tuple[Any, ...]:
         """Pickle all attributes, regardless of the subclass's constructor."""

@@ -79,7 +79,7 @@ def _run_and_report(options: JobOptions) -> int:
 
 
 def _print_error(subject: str, error: PkgUpdateError) -> None:
-    print(escape_ci_commands(sanitize_lines(str(error))))
+    print(escape_ci_commands(sanitize_lines(str(error.as_posted()))))
     print(escape_ci_commands(f"the update of {printable(subject)} failed"), flush=True)
 
 

@@ -117,7 +117,8 @@ class Outcome:
         fill_in(error, Path(self.folder), self.choice.target.ref if self.choice else self.ref)
         self.is_wanted, self.state, self.error = False, UpdateState.FAILED, error
         line = str(error.where) if error.where.line else ""
-        text = ": ".join(filter(None, (f"error[{error.code}]", error.what, line, error.why)))
+        why = error.as_posted().why
+        text = ": ".join(filter(None, (f"error[{error.code}]", error.what, line, why)))
         self.reason = " ".join(sanitize_lines(text).split())
         self.advise(error.hint)
 

@@ -26,6 +26,7 @@ from pkgupdate.secrets.credentials import password_name_pattern
 from pkgupdate.secrets.documents import hide_secrets
 from pkgupdate.secrets.locked import UNLOCK, is_locked
 from pkgupdate.secrets.masks import NO_MASKS, Masks
+from pkgupdate.secrets.own_words import derived_from, hide_words, quoted_in
 from pkgupdate.secrets.printable import printable
 from pkgupdate.sources.addresses import SourceAddress, parse_oci
 from pkgupdate.sources.chart_projects import chart_releases
@@ -403,9 +404,12 @@ class HelmSource:
                 )
             elif why and self.values_files.encrypted:  # a schema may want a number, for example
                 why, hint = f"{why.strip()}\n{self.values_files.cause}", self.values_files.ways_on
-            raise UpstreamError(
+            refusal = UpstreamError(
                 error.code, error.what, why=why, hint=hint if why else error.hint
-            ) from None
+            )
+            quoted = quoted_in(why, [*map(load_values, self.values.values())])
+            refusal.posted_why = hide_words(why, derived_from(quoted))
+            raise refusal from None
 
     def _chart_reference(self) -> list[str]:
         """Return the chart's reference and flags for a helm command."""
