@@ -28,7 +28,9 @@ class Detail(IntEnum):
     NOTHING = 0
     TEXT = 1
     """The text report."""
-    DOCUMENTS = 2
+    POSTED = 2
+    """The same without the team's own words, for Markdown."""
+    DOCUMENTS = 3
     """The text report and the changed documents."""
 
 

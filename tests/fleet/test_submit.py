@@ -406,6 +406,16 @@ def test_walk_makes_one_commit_per_step(fleet: Fleet, run: Run) -> None:
 
 
 @pytest.mark.slow
+def test_markdown_report_hides_the_teams_own_words(fleet: Fleet, run: Run) -> None:
+    path = "apps/shop/config.yaml"
+    edited = fleet.git("team-0", "show", f"main:{path}").replace("size=20", "size=Rk4vNp82XqLs")
+    fleet.commit("team-0", "main", path, edited)
+    text = run("report", "--format", "markdown").out
+    assert "page.size" in text and "Rk4vNp82XqLs" not in text
+    assert "Rk4vNp82XqLs" in run("plan").out
+
+
+@pytest.mark.slow
 def test_report_is_written_as_two_files(fleet: Fleet, run: Run) -> None:
     pytest.importorskip("jinja2")
     lost = "apiVersion: kpt.dev/v1\nkind: Kptfile\nmetadata:\n  name: lost\n"

@@ -198,7 +198,7 @@ def report(
     if form is not PageFormat.MARKDOWN:
         require_review_extra()
     with _open_fleet_run(context, fleet, engine, workers) as run:
-        rollout = run.create_rollout(Detail.TEXT, again=True)
+        rollout = run.create_rollout(Detail.POSTED, again=True)
         found = [*rollout.outcomes.values(), *rollout.update_packages(run.engine, dry_run=True)]
         outcomes = sorted(found, key=outcome_sort_key)
         pages = {} if form is PageFormat.MARKDOWN else rollout.package_pages(run.engine)
