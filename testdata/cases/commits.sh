@@ -24,13 +24,12 @@ in_objects() { git cat-file --batch --batch-all-objects | grep -a -q -F -e "$1";
 in_history() { git rev-list --objects --all | cut -d ' ' -f 1 | git cat-file --batch | grep -a -q -F -e "$1"; }
 # Clone the last commit to $W/head.
 checkout_head() { rm -rf "$W/head"; git clone -q . "$W/head" || die clone; }
-# hook COMMANDS: install them as the pre-commit hook.
-hook() { printf '#!/bin/bash\n%s\n' "$1" > .git/hooks/pre-commit; chmod +x .git/hooks/pre-commit; }
+# hook COMMANDS: install them as the pre-commit hook. An exported function would not get past /bin/sh.
+hook() { printf '#!/bin/bash\n%s\n%s\n' "$(declare -f await)" "$1" > .git/hooks/pre-commit; chmod +x .git/hooks/pre-commit; }
 # fixer COMMANDS: the same, but the hook fails if it changed a file.
 fixer() { hook "before=\$(git diff | cksum); $1; [ \"\$before\" = \"\$(git diff | cksum)\" ]"; }
 # await FILE: wait for it, but not for long. Hooks can call this too.
 await() { for _ in $(seq "${AWAIT:-300}"); do [ -e "$1" ] && return; sleep 0.1; done; return 1; }
-export -f await
 export W
 
 # GitHub
