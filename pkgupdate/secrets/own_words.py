@@ -161,13 +161,23 @@ def derived_from(own_words: Iterable[str]) -> IsOwn:
     [True, True, False]
     """
     words = {word.lower() for word in own_words}
-    parts = [word for word in words if len(word) >= _MIN_PART]
+    # Trying each word on each word of a render would take quadratic time.
+    lengths_by_start: dict[str, set[int]] = {}
+    for part in (word for word in words if len(word) >= _MIN_PART):
+        lengths_by_start.setdefault(part[:_MIN_PART], set()).add(len(part))
+
+    def has_part(text: str) -> bool:
+        for start in range(len(text) - _MIN_PART + 1):
+            lengths = lengths_by_start.get(text[start : start + _MIN_PART], ())
+            if lengths and any(text[start : start + length] in words for length in lengths):
+                return True
+        return False
 
     def is_own(word: str) -> bool:
         for reading in map(str.lower, _readings(word) if words else ()):
             if not words.isdisjoint([reading, *re.split(r"[:/@]|\A-\w", reading)]):
                 return True
-            if any(part in reading for part in parts):
+            if has_part(reading):
                 return True
         return False
 

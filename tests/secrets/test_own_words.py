@@ -1,5 +1,7 @@
 """Which of the team's words are harmless, and which forms of a given word are recognized."""
 
+import time
+
 import pytest
 
 from pkgupdate.document.values import Typed
@@ -57,3 +59,11 @@ def test_what_a_template_makes_of_a_word_is_recognized(word):
 
 def test_a_word_that_upstream_has_is_not_the_teams():
     assert unpublished(["debug", "walrus"], ["# info or debug"]) == {"walrus"}
+
+
+def test_many_own_words_are_found_inside_many_others_quickly():
+    is_own = derived_from(f"kettle{number}x" for number in range(20_000))
+    start = time.process_time()
+    assert all(is_own(f"blue-kettle{number}x-lid") for number in range(20_000))
+    assert not any(is_own(f"blue-kettle{number}-lid") for number in range(20_000))
+    assert time.process_time() - start < 10  # trying each pair takes a minute
