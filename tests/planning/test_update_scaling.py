@@ -148,13 +148,22 @@ def test_update_starts_only_the_expected_git_processes(
     assert words == ["status", "ls-files", "config", "fetch", "cat-file", "config"]
 
 
-def test_only_what_upstream_changed_is_hashed_and_read(up: Repo, use: Repo) -> None:
+def test_only_what_upstream_changed_is_hashed(up: Repo, use: Repo) -> None:
     tree = CountingTree(fork(up, use, 150, 2, 5))
     plan = plan_in_memory(tree, ref="v2")
     assert len(plan.changes) == 3
     touched = {"r0.yaml", "r1.yaml", "Kptfile"}
     assert set(tree.was_hashed) <= touched
-    assert sorted(tree.was_read) == sorted(touched)
+    # The others are searched once for a pin of the old release, which an edit may be.
+    untouched = [name for name in tree.was_read if name not in touched]
+    assert len(untouched) == len(set(untouched))
+    assert sorted(name for name in tree.was_read if name in touched) == sorted(touched)
+
+
+def test_without_a_release_only_what_upstream_changed_is_read(up: Repo, use: Repo) -> None:
+    tree = CountingTree(fork(up, use, 150, 2, 5))
+    plan_in_memory(tree, ref="main")
+    assert sorted(tree.was_read) == ["Kptfile", "r0.yaml", "r1.yaml"]
 
 
 def test_of_the_ignored_files_only_an_env_file_is_read(up: Repo, use: Repo, monkeypatch) -> None:

@@ -25,8 +25,8 @@ from pkgupdate.builds.held_images.package import (
 )
 from pkgupdate.builds.held_images.release_numbers import ReleaseNumbers
 from pkgupdate.builds.held_images.scan import ImageScan, image_mentions, sets_versions
-from pkgupdate.builds.usage import outermost_charts
-from pkgupdate.document.encoding import file_text
+from pkgupdate.builds.usage import RepositoryFile, outermost_charts
+from pkgupdate.document.encoding import decode_lenient, file_text
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.kptfile import read_kptfile
@@ -164,12 +164,9 @@ def _mentions_old_release(
 ) -> bool:
     """Rule out a pin of that number from the team's texts, without reading upstream's files."""
     assert merged.numbers
-    original, local = merged.sides.original.entries, merged.sides.local.entries
-    read = tree_reader(update.after)
-    own = [name for name in filter(may_have_images, local) if local[name] != original.get(name)]
-    files = [read(path_in(merged.directory, name)) for name in own]
-    if outermost_charts(local):  # a stamped number has just followed, but not a digest beside it
-        files += (tree_reader(merged.sides.local)(name) for name in own if sets_versions(name))
+    if _is_in_own_edit(merged, update.after, merged.numbers):
+        return True
+    files: list[RepositoryFile | None] = []
     if builds and builds.comparisons:
         for inputs in (target.after for target in builds.comparisons.targets):
             files += (inputs.files[path] for path in inputs.non_resource_files)
@@ -179,6 +176,26 @@ def _mentions_old_release(
         paths = (p for p in filter(may_have_values, around.paths) if not around.is_from_upstream(p))
         files += map(around.update.after, paths)
     return any(merged.numbers.is_pinned_in(file_text(file)) for file in files)
+
+
+def _is_in_own_edit(merged: MergedPackage, after: Tree, numbers: ReleaseNumbers) -> bool:
+    """A pin may be in a file that upstream leaves alone. Searching is faster than hashing."""
+    original, _, local = merged.sides
+    is_chart = bool(outermost_charts(local.entries))
+    for name in filter(may_have_images, local.entries):
+        path, contents = path_in(merged.directory, name), []
+        with suppress(PkgUpdateError, OSError):  # the merge reports a file that it cannot read
+            if path in after.entries:
+                contents.append(after.read(path))
+            # A stamped number has just followed the release, but a digest beside it has not.
+            if is_chart and sets_versions(name):
+                contents.append(local.read(name))
+        text = "\n".join(map(decode_lenient, contents))
+        if not (is_chart or sets_versions(name)):
+            text = "\n".join(mention.version for mention in image_mentions(text))
+        if numbers.is_pinned_in(text) and local.entries[name] != original.entries.get(name):
+            return True
+    return False
 
 
 def _held_in_package(

@@ -223,3 +223,13 @@ def test_what_keeps_the_image_of_a_stamped_chart_is_held(fork, fields, number):
     fork.get(f"v{OLD}", {"Chart.yaml": stamped, "values.yaml": f"image: {{{fields}, tag: ''}}\n"})
     assert "review (held-image)" in fork.ok("update", f"p@v{NEW}")
     assert f"appVersion: {number}" in fork.read("Chart.yaml")
+
+
+def test_a_pin_of_a_moving_tag_is_held_in_a_file_that_upstream_leaves_alone(fork):
+    for release in (OLD, NEW):
+        fork.release(manifest_release(release, False), f"v{release}")
+    pinned = manifest_release(OLD, True)["relay.yaml"]
+    fork.get(f"v{OLD}", {"relay.yaml": pinned})
+    output = " ".join(fork.ok("update", f"p@v{NEW}").split())
+    assert "review (held-image)" in output and f"set the image to `{IMAGE}:{NEW}`" in output
+    assert fork.read("relay.yaml") == pinned
