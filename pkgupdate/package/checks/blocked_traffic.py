@@ -5,6 +5,7 @@
     the same, and a policy that admits it   the same                        no: policies add up
     a port that only a probe uses           the same                        no
     a workload of its own                   selects all pods                yes
+    a Service's port on an operator's pods  admits only upstream's ports    yes
 
 Only ports are compared, not peers. What upstream closes of its own is upstream's choice.
 """
@@ -59,6 +60,51 @@ def blocked_own_traffic(ctx: CheckContext) -> Iterator[Finding]:
             if is_closed and not any(_is_same_port(port, other) for other in upstreams):
                 message = f"now closes port {port.number} of {workload}, which you expose"
                 yield Finding(place_of(policy), message)
+    yield from _closed_on_unknown_pods(ctx, changed)
+
+
+def _closed_on_unknown_pods(ctx: CheckContext, changed: Sequence[Manifest]) -> Iterator[Finding]:
+    """An operator's pods have a Service's selector, and perhaps more labels and named ports."""
+    earlier = {pod.owner.id: pod for pod in _unknown_pods(ctx.local)}
+    shipped = [pod for index in ctx.shipped_versions for pod in _unknown_pods(index)]
+    for pod in _unknown_pods(ctx.result):
+        old_pod, after = earlier.get(pod.owner.id), _policies_for(pod, ctx.result)
+        if old_pod is None or not after:
+            continue
+        policies = filter(_is_policy, ctx.result.manifests)
+        possible = [policy for policy in policies if _may_select(policy, pod)]
+        admitted = field_values(_specs(possible), "*.ingress.*.ports.*.port")
+        if any(isinstance(port, str) for port in admitted):
+            continue
+        before = _policies_for(old_pod, ctx.local)
+        upstreams = {p for s in shipped if s.labels <= pod.labels for p in _targets_of(s.owner)}
+        policy = next((policy for policy in after if policy in changed), after[0])
+        for port in _targets_of(pod.owner):
+            is_closed = not _is_open(port, after) and not _is_open(port, possible)
+            if is_closed and _is_open(port, before) and port not in upstreams:
+                message = f"now closes port {port.number} of Service {pod.owner.name}"
+                yield Finding(place_of(policy), f"{message}, which you expose")
+
+
+def _unknown_pods(index: ReferenceIndex) -> list[PortTarget]:
+    """Return a pod for each Service that selects no pod template."""
+    known, pods = _pods(index), []
+    for service in filter(_is_service, index.manifests):
+        selector = labels_at_path(service.data, "spec.selector")
+        if selector and not any(selector <= pod.labels for pod in known):
+            pods.append(PortTarget("Pod", service, selector, frozenset()))
+    return pods
+
+
+def _may_select(policy: Manifest, pod: PortTarget) -> bool:
+    labels = dict(pod.labels)
+    wanted = labels_at_path(policy.data, "spec.podSelector.matchLabels")
+    fits = all(labels.get(key, value) == value for key, value in wanted)
+    return fits and _may_share_namespace(policy, pod.owner)
+
+
+def _is_service(manifest: Manifest) -> bool:
+    return manifest.kind == "Service" and manifest.is_built_in
 
 
 def _is_policy(manifest: Manifest) -> bool:
@@ -85,7 +131,7 @@ def _policies_for(pod: PortTarget, index: ReferenceIndex) -> list[Manifest]:
 
 def _are_deployed_together(one: Manifest, other: Manifest, index: ReferenceIndex) -> bool:
     """Policies are often an optional component. If an overlay adds it, its build is checked."""
-    if not index.kustomization_files:
+    if one.file == other.file or not index.kustomization_files:
         return True
     for kustomization in index.kustomization_files:
         files = {resource.file for resource, _ in included_resources(index, [kustomization])}
@@ -116,11 +162,17 @@ def _exposed_ports(pod: PortTarget, index: ReferenceIndex) -> list[_Port]:
         pod.owner.data, "**.containers.*.ports.*", "**.initContainers.*.ports.*"
     )
     ports: list[_Port] = []
-    for service in (m for m in index.manifests if m.kind == "Service" and m.is_built_in):
+    for service in filter(_is_service, index.manifests):
         selector = labels_at_path(service.data, "spec.selector")
         if selector and selector <= pod.labels and _may_share_namespace(service, pod.owner):
-            ports += (_target_of(e, declared) for e in field_values(service.data, "spec.ports.*"))
-    return list(dict.fromkeys(port for port in ports if isinstance(port.number, int)))
+            ports += _targets_of(service, declared)
+    return list(dict.fromkeys(ports))
+
+
+def _targets_of(service: Manifest, declared: Sequence[Any] = ()) -> list[_Port]:
+    """Return the ports behind a Service whose numbers are known."""
+    ports = (_target_of(entry, declared) for entry in field_values(service.data, "spec.ports.*"))
+    return [port for port in ports if isinstance(port.number, int)]
 
 
 def _target_of(entry: Any, declared: Sequence[Any]) -> _Port:

@@ -74,6 +74,44 @@ def test_a_policy_that_cuts_off_what_only_the_team_has(old, changed, own, expect
     assert messages("blocked-traffic", old, changed, own) == expected
 
 
+def test_one_file_has_both_beside_a_kustomization_that_does_not_list_it():
+    def install(*parts):
+        return {"install.yaml": "---\n".join(text for part in parts for text in part.values())}
+
+    old = install(WEB) | {"examples/kustomization.yaml": "resources: []\n"}
+    result = merge(old, old | install(WEB, ONLY_HTTP), old | install(EXPORTER))
+    assert [warning.message for warning in result.warnings] == CLOSED
+
+
+OWN_PORT = {"service.yaml": service("http", 9121)}
+OTHER_LABEL = {"matchLabels": {"tier": "front"}}
+# Upstream's policy, the team's files, and whether a port is closed.
+OPERATED = {
+    "an own port": (ONLY_HTTP, OWN_PORT, True),
+    "a port that upstream exposes": (
+        policy({"port": 1}),
+        {"own.yaml": service(81, name="own")},
+        False,
+    ),
+    "the policy admits it": (policy({"port": 9121}), OWN_PORT, False),
+    "a name may mean it": (policy({"port": "metrics"}), OWN_PORT, False),
+    "the policy may be for others": (policy({"port": 1}, pods=OTHER_LABEL), OWN_PORT, False),
+    "an own policy may admit it": (
+        ONLY_HTTP,
+        OWN_PORT | policy({"port": 9121}, pods=OTHER_LABEL, name="own"),
+        False,
+    ),
+}
+
+
+@pytest.mark.parametrize(("changed", "own", "is_closed"), OPERATED.values(), ids=OPERATED)
+def test_the_pods_of_an_operator_are_known_by_their_service(changed, own, is_closed):
+    old = {"service.yaml": service("http", 81)}
+    warnings = merge(old, old | changed, old | own).warnings
+    expected = ["now closes port 9121 of Service web, which you expose"] if is_closed else []
+    assert [w.message for w in warnings if w.check == "blocked-traffic"] == expected
+
+
 MOVED = {"web.yaml": workload("web", HTTP | {"containerPort": 8081})}
 PORTS = {
     "the team moved it": ({}, {"new.yaml": service(8080, name="new")}, MOVED, 1),
