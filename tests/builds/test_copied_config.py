@@ -25,6 +25,7 @@ LINES = {
     "a change beside the team's line": ("a: 5\nb: 6\nc: 3", "a: 9\nb: 2\nc: 3", ["b: 6"]),
     "a change of the team's line": ("a: 5\nb: 2\nc: 3", "a: 9\nb: 2\nc: 3", []),
     "ported with another value": (f"{FILE}\nd: 4", f"{FILE}\nd: 8", []),
+    "the team's line moves": ("b: 2\nc: 3\na: 1", "a: 9\nb: 2\nc: 3", []),
     "a comment": (f"# new\n{FILE}", FILE, []),
     "a removed line": ("a: 1\nb: 2", FILE, []),
     "a rewritten file": (f"{FILE}\nd: 4", "a: 1\nx: 2\ny: 3", []),
@@ -43,6 +44,17 @@ def test_a_copy_of_the_keys(new, own, expected):
 @pytest.mark.parametrize(("new", "own", "expected"), LINES.values(), ids=LINES)
 def test_a_copy_of_a_file(new, own, expected):
     assert missed({"f": FILE}, {"f": new}, {"f": own}).get("f", []) == expected
+
+
+@pytest.mark.parametrize(
+    ("own", "expected"),
+    [("off", ["enabled: on"]), ("on", []), ("auto", [])],
+    ids=["repeated", "ported", "chosen"],
+)
+def test_a_changed_line_that_another_section_has_too(own, expected):
+    text = "cache:\n  enabled: on\ndebug:\n  enabled: off\ntls:\n  enabled: {}"
+    versions = ({"f": text.format(value)} for value in ("off", "on", own))
+    assert missed(*versions).get("f", []) == expected
 
 
 def test_the_quotation_leaves_out_a_password():
