@@ -57,11 +57,17 @@ class LocalPatches:
         removed = before - _patched_values(self._after, versions)
         return local.keys() - removed.keys()
 
-    def config_keys(self, versions: Sequence[Manifest]) -> set[str]:
-        """Return the keys that local patches and generators give a ConfigMap, in any layer."""
+    def config_keys(self, versions: Sequence[Manifest], *, is_deployed: bool) -> set[str]:
+        """Return the keys that local patches and generators give a ConfigMap, in any layer.
+
+        is_deployed: the build has upstream's as it is. One that a generator creates is then for
+        something else, such as a second instance.
+        """
         patched = (keys for keys, _ in self.kept_values(versions))
         own = {keys[1] for keys in patched if len(keys) > 1 and keys[0] == "data"}
         for generator in own_generators(self._build.after, self._update):
+            if is_deployed and generator.creates:
+                continue
             if any(generator.name in version.name for version in versions):
                 own.update(generator.data(self._update.after))
         return own

@@ -1,12 +1,15 @@
 """Find the team's `configMapGenerator` entries, and the ConfigMaps that they stand in for.
 
 A generator with `behavior: merge` or `replace` changes a ConfigMap that its build reads, so the
-comparison of builds judges it. One that takes the place of upstream's leaves no such trace.
+comparison of builds judges it. One that takes the place of upstream's leaves no such trace, and
+neither does an overlay's written ConfigMap.
 """
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from functools import cached_property, partial
+from itertools import filterfalse
 from typing import Any, Final, NamedTuple
 
 from pkgupdate.builds.inputs import BuildInputs, find_build_inputs
@@ -74,52 +77,115 @@ def _generators(paths: Iterable[str], read: Reader) -> Iterator[Generator]:
                 yield from (Generator(path, e) for e in field_values(document.data, f"{_FIELD}.*"))
 
 
+class _ConfigMap(NamedTuple):
+    """One that is written or generated in `file`. Most need not be parsed for their `data`."""
+
+    file: str
+    name: str
+    data: Callable[[], dict[str, str]]
+
+
+class _Shipped:
+    """One of upstream's versions."""
+
+    def __init__(self, update: RepositoryUpdate, read: Reader) -> None:
+        self._update, self._read = update, read
+
+    def in_build(self, target: Target) -> list[str]:
+        """Return the files that a build would read without local edits."""
+        unedited = find_build_inputs(target.folder, self._read)
+        paths = {*unedited.resources, *filter(is_kustomization, unedited.files)}
+        return sorted(filter(self._update.is_in_package, paths))
+
+    def lists_other_files(self, target: Target) -> bool:
+        """Return whether the team has edited one of the package's kustomizations in a build."""
+        paths = filter(self._update.is_in_package, filter(is_kustomization, target.before.files))
+        return any(self._read(path) != self._update.before(path) for path in paths)
+
+    @cached_property
+    def in_package(self) -> list[str]:
+        """The files that may have a ConfigMap, of which a team may have copied any."""
+        names = {*self._update.files.entries, *self._update.changed}
+        paths = (path_in(self._update.package, name) for name in sorted(names))
+        return [p for p in paths if p.endswith(MANIFEST_SUFFIXES) or is_kustomization(p)]
+
+    def named(self, name: str, paths: Iterable[str]) -> list[_ConfigMap]:
+        """Return the ConfigMaps of a name in some files."""
+        config_maps: list[_ConfigMap] = []
+        for path in paths:
+            file = self._read(path)
+            if file and name.encode() in file.content:
+                config_maps += _config_maps_in(path, self._read, name)
+        return config_maps
+
+
 def outdated_stand_ins(update: RepositoryUpdate, targets: Iterable[Target]) -> list[MergeWarning]:
-    """Report what a generator in place of upstream's ConfigMap lacks. Paths start at the top."""
+    """Report what a ConfigMap in place of upstream's lacks. Paths start at the top."""
+    if update.upstream is None:
+        return []
+    old, new = _Shipped(update, update.original), _Shipped(update, update.upstream)
     warnings: list[MergeWarning] = []
     for target in targets:
-        for generator in own_generators(target.after, update):
-            if generator.creates and not _reads_config_map(target.after, generator.name):
-                warnings += _missed_by(generator, target, update)
+        if stand_ins := _possible_stand_ins(target.after, update):
+            warnings += _missed_by(stand_ins, target, old, new)
     return list(dict.fromkeys(warnings))
 
 
-def _reads_config_map(inputs: BuildInputs, name: str) -> bool:
-    return any((m.kind, m.name) == (_KIND, name) for m in source_resources(inputs))
+def _possible_stand_ins(inputs: BuildInputs, update: RepositoryUpdate) -> list[_ConfigMap]:
+    """Return the team's ConfigMaps, unless the build also gets one of the name from the package."""
+    generators = own_generators(inputs, update)
+    creating = [generator for generator in generators if generator.creates]
+    own = [_ConfigMap(g.file, g.name, partial(g.data, update.after)) for g in creating]
+    # A written one in the package is merged with upstream's, even in a different file.
+    for path in sorted(filterfalse(update.is_in_package, inputs.resources)):
+        own += _config_maps_in(path, inputs.files.get)
+    if not own:
+        return []
+    written = (m for m in source_resources(inputs) if update.is_in_package(m.file))
+    taken = {resource.name for resource in written if resource.kind == _KIND}
+    for generator in _generators(inputs.files, inputs.files.get):
+        if generator.creates and generator not in generators:
+            taken.add(generator.name)
+    return [config_map for config_map in own if config_map.name not in taken]
+
+
+def _config_maps_in(path: str, read: Reader, name: str = "") -> Iterator[_ConfigMap]:
+    """name: yield only those that have it."""
+    for generator in _generators([path], read):
+        if generator.creates and name in ("", generator.name):
+            yield _ConfigMap(path, generator.name, partial(generator.data, read))
+    file = read(path)
+    if file and _KIND.encode() in file.content:
+        from pkgupdate.builds.copied_config import data_of
+
+        for resource in deployable_resources(path, file.content):
+            if resource.kind == _KIND and name in ("", resource.name):
+                yield _ConfigMap(path, resource.name, partial(data_of, resource))
 
 
 def _missed_by(
-    generator: Generator, target: Target, update: RepositoryUpdate
+    stand_ins: Sequence[_ConfigMap], target: Target, old: _Shipped, new: _Shipped
 ) -> Iterator[MergeWarning]:
-    from pkgupdate.builds.copied_config import PORT_CHANGE, missed_changes
+    """Upstream may have the name in several variants. The one that the build would read wins."""
+    from pkgupdate.builds.copied_config import PORT_CHANGE, count_differences, missed_changes
 
-    old = _upstreams_data(generator.name, target, update, update.original)
-    if old is None or update.upstream is None:
-        return
-    new = _upstreams_data(generator.name, target, update, update.upstream) or {}
-    own = generator.data(update.after)
-    for change in missed_changes(old, new, own, own):
-        message = f"your generator takes the place of upstream's, and lacks {change.words}"
-        resource, path = f"{_KIND}/{generator.name}", ("data", change.key)
-        yield MergeWarning("stale-override", generator.file, resource, path, message, PORT_CHANGE)
-
-
-def _upstreams_data(
-    name: str, target: Target, update: RepositoryUpdate, read: Reader
-) -> dict[str, str] | None:
-    """Look in what the build would read without local edits, and then in the changed files."""
-    from pkgupdate.builds.copied_config import data_of
-
-    unedited = find_build_inputs(target.folder, read)
-    is_upstreams = update.is_in_package
-    for generator in _generators(filter(is_upstreams, unedited.files), read):
-        if generator.creates and generator.name == name:
-            return generator.data(read)
-    changed = (path_in(update.package, path) for path in update.changed)
-    for path in (*sorted(filter(is_upstreams, unedited.resources)), *changed):
-        file = read(path) if path.endswith(MANIFEST_SUFFIXES) else None
-        if file and name.encode() in file.content:
-            for resource in deployable_resources(path, file.content):
-                if (resource.kind, resource.name) == (_KIND, name):
-                    return data_of(resource)
-    return None
+    # Only the unedited build leads to a file that the team has deleted. That search is slow.
+    has_generator = any(is_kustomization(stand_in.file) for stand_in in stand_ins)
+    old_inputs = old.in_build(target) if has_generator or old.lists_other_files(target) else []
+    for file, name, own_data in stand_ins:
+        originals = old.named(name, old_inputs) or old.named(name, old.in_package)
+        if not originals:
+            continue
+        own = own_data()
+        original = min(originals, key=lambda other: count_differences(own, other.data()))
+        # Another variant is no successor of one that upstream has removed.
+        successors = new.named(name, [original.file]) or new.named(name, new.in_build(target))
+        if not successors and len(originals) == 1:
+            successors = new.named(name, new.in_package)
+        later = (successor.data() for successor in successors)
+        data = min(later, key=partial(count_differences, original.data()), default={})
+        what = "generator" if is_kustomization(file) else _KIND
+        for change in missed_changes(original.data(), data, own, own):
+            message = f"your {what} takes the place of upstream's, and lacks {change.words}"
+            resource, path = f"{_KIND}/{name}", ("data", change.key)
+            yield MergeWarning("stale-override", file, resource, path, message, PORT_CHANGE)

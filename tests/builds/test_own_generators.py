@@ -21,6 +21,16 @@ COPIES = {
     "an overlay leaves the file out": {
         "prod/kustomization.yaml": f"resources: [../base/other.yaml]\n{GENERATOR}"
     },
+    "a written one takes its place": {
+        "prod/kustomization.yaml": "resources: [../base/other.yaml, own.yaml]\n",
+        "prod/own.yaml": config_map("settings", MODE="slow", API="v1"),
+    },
+    "a written one replaces a deleted file": {
+        "base/kustomization.yaml": "resources: [other.yaml]\n",
+        "base/settings.yaml": None,
+        "prod/kustomization.yaml": "resources: [../base, own.yaml]\n",
+        "prod/own.yaml": config_map("settings", MODE="slow", API="v1"),
+    },
     "it merges": {
         "prod/kustomization.yaml": f"resources: [../base]\n{GENERATOR}  behavior: merge\n"
     },
@@ -50,3 +60,36 @@ def test_upstreams_generator_with_a_file_of_the_team(site):
     assert [warning[3].rpartition(" lacks ")[2] for warning in site.warnings()] == [
         "upstream's `c = 3`"
     ]
+
+
+INSTALL = "resources: [%s]\nconfigMapGenerator:\n- name: settings\n  files: [app.ini]\n"
+INSTALLS = {
+    "parts/kustomization.yaml": "resources: [other.yaml]\n",
+    "parts/other.yaml": OTHER,
+    "large/kustomization.yaml": INSTALL % "../parts",
+    "large/app.ini": "a = 1\nb = 2\nsize = large\n",
+    "small/kustomization.yaml": INSTALL % "../parts",
+    "small/app.ini": "a = 1\nb = 2\nsize = small\n",
+}
+
+
+@pytest.mark.parametrize(
+    ("changed", "expected"), [("small", ["upstream's `c = 3`"]), ("large", [])]
+)
+def test_a_copy_of_one_of_upstreams_installations(site, changed, expected):
+    own = {
+        "prod/kustomization.yaml": INSTALL % "../base/parts",
+        "prod/app.ini": "a = 9\nb = 2\nsize = small\n",
+    }
+    path = f"{changed}/app.ini"
+    site.prepare(INSTALLS, {path: f"{INSTALLS[path]}c = 3\n"}, own)
+    assert [warning[3].rpartition(" lacks ")[2] for warning in site.warnings()] == expected
+
+
+def test_a_second_instance_beside_upstreams_generator_takes_no_place(site):
+    old = {"kustomization.yaml": INSTALL % "", "app.ini": "a = 1\nb = 2\n"}
+    own = {f"second/{path}": text for path, text in old.items()}
+    own["second/kustomization.yaml"] += "namespace: second\n"
+    own["prod/kustomization.yaml"] = "resources: [../base, ../second]\n"
+    site.prepare(old, {"app.ini": "a = 1\nb = 2\nc = 3\n"}, own)
+    assert site.warnings() == []
