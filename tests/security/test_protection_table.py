@@ -22,6 +22,10 @@ from tests.support.upstream_repo import write_files
 __all__ = ["fork"]
 
 KPTFILE = "apiVersion: kpt.dev/v1\nkind: Kptfile\nmetadata:\n  name: p\n"
+LOCK = f"""upstreamLock:
+  type: git
+  git: {{repo: /absent, directory: /p, ref: v2, commit: {"a" * 40}}}
+"""
 WEB = """apiVersion: apps/v1
 kind: Deployment
 metadata:
@@ -183,7 +187,8 @@ def driver(fork, files, *hidden):
     (fork.local / ".git/info").mkdir(exist_ok=True)
     (fork.local / ".git/info/attributes").write_text("*.yaml merge=pkgupdate\n")
     git(fork.local, "checkout", "-qb", "other")
-    fork.edit({"web.yaml": NEW})
+    # A protection holds against an update, which moves the lock, and not against a colleague.
+    fork.edit({"web.yaml": NEW, "Kptfile": KPTFILE + LOCK})
     git(fork.local, "checkout", "-q", "main")
     fork.edit({"web.yaml": OURS})
     if hidden:
