@@ -92,3 +92,34 @@ def test_a_resource_that_one_branch_deletes_and_one_renames_stays_open(resolve, 
     readings, doubts = resolve(base, *order(branches))
     assert "p/kustomization.yaml" in readings.open_paths
     assert doubts
+
+
+def shop(replicas, variable="DB_URL", config="web"):
+    text = (
+        "apiVersion: apps/v1\nkind: Deployment\nmetadata:\n  name: shop\n"
+        f"spec:\n  replicas: {replicas}\n  template:\n    spec:\n      containers:\n"
+        "      - name: main\n        env:\n        - name: MODE\n          value: fast\n"
+    )
+    if variable:
+        text += f"        - name: {variable}\n          value: postgres://db.example/shop\n"
+    return f"{text}---\n{settings(config)}" if config else text
+
+
+@pytest.mark.parametrize("is_swapped", [False, True])
+@pytest.mark.parametrize(("item", "new_name"), [("variable", "DATABASE_URL"), ("config", "site")])
+def test_a_deleted_item_that_seems_renamed_is_asked_beside_a_collision(
+    resolve, item, new_name, is_swapped
+):
+    branches = [shop(2, **{item: new_name}), shop(5, **{item: ""})]
+    if is_swapped:
+        branches.reverse()
+    readings, _ = resolve(*({"a.yaml": text} for text in (shop(1), *branches)))
+    assert [tree.read("p/a.yaml").decode() for tree in readings] == branches
+
+
+def test_a_doubt_hides_no_collision_that_lines_would_merge(resolve):
+    theirs = shop(1, variable="DATABASE_URL").replace("kind: Dep", "note: theirs\nkind: Dep")
+    ours = shop(1, variable="").replace("\nspec:", "\nnote: ours\nspec:")
+    readings, _ = resolve(*({"a.yaml": text} for text in (shop(1), theirs, ours)))
+    assert readings.open_paths == {"p/a.yaml"}
+    assert [tree.read("p/a.yaml").count(b"note:") for tree in readings] == [1, 1]

@@ -351,6 +351,7 @@ class WholeMerge:
         paths |= if_settled & settled
         guesses = [warning for warning in doubts if warning.check == _GUESS]
         guessed = set[str]().union(*map(self._files_of_doubt, guesses))
+        doubted: set[str] = set()  # files whose collisions may not show what is in doubt
         if self.preferred_side:
             theirs = ours = theirs if self.preferred_side == "theirs" else ours
             guessed.clear()
@@ -362,6 +363,8 @@ class WholeMerge:
                     continue
                 hint = _DECIDE_GUESS if warning.check == _GUESS else warning.hint
                 self.doubts.append(warning._replace(hint=hint))
+                if warning.check != _GUESS:
+                    doubted |= conflicts - settled
                 if self.updates:  # Git merged from the wrong base, so its conflict is second best
                     by_lines = self._line_conflicts(conflicts & settled, ours)
                     theirs, ours = {**theirs, **by_lines.theirs}, {**ours, **by_lines.ours}
@@ -374,6 +377,10 @@ class WholeMerge:
             asked = [name for name in exact.ours if self._site.path(name) in guessed]
             theirs = {**theirs, **{name: exact.theirs[name] for name in asked}}
             ours = {**ours, **{name: exact.ours[name] for name in asked}}
+        doubted &= paths | if_settled
+        wider = self._wider_conflicts(doubted, Sides(bases.ours, *branches), theirs, ours)
+        theirs, ours = {**theirs, **wider.theirs}, {**ours, **wider.ours}
+        paths |= set(map(self._site.path, wider.ours))
         before = [tree.only(paths) for tree in current]
         names = [
             name
@@ -404,6 +411,32 @@ class WholeMerge:
                 ours[name] = with_text(state, by_lines.text)
         return _BothWays(theirs, ours, [])
 
+    def _wider_conflicts(
+        self, paths: Set[str], sides: Sides[GitTree], theirs: Files, ours: Files
+    ) -> _BothWays:
+        """Merge by line those of some files whose lines ask about their collisions and more.
+
+        By field, an item that one branch deleted and the other renamed is simply added. A user who
+        answers a different collision would stage it unasked.
+        """
+        their_files, our_files = {}, {}
+        for name, our_state in ours.items():
+            path, their_state = self._site.path(name), theirs[name]
+            if not (path in paths and their_state and our_state):
+                continue
+            # Lines could keep a resource that has also arrived in its new file.
+            if path in self._paths_of_moved_resources:
+                continue
+            if not all(_has_fields(tree, path) for tree in sides):
+                continue
+            texts = sides.map(partial(read_text, path=path))
+            their_text = merge_lines(*texts, on_conflict=OnConflict.UPSTREAM).text
+            our_text = merge_lines(*texts, on_conflict=OnConflict.LOCAL).text
+            if _asks_more((their_text, our_text), (text_of(their_state), text_of(our_state))):
+                their_files[name] = with_text(their_state, their_text)
+                our_files[name] = with_text(our_state, our_text)
+        return _BothWays(their_files, our_files, [])
+
     def _merge_from_each(self, bases: Readings, branches: Readings, policy: Policy) -> _BothWays:
         def merge_from(base: GitTree) -> _BothWays:
             return _merge_both_ways(Sides(base, *branches).map(self._own_files), policy)
@@ -422,6 +455,17 @@ class WholeMerge:
         for name, state in files.items():
             check_write(name, state)
         return tree.with_files({self._site.path(name): state for name, state in files.items()})
+
+
+def _asks_more(by_lines: tuple[str, str], by_fields: tuple[str, str]) -> bool:
+    """Compare the two readings of two merges. Lines can hide a collision, such as a duplicate."""
+    if by_lines[0] == by_lines[1] or all(map(has_same_documents, by_lines, by_fields, strict=True)):
+        return False
+    for lines, own, other in zip(by_lines, by_fields, reversed(by_fields), strict=True):
+        with_own_answers = merge_lines(other, own, lines)
+        if with_own_answers.collisions or with_own_answers.text != lines:
+            return False
+    return True
 
 
 def _has_fields(tree: GitTree, path: str) -> bool:
