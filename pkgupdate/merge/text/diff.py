@@ -428,12 +428,17 @@ def _max_edit_shift(original: list[str], edit: LineEdit) -> tuple[int, int]:
     return up, down
 
 
-def split_edit(original: list[str], edit: LineEdit) -> Iterator[LineEdit]:
-    """Split an edit at the lines that `match_rewritten_lines` matches within one block."""
+def split_edit(
+    original: list[str], edit: LineEdit, normalize: Callable[[str], str] = str
+) -> Iterator[LineEdit]:
+    """Split an edit at the lines that `match_rewritten_lines` matches within one block.
+
+    normalize: returns the form in which a line is matched.
+    """
     edit, *below = _split_at_block_end(original, edit)
     start, first = edit.start, 0
     before, after = original[start : edit.end], [*edit.lines]
-    pairs = match_rewritten_lines(before, after)
+    pairs = match_rewritten_lines([*map(normalize, before)], [*map(normalize, after)])
     strays = _lines_matched_across_blocks(before, after, pairs)
     old, new = _parent_lines(before), _parent_lines(after)
     for i, j in ((i, j) for i, j in pairs if i not in strays and (i in old) == (j in new)):

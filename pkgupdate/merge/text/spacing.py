@@ -12,11 +12,12 @@ Spaces mean too much in a script, a template or YAML, so those always collide.
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from typing import Final
 
 from pkgupdate.document.template_tags import TAG, without_template_suffix
 from pkgupdate.merge.sides import Sides
+from pkgupdate.merge.text.diff import LineEdit, split_edit
 from pkgupdate.merge.text.outline import is_config_text
 from pkgupdate.util.file_names import YAML_SUFFIXES
 from pkgupdate.util.lines import lines_of
@@ -51,6 +52,10 @@ class Spacing:
 
     def __init__(self, original: Sequence[str]) -> None:
         self._in_long_strings = set(_lines_in_long_strings("".join(original)))
+
+    def split_edit(self, original: list[str], edit: LineEdit) -> Iterator[LineEdit]:
+        """Split an edit at its respaced lines too, which separates them from a new option."""
+        return split_edit(original, edit, _with_single_spaces)
 
     def settle(self, sides: Sides[_Lines]) -> Sides[_Lines]:
         """Give both sides of a collision the edited lines, if only respacing collides with them."""

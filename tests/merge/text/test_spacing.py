@@ -82,3 +82,25 @@ def test_realigned_columns_keep_every_edit(seed):
     sides = text(original | theirs, widths[0]), text(original | ours, widths[1])
     merged = merge("fluent-bit.conf", text(original, 12), *sides, embedded=seed % 2)
     assert merged.split() == text(original | theirs | ours, 12).split()
+
+
+@pytest.mark.parametrize("embedded", [False, True])
+@pytest.mark.parametrize("place", range(3))
+@pytest.mark.parametrize("edited", range(2))
+def test_realigning_for_a_new_option_keeps_the_edit_and_the_option(edited, place, embedded):
+    original = ["listen 80;\n", "root /a;\n"]
+    realigned = ["listen    80;\n", "root      /a;\n"]
+    ours, expected = original.copy(), realigned.copy()
+    ours[edited] = expected[edited] = ["listen 81;\n", "root /b;\n"][edited]
+    for lines in (realigned, expected):
+        lines.insert(place, "autoindex on;\n")
+    *sides, result = map("".join, (original, realigned, ours, expected))
+    assert both_ways("a.conf", "LINE", *sides, embedded) == [result] * 2
+
+
+@pytest.mark.parametrize("embedded", [False, True])
+@pytest.mark.parametrize("case", COLLIDES.values(), ids=COLLIDES)
+def test_spaces_that_may_matter_collide_beside_a_new_line(case, embedded):
+    name, frame, original, respaced, edited = case
+    added = "three = 3\n" if " = " in original else "three: 3\n"
+    assert both_ways(name, frame, original, respaced + added, edited, embedded) == [None, None]
