@@ -1,5 +1,7 @@
 """The hook stops a merge whose update changes a value that only the other branch protects."""
 
+import re
+import shlex
 import subprocess
 
 import pytest
@@ -45,6 +47,19 @@ def test_the_merge_waits_until_the_value_is_restored(branches, into, incoming):
 @pytest.mark.parametrize(("rebased", "onto"), [("main", "update"), ("update", "main")])
 def test_a_rebase_reports_the_value_in_either_direction(branches, rebased, onto):
     assert "p/cm.yaml: protected-changed" in try_git("rebase", onto, rebased).stderr
+
+
+@pytest.mark.parametrize(("rebased", "onto"), [("main", "update"), ("update", "main")])
+def test_the_advice_after_a_rebase_restores_the_value(branches, rebased, onto):
+    advice = try_git("rebase", onto, rebased).stderr
+    assert "pkgupdate resolve" not in advice
+    repeated = branches.run("resolve")
+    assert "pkgupdate resolve" not in repeated.out + repeated.err
+    shown = try_git(*shlex.split(re.search("`git (show .*?)`", advice)[1]))
+    (branches.local / "p/cm.yaml").write_text(shown.stdout)
+    git(branches.local, "commit", "--all", "--message", "Restore the limit")
+    assert "limit: low" in branches.read("cm.yaml") and "ref: v2" in branches.read("Kptfile")
+    branches.ok("resolve")
 
 
 def test_an_answer_to_the_drivers_conflict_stands(branches):

@@ -98,7 +98,7 @@ def _refusal(hook: Hook, outcome: HookOutcome, skip_hooks: str) -> str:
 
 
 def _print_outcome(outcome: HookOutcome, summary: str) -> None:
-    from pkgupdate.git.hooks.findings import render_text
+    from pkgupdate.git.hooks.findings import Code, render_text
 
     for package in outcome.fixed:
         console.print_note(f"merged again: {package or '.'}")
@@ -108,4 +108,6 @@ def _print_outcome(outcome: HookOutcome, summary: str) -> None:
         console.print_result(render_text([], outcome.warnings))
     if outcome.findings:
         console.print_result(render_text(outcome.findings))
+    # `resolve` cannot restore a protected value, so that finding's own hint is the next step.
+    if any(finding.code is not Code.PROTECTED for finding in outcome.findings):
         console.print_note(f"{summary}\nnext: {command('resolve')}")

@@ -158,7 +158,8 @@ def _print_next_step(root: Path, commits: MergeCommits | None, *, has_worked: bo
     outcome = check_with_corrections(root, commits) if commits else HookOutcome()
     if commits and (findings := outcome.findings):
         console.print_result(render_text(findings))
-        if any(finding.code is not Code.PENDING_RENDER for finding in findings):
+        with_own_advice = (Code.PENDING_RENDER, Code.PROTECTED)
+        if any(finding.code not in with_own_advice for finding in findings):
             console.print_note(_CORRECT)
             if not commits.is_committed:
                 skip_hooks = how_to_skip_hooks(git)

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from pathlib import Path
 
+from pkgupdate.advice import shell_line
 from pkgupdate.git.driver.colleagues import protections_in
 from pkgupdate.git.driver.locked_versions import branches_behind_and_updated, merge_versions
 from pkgupdate.git.hooks.findings import Code, PackageProblem, how_to_skip_hooks
@@ -42,17 +43,24 @@ def overwritten_protections(root: Path, state: MergeState, package: str) -> list
     git, site = Git(root), site_among(package, state.index.entries)
     # The driver knows only our protections. It made conflicts of them, which the user decided.
     answered = index_stages(git, "--resolve-undo") if is_incoming else {}
-    hint = f"restore the value and stage the file, or commit with {how_to_skip_hooks(git)}"
-    if state.commits.is_committed:
-        hint = "restore the value in a new commit, unless you want upstream's"
+    protecting_commit = state.commits.ours if is_incoming else state.commits.theirs[0]
     problems = []
     for decision in merge.decisions:
         for place in decision.places:
             if place.rule is Rule.PROTECTED and site.path(place.file) not in answered:
                 text = f"the update changes {_name_of(place)}, which the other branch protects"
+                hint = _hint(git, state, protecting_commit, site.path(place.file))
                 problem = PackageProblem(Code.PROTECTED, place.file, 0, text, hint, place.resource)
                 problems.append(problem)
     return problems
+
+
+def _hint(git: Git, state: MergeState, protecting_commit: str, path: str) -> str:
+    if not state.commits.is_committed:
+        return f"restore the value and stage the file, or commit with {how_to_skip_hooks(git)}"
+    # After a rebase, no branch may have the value any more.
+    show = shell_line("git", "show", f"{protecting_commit[:12]}:{path}")
+    return f"unless you want upstream's value, restore yours from `{show}`, and commit the file"
 
 
 def _name_of(decision: Decision) -> str:
