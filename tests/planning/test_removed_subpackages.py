@@ -56,6 +56,23 @@ def test_an_edited_one_stays(shop, name):
     assert shop.read(f"cache/{name}") == edited
 
 
+@pytest.mark.parametrize(
+    ("name", "template"),
+    [
+        ("cm.yaml", "# ask Ann first\n{}"),
+        ("cm.yaml", "{}---\n# ask Ann first\n"),
+        ("disk/cm.yaml", "{}  # ask Ann first\n"),
+        ("Kptfile", "# ask Ann first\n{}"),
+    ],
+)
+def test_one_with_only_a_new_comment_stays(shop, name, template):
+    edited = template.format(shop.read(f"cache/{name}"))
+    shop.edit({f"cache/{name}": edited})
+    shop.release({}, "v1.0.1")
+    assert "collision" in shop.ok("update", "p@v1.0.1")
+    assert shop.read(f"cache/{name}") == edited
+
+
 def test_a_renamed_one_keeps_its_files(shop):
     shop.release({"store/Kptfile": reference(shop, "cache")}, "v1.0.1")
     shop.ok("update", "p@v1.0.1")

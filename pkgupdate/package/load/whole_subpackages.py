@@ -4,12 +4,13 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Hashable, Iterator, Set
+from contextlib import suppress
 from functools import partial
 from typing import Final, NamedTuple
 
 from pkgupdate.document.stream import Part
 from pkgupdate.document.values import MISSING, MaybeValue
-from pkgupdate.errors import PkgUpdateError
+from pkgupdate.errors import DocumentError, PkgUpdateError
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.kptfile import Kptfile, format_upstream, normalized_source
 from pkgupdate.merge.decisions import Decision, Place, Rule, Subject
@@ -25,7 +26,11 @@ from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.three_way import decide_three_way, forced_collision
 from pkgupdate.package.load.list_targets import names_with_items
-from pkgupdate.package.load.normalize import is_file_unchanged, note_on_deleted_comments
+from pkgupdate.package.load.normalize import (
+    count_comments,
+    is_file_unchanged,
+    note_on_deleted_comments,
+)
 from pkgupdate.package.load.pipeline_edits import EditsIn, revert_in_resource
 from pkgupdate.package.load.resource_index import file_documents
 from pkgupdate.package.model.file_types import Route, file_type
@@ -148,6 +153,8 @@ def _decide_upstream_deletion(
         is_file_unchanged(path, sources, with_comments=False, ignoring=ignoring[path])
         for path in edited
     )
+    if is_as_fetched and _has_comments_in_remote_package(files.local, sources):
+        is_as_fetched = False
     if not is_as_fetched and _is_split_into_other_packages(files.original, sources):
         return None
     outcome = decide_three_way(True, MISSING, is_as_fetched)
@@ -159,6 +166,29 @@ def _decide_upstream_deletion(
     is_deleted = verdict.winner == "upstream"
     note = note_on_deleted_comments(_pair_documents(files.local, sources)) if is_deleted else ""
     return _Decided(verdict.decision(note=note), is_deleted=is_deleted)
+
+
+def _has_comments_in_remote_package(paths: Set[str], sources: PackageVersions) -> bool:
+    """Return whether local added a comment to a subpackage that has its own upstream."""
+    remote = set()
+    for directory in kptfile_dirs(paths):
+        kptfile = find_kptfile(sources.local, directory)
+        if kptfile and kptfile.has_own_upstream:
+            remote.add(directory)
+    return any(
+        _comments(path, sources.local) - _comments(path, sources.original)
+        for path in paths
+        if not remote.isdisjoint(ancestors(path))
+    )
+
+
+def _comments(path: str, source: PackageVersion) -> Counter[str]:
+    comments: Counter[str] = Counter()
+    if file_type(path) is not Route.PLAIN and (stream := source.document_stream(path)):
+        for part in stream.parts:
+            with suppress(DocumentError):  # such a document was compared as text
+                comments += count_comments(part.document)
+    return comments
 
 
 def _pair_documents(paths: Set[str], sources: PackageVersions) -> Iterator[tuple[Part, Part]]:
