@@ -18,6 +18,7 @@ from pkgupdate.planning.plan import Plan
 from pkgupdate.planning.record import PackageRecord, UpdateRecord
 from pkgupdate.report import as_json
 from pkgupdate.report.decision_json import decision_json
+from pkgupdate.report.posted import posted_report
 from pkgupdate.report.report import Report
 from pkgupdate.report.verdict import decide_verdict
 from pkgupdate.secrets.masks import Masks
@@ -150,6 +151,9 @@ def comparable(report):
         for path, before, after in report.changes
     }
     facts["decisions"] = set(map(comparable_decision, report.items))
+    # A plan stores only those of the team's words that it shows, so their effect is compared.
+    facts["masks"] = replace(report.masks, own_words=frozenset())
+    facts["posted"] = set(map(comparable_decision, posted_report(report).items))
     facts["verdict"] = set(decide_verdict(report).reasons)
     return facts
 

@@ -273,12 +273,16 @@ def _changed_regions(
 ) -> Iterator[_Region]:
     """Yield the changed regions in order, with collisions minimized and adjacent ones joined."""
     split = spacing.split_edit if spacing else split_edit
+
+    def split_all(edits: list[LineEdit]) -> list[LineEdit]:
+        return [part for edit in edits for part in split(original, edit)]
+
     for hunk in _group_overlapping_edits(upstream, local):
         region = _make_region(original, *hunk)
         if not region.collides:
             yield region
             continue
-        by_line = ([part for edit in side for part in split(original, edit)] for side in hunk)
+        by_line = (split_all(side) for side in hunk)
         parts: list[_Region] = []
         for edits in _group_overlapping_edits(*by_line):
             region = _make_region(original, *edits)
