@@ -22,6 +22,7 @@ spec:
 END
 save get
 # Root can read everything, so it gives up that right.
+unset TESTS_FORK_SERVER  # it would keep that right
 AS=; [ "$(id -u)" = 0 ] && AS="setpriv --bounding-set -dac_override,-dac_read_search --inh-caps -all"
 trigger && { chmod 000 clusters/prod/shop.yaml; $AS cat clusters/prod/shop.yaml 2> /dev/null && die "the file can be read"; }
 record $AS $PKG update apps/shop@v1.0.1 --fail-on-review; status=$?
