@@ -1,4 +1,4 @@
-"""Tell a file that the user may not read from one that does not exist."""
+"""Distinguish a file that the user may not read from one that does not exist."""
 
 from __future__ import annotations
 

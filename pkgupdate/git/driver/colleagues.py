@@ -1,4 +1,4 @@
-"""Tell a colleague's change of a protected value from upstream's.
+"""Distinguish a colleague's change of a protected value from upstream's.
 
 A protection holds against upstream. It is skipped only if the incoming commit cannot have brought
 upstream's value:
