@@ -5,8 +5,6 @@
 Each app has its own Kustomization, and a parent adds `postBuild` to all. kustomize must be on PATH.
 """
 
-from __future__ import annotations
-
 import sys
 from pathlib import Path
 from tempfile import TemporaryDirectory

@@ -7,8 +7,6 @@ renders. The figure is the CPU time of `fleet update` to TO, with that of Git, d
 --against also measures another release, in turns. --keep DIR leaves the fleet there.
 """
 
-from __future__ import annotations
-
 import argparse
 import os
 import re

@@ -7,8 +7,6 @@ clones, as GitHub and GitLab do. Each program fetches OLD, one file gets a local
 update is timed with an empty cache and with the cache that the fetch left. The output has medians.
 """
 
-from __future__ import annotations
-
 import argparse
 import shutil
 import sys

@@ -8,8 +8,6 @@ on both sides, to show what untouched documents cost. `--against PROGRAM` compar
 release instead of kpt.
 """
 
-from __future__ import annotations
-
 import argparse
 import re
 import subprocess

@@ -1,7 +1,5 @@
 """Give a local server a round trip of 50 ms."""
 
-from __future__ import annotations
-
 import asyncio
 import threading
 

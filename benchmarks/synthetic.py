@@ -4,8 +4,6 @@
 repository with the package in ``use/pkg``, at v1 plus local edits, committed).
 """
 
-from __future__ import annotations
-
 import os
 import random
 import subprocess

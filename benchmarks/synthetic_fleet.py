@@ -7,8 +7,6 @@ inventory for `git daemon` (see `serving`). Each blueprint is the example packag
 under a name of its own, with tags `NAME/v1.0.0` and `NAME/v1.1.0`.
 """
 
-from __future__ import annotations
-
 import argparse
 import contextlib
 import itertools

@@ -1,7 +1,5 @@
 """Time whole commands, interleaved, each in a fresh copy of a repository with empty caches."""
 
-from __future__ import annotations
-
 import os
 import shutil
 import statistics

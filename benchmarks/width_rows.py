@@ -3,8 +3,6 @@
 A set-up runs in an empty repository, beside which it creates the upstream. `$PKG` is the program.
 """
 
-from __future__ import annotations
-
 import json
 import subprocess
 import sys

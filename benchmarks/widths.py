@@ -10,8 +10,6 @@ With `--against`, the two programs take turns. Each figure is the best of the ru
 1 if a row of the large size takes a tenth longer than with the other program.
 """
 
-from __future__ import annotations
-
 import argparse
 import os
 import shutil

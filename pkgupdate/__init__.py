@@ -3,8 +3,6 @@
 The names below are the public API, which docs/api.md describes; each is imported on first use.
 """
 
-from __future__ import annotations
-
 from importlib import import_module
 from typing import TYPE_CHECKING, Any
 

@@ -14,8 +14,6 @@ clone, so it gets the path from the repository's root. A value that only the rea
 another word in capitals, such as `TAG`.
 """
 
-from __future__ import annotations
-
 import os
 import re
 import shlex

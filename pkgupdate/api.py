@@ -3,6 +3,7 @@
 Its names are stable and are imported from `pkgupdate` itself.
 """
 
+# Without this, `inspect.signature` fails on the public names that use type-only imports.
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence

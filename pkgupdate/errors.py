@@ -4,8 +4,6 @@ Every expected failure is a `PkgUpdateError` with a stable `code`. `docs/errors.
 of each code, and a test keeps it complete. The CLI reports any other exception as a bug.
 """
 
-from __future__ import annotations
-
 from typing import Any, NamedTuple
 
 

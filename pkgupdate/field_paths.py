@@ -9,8 +9,6 @@ that only another version has) or `Keyed` (associative list item). Patterns may 
     ports[containerPort=53,protocol=UDP].name     rules[0].verbs[+2]     spec.**.image
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator
 from enum import Enum

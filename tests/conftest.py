@@ -3,8 +3,6 @@
 Figures that tests record with `record_property("figure", TEXT)` are printed below the results.
 """
 
-from __future__ import annotations
-
 import gc
 import os
 import signal

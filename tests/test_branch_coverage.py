@@ -14,7 +14,6 @@ pytestmark = pytest.mark.usefixtures("processes")
 
 SAMPLE = '''\
 """A docstring."""
-from __future__ import annotations
 from functools import cache
 from typing import TYPE_CHECKING, NamedTuple
 

@@ -1,7 +1,5 @@
 """The field path grammar: formatted paths parse back, and patterns match the right paths."""
 
-from __future__ import annotations
-
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st

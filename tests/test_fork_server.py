@@ -1,7 +1,5 @@
 """A command gives the same result in the fork server and in its own process."""
 
-from __future__ import annotations
-
 import os
 import signal
 import socket

@@ -10,8 +10,6 @@ From a repository, an input is built from three versions A, B and C of a package
 from A to B, local is C with that commit reverted by Git, and the result must be C.
 """
 
-from __future__ import annotations
-
 import argparse
 import json
 import lzma

@@ -1,7 +1,5 @@
 """How each command is tried on a package, and which commands must give the same files."""
 
-from __future__ import annotations
-
 import io
 import json
 import random

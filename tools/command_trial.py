@@ -1,7 +1,5 @@
 """Runs commands on an edited copy of a package that has an update, and records what is wrong."""
 
-from __future__ import annotations
-
 import json
 import os
 import random

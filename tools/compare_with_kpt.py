@@ -9,8 +9,6 @@ With a page, the text goes between its lines ``<!-- comparison -->``. `kpt`, `gi
 `pkgupdate` are needed.
 """
 
-from __future__ import annotations
-
 import re
 import shutil
 import sys

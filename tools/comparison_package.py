@@ -3,8 +3,6 @@
 The edits are replacements of text, each of which has to fit exactly once.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from pathlib import Path
 

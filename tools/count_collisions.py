@@ -9,8 +9,6 @@ licence are added. The next version is upstream's. Without folders, those that h
 Kptfile are taken.
 """
 
-from __future__ import annotations
-
 import argparse
 import re
 from collections import Counter

@@ -10,8 +10,6 @@ While no fault is active, each switch records whether its fault would have chang
 A test in which it would not cannot notice that fault.
 """
 
-from __future__ import annotations
-
 import ast
 from dataclasses import dataclass, field
 from types import CodeType

@@ -9,8 +9,6 @@ laws that hold whatever the texts are, and fails on every exception but a `PkgUp
 `scripts/fuzz` runs all targets; what they found is in `tests/security/test_fuzz.py`.
 """
 
-from __future__ import annotations
-
 import contextlib
 import random
 import sys

@@ -22,8 +22,6 @@ that are equal share one entry; the others carry their version as in `Event@even
 resources (`DeploymentList`) are left out: they follow from the kinds.
 """
 
-from __future__ import annotations
-
 import argparse
 import json
 import re

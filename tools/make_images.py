@@ -6,8 +6,6 @@ The commands run on the example package of `testdata/example`, and on that of
 `comparison_package.py`, each fetched, edited and updated in a temporary folder.
 """
 
-from __future__ import annotations
-
 import io
 import re
 import subprocess

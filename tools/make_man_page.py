@@ -3,8 +3,6 @@
 python tools/make_man_page.py docs/pkgupdate.1
 """
 
-from __future__ import annotations
-
 import re
 import sys
 from collections.abc import Iterator

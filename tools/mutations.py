@@ -6,8 +6,6 @@ WORDs select files by path. Each mutation runs its tests in a copy of the workin
 fails if over 5% of mutations survive, or if a source text does not occur exactly once.
 """
 
-from __future__ import annotations
-
 import argparse
 import os
 import re

@@ -12,8 +12,6 @@ be one that only an import, a cached result or a started program would show.
 mutmut has neither the fault that drops an operand nor the one that disables a guard.
 """
 
-from __future__ import annotations
-
 import argparse
 import builtins
 import os

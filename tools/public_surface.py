@@ -5,8 +5,6 @@
 A later release may add lines. It loses one only with an upgrade step in the changelog.
 """
 
-from __future__ import annotations
-
 import inspect
 import json
 import re

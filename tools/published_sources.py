@@ -1,7 +1,5 @@
 """Publishes versions of a package as an upstream: in Git, as a download or as a chart."""
 
-from __future__ import annotations
-
 import shutil
 from collections.abc import Callable, Mapping, Sequence
 from pathlib import Path

@@ -1,7 +1,5 @@
 """A folder in which commands run apart from the user's settings, always as the same author."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 import sys

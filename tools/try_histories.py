@@ -19,8 +19,6 @@ refuse, and all ways to update must give the same files. Each command that an ou
 runs on a copy; see tests/support/advice.py. This needs kpt, and helm for a chart.
 """
 
-from __future__ import annotations
-
 import argparse
 import json
 import os

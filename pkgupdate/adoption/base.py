@@ -1,7 +1,5 @@
 """Find the merge base of a copy in a Git repository: its path, its files and its commit."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from enum import Enum, auto

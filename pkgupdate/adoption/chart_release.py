@@ -9,8 +9,6 @@ the old `appVersion` would then count as a local edit. But the number may be the
     4.15.0                       4.3.0           4.15.0, since 4.3.0 lacks much that the copy has
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from pkgupdate.adoption.base import Candidate

@@ -1,7 +1,5 @@
 """Find what a script copies out of a repository that it has cloned."""
 
-from __future__ import annotations
-
 import posixpath
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence

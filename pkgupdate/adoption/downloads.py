@@ -12,8 +12,6 @@ The copy has the image of 1.4:
                                           but 1.4 if the two differ only in their versions
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Sequence
 from typing import Final, NamedTuple
 

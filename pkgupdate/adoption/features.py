@@ -3,8 +3,6 @@
 The default reader compares lines and not values, so it is fast and also works on templates.
 """
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Iterable, Iterator

@@ -1,7 +1,5 @@
 """Propose upstreams for the folders in which well-known add-ons are recognized."""
 
-from __future__ import annotations
-
 import posixpath
 from collections import defaultdict
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence, Set

@@ -12,8 +12,6 @@ The user names only a repository. The copy is compared with the manifests of a f
 For a well-known add-on, the paths of `profiles/upstreams.toml` are tried first.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from itertools import islice

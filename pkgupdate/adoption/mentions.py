@@ -1,7 +1,5 @@
 """Recognize the upstream that a command or sentence names: a download, a Git path or a chart."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress

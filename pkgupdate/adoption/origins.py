@@ -17,8 +17,6 @@ variants wins, unless the copy has the rest too. Further files cover what is lef
     ['ha.yaml', 'db.yaml']
 """
 
-from __future__ import annotations
-
 import posixpath
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Mapping, Sequence

@@ -13,8 +13,6 @@ This judges what is left at the end, so it does not matter which step dropped a 
     keda/rbac/role.yaml: a ClusterRole beside a workload
 """
 
-from __future__ import annotations
-
 import posixpath
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Set

@@ -1,7 +1,5 @@
 """What a scan proposes."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from pkgupdate.adoption.mentions import Source

@@ -1,7 +1,5 @@
 """Relate the revisions of a path to releases. Heuristic: prefer a release as the base."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 from functools import cache, cached_property, partial
 from typing import Final, NamedTuple

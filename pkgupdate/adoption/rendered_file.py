@@ -1,7 +1,5 @@
 """Read the comments that Helm writes above resources, and decide what a rendered file holds."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable
 from contextlib import suppress

@@ -12,8 +12,6 @@ Folders with different resources are parts of one copy:
     [['crds/a', 'rbac/b']]
 """
 
-from __future__ import annotations
-
 import posixpath
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Set

@@ -1,7 +1,5 @@
 """List the distinct contents that an upstream path has had, under any of its names."""
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Collection, Iterable, Sequence
 from contextlib import suppress

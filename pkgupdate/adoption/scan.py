@@ -17,8 +17,6 @@ address comes after those, and counts only if the content supports it; `run` has
 The scan only reads local files. `adopt` then verifies each proposal against the content.
 """
 
-from __future__ import annotations
-
 import posixpath
 import re
 from collections import Counter, defaultdict

@@ -20,8 +20,6 @@ Images and version numbers only break a tie, and comments break the next one:
     'v3'
 """
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from functools import cache, cached_property, partial

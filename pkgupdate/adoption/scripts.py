@@ -1,7 +1,5 @@
 """Read the commands in a Makefile, shell script or README. Nothing is run."""
 
-from __future__ import annotations
-
 import re
 import shlex
 from collections.abc import Iterator, Mapping

@@ -4,8 +4,6 @@ Ties go to the oldest version: a base that is too new makes upstream's changes l
 reverts, and they would never be applied.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from functools import cache
 from typing import Final, NamedTuple

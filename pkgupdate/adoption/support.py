@@ -9,8 +9,6 @@ installation, a folder mostly holds the team's own IPAddressPool.
     a ClusterRole, and a workload with another image        no
 """
 
-from __future__ import annotations
-
 import posixpath
 import re
 from collections.abc import Mapping

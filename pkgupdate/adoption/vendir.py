@@ -1,7 +1,5 @@
 """Read the Git, release and HTTP sources in a `vendir.yml` of Carvel."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any, Final, NamedTuple
 

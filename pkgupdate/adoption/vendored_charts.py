@@ -1,7 +1,5 @@
 """Propose the source that a `Chart.yaml` names, for the chart or for its `crds`."""
 
-from __future__ import annotations
-
 import posixpath
 from collections.abc import Callable, Iterator, Mapping, Sequence, Set
 from fnmatch import fnmatchcase

@@ -22,8 +22,6 @@ A workload that only has the add-on's name in its own is a weaker trace, and an 
     []
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Mapping
 from dataclasses import dataclass, field
 from fnmatch import fnmatchcase

@@ -1,7 +1,5 @@
 """Give each group of updates a branch, so that it keeps its pull request where it can."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Sequence
 from functools import cache, partial

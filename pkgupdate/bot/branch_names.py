@@ -9,8 +9,6 @@ A numbered branch does not depend on its members, so none of them takes the hist
 along when it leaves. No folder's suffix has a dot.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 from functools import cache, cached_property

@@ -1,7 +1,5 @@
 """The job's checkout, and its update branches on `origin`."""
 
-from __future__ import annotations
-
 import os
 import posixpath
 import re

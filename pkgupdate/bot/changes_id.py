@@ -8,8 +8,6 @@
 white space, which has a meaning in YAML.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Iterator, Mapping

@@ -13,8 +13,6 @@ A run can be cancelled before it lists a job. That job counts as cancelled if a 
 the same event skipped it, as one that our label starts may do with the tests.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Hashable, Iterable, Iterator, Sequence
 from enum import IntEnum, auto

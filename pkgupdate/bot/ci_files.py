@@ -4,8 +4,6 @@ A host runs a branch's workflows with the repository's secrets as soon as it is 
 does not prevent that: it covers only some events, such as `push` but not `create`.
 """
 
-from __future__ import annotations
-
 from pkgupdate.advice import PKG, REF, command
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.report.report import Report

@@ -1,7 +1,5 @@
 """Parse a workflow or a GitLab pipeline, and find the commands in its scripts."""
 
-from __future__ import annotations
-
 import shlex
 from collections.abc import Iterator
 from contextlib import suppress

@@ -4,8 +4,6 @@ The bot's own job does not, since only a schedule or a push to the default branc
 that cannot be understood counts as a check.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Mapping
 from fnmatch import fnmatchcase
 from posixpath import dirname

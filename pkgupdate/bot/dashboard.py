@@ -5,8 +5,6 @@
 This hidden line is the only state: when each package began to need what it needs now.
 """
 
-from __future__ import annotations
-
 import re
 import time
 from collections import defaultdict

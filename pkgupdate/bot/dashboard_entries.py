@@ -1,7 +1,5 @@
 """Sort a job's outcomes by what they need, and say what a person should do next."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from enum import StrEnum
 from pathlib import Path

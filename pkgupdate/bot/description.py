@@ -1,7 +1,5 @@
 """The title and the text of a pull request."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Sequence
 from typing import Final

@@ -10,8 +10,6 @@ the package gets a further outcome, which updates it to its locked version.
     fails                                    no: the job reports that
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from pkgupdate.bot.description import verdict_of

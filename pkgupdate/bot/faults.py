@@ -1,7 +1,5 @@
 """Report a bug in one update, so that the other updates can continue."""
 
-from __future__ import annotations
-
 import traceback
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Decide which packages share a pull request. The modes of `--requests` differ only in this."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Callable, Hashable, Iterable, Mapping, Sequence
 from typing import Final

@@ -1,7 +1,5 @@
 """Update packages on branches, then reconcile the pull requests with those updates."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager, suppress
 from pathlib import Path

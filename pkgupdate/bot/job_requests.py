@@ -1,7 +1,5 @@
 """Turn a job's update branches into goals, and reconcile its pull requests with them."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Sequence, Set
 from dataclasses import dataclass, field

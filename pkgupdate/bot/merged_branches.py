@@ -4,8 +4,6 @@ The next update then gets a new branch. Moving the old one across a change of a 
 permission that the token lacks.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence, Set
 
 from pkgupdate.bot.branches import JobCheckout, RemoteBranch, branches_on_origin

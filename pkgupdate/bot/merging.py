@@ -12,8 +12,6 @@ A host that requires no check merges at once, so there the bot waits for the che
     no                          cannot be read                        wait
 """
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable, Sequence
 from functools import cache, cached_property

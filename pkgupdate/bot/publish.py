@@ -1,7 +1,5 @@
 """Apply what `reconcile` decides to a host."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field

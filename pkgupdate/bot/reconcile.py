@@ -12,8 +12,6 @@ the next run still distinguishes what we did from what a person did:
 - The clean label is removed before the push of a commit that needs a review.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping, Sequence, Set
 from enum import Enum, auto
 from typing import Final, NamedTuple

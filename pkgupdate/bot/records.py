@@ -7,8 +7,6 @@ The host is the only store. Releases before 0.5 wrote only the second line. Name
 hashed, so that none of them can end the comment. 0.6 also wrote `notes=…`, which is ignored.
 """
 
-from __future__ import annotations
-
 import hashlib
 import re
 from collections.abc import Iterable, Sequence

@@ -3,8 +3,6 @@
 Reports go to the log and to the summary of the job. See docs/unattended.md.
 """
 
-from __future__ import annotations
-
 import os
 import secrets
 from collections.abc import Iterator, Sequence

@@ -1,7 +1,5 @@
 """What the CI system says about the job, and the files that it reads back."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Iterable
 from contextlib import suppress

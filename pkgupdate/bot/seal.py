@@ -10,8 +10,6 @@ Amending, rebasing or adding a commit breaks the seal. Only sealed branches are 
 deleted, regardless of their names and of who committed them.
 """
 
-from __future__ import annotations
-
 import hashlib
 import json
 import re

@@ -1,7 +1,5 @@
 """Choose the packages of a job and their versions, and say why a newer one is not chosen."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from contextlib import suppress

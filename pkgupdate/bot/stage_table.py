@@ -1,7 +1,5 @@
 """The dashboard's section on which version each stage has, and on what is not staged."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Container, Iterable, Iterator, Sequence
 

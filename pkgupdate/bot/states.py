@@ -1,7 +1,5 @@
 """What can become of a package's update, in a job or in a fleet."""
 
-from __future__ import annotations
-
 from enum import StrEnum
 from typing import Final
 

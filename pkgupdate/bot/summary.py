@@ -1,7 +1,5 @@
 """What became of each package, and the table that says so."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Hashable, Sequence
 from dataclasses import dataclass

@@ -3,8 +3,6 @@
 That branch is merged once its checks pass. It would name the new version, with the old manifests.
 """
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from pkgupdate.advice import PKG, command

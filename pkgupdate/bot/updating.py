@@ -1,7 +1,5 @@
 """Update the packages of the job's checkout."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Collection, Iterable
 from dataclasses import replace

@@ -6,8 +6,6 @@ global project adds to it, and it permits what was deployed before.
 Source: `IsGroupKindPermitted` and `IsDestinationPermitted` in `app_project_types.go` of Argo CD.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence
 from fnmatch import fnmatchcase
 from typing import Any, NamedTuple

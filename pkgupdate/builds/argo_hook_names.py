@@ -1,7 +1,5 @@
 """Name the hooks that have only `generateName`, which Argo CD accepts and kustomize does not."""
 
-from __future__ import annotations
-
 import json
 
 from pkgupdate.builds.usage import RepositoryFile

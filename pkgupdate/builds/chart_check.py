@@ -10,8 +10,6 @@ the same without them, or Helm is missing             a note; only the files are
 Helm did not do its job                               `not-checked`
 """
 
-from __future__ import annotations
-
 import shutil
 import time
 from collections import defaultdict

@@ -1,7 +1,5 @@
 """Collect the results of rendering forked charts, and merge them with those of other builds."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable, Iterator
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Build the kustomizations that an update affects, before and after it, and compare the output."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from concurrent.futures import Future, ThreadPoolExecutor

@@ -19,8 +19,6 @@ Two results are compared by value:
     (('data', 'a'), 'x', 'z')
 """
 
-from __future__ import annotations
-
 import posixpath
 from collections import Counter, defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Sequence

@@ -1,7 +1,5 @@
 """Collect the findings of all builds, so that each is reported once."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field

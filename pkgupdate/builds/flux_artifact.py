@@ -16,8 +16,6 @@ Any pattern ends the defaults:
 Source: `SourceIgnoreFilter` and `Archive` in artifact/storage, and sourceignore/, of fluxcd/pkg.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from functools import cache, lru_cache

@@ -3,8 +3,6 @@
 Comparing two builds misses this if the container is renamed too, since it then seems to be new.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 
 from pkgupdate.builds.comparison import BuildComparison, BuildVersion

@@ -1,7 +1,5 @@
 """Collect the files that a kustomize build reads, and find reasons not to run it."""
 
-from __future__ import annotations
-
 import json
 import os
 import posixpath

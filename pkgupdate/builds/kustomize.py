@@ -1,7 +1,5 @@
 """Run kustomize on a temporary copy of a build's inputs. Plugins, exec and Helm stay disabled."""
 
-from __future__ import annotations
-
 import json
 import os
 import re

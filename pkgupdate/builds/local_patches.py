@@ -1,7 +1,5 @@
 """Find the resources and values of a build that the team's own patches change."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Sequence, Set
 from contextlib import suppress

@@ -3,8 +3,6 @@
 The package's files agree with each other then: an overlay has replaced the data.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Final
 

@@ -1,7 +1,5 @@
 """Translate what only kustomize 4 and earlier read, as `FixKustomizationPreUnmarshalling` did."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from pkgupdate.references.fields import field_values

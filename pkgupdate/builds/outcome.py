@@ -1,7 +1,5 @@
 """The result of one build, as reports show it."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from itertools import chain
 from typing import Final, NamedTuple

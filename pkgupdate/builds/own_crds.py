@@ -1,7 +1,5 @@
 """Find the package's CRDs, which stay its own if the team deploys them with a different build."""
 
-from __future__ import annotations
-
 from pkgupdate.builds.targets import RepositoryUpdate
 from pkgupdate.document.encoding import file_text
 from pkgupdate.merge.resource_id import CRD_KIND

@@ -5,8 +5,6 @@ comparison of builds judges it. One that takes the place of upstream's leaves no
 neither does an overlay's written ConfigMap.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from functools import cached_property, partial
 from itertools import filterfalse

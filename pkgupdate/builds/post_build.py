@@ -1,7 +1,5 @@
 """The `postBuild` of a Flux Kustomization: the names that it defines, and none of their values."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence, Set
 from dataclasses import dataclass, field
 from typing import Any, Final, NamedTuple

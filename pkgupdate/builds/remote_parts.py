@@ -5,8 +5,6 @@ that has the package loses its remote resources and their patches, unless the up
 treats them.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable, Iterable, Iterator
 from functools import cache

@@ -1,7 +1,5 @@
 """Find the reasons for a review that only the output of a build shows."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 

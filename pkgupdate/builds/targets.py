@@ -1,7 +1,5 @@
 """The kustomizations that use a package, and the choice of those that an update builds."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 from functools import cache, partial

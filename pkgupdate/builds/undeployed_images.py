@@ -3,8 +3,6 @@
 A kustomization may leave out a file or delete a workload, and a `newTag` may match no container.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 
 from pkgupdate.builds.targets import RepositoryUpdate

@@ -3,8 +3,6 @@
 Every update runs this module, so it imports little.
 """
 
-from __future__ import annotations
-
 import os
 import posixpath
 from collections.abc import Callable, Collection, Iterable, Sequence

@@ -1,7 +1,5 @@
 """The command line: `main` is the console script, `registry.py` lists the commands."""
 
-from __future__ import annotations
-
 import atexit
 import gc
 import os

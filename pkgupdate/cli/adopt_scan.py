@@ -1,7 +1,5 @@
 """The output of `pkgupdate adopt --scan`."""
 
-from __future__ import annotations
-
 import posixpath
 from collections.abc import Iterator, Sequence
 from typing import Any, Final

@@ -1,7 +1,5 @@
 """The command tree, built from the registry; a command's module is imported when it is used."""
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Callable, Mapping
 from contextlib import suppress

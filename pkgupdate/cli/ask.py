@@ -3,8 +3,6 @@
 The answers become a policy's `choices`. This module writes nothing to the package.
 """
 
-from __future__ import annotations
-
 import os
 import shlex
 import subprocess

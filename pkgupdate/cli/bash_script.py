@@ -4,8 +4,6 @@ Bash 3.2 passes `shop@ma` as one word, but replaces only `@ma`. A later bash pas
 replaces all of it. The script can distinguish the two, and the program cannot.
 """
 
-from __future__ import annotations
-
 from contextlib import suppress
 from typing import Final
 

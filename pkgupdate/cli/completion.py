@@ -3,8 +3,6 @@
 This runs on every Tab press, so it uses no network and avoids slow imports.
 """
 
-from __future__ import annotations
-
 import io
 import os
 import sys

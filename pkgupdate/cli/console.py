@@ -1,7 +1,5 @@
 """Terminal output: results on stdout, progress and notes on stderr."""
 
-from __future__ import annotations
-
 import os
 import signal
 import sys

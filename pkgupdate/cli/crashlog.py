@@ -1,7 +1,5 @@
 """Write crash logs that are safe to share."""
 
-from __future__ import annotations
-
 import platform
 import sys
 import traceback

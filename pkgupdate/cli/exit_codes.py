@@ -4,8 +4,6 @@
 interrupted; 141 broken pipe.
 """
 
-from __future__ import annotations
-
 import errno
 import io
 import os

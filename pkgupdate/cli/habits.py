@@ -1,7 +1,5 @@
 """Answer the commands and options that people know from kpt, Helm and package managers."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Final
 

@@ -3,8 +3,6 @@
 Only help and the man page load this.
 """
 
-from __future__ import annotations
-
 import re
 from typing import Any, Final
 

@@ -1,7 +1,5 @@
 """Print reports in the requested format."""
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Iterable, Mapping, Sequence
 from typing import TYPE_CHECKING, Any

@@ -1,7 +1,5 @@
 """The default location of a plan file, and the options that override it."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Annotated
 

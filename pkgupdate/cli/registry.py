@@ -4,8 +4,6 @@ A module is imported only when its command runs, so that `--help` and completion
 a command, write its function (its signature defines its options) and add a line here.
 """
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 

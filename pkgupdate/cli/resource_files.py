@@ -1,7 +1,5 @@
 """Read resources from a folder, a file, or `-` for stdin."""
 
-from __future__ import annotations
-
 import sys
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """List the decisions of a merge, and let the user change any of them."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from dataclasses import replace
 from functools import partial

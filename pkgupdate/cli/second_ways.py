@@ -3,8 +3,6 @@
 `docs/cli.md` lists the second ways, and `docs/policy.md` the flag of each setting.
 """
 
-from __future__ import annotations
-
 from typing import Final
 
 _STANDING_PREFERENCES: Final = (

@@ -1,7 +1,5 @@
 """The output of `pkgupdate setup`."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterable, Iterator
 from pathlib import Path

@@ -4,8 +4,6 @@ Since 0.29, Typer validates every value with pydantic, even that of an option th
 and pydantic takes longer to load than Typer. If the internals change, Typer validates as usual.
 """
 
-from __future__ import annotations
-
 import os
 from collections.abc import Iterable
 from enum import EnumType

@@ -1,7 +1,5 @@
 """Apply rules to the text of a file. Bytes that no rule concerns stay as they are."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """Find the images in a resource's data, and compute their new values."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Mapping, Set
 from functools import cache
 from typing import Any, Final, NamedTuple

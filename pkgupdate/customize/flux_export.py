@@ -6,8 +6,6 @@ The steps are those of `pkg/manifestgen/install` in Flux's source. Options other
 components and the namespace, such as a registry or tolerations, remain local edits.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
 from typing import Final, NamedTuple

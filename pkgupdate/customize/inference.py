@@ -1,7 +1,5 @@
 """Infer rules from a copy. A rule needs consistent evidence; anything less is an ordinary edit."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterator, Mapping, Set
 from typing import Final

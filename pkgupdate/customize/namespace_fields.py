@@ -1,7 +1,5 @@
 """Find the fields of a resource that name a namespace, and compute their new values."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping
 from typing import Any, Final, NamedTuple

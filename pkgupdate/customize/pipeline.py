@@ -1,7 +1,5 @@
 """The second source of rules: the built-in steps of a package that is committed rendered."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Sequence
 from contextlib import suppress
 from functools import partial

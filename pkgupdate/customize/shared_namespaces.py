@@ -5,8 +5,6 @@ certainly belongs to the cluster, the resource stays. If it is merely missing fr
 resource moves, and that is worth a warning.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from fnmatch import fnmatchcase
 from typing import Any, NamedTuple

@@ -1,7 +1,5 @@
 """Versions of a package with the rules applied. A file is edited when it is first needed."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Iterator, Mapping, Set
 from functools import cached_property
 from types import MappingProxyType

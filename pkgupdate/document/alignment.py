@@ -4,8 +4,6 @@ This is patience diff: elements that occur once on each side anchor the alignmen
 between the anchors are aligned in the same manner. It is used for lines of text and list items.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left
 from collections import Counter, defaultdict
 from collections.abc import Hashable, Iterable, Sequence

@@ -1,7 +1,5 @@
 """One YAML document: its source text, its node tree and its comments."""
 
-from __future__ import annotations
-
 import re
 from bisect import bisect_left
 from copy import copy

@@ -1,7 +1,5 @@
 """Decode and encode files: UTF-8, or UTF-16 with a byte order mark, as kubectl and kpt read."""
 
-from __future__ import annotations
-
 from codecs import BOM_UTF16_BE, BOM_UTF16_LE
 from pathlib import Path
 from typing import Final, Protocol

@@ -1,7 +1,5 @@
 """Read the comments of an entry or a document."""
 
-from __future__ import annotations
-
 import re
 from bisect import bisect_right
 from collections.abc import Sequence

@@ -6,8 +6,6 @@ its first line up to the value and the *line* comment, the lines of its value, a
 the spans of the nodes; nothing here scans the whole document.
 """
 
-from __future__ import annotations
-
 import re
 
 from pkgupdate.document.nodes import Collection, Mapping, Node, Scalar, Sequence, is_block

@@ -1,7 +1,5 @@
 """Convert values to plain data as Kubernetes reads YAML."""
 
-from __future__ import annotations
-
 from typing import Any, Final
 
 from pkgupdate.document.values import (

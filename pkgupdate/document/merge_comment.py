@@ -6,8 +6,6 @@ name is empty if it is generated, and there is no comment if the namespace is, t
 The functions work on the text of one document, because they run for every new resource.
 """
 
-from __future__ import annotations
-
 import re
 from typing import Final
 

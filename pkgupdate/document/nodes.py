@@ -5,8 +5,6 @@ Spans are half-open ranges of code points in `Document.text` (which has no byte 
 node's canonical value (see `values`), aliases resolved.
 """
 
-from __future__ import annotations
-
 import hashlib
 import json
 from collections import Counter

@@ -4,8 +4,6 @@ No scalar can contain a line that begins with ``---`` or ``...`` at column 0, so
 needs no parser.
 """
 
-from __future__ import annotations
-
 import re
 from bisect import bisect_right
 from collections import defaultdict

@@ -1,7 +1,5 @@
 """Detect how a document indents its maps and lists."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import NamedTuple
 

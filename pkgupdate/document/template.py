@@ -4,8 +4,6 @@ A quoted expression is a string with the text that the user wrote, so decisions,
 reports need no translation. `write/template.py` turns the merged YAML back into a template.
 """
 
-from __future__ import annotations
-
 import json
 from bisect import bisect_left
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """Recognize the tags of Go and Jinja templates. Nothing is evaluated."""
 
-from __future__ import annotations
-
 from collections import Counter
 from typing import Final
 

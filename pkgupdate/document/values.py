@@ -6,8 +6,6 @@ yaml.v3 (and so kpt) reads them; the booleans and numbers that only YAML 1.1 kno
 ``22:22``) get tags of their own, so that quoting one is a change of value.
 """
 
-from __future__ import annotations
-
 from math import isinf
 from typing import Any, Final, NamedTuple
 

@@ -1,7 +1,5 @@
 """Write a fleet's inventory from the packages found in its repositories."""
 
-from __future__ import annotations
-
 import io
 from collections.abc import Iterable
 from typing import TYPE_CHECKING, Any

@@ -1,7 +1,5 @@
 """Run work on local processes or a Dask cluster, and retry it when a worker dies."""
 
-from __future__ import annotations
-
 import multiprocessing
 import os
 import signal

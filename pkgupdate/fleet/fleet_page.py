@@ -1,7 +1,5 @@
 """Render a fleet report as Markdown or as a single HTML page."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import TYPE_CHECKING, NamedTuple

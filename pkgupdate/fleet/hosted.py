@@ -1,7 +1,5 @@
 """Publish a fleet's updates on a known host, by the rules that the CI job follows."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Sequence, Set
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Read a fleet's inventory, `fleet.yaml`. See docs/fleet.md for its fields."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Read the files around a package from a commit, since a fleet has no work tree."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Collection, Iterable, Iterator, Mapping, Set
 from functools import cached_property, partial

@@ -1,7 +1,5 @@
 """Determine when a fleet's update reached its target branch."""
 
-from __future__ import annotations
-
 import time
 
 from pkgupdate.fleet.requests import LANDED, has_valid_checksum

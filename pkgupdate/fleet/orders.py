@@ -1,7 +1,5 @@
 """The work that is sent to a worker, and the updates that it prepares."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from enum import IntEnum

@@ -1,7 +1,5 @@
 """The result for each package of a fleet, in a form that can be pickled."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any

@@ -1,7 +1,5 @@
 """Summarize a fleet's outcomes as text. Packages with the same result share a row."""
 
-from __future__ import annotations
-
 import io
 from collections import Counter, defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Sequence

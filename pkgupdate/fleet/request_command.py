@@ -1,7 +1,5 @@
 """Run the commands that open and refresh pull requests."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping, Sequence
 from typing import Final, NamedTuple

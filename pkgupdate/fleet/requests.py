@@ -1,7 +1,5 @@
 """Identify update branches and reviews by their commit trailers. See `bot/seal.py`."""
 
-from __future__ import annotations
-
 import hashlib
 import re
 from collections import defaultdict

@@ -3,8 +3,6 @@
 Progress is read from the repositories (see `requests`), so any run can resume an earlier one.
 """
 
-from __future__ import annotations
-
 import hashlib
 import sys
 import time

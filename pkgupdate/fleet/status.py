@@ -1,7 +1,5 @@
 """Count a fleet's forks by upstream and version, for `fleet status` and the report."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, Final, NamedTuple

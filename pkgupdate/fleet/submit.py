@@ -1,7 +1,5 @@
 """Push a repository's update branches together, then open their pull requests."""
 
-from __future__ import annotations
-
 import time
 from base64 import b64encode
 from collections.abc import Iterable, Iterator, Mapping, Sequence

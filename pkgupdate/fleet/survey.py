@@ -1,7 +1,5 @@
 """Find the packages and update branches of a fleet's repositories, without a checkout."""
 
-from __future__ import annotations
-
 import hashlib
 import posixpath
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence

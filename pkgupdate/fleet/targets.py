@@ -1,7 +1,5 @@
 """Assign each package of a fleet its group, wave and target version."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from contextlib import ExitStack, suppress

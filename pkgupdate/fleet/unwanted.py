@@ -1,7 +1,5 @@
 """Reconcile the pull requests of a fleet's packages for which a run proposes nothing."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable, Mapping, Sequence
 from typing import TYPE_CHECKING

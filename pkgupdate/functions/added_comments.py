@@ -12,8 +12,6 @@ kpt also moves, duplicates and drops comments, and those changes must not reach 
     b: *x                   b: 1 # note
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator
 

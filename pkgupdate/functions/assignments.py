@@ -9,8 +9,6 @@ function runs on maps and lists that record each assignment:
     [('stage',), ('team',)]
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from typing import Any, NamedTuple
 

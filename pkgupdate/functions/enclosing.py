@@ -9,8 +9,6 @@ The parent sets `name: blue`, and the subpackage `db` has its own setter `name: 
 The parents' steps read their configs in their own packages, but get only the subpackage as input.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 from posixpath import dirname
 from typing import NamedTuple

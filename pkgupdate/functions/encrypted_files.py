@@ -14,8 +14,6 @@ and the functions that kpt runs, and a change that a later step reverts does not
     decrypt it, or encrypt it again                   is replaced         nothing
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from typing import Final, NamedTuple
 

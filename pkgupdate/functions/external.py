@@ -1,7 +1,5 @@
 """Run one function through another program, on a copy whose pipelines hold only that function."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from typing import Any
 

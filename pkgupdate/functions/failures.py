@@ -1,7 +1,5 @@
 """The ways in which a function stops."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from typing import TYPE_CHECKING
 

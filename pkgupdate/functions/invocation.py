@@ -6,8 +6,6 @@ The value is the arguments of `pkgupdate eval` in shell quoting, with the direct
 repository root. Trailers are untrusted: they are only parsed, and never reach a shell.
 """
 
-from __future__ import annotations
-
 import json
 import posixpath
 import shlex

@@ -1,7 +1,5 @@
 """Render with the user's settings, using `kpt fn render` for functions that are not built in."""
 
-from __future__ import annotations
-
 import re
 import shutil
 import subprocess

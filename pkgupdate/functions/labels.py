@@ -1,7 +1,5 @@
 """The functions set-labels and set-annotations. `functions.toml` lists the fields they write."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from typing import Final
 

@@ -11,8 +11,6 @@ setter changed. A step has only `registry: reg.example`, and the pattern is `${r
     a/b/web:1                   `registry` changed, but was never `a/b`  web:1, with a warning
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from functools import cached_property

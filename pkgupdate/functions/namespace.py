@@ -1,7 +1,5 @@
 """The function set-namespace. Its versions differ mainly in which RBAC subjects they move."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from typing import Final
 

@@ -10,8 +10,6 @@ The output is what the local pipeline changes in the original. For a step that s
 `stale_output.py` finds the part of it that a changed pipeline no longer writes.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping, Sequence, Set
 from contextlib import suppress
 from functools import cached_property

@@ -1,7 +1,5 @@
 """Write the package context, as `kpt pkg get --for-deployment` does."""
 
-from __future__ import annotations
-
 from typing import Final
 
 from pkgupdate.document.encoding import decode_lenient

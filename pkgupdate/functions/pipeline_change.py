@@ -9,8 +9,6 @@ Steps correspond as they do in the pipeline merge, so two steps of one function 
     setters(file)               a new comment in the file   -           -
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from functools import cached_property
 from typing import NamedTuple

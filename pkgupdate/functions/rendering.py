@@ -4,8 +4,6 @@ A built-in function runs only if it understands the entire pipeline entry: regis
 field and the config. Otherwise kpt runs the function, or rendering fails.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field, replace

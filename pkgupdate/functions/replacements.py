@@ -5,8 +5,6 @@ keeps its type. In v0.1.2 (`match_all`), a path selects every match, a missing f
 and the target keeps its type.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 from contextlib import suppress

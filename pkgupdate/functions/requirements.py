@@ -1,7 +1,5 @@
 """Say what a step needs besides pkgupdate, without running it."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Sequence
 from importlib.util import find_spec

@@ -1,7 +1,5 @@
 """Select resources and fields, as kpt's and kustomize's selectors do."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Iterator, Sequence

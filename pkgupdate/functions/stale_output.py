@@ -10,8 +10,6 @@ Nothing shows what the team's resource had before the step ran. It may have had 
 in a namespace or a selector, so a person decides.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
 from functools import cached_property

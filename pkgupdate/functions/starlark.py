@@ -1,7 +1,5 @@
 """The function starlark: give a script its resources, and put its output back into files."""
 
-from __future__ import annotations
-
 import json
 import os
 import subprocess

@@ -1,7 +1,5 @@
 """The Starlark modules `json` and `yaml`, with the output of the catalog's Go libraries."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Callable, Iterator

@@ -3,8 +3,6 @@
 Starlark has no input or output of its own, so a script reaches only what this module hands it.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import re

@@ -4,8 +4,6 @@ The binding has no values with attributes either, so a module is a function that
 `yaml.loads` becomes `yaml(_member="loads")`. No built-in type has a method of any member's name.
 """
 
-from __future__ import annotations
-
 import ast
 import re
 from typing import Final

@@ -1,7 +1,5 @@
 """Record which step of a render changed which resource, so that a warning can name it."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 from typing import NamedTuple

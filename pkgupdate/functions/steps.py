@@ -1,7 +1,5 @@
 """Read the functions of a package and its subpackages, in the order in which kpt runs them."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from posixpath import basename, dirname
 from typing import Final

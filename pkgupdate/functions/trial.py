@@ -1,7 +1,5 @@
 """Run the built-in functions on a copy, to find what an update leaves for the next render."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping, Sequence, Set
 from contextlib import suppress
 from functools import cached_property

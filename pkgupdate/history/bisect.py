@@ -4,8 +4,6 @@ Each candidate is merged into a temporary copy, where the test command runs. The
 modified.
 """
 
-from __future__ import annotations
-
 import subprocess
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field

@@ -10,8 +10,6 @@ Both ignore the policy, so they differ only where f reached further than the pat
 is merged into the real result under the policy.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 from enum import StrEnum

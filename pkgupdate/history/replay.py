@@ -4,8 +4,6 @@ Each commit is a three-way merge with its parent as the original. The commit com
 of the same upstream, or from the package itself (a self merge).
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, field, replace
 from pathlib import Path

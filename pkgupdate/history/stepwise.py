@@ -3,8 +3,6 @@
 Each step moves the lock, so an interrupted walk leaves a consistent package at an earlier version.
 """
 
-from __future__ import annotations
-
 import os
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import dataclass, field, replace

@@ -1,7 +1,5 @@
 """Find the upstream commits between two versions of a package. Each is an ordinary update."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from enum import StrEnum
 from typing import TYPE_CHECKING, NamedTuple

@@ -4,8 +4,6 @@ A step's own findings cannot do that. It does not report what an earlier step br
 step, or the user during a stop, may have repaired what it reports.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from pathlib import Path
 

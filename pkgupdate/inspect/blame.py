@@ -1,7 +1,5 @@
 """Report the origin of each value in a package as text, JSON or Markdown."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, field

@@ -1,7 +1,5 @@
 """The summary form of `blame`: locally changed files and their commits."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 from functools import partial

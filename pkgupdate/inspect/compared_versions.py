@@ -1,7 +1,5 @@
 """Open the versions of a package for comparison: original, upstream and local."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass, field

@@ -1,7 +1,5 @@
 """Initialize a package, as `kpt pkg init` does."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Iterator, Mapping, Sequence
 from pathlib import Path

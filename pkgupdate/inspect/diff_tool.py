@@ -1,7 +1,5 @@
 """Compare versions of a package with an external tool, as `kpt pkg diff` does."""
 
-from __future__ import annotations
-
 import shlex
 import shutil
 import subprocess

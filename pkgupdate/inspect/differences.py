@@ -1,7 +1,5 @@
 """Format the differences between versions of a package as text, Markdown or JSON."""
 
-from __future__ import annotations
-
 import json
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence

@@ -4,8 +4,6 @@ The output of `helm template` in one file differs from our rendering in every re
 another file, and has a `# Source:` comment. Listing that would hide the real edits.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Sequence
 from dataclasses import replace

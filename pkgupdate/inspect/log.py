@@ -1,7 +1,5 @@
 """List upstream's commits since the locked version as text, JSON or Markdown."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator
 from dataclasses import dataclass, field

@@ -1,7 +1,5 @@
 """Express the differences between two versions of a package as one patch per resource."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Iterator, Set
 from dataclasses import dataclass, field

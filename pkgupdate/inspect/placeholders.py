@@ -4,8 +4,6 @@ The base keeps a digest of each private value. It is restored from the local fil
 impossible once that value was edited.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 
 from pkgupdate.package.changes import FileChange

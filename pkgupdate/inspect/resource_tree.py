@@ -1,7 +1,5 @@
 """The resources of a package by file, as a tree and as JSON."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator
 from dataclasses import dataclass, field

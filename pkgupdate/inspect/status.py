@@ -1,7 +1,5 @@
 """Find each package's locked version, newest version and local changes."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from contextlib import suppress

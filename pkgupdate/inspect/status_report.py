@@ -1,7 +1,5 @@
 """Format the statuses of packages as text, Markdown and JSON."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator, Sequence
 from pathlib import Path

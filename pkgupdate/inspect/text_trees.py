@@ -5,8 +5,6 @@ annotations. Copying it into the upstream versions hides it from the diff. The l
 unchanged, so that the diff applies to it.
 """
 
-from __future__ import annotations
-
 import os
 from collections.abc import Callable, Iterator, Mapping
 from typing import TYPE_CHECKING

@@ -5,8 +5,6 @@ contents follow; each entry gives their offset, length and SHA-256. Because the 
 file, one rename begins or finishes a change. Format 1 has no options.
 """
 
-from __future__ import annotations
-
 import hashlib
 import json
 import os

@@ -4,8 +4,6 @@ Every path is walked component by component from the package's root with directo
 a link planted in a parent (before or during the run) leads to an error, never out of the package.
 """
 
-from __future__ import annotations
-
 import errno
 import os
 import stat

@@ -13,8 +13,6 @@ the Kptfiles last. When anything fails, the package is restored; when the proces
 does that later, or finishes if all new content was in place already.
 """
 
-from __future__ import annotations
-
 import os
 from collections.abc import Container, Iterable, Iterator
 from contextlib import contextmanager, suppress

@@ -5,8 +5,6 @@ undone, those that remain must not count as the last run. It is JSON with `forma
 ids of the run's `records`. Without a readable one, no record belongs to the last run.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Sequence
 from contextlib import suppress

@@ -5,8 +5,6 @@ repository, in the user's state directory, which PKGUPDATE_STATE_DIR overrides. 
 package.
 """
 
-from __future__ import annotations
-
 import hashlib
 import os
 from collections.abc import Iterator

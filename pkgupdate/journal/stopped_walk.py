@@ -1,7 +1,5 @@
 """The progress of an unfinished `update --walk`, saved beside the journal after each step."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Mapping, Sequence
 from contextlib import suppress

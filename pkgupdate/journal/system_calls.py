@@ -5,8 +5,6 @@ that one short page shows what can happen to a disk. Names are relative to an op
 (`dir_fd`) and the last component is never followed if it is a link.
 """
 
-from __future__ import annotations
-
 import fcntl
 import os
 from contextlib import suppress

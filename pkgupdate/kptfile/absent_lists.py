@@ -11,8 +11,6 @@ Local removed `mutators: [a]`:
 The walk cannot descend into a list that has no text, so the list is written again if it is needed.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from typing import TYPE_CHECKING, NamedTuple
 

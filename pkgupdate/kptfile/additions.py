@@ -11,8 +11,6 @@ Both sides add `set-labels` to a pipeline that is matched by image:
 Two steps cannot share a name, so under one name the last two are collisions.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Hashable, Iterator
 from typing import Final, NamedTuple
 

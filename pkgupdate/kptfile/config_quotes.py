@@ -10,8 +10,6 @@ kpt quotes them whenever it writes a Kptfile, which is no edit:
     False
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from itertools import product
 from typing import NamedTuple

@@ -15,8 +15,6 @@ The merge key keeps the registry, so a later pass has to match these two:
     (('image', 'gcr.io/kpt-fn/set-labels'),)
 """
 
-from __future__ import annotations
-
 from collections.abc import Hashable, Iterable
 from itertools import chain
 from typing import Final

@@ -16,8 +16,6 @@ The lock has three places:
 Without a commit there, the package has no lock. `rewrite.py` edits these fields.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from contextlib import suppress
 from functools import cached_property

@@ -14,8 +14,6 @@ so the field merge leaves it alone.
     both updated, one of them from another repository     none
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Container
 
 from pkgupdate.document.document import Document

@@ -11,8 +11,6 @@
 A local `status` still gets the conditions that upstream added, such as one for a readiness gate.
 """
 
-from __future__ import annotations
-
 from functools import partial
 from typing import TYPE_CHECKING, Final
 

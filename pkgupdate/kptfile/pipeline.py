@@ -20,8 +20,6 @@ Here two unnamed steps have one image, so there is no merge key, and upstream ed
 The functions that Porch prepends for a PackageVariant affect no choice, and always stay.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Hashable, Iterator
 from enum import StrEnum

@@ -1,7 +1,5 @@
 """kpt's record of its last render, in the `status` of a Kptfile's data."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from pkgupdate.profiles.kpt_writes import RENDER_STATUS, RENDERED

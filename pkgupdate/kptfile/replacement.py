@@ -12,8 +12,6 @@ and upstream's `a B`, in which `b` is edited:
 The list is edited step by step, so a step that stays keeps its comments.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Mapping, Sequence
 from typing import Final

@@ -16,8 +16,6 @@ A map that an edit leaves empty is removed with it:
     b'metadata:\\n  name: shop # ours\\ninfo: {}\\n'
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from itertools import groupby
 from typing import TYPE_CHECKING

@@ -10,8 +10,6 @@ not, so there are two answers:
     True
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from typing import Any
 

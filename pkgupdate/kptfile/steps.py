@@ -11,8 +11,6 @@
 It knows a field only by its row in `functions.py`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Container, Iterable, Mapping
 from posixpath import dirname, join, normpath
 from typing import Any, NamedTuple

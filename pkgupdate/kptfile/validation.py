@@ -14,8 +14,6 @@ A merge can combine the fields of two valid steps into an invalid one:
     configMap and configPath are mutually exclusive
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from difflib import get_close_matches
 from posixpath import normpath

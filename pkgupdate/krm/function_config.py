@@ -1,7 +1,5 @@
 """Read the function config: a `PackageUpdate`, a `PackageMerge` or a ConfigMap."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
 from enum import StrEnum

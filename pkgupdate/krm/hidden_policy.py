@@ -1,7 +1,5 @@
 """Refuse a package whose policy is in a file that functions do not receive."""
 
-from __future__ import annotations
-
 from pkgupdate.advice import PKG, command
 from pkgupdate.errors import Location, PolicyError
 from pkgupdate.kptfile import is_kptfile

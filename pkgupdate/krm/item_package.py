@@ -4,8 +4,6 @@ Items with the same path form one file, ordered by index. Paths are relative to 
 package-path annotation, which `kpt fn render` sets, or else to the list's root.
 """
 
-from __future__ import annotations
-
 import json
 import posixpath
 from collections.abc import Iterable, Mapping, Sequence

@@ -4,8 +4,6 @@ Files that cannot be items are hidden on all sides, so that they do not look del
 and `kustomize_layout` compensate for the way in which each tool rewrites documents.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Mapping
 from contextlib import suppress

@@ -4,8 +4,6 @@ kpt reformats every item and drops most comments at its start and end, which wou
 edits. The restoration is undone wherever the merge changed nothing.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from dataclasses import dataclass
 from typing import Protocol

@@ -5,8 +5,6 @@ would take the missing files and comments for local deletions. The namespace and
 not in the name, since the merge follows a change of those only within one file.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable
 from urllib.parse import quote

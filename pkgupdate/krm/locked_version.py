@@ -1,7 +1,5 @@
 """Decide, without asking upstream, whether a package already is at the version that it wants."""
 
-from __future__ import annotations
-
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.kptfile import Kptfile, normalized_source, read_kptfile
 from pkgupdate.package.model.sources import path_in

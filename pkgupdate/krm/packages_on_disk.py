@@ -4,8 +4,6 @@ A function is not given the path of its package, so the folder is recognized by 
 In a container, nothing is found.
 """
 
-from __future__ import annotations
-
 import os
 from collections.abc import Hashable
 from contextlib import suppress

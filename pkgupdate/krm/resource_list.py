@@ -1,7 +1,5 @@
 """Read and write a KRM `ResourceList`. Unchanged items keep their bytes."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Iterable, Iterator, Mapping

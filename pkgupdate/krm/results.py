@@ -10,8 +10,6 @@
 Decisions come from a report, which has already masked secrets.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator
 from typing import Any
 

@@ -9,8 +9,6 @@ changes a version label                                       only if a local pa
 changes a build that has parts which are not among the items  yes
 """
 
-from __future__ import annotations
-
 import posixpath
 from collections.abc import Iterator, Mapping, Sequence
 from functools import cached_property

@@ -4,8 +4,6 @@ A pass proposes pairs. The engine accepts a pair only if both items are unmatche
 proposed no other pair with either of them, and it records which pass found the pair.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Hashable, Iterable, Mapping
 from itertools import groupby

@@ -11,8 +11,6 @@ If equally many items left and arrived between the same neighbours, they pair in
 The caller confirms each candidate, since a replacement takes the same place as a rename.
 """
 
-from __future__ import annotations
-
 import re
 from collections import Counter, defaultdict
 from collections.abc import Callable, Hashable, Iterable, Mapping

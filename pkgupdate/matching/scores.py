@@ -1,7 +1,5 @@
 """Score items by their features, and choose matches by score."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Hashable, Iterable, Iterator, Sequence
 from itertools import chain, product

@@ -5,6 +5,7 @@ every change to the local text has an explanation. `docs/decision-format.md` des
 form.
 """
 
+# Without this, `inspect.signature` fails on the public names that use type-only imports.
 from __future__ import annotations
 
 from collections.abc import Mapping

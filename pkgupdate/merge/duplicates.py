@@ -1,7 +1,5 @@
 """The decisions that carry a `possible-duplicate` warning from the merge to the report."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from pkgupdate.document.values import MISSING

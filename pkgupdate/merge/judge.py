@@ -29,8 +29,6 @@ The first of these that applies picks the winner:
 6. the merge rules, under which a local template expression beats a literal.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from enum import Enum
 from typing import TYPE_CHECKING, Final, NamedTuple

@@ -1,7 +1,5 @@
 """The names that kubectl accepts for a kind: `deployment`, `deploy`, `deployments.v1.apps`."""
 
-from __future__ import annotations
-
 from pkgupdate.profiles import rows
 from pkgupdate.util.regex import regex
 

@@ -1,7 +1,5 @@
 """The provenance of a value, as shown by `blame` and exposed to policy rules."""
 
-from __future__ import annotations
-
 from enum import StrEnum
 from typing import NamedTuple
 

@@ -1,5 +1,6 @@
 """The user's settings for a merge: protection, scope, rules, choices and the conflict strategy."""
 
+# Without this, `inspect.signature` fails on the public names that use type-only imports.
 from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterator, Mapping

@@ -1,7 +1,5 @@
 """Policy rules: conditions with actions. Conditions are plain functions, compiled elsewhere."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Final, NamedTuple
 

@@ -1,7 +1,5 @@
 """The protection that keeps the local side of a decision."""
 
-from __future__ import annotations
-
 from pkgupdate.field_paths import positional_segments
 from pkgupdate.merge.decisions import Decision, Subject
 from pkgupdate.merge.policy import Target

@@ -1,7 +1,5 @@
 """Collect the decisions of one document's merge and apply the policy to them."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Sequence, Set
 from contextlib import contextmanager
 from dataclasses import replace

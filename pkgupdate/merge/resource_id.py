@@ -1,7 +1,5 @@
 """Read the identifier of a resource, `group/Kind/namespace/name`, which omits empty parts."""
 
-from __future__ import annotations
-
 from functools import lru_cache
 from typing import Final, NamedTuple
 

@@ -1,7 +1,5 @@
 """The three versions of one thing."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """Slots: the position of a value in one version's syntax tree, and comparisons between slots."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Hashable
 from typing import TYPE_CHECKING, NamedTuple, TypeGuard
 

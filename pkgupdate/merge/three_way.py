@@ -1,7 +1,5 @@
 """The basic three-way decision, shared by fields, items, hunks, resources, files and modes."""
 
-from __future__ import annotations
-
 import operator
 from collections.abc import Callable, Sequence
 from typing import Any, Literal, NamedTuple

@@ -22,8 +22,6 @@ Only a value that both sides changed collides:
 all. `rules.values` decides the values that are not split.
 """
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from contextlib import contextmanager

@@ -1,7 +1,5 @@
 """Read the team's CI files, also those that a sparse checkout hides."""
 
-from __future__ import annotations
-
 from functools import cached_property
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Mark the text that `setup` writes, so that a later run replaces it only if nobody edited it."""
 
-from __future__ import annotations
-
 import hashlib
 from typing import Final
 

@@ -1,7 +1,5 @@
 """Identify the repository's host, and list the steps that only a person can take there."""
 
-from __future__ import annotations
-
 import uuid
 from collections.abc import Mapping
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """Fill in the jobs of `templates/`."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Sequence
 from importlib.resources import files

@@ -3,8 +3,6 @@
 Every merge of a team depends on these files. What is not known to be harmless is only printed.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import partial

@@ -1,7 +1,5 @@
 """List the tracked packages, with their first update and the programs that they need."""
 
-from __future__ import annotations
-
 import posixpath
 from collections import Counter, defaultdict
 from collections.abc import Iterable, Mapping, Sequence

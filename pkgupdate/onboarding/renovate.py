@@ -1,7 +1,5 @@
 """Keep Renovate away from tracked packages: it and the bot would undo each other's image tags."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator, Sequence
 from itertools import pairwise

@@ -3,8 +3,6 @@
 The name `pkgupdate` on a package index is not ours, so a requirement always has an address.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator, Mapping
 from contextlib import suppress

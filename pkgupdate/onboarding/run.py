@@ -1,7 +1,5 @@
 """The steps of `pkgupdate setup`. Either all of its changes are committed, or none is written."""
 
-from __future__ import annotations
-
 import os
 import posixpath
 from collections.abc import Callable, Mapping, Sequence, Set

@@ -1,7 +1,5 @@
 """Let production follow the stage before it where paths leave no doubt, and name the rest."""
 
-from __future__ import annotations
-
 import posixpath
 from collections import defaultdict
 from collections.abc import Hashable, Iterable, Iterator, Mapping, Sequence, Set

@@ -1,7 +1,5 @@
 """Remember what `setup` has written but not committed, so that a run after a crash can finish."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Mapping, Sequence, Set
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """Advise how to stage what an operation wrote, and nothing else."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Iterable, Sequence
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Build the `kubectl` commands that deploy a package of plain manifests, as Helm would."""
 
-from __future__ import annotations
-
 import posixpath
 from collections.abc import Iterable, Iterator
 from shlex import join

@@ -1,7 +1,5 @@
 """Revise the decisions of the last update."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from functools import partial

@@ -1,7 +1,5 @@
 """The callbacks through which an operation reads settings and talks to the user."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, Protocol

@@ -1,7 +1,5 @@
 """Fetch a package for the first time, for the command and the Python API."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from pathlib import Path
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """Resolve a location in a package from policy syntax or from its name in a report."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Sequence
 from contextlib import suppress
 from difflib import get_close_matches

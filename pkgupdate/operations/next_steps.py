@@ -1,7 +1,5 @@
 """Suggest the commands to run after an operation."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress

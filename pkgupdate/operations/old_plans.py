@@ -1,7 +1,5 @@
 """Open the plans of earlier releases, which lack some facts or have them only as sentences."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Advise the right package to someone who runs a command for one package outside of any."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from contextlib import suppress
 from pathlib import Path

@@ -3,8 +3,6 @@
 Decisions are redacted, but file contents are complete: a plan is as sensitive as its package.
 """
 
-from __future__ import annotations
-
 import base64
 import hashlib
 import json

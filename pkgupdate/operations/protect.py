@@ -1,7 +1,5 @@
 """Add, remove and list the protections in a package's policy file."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterator
 from contextlib import suppress

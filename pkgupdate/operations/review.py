@@ -1,7 +1,5 @@
 """Decide updates and Git conflicts on the review page."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import replace
 from functools import partial

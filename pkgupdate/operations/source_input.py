@@ -1,7 +1,5 @@
 """Interpret the options for sources other than Git, for the command line and the Python API."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import TYPE_CHECKING, Any, Final
 

@@ -1,7 +1,5 @@
 """Resolve command-line targets: ``PKG``, ``PKG@REF``, ``@REF``, and folders of packages."""
 
-from __future__ import annotations
-
 import os
 import re
 from collections.abc import Sequence

@@ -1,7 +1,5 @@
 """Read the inputs and write the output of `pkgupdate merge`."""
 
-from __future__ import annotations
-
 import os
 import stat
 from collections.abc import Iterator

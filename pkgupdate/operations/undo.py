@@ -1,7 +1,5 @@
 """Revert the last update of a package."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Callable, Sequence, Set
 from pathlib import Path

@@ -1,5 +1,6 @@
 """The result of a package merge: file changes and the decisions that explain them."""
 
+# Without this, `inspect.signature` fails on the public names that use type-only imports.
 from __future__ import annotations
 
 from dataclasses import dataclass, field

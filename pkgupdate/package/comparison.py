@@ -3,8 +3,6 @@
 This reuses the merge: when local equals the original, the decisions list upstream's changes.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 from typing import Literal

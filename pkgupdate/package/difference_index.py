@@ -1,7 +1,5 @@
 """Look up the differences between two versions of a package by their location."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable, Iterator
 from typing import NamedTuple

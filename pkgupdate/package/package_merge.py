@@ -1,7 +1,5 @@
 """Merge three versions of a package in five stages: load, match, combine, assemble, check."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Set
 from dataclasses import replace
 from typing import TYPE_CHECKING

@@ -1,7 +1,5 @@
 """Declare `pkgupdate.policy` in a Kptfile, without which the package may not have that file."""
 
-from __future__ import annotations
-
 from pkgupdate.document.encoding import encode_like_previous
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.kptfile import read_kptfile

@@ -1,7 +1,5 @@
 """Extract the features by which resources and text files are compared to detect renames."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator, Set
 from typing import Final

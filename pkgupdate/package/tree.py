@@ -4,8 +4,6 @@ Paths are relative and use `/`. Names that are not UTF-8 keep their bytes throug
 Links are never followed: a link's content is its target.
 """
 
-from __future__ import annotations
-
 import hashlib
 import os
 import stat

@@ -1,7 +1,5 @@
 """Reject upstream file names that are unsafe to write."""
 
-from __future__ import annotations
-
 import unicodedata
 from collections import defaultdict
 from functools import lru_cache

@@ -8,8 +8,6 @@ This is used for the resources, checks and report of a large package, and for wh
 worker that plans a package opens its own files and may fork workers itself.
 """
 
-from __future__ import annotations
-
 import gc
 import os
 import pickle

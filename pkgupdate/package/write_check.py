@@ -1,7 +1,5 @@
 """Verify, just before writing, that a file holds exactly what the merge decided."""
 
-from __future__ import annotations
-
 from pkgupdate.document.write.joined_check import check_joined_documents, write_check_error
 from pkgupdate.package.tree import FileState, blob_id
 

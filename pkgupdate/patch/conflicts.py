@@ -1,7 +1,5 @@
 """Find the first path at which two patches conflict. Values are omitted: they may be secret."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from pkgupdate.field_paths import Keyed, Path

@@ -6,8 +6,6 @@ $deleteFromPrimitiveList/finalizers     values to remove from the sibling list
 $setElementOrder/containers             the order of the merged list
 """
 
-from __future__ import annotations
-
 from typing import Final
 
 from pkgupdate.document.values import MISSING

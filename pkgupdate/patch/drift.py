@@ -1,7 +1,5 @@
 """Detect drift between a package's resources and their live objects."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import dataclass, field
 from enum import StrEnum

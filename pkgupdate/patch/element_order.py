@@ -4,8 +4,6 @@ Items are split into those that the patch mentions and those only in the live li
 sorted, and the two are interleaved by live position. Dictionaries replace Kubernetes' linear scans.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_right
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from typing import Any

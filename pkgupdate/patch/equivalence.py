@@ -4,8 +4,6 @@ The desired object is rewritten as the server would store it, guided by the live
 patch between them contains only real differences.
 """
 
-from __future__ import annotations
-
 import base64
 from dataclasses import dataclass, replace
 

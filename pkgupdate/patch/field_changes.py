@@ -1,7 +1,5 @@
 """List the fields in which two objects differ."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import dataclass, field
 

@@ -1,7 +1,5 @@
 """Look up a field's patch strategy in the schema, raising the errors that Kubernetes does."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from pkgupdate.field_paths import Path

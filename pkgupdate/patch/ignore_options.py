@@ -3,8 +3,6 @@
 An option transforms the operands. It must treat all sides equally, or it hides real changes.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import dataclass, replace
 

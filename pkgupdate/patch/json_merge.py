@@ -4,8 +4,6 @@ Lists are copied verbatim, including nulls in their items. (Kubernetes drops nul
 in lists.) A patch cannot set a field to null.
 """
 
-from __future__ import annotations
-
 from pkgupdate.errors import PatchConflict
 from pkgupdate.field_paths import format_path
 from pkgupdate.patch.conflicts import find_merge_patch_conflict

@@ -1,7 +1,5 @@
 """JSON patches (RFC 6902), made and applied by the `jsonpatch` library."""
 
-from __future__ import annotations
-
 from copy import deepcopy
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Compare plain data by JSON type: `1`, `1.0`, `true` and `"1"` are four different values."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from pkgupdate.document.values import WrittenWord, from_plain

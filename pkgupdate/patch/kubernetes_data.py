@@ -1,7 +1,5 @@
 """Read YAML and JSON resources into plain data, as Kubernetes does."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from typing import Any
 

@@ -4,8 +4,6 @@ It is written as a base64-encoded zip archive with one JSON file. Plain JSON, wh
 writes, is also read.
 """
 
-from __future__ import annotations
-
 import base64
 import binascii
 import io

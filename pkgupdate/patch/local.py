@@ -1,7 +1,5 @@
 """Express a package's local changes as patches against the fetched resources."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterable
 from dataclasses import dataclass, field

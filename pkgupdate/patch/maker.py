@@ -1,7 +1,5 @@
 """Compute the patch that brings a live object to its desired state."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, replace

@@ -1,7 +1,5 @@
 """Apply a patch file to manifests, preserving the bytes of everything else."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field

@@ -1,7 +1,5 @@
 """Preconditions that keep a patch from changing immutable fields."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 
 from pkgupdate.errors import PatchError

@@ -4,8 +4,6 @@ Schemas do not identify quantities or omitted zeros. The source is the Go types 
 `resource.Quantity`, and non-pointer `omitempty` fields.
 """
 
-from __future__ import annotations
-
 from typing import Final
 
 from pkgupdate.patch.json_values import Data

@@ -8,8 +8,6 @@ and `$retainKeys`. As in Kubernetes, `$patch: merge` is rejected, and so is merg
 unknown field. `1`, `1.0`, `true` and `"1"` are different values.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from pkgupdate.errors import PatchConflict, PatchError

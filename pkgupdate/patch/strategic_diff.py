@@ -1,7 +1,5 @@
 """Compute the strategic merge patch between two maps."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass
 

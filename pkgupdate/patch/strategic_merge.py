@@ -4,8 +4,6 @@ With `joining`, two patches are combined instead, and directives and nulls are k
 Arguments are never modified, but results share parts with them.
 """
 
-from __future__ import annotations
-
 from typing import Final
 
 from pkgupdate.document.values import MISSING

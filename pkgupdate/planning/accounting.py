@@ -14,8 +14,6 @@ before the merge, and `--render` edits them after it. The image on disk is `web:
 Files that only a merge changed are not compared.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from contextlib import suppress
 from dataclasses import replace

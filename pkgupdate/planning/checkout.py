@@ -5,8 +5,6 @@ outside a sparse checkout are not deletions, and an ignored file belongs to the 
 upstream has it.
 """
 
-from __future__ import annotations
-
 import os
 from collections.abc import Callable, Iterable, Iterator, Mapping, Set
 from contextlib import contextmanager, suppress

@@ -12,8 +12,6 @@ A chart's trial renders show what depends on its values (`sources/encrypted_valu
 and replacements only copy, so their ciphertext is searched for, also in base64.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from contextlib import suppress
 from pathlib import Path

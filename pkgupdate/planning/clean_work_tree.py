@@ -1,7 +1,5 @@
 """Refuse to change a package that has uncommitted work or unresolved conflicts."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 
 from pkgupdate.errors import Location, PackageError, PkgUpdateError

@@ -4,8 +4,6 @@ A chart is rendered again when its values or options change. The annotation `inp
 of what the stored base was rendered from, so a scheduled run can decide without helm.
 """
 
-from __future__ import annotations
-
 from pkgupdate.kptfile.kptfile import HELM, INPUTS, Kptfile
 from pkgupdate.package.tree import MemoryTree, Tree
 from pkgupdate.planning.repositories import Repositories

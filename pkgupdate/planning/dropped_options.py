@@ -1,7 +1,5 @@
 """Report what a chart's render loses because `--values` or `--api-versions` replaced its list."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Iterator, Mapping
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Declare the fields of a record, and combine the records of a walk's steps."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from functools import cache
 from typing import Any, NamedTuple, get_args, get_type_hints

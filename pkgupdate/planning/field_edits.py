@@ -1,7 +1,5 @@
 """Set one field of a file, for the edits that follow from an update although no side made them."""
 
-from __future__ import annotations
-
 from contextlib import suppress
 from typing import TYPE_CHECKING
 

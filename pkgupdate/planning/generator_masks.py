@@ -1,7 +1,5 @@
 """Hide the files of a package that a kustomization puts into a Secret, even if Git has them."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from contextlib import suppress
 from pathlib import Path

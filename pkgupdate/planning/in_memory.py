@@ -1,7 +1,5 @@
 """Compute an update plan in memory. `draft_plan` is the main path of an update."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace
 from functools import partial

@@ -4,8 +4,6 @@ An inventory records what one deployment has applied. `kpt live` refuses a packa
 with a different id it loses track of the live objects.
 """
 
-from __future__ import annotations
-
 from typing import Final
 
 from pkgupdate.document.encoding import decode_lenient

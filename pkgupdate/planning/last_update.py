@@ -4,8 +4,6 @@ The update is planned again from the earlier files. If the answered files were e
 difference that the new answers make is merged into them, which preserves those edits.
 """
 
-from __future__ import annotations
-
 from collections import deque
 from contextlib import suppress
 from dataclasses import replace

@@ -8,8 +8,6 @@ The numbers that a fork has from a stamped archive need no check, and follow the
 The plan that is returned has been checked with exactly its own files.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Sequence
 from dataclasses import replace
 from functools import cached_property

@@ -3,8 +3,6 @@
 This also works for env files, and for a config file inside a Secret.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from typing import Final
 

@@ -12,8 +12,6 @@ With `text=auto` or no attribute, Git spares what looks binary. Git is not asked
 content, since it would also run the smudge filter, for which a new file is not yet encrypted.
 """
 
-from __future__ import annotations
-
 import os
 from collections.abc import Mapping
 from typing import Final, Protocol

@@ -1,7 +1,5 @@
 """The private values of a package on disk, for the commands that show it without an update."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Sequence
 from contextlib import suppress
 from functools import cache, partial

@@ -1,7 +1,5 @@
 """Plan the update of a package in a work tree, and apply the plan."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Iterator
 from contextlib import contextmanager

@@ -1,7 +1,5 @@
 """Attribute a package's values to local or upstream commits."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from contextlib import contextmanager, suppress
 from pathlib import Path

@@ -10,8 +10,6 @@ it. If the base is from 3.19, an update with 4.2 would report that as upstream's
     another     cannot be had                         a review
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable, Iterator
 

@@ -11,8 +11,6 @@ A newly added subpackage is left as it is. A bare Kptfile is fetched, unless tha
 or lead from a remote repository to a local one.
 """
 
-from __future__ import annotations
-
 from functools import partial
 from typing import Final, NamedTuple
 

@@ -10,8 +10,6 @@
 A pin beside a mirror's name is there because the entry needed a tag. Any other may be meant.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from contextlib import suppress

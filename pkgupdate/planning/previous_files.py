@@ -1,7 +1,5 @@
 """Find the files from before a package's last update, in the journal or in Git history."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from contextlib import suppress
 from pathlib import Path

@@ -5,8 +5,6 @@ type are all that a walk, a stored plan and a fleet need. See docs/architecture.
 """
 
 # The annotations are evaluated, so no import here may be under `TYPE_CHECKING`.
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass

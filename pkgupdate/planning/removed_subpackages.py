@@ -5,8 +5,6 @@ files, so against the bare Kptfile they would all look like local additions, and
 alive. Its real original is its own locked commit.
 """
 
-from __future__ import annotations
-
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.rewrite import set_upstream

@@ -1,7 +1,5 @@
 """The resource-merge strategy, on which the other strategies build."""
 
-from __future__ import annotations
-
 import posixpath
 from dataclasses import replace
 from typing import TYPE_CHECKING, NamedTuple

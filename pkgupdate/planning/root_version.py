@@ -4,8 +4,6 @@ A range, a minimum age and earlier stages apply only to a new decision. A replay
 and `--original` or `--accept-upstream` says that the lock cannot be relied on.
 """
 
-from __future__ import annotations
-
 from contextlib import suppress
 from typing import TYPE_CHECKING
 

@@ -1,7 +1,5 @@
 """Let Git apply `.gitignore` and `.gitattributes` files that are not written yet."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping
 from contextlib import contextmanager
 from pathlib import Path

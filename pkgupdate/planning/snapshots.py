@@ -1,7 +1,5 @@
 """Fetch and merge a package whose source is not Git, and whose base is stored with it."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from functools import partial

@@ -1,7 +1,5 @@
 """Choose and configure the adapter for a package's source. Each is imported on first use."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Hashable, Mapping
 from contextlib import suppress

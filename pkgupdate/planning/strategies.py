@@ -9,8 +9,6 @@ Each merges the root Kptfile, as kpt does since 1.0.0-beta.60.1. The whole-file 
 imported on first use.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import TYPE_CHECKING, Final
 

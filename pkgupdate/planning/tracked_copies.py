@@ -3,8 +3,6 @@
 A team ignores `secret.yaml`, and commits `secret.enc.yaml`. The merge changes only the first.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator, Sequence
 

@@ -1,7 +1,5 @@
 """The trees of an update: upstream commits, and the local package with its planned changes."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from contextlib import suppress
 from functools import cached_property

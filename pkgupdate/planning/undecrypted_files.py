@@ -12,8 +12,6 @@ the file holds no resource, as with a cipher that `secrets/locked.py` does not r
 All this also holds for the setter values of a parent package, whose private ones are never used.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator
 from pathlib import Path

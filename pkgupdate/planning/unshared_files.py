@@ -11,8 +11,6 @@ version then counts as a local edit, and every later update keeps that.
 The second case follows a pull or a revert. Version labels do not count in a stored base.
 """
 
-from __future__ import annotations
-
 import os
 from collections import Counter
 from collections.abc import Iterator, Sequence

@@ -4,8 +4,6 @@ The command line, the Python API, the review page and the hooks call `run_update
 lock across its steps, so it calls `plan_and_ask` and `write_update` for each step.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from contextlib import nullcontext
 from pathlib import Path

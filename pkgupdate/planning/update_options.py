@@ -1,7 +1,5 @@
 """The inputs of an update: the run's options, the package's settings and the request."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping, Sequence
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, NamedTuple

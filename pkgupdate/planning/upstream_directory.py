@@ -13,8 +13,6 @@ not supply that folder (see `complete_porch_directory`), the commit does. For `d
 A directory with a leading slash is never completed, and so costs no fetch.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from contextlib import suppress
 from posixpath import dirname

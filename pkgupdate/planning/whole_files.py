@@ -3,8 +3,6 @@
 Every overwritten local change is reported under the rule `strategy`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Set
 from contextlib import suppress
 from typing import Final

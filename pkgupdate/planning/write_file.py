@@ -1,7 +1,5 @@
 """Write single files outside the journal."""
 
-from __future__ import annotations
-
 import os
 from contextlib import suppress
 from pathlib import Path

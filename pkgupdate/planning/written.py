@@ -1,7 +1,5 @@
 """What a command wrote to one package, for the code that stages it or advises how to."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 from pathlib import Path
 from typing import TYPE_CHECKING, NamedTuple

@@ -4,8 +4,6 @@ Each TOML file in this folder covers one subject and is read on first use. A fil
 tables. Every row has a `source`, which names the API or tool that defines its fields.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from functools import cache
 from pathlib import Path

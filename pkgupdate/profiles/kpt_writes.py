@@ -4,8 +4,6 @@ Every update reads this table, so it is Python, which needs no parser. The rows 
 kpt 1.0.0-beta.56 and with kpt's source of August 2026. docs/kpt-compat.md shows them.
 """
 
-from __future__ import annotations
-
 from typing import Final, NamedTuple
 
 BETA_56: Final = "1.0.0-beta.56"

@@ -3,8 +3,6 @@
 Files are compared by blob ID and never parsed, which keeps large packages fast.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress

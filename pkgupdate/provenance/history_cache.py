@@ -1,7 +1,5 @@
 """Cache results about a package's history, keyed by commit or by a digest of their inputs."""
 
-from __future__ import annotations
-
 import hashlib
 import json
 import os

@@ -4,8 +4,6 @@ Such commits leave a file's structure unchanged, so only their line numbers are 
 version is parsed once to map those lines to fields.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from typing import Final, NamedTuple
 

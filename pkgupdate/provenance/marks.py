@@ -5,8 +5,6 @@ has one mark per field, and a list has one per item, followed by a map of delete
 is stored as `~index`, and an item whose merge key changed as `{new key: ~index}`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from typing import Final, NamedTuple
 

@@ -1,7 +1,5 @@
 """The commits that changed a package, oldest first, with the files that each of them changed."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from contextlib import contextmanager

@@ -16,8 +16,6 @@ wrote it. Moved and renamed resources and list items are followed by the merge's
 version is slow, so while only scalars change, the changed lines are noted and resolved later.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from functools import cached_property, partial
 from typing import Final, NamedTuple

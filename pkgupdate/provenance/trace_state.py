@@ -1,7 +1,5 @@
 """The traced state of a package after a commit, and its cache format."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field

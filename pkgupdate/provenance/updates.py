@@ -1,7 +1,5 @@
 """Detect updates: commits that moved the `upstreamLock` of a package."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from typing import NamedTuple
 

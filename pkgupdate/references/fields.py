@@ -1,7 +1,5 @@
 """Read fields of plain data by the dotted paths of profile rows. Wrong types count as absent."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping
 from itertools import repeat
 from typing import Any

@@ -1,7 +1,5 @@
 """Find the files and folders that a kustomization references."""
 
-from __future__ import annotations
-
 import posixpath
 from collections.abc import Iterator, Sequence
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """Find image references in data and in unparsed YAML. Field names come from `images.toml`."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Iterable, Iterator

@@ -1,7 +1,5 @@
 """Parse and normalize container image references: `registry/path:tag@digest`."""
 
-from __future__ import annotations
-
 import re
 from typing import Final, NamedTuple
 

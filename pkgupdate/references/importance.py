@@ -1,7 +1,5 @@
 """Order names so that a shortened list keeps those that the reader decides on."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from functools import cache
 

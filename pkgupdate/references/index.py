@@ -4,8 +4,6 @@
 and a document is parsed only if its kind and text show that a row may apply.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Iterator, Sequence, Set
 from contextlib import suppress

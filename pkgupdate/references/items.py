@@ -1,7 +1,5 @@
 """Find references within one document, such as a CI job that `needs` another job."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from functools import lru_cache
 from typing import Final, NamedTuple

@@ -1,7 +1,5 @@
 """Evaluate a Kubernetes LabelSelector."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Find textual references: occurrences of a name in fields that no profile row describes."""
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Mapping

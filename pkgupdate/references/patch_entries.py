@@ -8,8 +8,6 @@ PatchSource(field='path', text='size.yaml')
 PatchSource(field='patch', text='{"kind": "Service"}')
 """
 
-from __future__ import annotations
-
 import posixpath
 from typing import Final, Literal, NamedTuple
 

@@ -4,8 +4,6 @@ Sources: `Covers` in k8s.io/component-helpers/auth/rbac/validation, and `Resourc
 pkg/apis/rbac/v1 of Kubernetes.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from itertools import product
 from typing import Any, Final, NamedTuple

@@ -1,7 +1,5 @@
 """Parse Markdown, with its HTML, into a flat sequence of titles and entries."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from functools import cache
 from html.parser import HTMLParser

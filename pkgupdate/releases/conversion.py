@@ -1,7 +1,5 @@
 """Rewrite other markups as the Markdown and HTML that the parser knows."""
 
-from __future__ import annotations
-
 import re
 from html import escape
 from textwrap import dedent, indent

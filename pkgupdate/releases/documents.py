@@ -1,7 +1,5 @@
 """Upstream's notes before and after their selection. Most updates have none, and load no parser."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import TYPE_CHECKING, Final, NamedTuple
 

@@ -3,8 +3,6 @@
 All of this is a heuristic, which prefers no notes to wrong ones.
 """
 
-from __future__ import annotations
-
 from collections.abc import Container, Iterable, Iterator, Sequence
 from itertools import groupby
 from posixpath import basename

@@ -3,8 +3,6 @@
 Only trees are needed to find the files, so they can be fetched together with the package's.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from contextlib import suppress
 from posixpath import basename

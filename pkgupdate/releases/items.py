@@ -24,8 +24,6 @@ Elsewhere an entry needs a mark, or one of the phrases in `profiles/release_note
     KUBERNETES_VERSION Drop k8s 1.23 support
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from enum import IntEnum
 from itertools import dropwhile, groupby, takewhile, zip_longest

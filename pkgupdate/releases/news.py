@@ -1,7 +1,5 @@
 """Distinguish what is new in release notes from what earlier ones already said."""
 
-from __future__ import annotations
-
 import re
 from bisect import bisect_left
 from collections.abc import Iterable, Sequence

@@ -14,8 +14,6 @@ These are about another package, another version and another subject:
     False
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection
 from posixpath import basename, dirname, splitext

@@ -1,7 +1,5 @@
 """Group the entries of a document into sections, each with the version and urgency it inherits."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from enum import IntEnum
 from typing import Final, NamedTuple

@@ -1,7 +1,5 @@
 """The step between two versions, and how a heading or a file's name relates to it."""
 
-from __future__ import annotations
-
 from enum import Enum, auto
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """A project's releases, in the same terms for a Git folder, a release asset and a chart."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import NamedTuple
 

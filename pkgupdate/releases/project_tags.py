@@ -12,8 +12,6 @@ One repository may have the same number for a program, its chart and a library:
     True
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from enum import IntEnum
 from functools import cmp_to_key

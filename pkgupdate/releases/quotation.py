@@ -1,7 +1,5 @@
 """Turn an item of upstream's Markdown into a short line of plain text."""
 
-from __future__ import annotations
-
 from itertools import accumulate
 
 from pkgupdate.releases.repetition import sentences

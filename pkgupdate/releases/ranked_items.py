@@ -1,7 +1,5 @@
 """Order the items of upstream's notes by what they mean for one copy."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterator, Sequence
 from functools import cache

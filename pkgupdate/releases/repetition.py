@@ -11,8 +11,6 @@ In the notes of two releases, the same words are two facts:
     2
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Final, NamedTuple
 

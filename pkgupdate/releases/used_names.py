@@ -19,8 +19,6 @@ These items do not concern it: they are about another value, a default, and anot
     None
 """
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence

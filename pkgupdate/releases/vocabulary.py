@@ -1,7 +1,5 @@
 """Search texts for the phrases of `profiles/release_notes.toml`."""
 
-from __future__ import annotations
-
 import re
 from functools import cache
 

@@ -1,7 +1,5 @@
 """Summarize a pod's affinity. Its YAML is so deep that the start of it says nothing."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterator
 from typing import Final

@@ -1,7 +1,5 @@
 """Summarize changes to Prometheus rules in a long report: name alerts, count recording rules."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Iterator
 from typing import Final, NamedTuple

@@ -5,8 +5,6 @@ report counts routine changes by resource instead of listing them. Every decisio
 counted exactly once, so the sections add up to the total.
 """
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
 from collections.abc import Iterable, Iterator, Sequence
 from itertools import chain

@@ -1,7 +1,5 @@
 """Write a report as JSON, and read it back from a stored plan. `schemas/` describes both."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Mapping, Sequence
 from dataclasses import replace

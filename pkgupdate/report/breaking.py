@@ -1,7 +1,5 @@
 """Choose and shorten the items of upstream's notes that the text and Markdown reports show."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from typing import Final
 

@@ -3,8 +3,6 @@
 Examples: `Deployment web`, `image`, `env METRICS_PORT`. Full paths appear with `-v` and in JSON.
 """
 
-from __future__ import annotations
-
 import json
 from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence

@@ -1,7 +1,5 @@
 """Word the results of an update's builds. Those that succeed share a line, as do equal failures."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence
 from typing import Final

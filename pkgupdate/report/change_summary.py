@@ -1,7 +1,5 @@
 """Upstream's changes in a terminal: one summary by topic, of the files or of a chart's output."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from typing import Final
 

@@ -7,8 +7,6 @@ documentation, a test or a file for CI          counted
 any other, such as `values.yaml` or a helper    named
 """
 
-from __future__ import annotations
-
 import posixpath
 from collections.abc import Iterator, Sequence
 from dataclasses import replace

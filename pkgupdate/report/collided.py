@@ -1,7 +1,5 @@
 """Prepare the values of a collision for display, trimmed to their differences."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable, Mapping, Sequence
 from itertools import groupby

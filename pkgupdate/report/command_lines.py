@@ -6,8 +6,6 @@ old                      new                       changes
 sh -c "cp a b"           copy a b                  sh -c "cp a b" → copy a b
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Sequence
 from typing import NamedTuple

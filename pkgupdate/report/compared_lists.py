@@ -1,7 +1,5 @@
 """Describe the changes that only the resources show: rules, flags and privileged containers."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Callable, Collection, Sequence
 from functools import partial

@@ -1,7 +1,5 @@
 """What a report knows about a file or resource that it does not break down into fields."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable
 from enum import StrEnum

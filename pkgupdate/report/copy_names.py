@@ -1,7 +1,5 @@
 """Name the copies of an add-on by the parts of their paths that differ."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 
 from pkgupdate.report.markup import inline_code

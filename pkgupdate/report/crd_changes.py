@@ -1,7 +1,5 @@
 """Word the comparison of a CRD, which the verdict reads too."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from typing import Final
 

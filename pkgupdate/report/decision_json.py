@@ -1,7 +1,5 @@
 """Write a decision as JSON, and read it back."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from contextlib import suppress
 from typing import Any, Final

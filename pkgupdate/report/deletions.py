@@ -1,7 +1,5 @@
 """Word the commands that delete what an update leaves in the cluster."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence
 from shlex import join

@@ -4,8 +4,6 @@ A file is split into resources first, so that the description of a resource depe
 neighbours nor on whether the file needed a merge.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Callable, Hashable, Iterable, Iterator, Mapping, Sequence, Set
 from contextlib import suppress

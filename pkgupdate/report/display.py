@@ -1,7 +1,5 @@
 """Format and abridge values for display. Package content never reaches a terminal unescaped."""
 
-from __future__ import annotations
-
 import json
 from collections import Counter
 from collections.abc import Callable, Iterator, Sequence, Set

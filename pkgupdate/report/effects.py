@@ -1,7 +1,5 @@
 """Give each applied change its heading in the reports. `checks/routine` says what is routine."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import Final
 

@@ -1,7 +1,5 @@
 """An applied change with its topic. `effects.py` decides which topic that is."""
 
-from __future__ import annotations
-
 from enum import StrEnum
 from typing import Final, NamedTuple
 

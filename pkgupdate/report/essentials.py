@@ -1,7 +1,5 @@
 """Say which changes a terminal's summary never cuts, and which get room last."""
 
-from __future__ import annotations
-
 from fnmatch import fnmatchcase
 from functools import cache
 from typing import Final

@@ -1,7 +1,5 @@
 """Say in a few lines what `get` has fetched."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator
 from typing import Final

@@ -1,7 +1,5 @@
 """Wrap and colour lines for a terminal."""
 
-from __future__ import annotations
-
 import io
 from collections.abc import Iterable, Iterator
 from functools import cached_property

@@ -1,7 +1,5 @@
 """Describe a change to an RBAC rule by the verbs, resources and API groups that it concerns."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
 

@@ -1,7 +1,5 @@
 """Compare the images in the changed files. An added resource has no decision for its images."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
 from functools import lru_cache

@@ -1,7 +1,5 @@
 """Group the changed images of an update by the step that they take, and word the steps."""
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
 from collections.abc import Container, Iterable, Iterator, Mapping, Sequence
 from posixpath import commonpath, dirname

@@ -1,7 +1,5 @@
 """Find the container images in displayed text, so that shortening can keep their tags."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from typing import Final
 

@@ -5,8 +5,6 @@ add      /spec/…/containers/0/args/-   --tls       + --tls
 replace  /spec/replicas                3           + replicas 3
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterator
 

@@ -1,7 +1,5 @@
 """The local edits that an update keeps: the fields to name, and counts of the others."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Sequence
 from typing import Final, NamedTuple

@@ -3,8 +3,6 @@
 The order is: why it asks, what to do, what changes, and then everything else, folded.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Final, NamedTuple
 

@@ -1,7 +1,5 @@
 """The elements of GitHub-flavoured Markdown. Text from a package or upstream stays text."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 
 from pkgupdate.secrets.printable import printable

@@ -6,8 +6,6 @@ reliably. The verdict is decided before, since a waiver needs the real names.
 Every string of a record is masked, unless `_PUBLIC_FIELDS` lists its field.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 from enum import Enum
 from typing import Any, Final, cast

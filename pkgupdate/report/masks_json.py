@@ -1,7 +1,5 @@
 """Store in a plan what its outputs must not show, without adding a secret to the plan."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from dataclasses import replace
 from typing import Any

@@ -1,7 +1,5 @@
 """Describe the location and outcome of a decision in one line."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Final
 

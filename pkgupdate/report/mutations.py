@@ -1,7 +1,5 @@
 """The per-path report: who changed each path, and whether the policy lets upstream change it."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from pkgupdate.document.values import MaybeValue, Missing

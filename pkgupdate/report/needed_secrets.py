@@ -3,8 +3,6 @@
 MetalLB 0.9 reads the Secret `memberlist`, which only its installation guide creates.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from typing import NamedTuple
 

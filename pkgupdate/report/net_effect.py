@@ -1,7 +1,5 @@
 """Reduce what the steps of a walk report to what the whole walk changes."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable
 

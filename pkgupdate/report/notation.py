@@ -1,7 +1,5 @@
 """How the summary of an update writes words and values: as Markdown, or for a terminal."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Final, NamedTuple
 

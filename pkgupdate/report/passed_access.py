@@ -3,8 +3,6 @@
 Who inherits from whom is decided in `checks/privileges/access.py`, as it is for the verdict.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from pkgupdate.package.changes import FileChange

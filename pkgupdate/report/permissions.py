@@ -6,8 +6,6 @@ get pods               get, list pods              + allow list on pods
 * on pods              get pods                    - allow * on pods; ~ still allow get on pods
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from itertools import chain, islice

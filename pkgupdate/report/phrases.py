@@ -1,7 +1,5 @@
 """Word changes in a few words, for the summary by topic."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence
 from typing import Final

@@ -13,8 +13,6 @@ Each value is masked in its place: a search of the finished text would also hit 
 `secrets/own_words.py` says what is harmless.
 """
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 from collections.abc import Iterable

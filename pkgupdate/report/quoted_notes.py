@@ -1,7 +1,5 @@
 """Quote upstream's Markdown so that nothing in it links, notifies or closes an issue."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from textwrap import dedent

@@ -3,8 +3,6 @@
 A fact may be a string, a number, a boolean, None, or a tuple or `NamedTuple` of such values.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from types import NoneType, UnionType
 from typing import Any, Final, TypeAliasType, get_args, get_origin, get_type_hints

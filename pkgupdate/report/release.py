@@ -1,7 +1,5 @@
 """One Markdown report for the copies that take a release: what holds for all, then what differs."""
 
-from __future__ import annotations
-
 import glob
 import re
 from collections import Counter, defaultdict

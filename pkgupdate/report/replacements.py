@@ -3,8 +3,6 @@
 The collision, the dangling references and the leftovers of such a resource have one remedy.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable
 

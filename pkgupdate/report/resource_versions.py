@@ -1,7 +1,5 @@
 """Read a resource before and after an update, for changes that no single decision shows."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from functools import cache
 from typing import TYPE_CHECKING

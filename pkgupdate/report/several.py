@@ -3,8 +3,6 @@
 Changes shared by forks of one upstream appear once, followed by each fork's remaining changes.
 """
 
-from __future__ import annotations
-
 import json
 from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence

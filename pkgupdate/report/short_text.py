@@ -4,8 +4,6 @@ The order is: what needs a decision, the local edits, upstream's changes, and th
 `text.py` has the full listing, and the sections that both have.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable, Iterator
 

@@ -1,7 +1,5 @@
 """Prepare a file with template tags, so that its plain resources can be compared by field."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Set
 from typing import TYPE_CHECKING, Final
 

@@ -3,8 +3,6 @@
 This is `--format details`. `short_text.py` has the default report of an update.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from functools import partial
 from itertools import chain

@@ -6,8 +6,6 @@
             + replicas: 3
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from typing import Final
 

@@ -1,7 +1,5 @@
 """The title of an update, for its commit, its pull request and its Markdown report."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from posixpath import join
 from typing import Final

@@ -3,8 +3,6 @@
 What runs is always shown, and takes no room from the rest. What has no room is counted.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from typing import Final, NamedTuple

@@ -3,8 +3,6 @@
 It has every change that is not routine. Each of the two decides how much it has room for.
 """
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
 from collections.abc import Iterable, Sequence, Set
 from itertools import pairwise

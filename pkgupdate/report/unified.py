@@ -3,8 +3,6 @@
 Secrets are masked, characters that a terminal would act on are written as escapes.
 """
 
-from __future__ import annotations
-
 import os
 import re
 import zlib

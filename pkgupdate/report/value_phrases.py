@@ -1,7 +1,5 @@
 """Word the change of one value: a field, a flag, a variable, or a line of a text."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from itertools import groupby
 from typing import Final

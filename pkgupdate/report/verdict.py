@@ -1,7 +1,5 @@
 """Ask `verdict/` about a report, and word its answer."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
 from typing import Final

@@ -3,8 +3,6 @@
 The whole sentence has one style, so a script still finds `Verdict: clean` in coloured output.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import TYPE_CHECKING, Final
 

@@ -1,7 +1,5 @@
 """Write the narrowest policy entries that accept the reasons for a review from now on."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import Final, NamedTuple
 

@@ -1,7 +1,5 @@
 """Arrange warnings for reports. Every format has the whole list."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from typing import Any
 

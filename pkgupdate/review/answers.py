@@ -1,7 +1,5 @@
 """Answers to collisions, shared by the terminal prompt and the review page."""
 
-from __future__ import annotations
-
 from contextlib import suppress
 from pathlib import PurePath
 

@@ -3,8 +3,6 @@
 This is the only module that builds markup from package content, and it escapes all of it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from typing import Final
 

@@ -1,7 +1,5 @@
 """Combine the versions of a resource into one document, annotated with its decisions."""
 
-from __future__ import annotations
-
 import hashlib
 from collections.abc import Iterator, Sequence
 from itertools import groupby

@@ -5,8 +5,6 @@ previously matched the full merge. The final write always uses a full merge, whi
 was shown. A large update starts with a few files so that the page opens quickly.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from itertools import islice

@@ -3,8 +3,6 @@
 The table of built-in types knows which fields are scalars. The two sides show which kind of scalar.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Final
 

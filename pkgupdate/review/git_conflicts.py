@@ -1,7 +1,5 @@
 """Present the conflicts of a Git merge as a merge that can be reviewed."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from typing import NamedTuple
 

@@ -3,8 +3,6 @@
 Only a person may choose it. As a rule, it was wrong in most real merges where it applied.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Hashable, Iterable
 from textwrap import indent

@@ -4,8 +4,6 @@ An answer is stored with a digest of the values that it chose between, and retur
 question. A typed value that reports would hide is never stored.
 """
 
-from __future__ import annotations
-
 import hashlib
 import json
 from collections.abc import Iterator, Sequence

@@ -1,7 +1,5 @@
 """Align several versions of a text, so that each row has the same line or field."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 
 from pkgupdate.document.alignment import align

@@ -1,7 +1,5 @@
 """Load the text of each resource and file that a review shows."""
 
-from __future__ import annotations
-
 from collections.abc import Container, Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from functools import cached_property

@@ -4,8 +4,6 @@ The file holds its styles and a script of its own, and its content security poli
 It works without the script, too.
 """
 
-from __future__ import annotations
-
 import base64
 import hashlib
 import sys

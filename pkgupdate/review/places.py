@@ -1,7 +1,5 @@
 """Find the lines of a document that each decision applies to."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Mapping, Sequence
 from contextlib import suppress

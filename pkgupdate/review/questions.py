@@ -3,8 +3,6 @@
 The prompts and the review page only show a `Question`, and return the choice of one of its offers.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 from difflib import unified_diff

@@ -1,7 +1,5 @@
 """Know what a tab has missed. Each tab sends the revision that it shows."""
 
-from __future__ import annotations
-
 from typing import Final
 
 from pkgupdate.util.listing import abbreviate_names

@@ -1,7 +1,5 @@
 """The sections of a review: one for each affected resource or non-resource file."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 from itertools import groupby

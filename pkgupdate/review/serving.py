@@ -7,8 +7,6 @@
 - A request names resources by their numbers and never a file.
 """
 
-from __future__ import annotations
-
 import asyncio
 import secrets
 import socket

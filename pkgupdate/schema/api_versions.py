@@ -1,7 +1,5 @@
 """Parse and order Kubernetes API versions."""
 
-from __future__ import annotations
-
 from pkgupdate.util.regex import regex
 
 _VERSION = regex(r"v(\d+)(?:(alpha|beta)(\d+))?\Z")

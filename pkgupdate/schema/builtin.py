@@ -4,8 +4,6 @@ The table combines Kubernetes 1.25 to 1.37; tools/generate_schema_table.py descr
 The table and each of its types are loaded on first use.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Set
 from functools import cache, cached_property

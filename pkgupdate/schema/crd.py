@@ -6,8 +6,6 @@ metadata of every resource, and a list merges by its `x-kubernetes-list-type`. M
 treated as unknown: a definition that the server would refuse must not stop a merge.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

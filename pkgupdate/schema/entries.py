@@ -1,7 +1,5 @@
 """List rules from a policy, which override a resource's schema."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 from fnmatch import fnmatchcase

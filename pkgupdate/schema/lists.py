@@ -1,7 +1,5 @@
 """What a `List` of resources is, and what its items are. Every reader asks this module."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from typing import Any, Final, NamedTuple
 

@@ -10,8 +10,6 @@ positions in the text at once, as the bits of an integer.
 Python's parser is private. If a release changes it, patterns go unchecked, and the tests fail.
 """
 
-from __future__ import annotations
-
 import re
 import warnings
 from functools import lru_cache

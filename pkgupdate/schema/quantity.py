@@ -1,7 +1,5 @@
 """Parse Kubernetes resource quantities."""
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from pkgupdate.util.regex import regex

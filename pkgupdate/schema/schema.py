@@ -13,8 +13,6 @@ a CRD or a policy was set by the owners of the type for this purpose: there `lis
 `"atomic"` and the list is one value. See docs/decisions/0003-atomic-lists.md.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
 from functools import cache

@@ -1,7 +1,5 @@
 """The schemas available to one merge."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import Final
 

@@ -4,8 +4,6 @@ nodes: # {"type":"array","x-kubernetes-patch-merge-key":"id","x-kubernetes-patch
 template: # {"$ref":"#/definitions/io.k8s.api.core.v1.PodTemplateSpec"}
 """
 
-from __future__ import annotations
-
 import json
 from typing import Any, Final
 

@@ -4,8 +4,6 @@ OpenAPI 3.0 schemas follow JSON Schema draft 4. tests/cluster compares the diffe
 real server. CEL rules and `format` are not evaluated.
 """
 
-from __future__ import annotations
-
 import json
 import math
 from collections.abc import Iterator

@@ -10,8 +10,6 @@ The flag means something else to most programs, so `profiles/credentials.toml` l
     [3]
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 from functools import cache

@@ -4,8 +4,6 @@ Reports, commit messages and the stored base all use this detector. Substring se
 lines that have a keyword; regular expressions run only on those, and are compiled on first use.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Container, Iterable, Iterator, Sequence
 from functools import cache, lru_cache

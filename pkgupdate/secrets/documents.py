@@ -10,8 +10,6 @@
 - Invalid YAML is hidden entirely if it appears to contain a Secret, else by `secrets/lines.py`.
 """
 
-from __future__ import annotations
-
 import re
 from bisect import bisect_right
 from collections.abc import Callable, Container, Iterable, Iterator, Mapping

@@ -1,7 +1,5 @@
 """Compare two versions of a SOPS file, to determine whether an edit would break its checksum."""
 
-from __future__ import annotations
-
 from typing import Final
 
 from pkgupdate.secrets.encryption import KeyPath, SopsDocument, plain_documents, sops_documents

@@ -23,8 +23,6 @@ Git filters such as git-crypt leave plain text in the work tree; `planning/priva
 knows which files have one, and `locked.py` which of them this clone has not decrypted.
 """
 
-from __future__ import annotations
-
 import base64
 import re
 from collections.abc import Iterator, Mapping

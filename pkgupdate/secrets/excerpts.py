@@ -12,8 +12,6 @@ In a template without a Secret, a string in an action is secret only near a cred
   value: {{ .Values.db | default "s3cret" }}    value: {{ .Values.db | default "(hidden 1)" }}
 """
 
-from __future__ import annotations
-
 from bisect import bisect_right
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Iterator

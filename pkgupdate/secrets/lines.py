@@ -3,8 +3,6 @@
 They are heuristics that follow indentation. Other modules ask `documents.py`.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterator
 from typing import Final

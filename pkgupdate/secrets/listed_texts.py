@@ -8,8 +8,6 @@ Both are compared without their spelling: escapes are decoded, and white space i
 '(hidden), <code>(hidden)…</code>'
 """
 
-from __future__ import annotations
-
 import html
 import re
 from collections.abc import Callable, Collection, Iterable, Iterator, Sequence

@@ -14,8 +14,6 @@ Only the content decides, since a fleet, a hook and the function have no work tr
 (True, False)
 """
 
-from __future__ import annotations
-
 from typing import Final
 
 from pkgupdate import profiles

@@ -1,7 +1,5 @@
 """What the outputs about one package must not show. `planning/private/hiding.py` determines it."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import dataclass, field, replace
 from functools import cached_property

@@ -9,8 +9,6 @@ team wrote is posted only if upstream has it too, or if its shape or field makes
     'name: my-cache\\nlogin: (hidden)\\nPIN=(hidden)'
 """
 
-from __future__ import annotations
-
 import re
 from base64 import b64decode
 from collections.abc import Callable, Iterable, Iterator

@@ -4,8 +4,6 @@ Names, values, refs, commit subjects and the messages of programs and servers ma
 characters, invisible ones, credentials, or lines that a CI runner takes for commands.
 """
 
-from __future__ import annotations
-
 import os
 import re
 from collections.abc import Callable, Iterable

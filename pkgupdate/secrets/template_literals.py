@@ -4,8 +4,6 @@ password: {{ .Values.db | default "s3cret" }}    `s3cret` is near a credential's
 image: {{ .Values.image | default "web" }}       `web` is not
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from typing import Final

@@ -1,7 +1,5 @@
 """List the secrets of a program's input files, in the forms in which its messages quote them."""
 
-from __future__ import annotations
-
 import json
 from base64 import b64encode
 from collections.abc import Iterable, Iterator

@@ -1,7 +1,5 @@
 """Read the parts of a policy file that configure the post-merge checks."""
 
-from __future__ import annotations
-
 from typing import Any, Final
 
 from pkgupdate.document.nodes import Node

@@ -1,7 +1,5 @@
 """What the setting `onConflict` means, with and without someone to ask."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from pkgupdate.merge.policy import OnConflict

@@ -4,8 +4,6 @@ An expression can access only the variables in `NAMES`: no files, no network, no
 has no unbounded loops, and the library bounds the work of one evaluation.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Mapping
 from datetime import UTC, datetime

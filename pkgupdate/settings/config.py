@@ -5,8 +5,6 @@ policy file, those of parent folders, the user's file, defaults. Protections, ru
 accumulate. `scope`, `branches` and `follows` come from the first source that sets them.
 """
 
-from __future__ import annotations
-
 import os
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, fields

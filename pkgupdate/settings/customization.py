@@ -1,7 +1,5 @@
 """The `customize` rules of a policy, and the Kptfile's record of the rules that were applied."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from typing import TYPE_CHECKING, Any, Final, NamedTuple

@@ -1,7 +1,5 @@
 """Add `customize` rules to a policy file and remove keys from it, preserving all other bytes."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Read the fields of a user-written YAML file, with file and line in every error."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 from pathlib import Path

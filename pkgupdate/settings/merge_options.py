@@ -6,8 +6,6 @@
     {'render': 'true', 'scope': ['web.yaml', 'db.yaml']}
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from pathlib import Path
 from typing import Any, Final

@@ -1,7 +1,5 @@
 """Edit the protections or `follows` of a policy file, preserving all other bytes."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Callable, Iterable
 from pathlib import Path

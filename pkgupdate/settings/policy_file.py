@@ -4,8 +4,6 @@ The policy file is a resource of kind UpdatePolicy with kpt's local-config annot
 never applied to a cluster. docs/policy.md describes every field.
 """
 
-from __future__ import annotations
-
 import os
 from collections import defaultdict
 from collections.abc import Callable, Container, Iterator, Mapping, Sequence

@@ -1,7 +1,5 @@
 """Read the tracked settings files that a sparse checkout keeps out of the work tree."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 from collections.abc import Sequence

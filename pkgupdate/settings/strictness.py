@@ -1,7 +1,5 @@
 """Find what makes a policy more lenient. Only the team may do that, and never upstream."""
 
-from __future__ import annotations
-
 from typing import Any, Final
 
 from pkgupdate.document.document import Document

@@ -1,7 +1,5 @@
 """The table of settings: names, types, defaults and the files that may set them."""
 
-from __future__ import annotations
-
 import re
 from contextlib import suppress
 from dataclasses import asdict

@@ -1,7 +1,5 @@
 """Recognize the addresses of sources other than Git."""
 
-from __future__ import annotations
-
 import re
 from typing import Final, NamedTuple
 from urllib.parse import quote, unquote

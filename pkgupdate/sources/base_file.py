@@ -4,8 +4,6 @@ The header keeps the file from parsing as a resource. Its id covers the data, no
 survives line-ending conversion and whitespace fixers.
 """
 
-from __future__ import annotations
-
 import hashlib
 import json
 from collections.abc import Iterable, Mapping

@@ -3,8 +3,6 @@
 pyasn1 loads only when there is a certificate.
 """
 
-from __future__ import annotations
-
 import base64
 import ipaddress
 from collections.abc import Iterator

@@ -4,8 +4,6 @@ Upstream writes `sources` and `home`, so only those on well-known hosts, or on t
 chart itself, are ever contacted.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from typing import Any, Final

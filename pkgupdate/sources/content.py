@@ -21,8 +21,6 @@ failure is refused:
 Log lines before the first resource, such as Helm's `Pulled: …`, are dropped with a note.
 """
 
-from __future__ import annotations
-
 import io
 import os
 import re

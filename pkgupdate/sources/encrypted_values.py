@@ -13,8 +13,6 @@ A comparison through a template variable is not found, nor is a salted hash.
 `planning/ciphertext.py` decides whether an update would write such a field.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence, Set
 from contextlib import suppress

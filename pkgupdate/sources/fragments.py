@@ -13,8 +13,6 @@ is one, and a binary file is a single one.
     b'kind: SECRET\\nstringData:\\n  user: "APP" # OURS\\n'
 """
 
-from __future__ import annotations
-
 from bisect import bisect_right
 from collections.abc import Callable, Container, Iterable, Iterator, Sequence
 from typing import Final, NamedTuple

@@ -1,7 +1,5 @@
 """A scalar that differs between two renders, and how its kept parts are written back."""
 
-from __future__ import annotations
-
 import base64
 import json
 import re

@@ -1,7 +1,5 @@
 """A Helm chart, downloaded and rendered by `helm`."""
 
-from __future__ import annotations
-
 import json
 import posixpath
 import re

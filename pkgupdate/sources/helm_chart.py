@@ -1,7 +1,5 @@
 """Read a chart archive: its metadata, its default values, and what its templates mention."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from contextlib import suppress

@@ -9,8 +9,6 @@ Helm silently ignores a value that a new chart no longer reads. The team sets `i
     the same, and has the new key `ingress.hostname`          the report suggests that key
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from difflib import SequenceMatcher

@@ -1,7 +1,5 @@
 """Word the warnings and notes about a chart's values and hooks."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from contextlib import suppress
 

@@ -1,7 +1,5 @@
 """Classify the hooks of a rendered chart by the events on which Helm runs them."""
 
-from __future__ import annotations
-
 from typing import Final
 
 from pkgupdate.document.stream import Part

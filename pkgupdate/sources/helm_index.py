@@ -4,8 +4,6 @@ An index may have tens of megabytes, nearly all of it descriptions. Reading the 
 instead of building the document is several times faster, and needs little memory.
 """
 
-from __future__ import annotations
-
 import json
 from collections import defaultdict
 from collections.abc import Iterator, Mapping

@@ -1,7 +1,5 @@
 """Word the notes about how a rendered chart differs from a Helm release."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Final
 

@@ -3,8 +3,6 @@
 helm does the download, because it has the user's logins, certificates and plug-ins.
 """
 
-from __future__ import annotations
-
 import json
 import re
 import threading

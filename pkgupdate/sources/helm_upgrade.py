@@ -1,7 +1,5 @@
 """Find what a chart renders only for `helm upgrade`. A package always has the install's render."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import NamedTuple
 

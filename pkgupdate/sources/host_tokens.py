@@ -1,7 +1,5 @@
 """Read the tokens in the environment, and decide which Git host each belongs to."""
 
-from __future__ import annotations
-
 import os
 from typing import Final
 from urllib.parse import urlsplit

@@ -5,8 +5,6 @@
 (True, True, False)
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Set
 from functools import cached_property

@@ -5,8 +5,6 @@ of a private value. Before a merge, a digest is replaced again by the upstream o
 matches it. If neither does, both sides changed the value, and the digest differs from both.
 """
 
-from __future__ import annotations
-
 import hashlib
 import re
 from collections.abc import Iterable, Iterator, Mapping, Set

@@ -1,7 +1,5 @@
 """An OCI artifact, fetched by `oras` with the existing registry login."""
 
-from __future__ import annotations
-
 import json
 from typing import Any, Final
 

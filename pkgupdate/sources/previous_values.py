@@ -1,7 +1,5 @@
 """Find the previous version of a generated value: its resource, then its field or list item."""
 
-from __future__ import annotations
-
 import base64
 from collections.abc import Callable, Iterator, Sequence
 from typing import Final, NamedTuple

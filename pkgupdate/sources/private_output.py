@@ -10,8 +10,6 @@ Checksums, restart annotations, generated names, times and certificates are publ
 run of a generator, what was generated is unknown, so each credential that looks random counts.
 """
 
-from __future__ import annotations
-
 from collections.abc import Container, Iterable, Iterator, Mapping, Sequence, Set
 from itertools import groupby
 from typing import Final

@@ -10,8 +10,6 @@ branches of a template:
     'Eqyb-Nbxwqc'
 """
 
-from __future__ import annotations
-
 import base64
 import re
 from collections.abc import Sequence

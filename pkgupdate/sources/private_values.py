@@ -10,8 +10,6 @@ Of the second kind of file, all other strings and long numbers are followed too.
 what the chart itself has are public. `private_output.py` compares the renders.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from typing import Any, Final

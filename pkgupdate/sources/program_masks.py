@@ -4,8 +4,6 @@ A run that fails has no result in which to follow them, so every value of such a
 unless a public file has it too. Keys stay readable, so that the message still says what to fix.
 """
 
-from __future__ import annotations
-
 from base64 import b64encode
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Final

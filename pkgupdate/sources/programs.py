@@ -1,7 +1,5 @@
 """Run `helm` and `oras`."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 from collections.abc import Callable, Iterable

@@ -20,8 +20,6 @@ If it is absent there, or could be in two places, nothing is found:
     ['']
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Hashable, Iterator, Sequence
 from functools import cached_property, partial

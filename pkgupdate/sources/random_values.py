@@ -24,8 +24,6 @@ A value that the previous version lacks is taken from the first render:
     token: x7k2pa [] ['Secret db token']
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence

@@ -3,8 +3,6 @@
 docs/security.md states the limits. Callers decide which repositories may be asked.
 """
 
-from __future__ import annotations
-
 import json
 import socket
 import ssl

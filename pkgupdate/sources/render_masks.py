@@ -14,8 +14,6 @@ A password is secret even if Git has it, because a report has more readers than 
     host: db (in a Secret)         HOST=db                      nothing: it is too common
 """
 
-from __future__ import annotations
-
 from base64 import b64encode
 from collections.abc import Iterable, Iterator, Mapping, Sequence, Set
 from contextlib import suppress

@@ -3,8 +3,6 @@
 A salted hash differs between renders like a random value, but must follow a changed password.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterable
 from itertools import islice

@@ -1,7 +1,5 @@
 """Find and replace scalars in a document without touching the text around them."""
 
-from __future__ import annotations
-
 import base64
 import json
 from collections.abc import Iterable, Iterator, Mapping

@@ -10,8 +10,6 @@ A chart puts a password into a Secret, in base64, and also into a ConfigMap's co
     'url: postgres://app:***@db'
 """
 
-from __future__ import annotations
-
 import base64
 import re
 from collections.abc import Iterable, Iterator

@@ -1,7 +1,5 @@
 """The versions of a source other than Git that an update merges."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """The interface that every source implements."""
 
-from __future__ import annotations
-
 import hashlib
 import ipaddress
 from collections.abc import Mapping

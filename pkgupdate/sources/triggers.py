@@ -10,8 +10,6 @@ repeating it changes nothing:
     its own `spec`                          kept; the pods restart anyway     renewed
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """A manifest or archive at an HTTPS URL."""
 
-from __future__ import annotations
-
 import json
 import math
 import os

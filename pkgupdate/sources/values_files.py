@@ -4,8 +4,6 @@ A pipe, as from `--values <(sops --decrypt secrets.yaml)`, has a different name 
 recorded as `(pipe)`, and each later update has to pass it again.
 """
 
-from __future__ import annotations
-
 import os
 from collections.abc import Iterable, Sequence
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Present the versions of a source as the tags of an upstream without history."""
 
-from __future__ import annotations
-
 import threading
 from collections.abc import Callable
 from contextlib import suppress

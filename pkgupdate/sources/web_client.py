@@ -1,7 +1,5 @@
 """Send HTTP requests. Each gets only the credential of its own origin, also after a redirect."""
 
-from __future__ import annotations
-
 import ssl
 import string
 from collections.abc import Callable, Mapping

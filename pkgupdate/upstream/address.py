@@ -5,8 +5,6 @@ known hosts such as GitHub use two path components. Anything else is an error, b
 would fetch a different repository.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from pathlib import Path
 from typing import NamedTuple

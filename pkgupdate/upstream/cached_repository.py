@@ -3,8 +3,6 @@
 A damaged cache is rebuilt once, with a note. If the operation fails again, the error is raised.
 """
 
-from __future__ import annotations
-
 import contextlib
 import threading
 from collections.abc import Callable, Collection, Iterable, Iterator, Sequence

@@ -11,8 +11,6 @@ whose newest tag the chart has its highest `version` is the one that is still in
     web-1.2.1 (1.2.1)           db-1.3.0 (1.3.0)         web-1.2.1; the other releases `db`
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from functools import cmp_to_key
 from typing import Any, Final, NamedTuple, Protocol

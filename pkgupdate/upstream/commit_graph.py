@@ -1,7 +1,5 @@
 """Fetch an upstream's history, and compare its commits by ancestry and date."""
 
-from __future__ import annotations
-
 import contextlib
 from collections.abc import Iterable, Sequence
 

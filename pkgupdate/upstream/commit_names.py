@@ -1,7 +1,5 @@
 """Ask an upstream for its refs, and turn the names of commits into full ids."""
 
-from __future__ import annotations
-
 import contextlib
 from collections.abc import Iterable, Mapping
 from types import MappingProxyType

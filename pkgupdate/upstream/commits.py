@@ -1,7 +1,5 @@
 """Query upstream commits and verify their signatures."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Final, NamedTuple
 

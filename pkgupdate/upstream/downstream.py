@@ -3,8 +3,6 @@
 Commits are created in its cache, on top of fetched commits, and pushed from there.
 """
 
-from __future__ import annotations
-
 import os
 import re
 from collections.abc import Iterable, Mapping, Sequence

@@ -4,8 +4,6 @@ Git runs with LC_ALL=C, so its own messages are in English; a server's may not b
 rare, so the patterns are compiled on use.
 """
 
-from __future__ import annotations
-
 import re
 
 from pkgupdate.errors import UpstreamError

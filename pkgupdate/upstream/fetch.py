@@ -6,8 +6,6 @@ and large ones on demand. Blobs over `maxFileSize` are filtered out in both case
 refuses fetches by id, all branches and tags are fetched with their history.
 """
 
-from __future__ import annotations
-
 import os
 from collections.abc import Callable, Iterable, Mapping
 from typing import Final

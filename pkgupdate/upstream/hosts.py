@@ -1,7 +1,5 @@
 """The table of Git hosts, which the links, the release pages, `setup` and the bot read."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from enum import Enum, auto
 from typing import Final, NamedTuple

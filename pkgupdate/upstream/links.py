@@ -1,7 +1,5 @@
 """Resolve symlinks inside one commit. Nothing outside the repository can be reached."""
 
-from __future__ import annotations
-
 import os
 from typing import TYPE_CHECKING, Final
 

@@ -4,8 +4,6 @@ The commit that removed the path decides. Across a whole release, a renamed file
 too much to be recognized, and an unrelated new one may look like it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 from pathlib import PurePosixPath
 from typing import Final, NamedTuple

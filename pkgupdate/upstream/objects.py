@@ -1,7 +1,5 @@
 """Read commits, trees and blobs through one `git cat-file --batch` process."""
 
-from __future__ import annotations
-
 import hashlib
 import os
 import select

@@ -8,8 +8,6 @@ If that ref is not a version, the first family with any versions is used: `a/b/`
 `b-blueprint-`, the same for `a`, then unprefixed tags. See `tag_families` for the rest.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from typing import Final, Literal, NamedTuple, Protocol

@@ -26,8 +26,6 @@ release's do not. If the release has several such images, all that the copy cont
     ['v1.0.0']
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Iterable, Mapping, Sequence, Set
 from contextlib import suppress
 from functools import cache

@@ -5,8 +5,6 @@ in a Kptfile is used as written. Only https, http, ssh, git and file URLs, scp-l
 local paths are accepted, because other transports (`ext::`, `fd::`) can start programs.
 """
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 from typing import NamedTuple, NoReturn

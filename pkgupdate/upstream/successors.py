@@ -4,8 +4,6 @@ Git's rename detection measures similarity, but boilerplate makes any two Deploy
 successor must also define the path's resources. The thresholds are heuristics.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Collection, Hashable, Iterable, Mapping, Sequence, Set
 from pathlib import PurePosixPath

@@ -19,8 +19,6 @@ tags. Those give way only if the project has abandoned them:
     None
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Mapping, Sequence, Set
 from functools import cmp_to_key, partial
 from typing import Any, Final, Protocol

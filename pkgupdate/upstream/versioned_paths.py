@@ -4,8 +4,6 @@ csi-driver-nfs keeps `deploy/v4.9.0` beside `deploy/v4.10.0`, and CloudNativePG 
 `releases/cnpg-1.24.0.yaml` per release. The old path still exists, so nothing was moved.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable
 from typing import Final

@@ -15,8 +15,6 @@ Only versions of one family are compared, and dates only with dates. Order and c
 of npm.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping, Sequence
 from functools import cmp_to_key, lru_cache

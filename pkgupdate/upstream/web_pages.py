@@ -1,7 +1,5 @@
 """The web pages of a repository on a known Git host."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import NamedTuple
 from urllib.parse import quote

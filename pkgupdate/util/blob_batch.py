@@ -1,7 +1,5 @@
 """Read several blobs with one `git cat-file --batch`, whichever runner starts it."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Callable, Iterable
 

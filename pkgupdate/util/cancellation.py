@@ -1,7 +1,5 @@
 """Pass an interrupt on to the threads that wait for a process. Only the main thread receives it."""
 
-from __future__ import annotations
-
 import threading
 from typing import TYPE_CHECKING, Final
 

@@ -1,7 +1,5 @@
 """Read and write durations, such as `30m`, `7 days` or `1h30m`."""
 
-from __future__ import annotations
-
 from typing import Final
 
 from pkgupdate.util.regex import regex

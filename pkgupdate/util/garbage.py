@@ -1,7 +1,5 @@
 """Free the reference cycles of large work. The command turns the automatic collector off."""
 
-from __future__ import annotations
-
 import gc
 from typing import Final
 

@@ -14,8 +14,6 @@ Anything else is always asked, such as what is ignored or untracked: checking th
 changes would cost as much as Git's answer. Outside `remembering_answers`, nothing is stored.
 """
 
-from __future__ import annotations
-
 import os
 from collections.abc import Callable, Hashable, Iterator, Mapping, Sequence
 from contextlib import contextmanager

@@ -3,8 +3,6 @@
 There `App` opens the folder `app`, but matches none of its files in a Git pathspec.
 """
 
-from __future__ import annotations
-
 import os
 from contextlib import suppress
 from pathlib import Path

@@ -3,8 +3,6 @@
 They are global to the process because every reader needs them. `load_config` sets them.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from typing import BinaryIO, Final
 

@@ -4,8 +4,6 @@
 ordinary characters.
 """
 
-from __future__ import annotations
-
 import re
 
 lines_of = re.compile(r"[^\n]*\n|[^\n]+").findall

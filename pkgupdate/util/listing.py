@@ -1,7 +1,5 @@
 """Shorten a list of names for a message."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 

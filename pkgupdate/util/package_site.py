@@ -11,8 +11,6 @@ The dot before `yaml` becomes a dash, so that no deployer takes them for manifes
 journal and Git's paths translate through this module; the planner and the merge see plain names.
 """
 
-from __future__ import annotations
-
 import os
 import posixpath
 from collections.abc import Container

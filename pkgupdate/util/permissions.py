@@ -1,7 +1,5 @@
 """Distinguish a file that the user may not read from one that does not exist."""
 
-from __future__ import annotations
-
 import os
 
 

@@ -1,7 +1,5 @@
 """Compare the starts of strings or lists."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from itertools import takewhile
 

@@ -3,8 +3,6 @@
 Compiling every pattern at import time would take longer than most commands run.
 """
 
-from __future__ import annotations
-
 import re
 from collections import deque
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """Find the Git repository around a path, without starting Git."""
 
-from __future__ import annotations
-
 import os
 from pathlib import Path
 from typing import Final

@@ -6,8 +6,6 @@ exits with a complaint about its input                   an `Answer` with the re
 is killed, times out, cannot start, or prints nonsense   `NoAnswer`: the input is unchecked
 """
 
-from __future__ import annotations
-
 import os
 import re
 import signal

@@ -5,8 +5,6 @@ small shell process waits for this one to end, and removes the folder. If both a
 next run that needs a folder removes it.
 """
 
-from __future__ import annotations
-
 import fcntl
 import os
 import shutil

@@ -1,7 +1,5 @@
 """Let work that must clean up after itself react alike to Ctrl-C, `kill` and a closed terminal."""
 
-from __future__ import annotations
-
 import signal
 import threading
 from collections.abc import Callable, Iterator

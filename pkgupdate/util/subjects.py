@@ -1,7 +1,5 @@
 """The prefix that a repository wants before the subject of a commit, such as `chore(deps): `."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from typing import Final

@@ -1,7 +1,5 @@
 """Compute a fact about a text once, although checks, builds and equal copies each ask for it."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Hashable
 from functools import wraps
 from typing import Any, ClassVar, Final

@@ -1,7 +1,5 @@
 """The per-user directories for settings, caches and journals."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Literal
 

@@ -1,7 +1,5 @@
 """Decide the verdict. The commands, the bot, the fleet and the walk only supply its record."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping
 from itertools import islice

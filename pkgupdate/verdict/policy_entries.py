@@ -1,7 +1,5 @@
 """Write the entries of a policy file that reports and hints propose."""
 
-from __future__ import annotations
-
 import glob
 import json
 import re

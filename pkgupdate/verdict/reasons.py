@@ -1,7 +1,5 @@
 """The table of reasons for a review. docs/verdict.md describes each, and `explain` reads it."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass
 from enum import StrEnum

@@ -1,7 +1,5 @@
 """What the team has asked of the verdict."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """Recognise the files that steer Git, a host, CI or a deployer. See `profiles/verdict.toml`."""
 
-from __future__ import annotations
-
 import re
 from fnmatch import fnmatchcase
 from typing import Final

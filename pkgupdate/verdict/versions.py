@@ -1,7 +1,5 @@
 """Classify the step from one version of a package to another."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from enum import StrEnum
 from typing import NamedTuple

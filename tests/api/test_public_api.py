@@ -1,7 +1,5 @@
 """The exported Python API behaves as docs/api.md describes."""
 
-from __future__ import annotations
-
 import doctest
 import pkgutil
 import subprocess

@@ -1,7 +1,5 @@
 """A broken environment gives a clear error and exit code 3, never a traceback."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 import sys

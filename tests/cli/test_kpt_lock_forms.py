@@ -1,7 +1,5 @@
 """Commands work on every form of Kptfile and lock that a release of kpt has written."""
 
-from __future__ import annotations
-
 import json
 import re
 from pathlib import Path

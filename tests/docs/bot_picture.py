@@ -5,8 +5,6 @@
 It needs Playwright and Chromium; `python -m tests.support.system_programs` installs the latter.
 """
 
-from __future__ import annotations
-
 import shutil
 import subprocess
 import sys

@@ -13,8 +13,6 @@ writes the present output into pages where it is another one. `scripts/try --she
 puts a person into the sandbox, where the command `prepare` does what the page does not show.
 """
 
-from __future__ import annotations
-
 import os
 import re
 import shlex

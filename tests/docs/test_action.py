@@ -1,7 +1,5 @@
 """Run the steps of action.yml against a local bare repository instead of GitHub."""
 
-from __future__ import annotations
-
 import http.server
 import json
 import os

@@ -1,7 +1,5 @@
 """Helpers that locate nodes in documents and apply edits."""
 
-from __future__ import annotations
-
 from pkgupdate.document.document import Document
 from pkgupdate.document.nodes import Collection, Mapping, Sequence
 from pkgupdate.document.write.apply import apply_edits

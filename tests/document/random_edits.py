@@ -1,7 +1,5 @@
 """Random edits of documents, for property tests: ten kinds, with content from other documents."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from random import Random
 

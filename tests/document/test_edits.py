@@ -1,7 +1,5 @@
 """Each document edit produces the exact expected text."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 import pytest

@@ -1,7 +1,5 @@
 """The fallback writers that run when splicing fails, tested one by one."""
 
-from __future__ import annotations
-
 import pytest
 
 from pkgupdate.document.document import Document

@@ -1,7 +1,5 @@
 """Reading: limits, errors, duplicate keys, and the parser without libyaml."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -4,8 +4,6 @@ The result must have the intended value, and every character outside the edit mu
 including comments. The tests also measure how often a fallback writer is needed.
 """
 
-from __future__ import annotations
-
 from functools import cache
 from pathlib import Path
 from random import Random

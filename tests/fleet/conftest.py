@@ -4,8 +4,6 @@ Three repositories, `team-0` to `team-2`, have two forks each: `apps/shop` and `
 v1.0.0. Those of `team-1` and `team-2` were edited, and the latter collide with v1.1.0.
 """
 
-from __future__ import annotations
-
 import os
 import shutil
 import sys

@@ -1,7 +1,5 @@
 """The repositories of a small fleet, on a real Git server, as a test uses them."""
 
-from __future__ import annotations
-
 import json
 import posixpath
 import subprocess

@@ -1,7 +1,5 @@
 """Submit updates to a real Gitea."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 from collections.abc import Iterator

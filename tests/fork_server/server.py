@@ -10,8 +10,6 @@ A command that needs its own session (a terminal), network or limits, another lo
 settings runs in an ordinary process. `test_fork_server.py` compares the two.
 """
 
-from __future__ import annotations
-
 import ctypes
 import gc
 import marshal

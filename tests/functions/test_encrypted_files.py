@@ -1,7 +1,5 @@
 """A pipeline leaves a SOPS file as it is, and says what that file misses."""
 
-from __future__ import annotations
-
 import json
 import shutil
 

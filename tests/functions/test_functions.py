@@ -3,8 +3,6 @@
 A case is the function with its configuration, and a file as a diff: ``-`` before, ``+`` after.
 """
 
-from __future__ import annotations
-
 import shutil
 from pathlib import Path
 

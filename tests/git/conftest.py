@@ -1,7 +1,5 @@
 """Real repositories for the tests of the Git integration."""
 
-from __future__ import annotations
-
 import os
 import sys
 from pathlib import Path

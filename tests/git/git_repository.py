@@ -1,7 +1,5 @@
 """A real repository for a test, and short ways to fill it."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 import sys

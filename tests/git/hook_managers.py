@@ -3,8 +3,6 @@
 python tests/git/hook_managers.py  installs them all, and fails if one is unavailable.
 """
 
-from __future__ import annotations
-
 import subprocess
 import sys
 from collections.abc import Callable

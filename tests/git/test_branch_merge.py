@@ -1,7 +1,5 @@
 """Merges between two branches, where neither side is upstream."""
 
-from __future__ import annotations
-
 import pytest
 
 from pkgupdate.git.driver.branch_merge import merge_file

@@ -1,7 +1,5 @@
 """`pkgupdate check` on packages on disk, and its output formats."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Work trees that differ from Git's stored content: line endings, filters and sparse checkouts."""
 
-from __future__ import annotations
-
 import json
 import os
 import subprocess

@@ -1,7 +1,5 @@
 """`pkgupdate update --commit` makes one commit that names the source of the change."""
 
-from __future__ import annotations
-
 import os
 import re
 import shlex

@@ -1,7 +1,5 @@
 """The merge driver under every Git command that merges, and its fallback to a line merge."""
 
-from __future__ import annotations
-
 import itertools
 import signal
 import stat

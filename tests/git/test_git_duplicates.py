@@ -1,7 +1,5 @@
 """`check` reports resources as duplicates only if they are deployed together."""
 
-from __future__ import annotations
-
 import pytest
 
 from pkgupdate.git.hooks.checks import check_merge, check_package

@@ -1,7 +1,5 @@
 """`pkgupdate git enable`, `disable` and `status`."""
 
-from __future__ import annotations
-
 import json
 import os
 import shutil

@@ -1,7 +1,5 @@
 """The hooks keep partly merged packages out of commits."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

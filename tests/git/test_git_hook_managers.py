@@ -1,7 +1,5 @@
 """Hooks of husky, lefthook, pre-commit and people's own folders run beside ours."""
 
-from __future__ import annotations
-
 import os
 import re
 from collections.abc import Iterator

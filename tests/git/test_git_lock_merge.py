@@ -1,7 +1,5 @@
 """`upstream` and `upstreamLock` merge as one value between branches."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

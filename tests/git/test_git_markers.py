@@ -1,7 +1,5 @@
 """Writing and parsing conflict markers."""
 
-from __future__ import annotations
-
 import pytest
 import yaml
 from hypothesis import given, settings

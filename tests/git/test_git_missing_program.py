@@ -1,7 +1,5 @@
 """If the driver is not on PATH or is uninstalled, the other branch's changes are never lost."""
 
-from __future__ import annotations
-
 import os
 import shutil
 from pathlib import Path

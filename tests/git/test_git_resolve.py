@@ -1,7 +1,5 @@
 """`pkgupdate resolve`: settling the conflicts of a Git merge."""
 
-from __future__ import annotations
-
 import pytest
 
 from pkgupdate.cli.ask import Dialog, prompt_for_decisions

@@ -1,7 +1,5 @@
 """Folders of base, ours, theirs and expected, merged by real Git: with the driver, and without."""
 
-from __future__ import annotations
-
 import json
 import subprocess
 from collections import Counter

@@ -1,7 +1,5 @@
 """The installed hook also checks merges that leave no MERGE_HEAD."""
 
-from __future__ import annotations
-
 import pytest
 
 from pkgupdate.errors import PkgUpdateError

@@ -1,7 +1,5 @@
 """A hook says only what is news, and does no work for a merge without packages."""
 
-from __future__ import annotations
-
 import sys
 
 import pytest

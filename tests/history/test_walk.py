@@ -1,7 +1,5 @@
 """`update --walk`: upstream's history, one commit for each step."""
 
-from __future__ import annotations
-
 import json
 import re
 import shutil

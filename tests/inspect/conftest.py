@@ -1,7 +1,5 @@
 """Fixtures: an isolated environment, the command line, and a monorepo of packages."""
 
-from __future__ import annotations
-
 import os
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """`pkgupdate blame`: who set each value, whatever the history looks like."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Callable

@@ -1,7 +1,5 @@
 """`pkgupdate diff`: diff types, output formats and external tools."""
 
-from __future__ import annotations
-
 import json
 import os
 import subprocess

@@ -1,7 +1,5 @@
 """`pkgupdate log`."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Shell completion of packages and refs."""
 
-from __future__ import annotations
-
 import os
 import shutil
 import subprocess

@@ -1,7 +1,5 @@
 """`pkgupdate status` and `outdated`."""
 
-from __future__ import annotations
-
 import json
 import shutil
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Structural differences between two versions of a package."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 import pytest

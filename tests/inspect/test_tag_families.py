@@ -1,7 +1,5 @@
 """Finding newer versions among real-world tag naming schemes."""
 
-from __future__ import annotations
-
 import json
 import re
 from pathlib import Path

@@ -1,7 +1,5 @@
 """`pkgupdate tree` and `init`, compared with kpt."""
 
-from __future__ import annotations
-
 import json
 import re
 from pathlib import Path

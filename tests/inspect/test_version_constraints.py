@@ -1,7 +1,5 @@
 """Version constraints through `get` and `update`: the resolved tag is what is written."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

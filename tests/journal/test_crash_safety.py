@@ -1,7 +1,5 @@
 """An update that is killed or fails at any system call leaves a consistent package."""
 
-from __future__ import annotations
-
 import errno
 import os
 import shutil

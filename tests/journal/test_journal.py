@@ -1,7 +1,5 @@
 """The journal: refusals, permissions, locking, recovery and undo."""
 
-from __future__ import annotations
-
 import multiprocessing
 import os
 import stat

@@ -1,7 +1,5 @@
 """Applying a random change gives the new tree, and undoing it restores the old one exactly."""
 
-from __future__ import annotations
-
 import tempfile
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Every part of the program interprets a Kptfile in the same way."""
 
-from __future__ import annotations
-
 import pytest
 
 from pkgupdate.git.driver.branch_merge import merge_file

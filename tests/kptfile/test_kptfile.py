@@ -1,7 +1,5 @@
 """Reading and setting the upstream sections of a Kptfile."""
 
-from __future__ import annotations
-
 import pytest
 
 from pkgupdate.errors import PackageError

@@ -1,5 +1,3 @@
-from __future__ import annotations
-
 import pytest
 
 from pkgupdate.document.document import Document

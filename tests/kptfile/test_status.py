@@ -1,7 +1,5 @@
 """The render status that tools write to a Kptfile's `status` is not a change."""
 
-from __future__ import annotations
-
 import pytest
 
 from pkgupdate import Policy, merge_package

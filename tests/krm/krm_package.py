@@ -1,7 +1,5 @@
 """An upstream package with two versions, its local fork, and the function run on it."""
 
-from __future__ import annotations
-
 import os
 import shutil
 import subprocess

@@ -1,7 +1,5 @@
 """The KRM function without an orchestrator: a ResourceList in, a ResourceList out."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 from typing import Any

@@ -1,7 +1,5 @@
 """The installed kpt as the client of the function."""
 
-from __future__ import annotations
-
 import json
 import random
 import re

@@ -1,7 +1,5 @@
 """Merging texts in tests: three texts in, decisions and the merged text out."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 

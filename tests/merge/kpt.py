@@ -1,7 +1,5 @@
 """Running the installed kpt on many small merges at once."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 from collections.abc import Sequence

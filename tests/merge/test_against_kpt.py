@@ -1,7 +1,5 @@
 """The merged values against those of the installed kpt, on generated resources."""
 
-from __future__ import annotations
-
 import copy
 import random
 from collections.abc import Callable

@@ -1,7 +1,5 @@
 """Cases from public bug reports, and the pipeline examples: see testdata/README.md."""
 
-from __future__ import annotations
-
 import json
 from dataclasses import dataclass
 from pathlib import Path

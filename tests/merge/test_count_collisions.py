@@ -1,7 +1,5 @@
 """The tool that counts collisions, on a repository with two versions of one package."""
 
-from __future__ import annotations
-
 import subprocess
 import sys
 from pathlib import Path

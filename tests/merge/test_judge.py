@@ -1,7 +1,5 @@
 """The judge's verdict for every subject and outcome under every policy."""
 
-from __future__ import annotations
-
 import ast
 from itertools import product
 from pathlib import Path

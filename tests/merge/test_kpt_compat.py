@@ -1,7 +1,5 @@
 """The kpt-compatible mode, without running kpt: what it disables, and which bugs it omits."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """The examples in docs/merge-rules.md are correct, and every rule has a section."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 from typing import Any

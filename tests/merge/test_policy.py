@@ -1,7 +1,5 @@
 """Protected paths, scope, choices."""
 
-from __future__ import annotations
-
 from json import dumps
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Policy rules as functions. `protect`, `scope` and `on_conflict` are shorthands for rules."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

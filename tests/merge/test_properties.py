@@ -1,7 +1,5 @@
 """Invariants of the document merge, checked on random documents."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable, Iterator, Sequence
 from random import Random

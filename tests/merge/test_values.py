@@ -1,7 +1,5 @@
 """Merging fields, node types, nulls, strings, mutually exclusive fields and anchors."""
 
-from __future__ import annotations
-
 from functools import cache
 from itertools import product
 

@@ -1,7 +1,5 @@
 """Random documents and their random edits, for properties of the merge."""
 
-from __future__ import annotations
-
 from collections import Counter
 from typing import Any
 

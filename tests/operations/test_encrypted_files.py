@@ -1,7 +1,5 @@
 """A SOPS file stays in one piece, in a merge of branches and in an update."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -4,8 +4,6 @@ Upstream ships some encrypted files, the team encrypts others, and a pipeline re
 seed chooses SOPS's rule, what each release changes, and the order of the commands.
 """
 
-from __future__ import annotations
-
 import json
 import random
 import subprocess

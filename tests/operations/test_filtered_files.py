@@ -1,7 +1,5 @@
 """If both branches changed a file that Git stores through a filter, `resolve` drops no side."""
 
-from __future__ import annotations
-
 import shutil
 import subprocess
 from pathlib import Path

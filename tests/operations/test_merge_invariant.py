@@ -1,7 +1,5 @@
 """Whoever follows our advice commits the locked version of upstream plus both branches' edits."""
 
-from __future__ import annotations
-
 import os
 import random
 import shutil

@@ -1,7 +1,5 @@
 """`resolve` finishes a merge that a hook or the driver stopped, and keeps both branches' work."""
 
-from __future__ import annotations
-
 import shutil
 from pathlib import Path
 

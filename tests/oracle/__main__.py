@@ -1,7 +1,5 @@
 """Run any number of oracle cases in parallel. Failures are minimized, printed and can be saved."""
 
-from __future__ import annotations
-
 import argparse
 import gc
 import json

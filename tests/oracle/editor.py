@@ -1,7 +1,5 @@
 """Edits of recipes by two sides, chosen so that the merge rules allow only one result."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Callable, Iterator
 from random import Random

@@ -4,8 +4,6 @@ The file after both commits is the expected result. A difference deserves a look
 always a bug, because people also edit the names by which items are matched.
 """
 
-from __future__ import annotations
-
 import subprocess
 from collections import defaultdict
 from collections.abc import Iterator

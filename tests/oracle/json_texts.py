@@ -1,7 +1,5 @@
 """JSON in common serializer layouts, as a document or embedded in a string."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator
 from dataclasses import dataclass, replace

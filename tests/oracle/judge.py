@@ -4,8 +4,6 @@ The bytes of every result are compared. PyYAML and ruamel.yaml read the values o
 of every result with wrong bytes: reading them all would take several times as long as the merges.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from pkgupdate import merge_package, merge_yaml

@@ -5,8 +5,6 @@ comment, add a key, delete an entry or item, copy a list item, edit a line of a 
 are never edited (docs/merge-rules.md, Lists), and no edit makes the owner of a comment ambiguous.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace

@@ -9,8 +9,6 @@ edited inside a value that the other side deletes, and edits of an unkeyed list 
 unedited items. Where both sides add an entry at one position, local's comes first (rule `order`).
 """
 
-from __future__ import annotations
-
 import copy
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, field

@@ -1,7 +1,5 @@
 """Random recipes: unusual but valid layouts, with non-colliding edits on both sides."""
 
-from __future__ import annotations
-
 from itertools import takewhile
 from random import Random
 from typing import Any, Final, NamedTuple

@@ -5,8 +5,6 @@ were expanded. The exception is a new alias of an already shared value, which re
 after the merge.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field, replace
 from functools import cached_property

@@ -1,7 +1,5 @@
 """Embedded files: a recipe as the content of a block scalar in another document."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import dataclass
 from random import Random

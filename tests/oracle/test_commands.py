@@ -1,7 +1,5 @@
 """The oracle's cases as packages, through the Python API, `update` and `patch apply`."""
 
-from __future__ import annotations
-
 import os
 import re
 import subprocess

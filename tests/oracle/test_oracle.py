@@ -1,7 +1,5 @@
 """Thousands of generated merges whose correct result is known in advance."""
 
-from __future__ import annotations
-
 from functools import partial
 
 import pytest

@@ -1,7 +1,5 @@
 """Parse texts with PyYAML and ruamel.yaml, independently of pkgupdate."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable, Iterable
 from typing import Any

@@ -1,7 +1,5 @@
 """The expected result: its lines, and the few places where several layouts are correct."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass
 from itertools import groupby, takewhile

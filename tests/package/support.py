@@ -1,7 +1,5 @@
 """Trees written as dicts, and merges of them."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Whole packages from bug reports, three folders in and one out."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Updates of packages as kpt's users have them stop if, and only if, a person is needed."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

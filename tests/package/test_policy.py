@@ -1,7 +1,5 @@
 """Protection, scope, choices and `on_conflict` apply to every kind of package content."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 import pytest

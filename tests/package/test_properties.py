@@ -1,7 +1,5 @@
 """Invariants of the package merge, checked on random trees with random edits."""
 
-from __future__ import annotations
-
 import pytest
 from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st

@@ -1,7 +1,5 @@
 """Work is in proportion to the change, not to the package."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 import pytest

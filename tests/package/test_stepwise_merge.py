@@ -1,7 +1,5 @@
 """Many small merges equal one large merge, which is the basis of `update --walk`."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from itertools import pairwise
 

@@ -1,7 +1,5 @@
 """Subpackages that are added, deleted, moved or renamed."""
 
-from __future__ import annotations
-
 import pytest
 
 from pkgupdate.merge.decisions import Kind, Subject

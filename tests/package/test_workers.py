@@ -1,7 +1,5 @@
 """Worker processes give the same results, errors and counts as a single process."""
 
-from __future__ import annotations
-
 import gc
 import os
 import pickle

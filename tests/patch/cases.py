@@ -1,7 +1,5 @@
 """Cases for the comparison with kubectl, always the same for a seed."""
 
-from __future__ import annotations
-
 import random
 from collections.abc import Iterator
 from typing import Any

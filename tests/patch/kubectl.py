@@ -1,7 +1,5 @@
 """The real `kubectl patch --local`, many runs side by side."""
 
-from __future__ import annotations
-
 import json
 import os
 import shutil

@@ -3,8 +3,6 @@
 Not the whole API: enough fields for every way in which a patch can treat a value, at every depth.
 """
 
-from __future__ import annotations
-
 import random
 from dataclasses import dataclass
 from typing import Any

@@ -1,7 +1,5 @@
 """A package's local changes as patches that reproduce them on a fresh copy."""
 
-from __future__ import annotations
-
 import random
 from collections.abc import Mapping
 from json import loads

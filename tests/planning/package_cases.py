@@ -21,8 +21,6 @@ part of the one around it, as its name; all else as its text.
     why          the explanation of the difference
 """
 
-from __future__ import annotations
-
 import os
 import re
 import subprocess

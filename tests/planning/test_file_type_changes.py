@@ -4,8 +4,6 @@ Every combination is merged with every strategy and written to disk. A plan that
 apply, and a plan that is refused must name the path.
 """
 
-from __future__ import annotations
-
 import itertools
 import os
 from collections import Counter

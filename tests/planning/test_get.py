@@ -1,7 +1,5 @@
 """`get` fetches a complete and unchanged package, or nothing."""
 
-from __future__ import annotations
-
 import errno
 import os
 import stat

@@ -1,7 +1,5 @@
 """The cases in testdata/cases/git-updates: built, updated and checked by their own scripts."""
 
-from __future__ import annotations
-
 import subprocess
 import sys
 from collections.abc import Callable

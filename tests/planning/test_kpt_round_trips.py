@@ -1,7 +1,5 @@
 """Packages go back and forth between kpt and this program."""
 
-from __future__ import annotations
-
 import shutil
 import subprocess
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Updates of one package from a real upstream."""
 
-from __future__ import annotations
-
 import shutil
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """An update needs a known merge base, and explains how to supply one."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

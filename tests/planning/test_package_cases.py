@@ -1,7 +1,5 @@
 """The packages in testdata/cases/packages, compared with the results of kpt."""
 
-from __future__ import annotations
-
 import shutil
 from pathlib import Path
 

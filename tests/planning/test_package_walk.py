@@ -1,7 +1,5 @@
 """Which upstream each subpackage follows during an update."""
 
-from __future__ import annotations
-
 import shutil
 from pathlib import Path
 

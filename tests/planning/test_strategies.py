@@ -1,7 +1,5 @@
 """The four update strategies on real packages, compared with kpt where it has them."""
 
-from __future__ import annotations
-
 import shutil
 import subprocess
 from pathlib import Path

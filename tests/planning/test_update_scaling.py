@@ -1,7 +1,5 @@
 """An update's processes, fetches, reads and syncs are proportional to the change."""
 
-from __future__ import annotations
-
 import os
 import shutil
 import subprocess

@@ -1,7 +1,5 @@
 """An update with worker processes: its lock, its Git processes and its results."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 import sys

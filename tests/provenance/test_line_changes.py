@@ -1,7 +1,5 @@
 """The fast path for commits that only replace scalars."""
 
-from __future__ import annotations
-
 import pytest
 
 from pkgupdate.document.document import Document

@@ -1,7 +1,5 @@
 """Traces of random histories match the origins that the generator recorded."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator, Sequence
 from itertools import count

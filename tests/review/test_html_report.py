@@ -1,7 +1,5 @@
 """`--format html` writes one self-contained file, in which all package content is escaped."""
 
-from __future__ import annotations
-
 import re
 import sys
 from html.parser import HTMLParser

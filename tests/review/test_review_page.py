@@ -1,7 +1,5 @@
 """`pkgupdate review` in a real browser, and its access control."""
 
-from __future__ import annotations
-
 import html
 import http.client
 import json

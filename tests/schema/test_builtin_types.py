@@ -1,7 +1,5 @@
 """The built-in schema table, checked on well-known lists, fields and API versions."""
 
-from __future__ import annotations
-
 import subprocess
 import sys
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Schemas from valid and invalid CustomResourceDefinitions."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """The generator, on small schemas: union of versions, the newest wins, the same bytes each time."""
 
-from __future__ import annotations
-
 import json
 import os
 import subprocess

@@ -6,8 +6,6 @@ than kubectl makes it name the struct and the field; such fields are left out an
 again.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import re

@@ -1,7 +1,5 @@
 """The precedence of schema sources: policy entries, CRDs, built-in types, and none."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

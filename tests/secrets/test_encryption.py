@@ -1,7 +1,5 @@
 """What can be read of a SOPS file without its key."""
 
-from __future__ import annotations
-
 import base64
 import json
 

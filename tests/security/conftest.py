@@ -1,7 +1,5 @@
 """Isolate every test from the user's folders. A marker file shows whether a program ran."""
 
-from __future__ import annotations
-
 import os
 import re
 from collections.abc import Iterator

@@ -7,8 +7,6 @@ Each case is made from its seed alone, and `hostile_world.py` says what must hol
 Findings are printed; `--seed N --count 1 --keep FOLDER` runs one again and leaves its files there.
 """
 
-from __future__ import annotations
-
 import argparse
 import os
 import shutil

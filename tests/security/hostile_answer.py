@@ -1,7 +1,5 @@
 """An ssh server's end of a fetch that damages the answer: `hostile_answer.py SEED REPOSITORY`."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 import sys

@@ -1,7 +1,5 @@
 """What hostile upstreams and packages are made of, each piece from a random generator."""
 
-from __future__ import annotations
-
 from random import Random
 
 from tests.security.hostile_answer import damaged

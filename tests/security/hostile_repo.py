@@ -1,7 +1,5 @@
 """Git repositories with content that Git itself would not let anyone check in."""
 
-from __future__ import annotations
-
 import hashlib
 import os
 import subprocess

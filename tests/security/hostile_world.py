@@ -4,8 +4,6 @@ Each command runs in its own forked process, so that its time, its memory and th
 leaves behind can be measured.
 """
 
-from __future__ import annotations
-
 import os
 import re
 import resource

@@ -4,8 +4,6 @@ What upstream has is written into the cache, from where updates read it offline;
 its plan stay in memory. The laws are those of whole commands, as far as they apply.
 """
 
-from __future__ import annotations
-
 import os
 from pathlib import Path
 from random import Random

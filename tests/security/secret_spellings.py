@@ -1,7 +1,5 @@
 """Files that hold a secret value, in every syntax for it."""
 
-from __future__ import annotations
-
 import json
 import textwrap
 

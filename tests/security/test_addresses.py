@@ -1,7 +1,5 @@
 """Addresses, refs and directories that could be misread as options, commands or paths."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

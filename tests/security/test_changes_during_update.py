@@ -1,7 +1,5 @@
 """If the package changes during an update, no symlink is written through and nothing is lost."""
 
-from __future__ import annotations
-
 import base64
 import json
 import os

@@ -1,7 +1,5 @@
 """Credentials in addresses are used, but never stored or shown."""
 
-from __future__ import annotations
-
 import subprocess
 from pathlib import Path
 

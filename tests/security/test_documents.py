@@ -3,8 +3,6 @@
 Without the guards these inputs would take hours, so the per-test timeout catches a regression.
 """
 
-from __future__ import annotations
-
 import json
 import random
 import resource

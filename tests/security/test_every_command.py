@@ -1,7 +1,5 @@
 """Every command in every format, on a package full of secrets and control characters."""
 
-from __future__ import annotations
-
 import json
 import re
 import subprocess

@@ -1,7 +1,5 @@
 """The fuzzer's targets on random inputs, and on inputs that once revealed a bug."""
 
-from __future__ import annotations
-
 import random
 
 import pytest

@@ -1,7 +1,5 @@
 """A few cases of each kind from `fuzz_runs.py`, including those that once revealed a bug."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """Malformed Git trees: an unsafe tree is refused before anything is written."""
 
-from __future__ import annotations
-
 import json
 import subprocess
 import zlib

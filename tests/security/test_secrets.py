@@ -1,7 +1,5 @@
 """No command shows a secret, in any output format or input syntax."""
 
-from __future__ import annotations
-
 import io
 import json
 import subprocess

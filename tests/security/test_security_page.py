@@ -1,7 +1,5 @@
 """docs/security.md states the actual limits, and the README here names only tests that exist."""
 
-from __future__ import annotations
-
 import importlib
 import re
 from pathlib import Path

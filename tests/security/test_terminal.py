@@ -1,7 +1,5 @@
 """Package content is escaped before it reaches a terminal, and Secret values are hidden."""
 
-from __future__ import annotations
-
 import json
 import re
 import subprocess

@@ -1,7 +1,5 @@
 """Invariants of an update, checked on random packages in real repositories."""
 
-from __future__ import annotations
-
 import os
 import shutil
 import tempfile

@@ -1,7 +1,5 @@
 """Rules of the policy, `--where` and `--keep-local`, from the file to the report."""
 
-from __future__ import annotations
-
 import json
 import re
 import sys

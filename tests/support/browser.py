@@ -1,7 +1,5 @@
 """A real browser for tests: Chromium, driven by Playwright."""
 
-from __future__ import annotations
-
 import os
 import re
 import subprocess

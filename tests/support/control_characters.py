@@ -1,7 +1,5 @@
 """A package and a commit message full of control characters and CI commands."""
 
-from __future__ import annotations
-
 import json
 
 from tests.security.hostile_repo import KPTFILE

@@ -1,7 +1,5 @@
 """Manifests and repositories for the tests of `customize` rules."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 from typing import Any

@@ -1,7 +1,5 @@
 """Kills the process, or fails it, at a chosen call of `pkgupdate.journal.system_calls`."""
 
-from __future__ import annotations
-
 import inspect
 import os
 import signal

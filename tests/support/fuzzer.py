@@ -1,7 +1,5 @@
 """tools/fuzz.py as a module, and its seed inputs."""
 
-from __future__ import annotations
-
 import importlib.util
 import sys
 from pathlib import Path

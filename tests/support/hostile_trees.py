@@ -1,7 +1,5 @@
 """Unusual Git trees: those that a fetch must refuse, and those that it must accept."""
 
-from __future__ import annotations
-
 import os
 
 from tests.security.hostile_repo import (

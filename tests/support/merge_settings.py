@@ -1,7 +1,5 @@
 """A schema and Hypothesis settings for tests of the merge."""
 
-from __future__ import annotations
-
 from hypothesis import HealthCheck, settings
 
 from pkgupdate.schema import ListRule, Schema

@@ -1,7 +1,5 @@
 """A user who does what the hooks, the driver and `resolve` advise, and gives one answer to all."""
 
-from __future__ import annotations
-
 import os
 import shlex
 import subprocess

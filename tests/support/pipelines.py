@@ -1,7 +1,5 @@
 """Kptfile pipelines: write or generate them, merge them, and let kpt validate them."""
 
-from __future__ import annotations
-
 import os
 import random
 import shutil

@@ -1,7 +1,5 @@
 """Merges with a protected path or a limited scope, and their expected results."""
 
-from __future__ import annotations
-
 from pkgupdate.field_paths import parse_pattern
 from pkgupdate.merge.policy import Target
 

@@ -1,7 +1,5 @@
 """Hypothesis strategies for the three versions of a package."""
 
-from __future__ import annotations
-
 import re
 
 from hypothesis import strategies as st

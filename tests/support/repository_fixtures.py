@@ -1,7 +1,5 @@
 """No test of the update layer touches the user's cache, state or Git configuration."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """A package full of secret values, and a search for them in output."""
 
-from __future__ import annotations
-
 import yaml
 
 from tests.security.hostile_repo import KPTFILE

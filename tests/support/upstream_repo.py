@@ -1,7 +1,5 @@
 """Real Git repositories for tests of the update layer, made on the fly."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Servers that behave badly, on the loopback address."""
 
-from __future__ import annotations
-
 import base64
 import contextlib
 import http.server

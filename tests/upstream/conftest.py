@@ -1,7 +1,5 @@
 """An environment of its own for each test, and an empty upstream repository."""
 
-from __future__ import annotations
-
 import os
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Which upstream addresses are accepted, and which are rejected."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

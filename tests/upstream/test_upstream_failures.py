@@ -1,7 +1,5 @@
 """Failing or stalling servers, and damaged, shared or locked caches."""
 
-from __future__ import annotations
-
 import contextlib
 import os
 import shutil

@@ -1,7 +1,5 @@
 """What is fetched, in how many Git processes, and from servers that lack features."""
 
-from __future__ import annotations
-
 import os
 from pathlib import Path
 

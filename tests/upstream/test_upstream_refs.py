@@ -1,7 +1,5 @@
 """From a ref to a commit, on real repositories."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """A server is reached with the same Git config as `git ls-remote` in the current repository."""
 
-from __future__ import annotations
-
 import base64
 import subprocess
 from collections.abc import Callable, Iterator

@@ -1,7 +1,5 @@
 """Signatures by ssh keys, as git verifies them."""
 
-from __future__ import annotations
-
 import shutil
 import subprocess
 from pathlib import Path

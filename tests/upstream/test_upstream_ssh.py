@@ -1,7 +1,5 @@
 """Fetching from a real ssh server on loopback, and its failures."""
 
-from __future__ import annotations
-
 import getpass
 import os
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """Listing and reading the entries of an upstream directory."""
 
-from __future__ import annotations
-
 import os
 
 import pytest

@@ -1,7 +1,5 @@
 """Versions in the names of tags, and constraints over them."""
 
-from __future__ import annotations
-
 import pytest
 
 from pkgupdate.errors import UpstreamError

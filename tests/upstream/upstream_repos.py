@@ -1,7 +1,5 @@
 """Real upstream repositories, made on the fly by plain git."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Modules are preloaded only during waits, in the order in which they are needed."""
 
-from __future__ import annotations
-
 import re
 import sys
 from collections.abc import Iterator

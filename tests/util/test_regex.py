@@ -1,7 +1,5 @@
 """Regular expressions that are compiled on first use."""
 
-from __future__ import annotations
-
 import gc
 import re
 from importlib import import_module

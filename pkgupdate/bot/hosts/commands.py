@@ -1,7 +1,5 @@
 """Run a host's command-line client."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 from collections.abc import Container, Mapping, Sequence

@@ -1,7 +1,5 @@
 """How a CI job or a fleet connects to each host of `upstream/hosts.py`."""
 
-from __future__ import annotations
-
 import os
 import uuid
 from collections.abc import Callable

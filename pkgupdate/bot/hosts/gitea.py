@@ -1,7 +1,5 @@
 """Gitea and Forgejo, through their REST API."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Iterable, Iterator, Mapping
 from contextlib import suppress

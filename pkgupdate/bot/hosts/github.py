@@ -1,7 +1,5 @@
 """GitHub, through `gh`."""
 
-from __future__ import annotations
-
 import json
 import re
 import time

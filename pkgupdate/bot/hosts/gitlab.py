@@ -1,7 +1,5 @@
 """GitLab, through its REST API."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from contextlib import suppress
 from functools import partial

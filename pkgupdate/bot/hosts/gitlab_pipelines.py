@@ -1,7 +1,5 @@
 """List everything that GitLab ran for a merge request's head."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from http import HTTPStatus
 from typing import Any, Final

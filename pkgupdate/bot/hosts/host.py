@@ -1,7 +1,5 @@
 """What the bot needs from a Git host."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import contextmanager
 from typing import Final, Literal, NamedTuple, Protocol

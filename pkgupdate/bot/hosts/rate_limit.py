@@ -3,8 +3,6 @@
 The processes on one machine share a schedule for each host, in a small locked file.
 """
 
-from __future__ import annotations
-
 import hashlib
 import time
 from collections.abc import Iterator, Mapping, Sequence

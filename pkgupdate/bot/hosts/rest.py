@@ -1,7 +1,5 @@
 """Call a host's JSON API."""
 
-from __future__ import annotations
-
 import json
 import time
 import urllib.error

@@ -3,8 +3,6 @@
 Source: `docs/user-guide/helm.md` of Argo CD.
 """
 
-from __future__ import annotations
-
 import posixpath
 from collections.abc import Iterator, Sequence
 from fnmatch import fnmatchcase

@@ -6,8 +6,6 @@ a dependency that is not in `charts/`              does not list it
 a values schema that may refer to an address       has no schema
 """
 
-from __future__ import annotations
-
 import json
 import posixpath
 import re

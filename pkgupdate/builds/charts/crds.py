@@ -8,8 +8,6 @@ adds a CRD there                     applies it Flux creates it, unless it has `
 Source: `pkg/action/upgrade.go` of Helm, and `internal/action/crds.go` of helm-controller.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterator, Sequence
 from typing import Any, Final

@@ -6,8 +6,6 @@ loses an object that Helm keeps, such as one of crds/   it stays in the cluster
 has a very large object, and Argo CD does not apply it  Helm records nothing in an annotation
 """
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace

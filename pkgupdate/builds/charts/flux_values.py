@@ -3,8 +3,6 @@
 Each cluster may have its own release of one name. A patch or a ConfigMap belongs to the nearest.
 """
 
-from __future__ import annotations
-
 import posixpath
 from collections.abc import Iterator, Sequence
 from functools import cached_property

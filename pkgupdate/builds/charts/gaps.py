@@ -7,8 +7,6 @@ the cluster                                 templates that ask about it       ch
 the upgrade, which the old chart refuses    templates that ask about that     (never upgraded)
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable
 from typing import Final

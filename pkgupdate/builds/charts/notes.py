@@ -1,7 +1,5 @@
 """Say what the render of a forked chart could not show."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Final
 

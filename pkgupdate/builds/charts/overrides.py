@@ -13,8 +13,6 @@ the team's render now has                                result
 An image tag counts even if upstream changes its own, as long as it was one of the team's values.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence, Set
 from typing import Any, Final, NamedTuple
 

@@ -4,8 +4,6 @@
 [True, False]
 """
 
-from __future__ import annotations
-
 
 def is_template(path: str) -> bool:
     """Return whether Helm executes the file, which may also be a helper or the notes."""

@@ -8,8 +8,6 @@ removes the path of a JSON patch                   fails to upgrade the release
 Apart from `held-image`, the other checks judge the render without these patches.
 """
 
-from __future__ import annotations
-
 import json
 from collections import defaultdict
 from collections.abc import Iterator, Sequence

@@ -6,8 +6,6 @@ fixed     random    a change, with the new text masked
 absent    random    a new value, which is masked too
 """
 
-from __future__ import annotations
-
 from typing import Final, NamedTuple
 
 from pkgupdate.document.document import Document

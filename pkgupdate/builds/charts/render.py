@@ -1,7 +1,5 @@
 """Run `helm template` on temporary copies of a forked chart, before and after an update."""
 
-from __future__ import annotations
-
 import json
 import os
 import time

@@ -1,7 +1,5 @@
 """What a forked chart renders differently after an update, as reports and stored plans have it."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from fnmatch import fnmatchcase
 from itertools import chain

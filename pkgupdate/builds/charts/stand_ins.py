@@ -9,8 +9,6 @@ fails only in a template that the stand-in switches on the same
 calls `fail` only with the stand-in                    a failure that the real value may lift
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from typing import Any, Final
 

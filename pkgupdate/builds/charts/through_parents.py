@@ -8,8 +8,6 @@
 The subchart is rendered alone, since the parent may need downloads.
 """
 
-from __future__ import annotations
-
 import posixpath
 from collections.abc import Iterator
 from typing import TYPE_CHECKING, Any, Final

@@ -8,8 +8,6 @@ a HelmRelease with `chart: ${CHART}`                            listed
 the label `chart: app`, or `path: app` without a `repoURL`      only a mention
 """
 
-from __future__ import annotations
-
 import posixpath
 from collections.abc import Iterator
 from fnmatch import fnmatchcase

@@ -10,8 +10,6 @@ installs a parent of the chart, at any depth     a user with what `through_paren
 A parent that nothing here installs is a user itself, with incomplete values.
 """
 
-from __future__ import annotations
-
 import posixpath
 from collections.abc import Iterator
 from functools import cache, cached_property

@@ -1,7 +1,5 @@
 """What installs a chart in the repository, and with which values. `user_search.py` finds them."""
 
-from __future__ import annotations
-
 import posixpath
 from collections.abc import Sequence
 from typing import Any, Final, NamedTuple

@@ -4,8 +4,6 @@
 values needs the line of each key, and a render needs the merged values. Both read them here.
 """
 
-from __future__ import annotations
-
 from base64 import b64decode
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import suppress

@@ -7,8 +7,6 @@ an Application(Set)   `values`, `valuesObject`, `parameters` and `valueFiles` un
 a parent chart        its values files and its own users' values, under this chart's name
 """
 
-from __future__ import annotations
-
 import posixpath
 from collections.abc import Iterator, Sequence
 from typing import Any, NamedTuple

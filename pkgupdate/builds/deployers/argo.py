@@ -3,8 +3,6 @@
 The cited functions are in reposerver/repository/repository.go of Argo CD, unless a file is named.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from fnmatch import fnmatchcase
 from functools import partial

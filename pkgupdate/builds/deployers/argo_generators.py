@@ -7,8 +7,6 @@ generator                         result
 any other, such as `clusters`     one, in which `{{parameters}}` stay as they are
 """
 
-from __future__ import annotations
-
 import posixpath
 import re
 from collections.abc import Iterator, Mapping, Sequence

@@ -10,8 +10,6 @@ does not know one's kind, Argo CD applies nothing at all.
     the same, as a hook of the type `Skip`                    nothing
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 
 from pkgupdate.builds.usage import Reader

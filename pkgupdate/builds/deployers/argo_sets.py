@@ -9,8 +9,6 @@ has lost the folder that generated it   deploys nothing     deploys nothing
 One set often covers a whole repository, so `not-checked` in the last column would stop all updates.
 """
 
-from __future__ import annotations
-
 import posixpath
 from collections.abc import Iterator
 from functools import partial

@@ -1,7 +1,5 @@
 """What Flux Kustomizations and Argo CD Applications have in common."""
 
-from __future__ import annotations
-
 import posixpath
 from bisect import bisect_left
 from collections.abc import Callable, Iterable, Sequence

@@ -1,7 +1,5 @@
 """Find the Flux and Argo CD resources that deploy a file, for the checks that depend on them."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence, Set
 from functools import cached_property
 

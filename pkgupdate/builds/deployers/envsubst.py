@@ -11,8 +11,6 @@
 Flux accepts only a part of the shell's syntax. Source: envsubst/parse in fluxcd/pkg.
 """
 
-from __future__ import annotations
-
 import re
 from enum import Enum, auto
 from typing import Final, NamedTuple

@@ -1,7 +1,5 @@
 """Read a Flux Kustomization. The cited functions are in fluxcd/pkg, unless noted."""
 
-from __future__ import annotations
-
 import json
 import posixpath
 from collections.abc import Callable, Iterator

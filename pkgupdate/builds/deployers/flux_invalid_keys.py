@@ -4,8 +4,6 @@ Flux then fails each Kustomization that references the object, even one that doe
 or reads no file of the package. So this needs no build.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterator
 from functools import cache

@@ -3,8 +3,6 @@
 Source: `Generator.GenerateManifest` in kustomize/kustomize_generator.go of fluxcd/pkg.
 """
 
-from __future__ import annotations
-
 import posixpath
 from functools import cache
 from typing import Any, Final

@@ -13,8 +13,6 @@ build, then the build has a `Rejection` exactly if Flux cannot expand it in stri
 No value is read, so a value that makes the expanded YAML invalid is not found.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, field
 from typing import Final

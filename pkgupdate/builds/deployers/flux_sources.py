@@ -4,8 +4,6 @@ An ArtifactGenerator copies folders of a repository into an ExternalArtifact, as
 example repository. Source: `docs/spec/v1beta1/artifactgenerators.md` in fluxcd/source-watcher.
 """
 
-from __future__ import annotations
-
 import posixpath
 from collections.abc import Iterator, Sequence
 from typing import Any, Final, NamedTuple

@@ -1,7 +1,5 @@
 """The text of a built resource that Flux substitutes: where it is, and how to show or keep it."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Sequence, Set
 from functools import lru_cache

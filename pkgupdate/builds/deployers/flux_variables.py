@@ -4,8 +4,6 @@ SOPS and Sealed Secrets leave a Secret's keys readable. Each cluster may have it
 name, so only those that are deployed nearest to the Kustomization's cluster count.
 """
 
-from __future__ import annotations
-
 import posixpath
 from collections.abc import Iterator, Sequence
 from itertools import product

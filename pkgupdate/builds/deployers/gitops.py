@@ -1,7 +1,5 @@
 """Find the Flux and Argo CD resources that deploy a package, and offer them as overlays."""
 
-from __future__ import annotations
-
 import posixpath
 from collections.abc import Callable, Iterable, Sequence
 from functools import cache, partial

@@ -3,8 +3,6 @@
 Usually nothing lists those files yet, and a deployer meets them by reading a whole folder.
 """
 
-from __future__ import annotations
-
 import posixpath
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 

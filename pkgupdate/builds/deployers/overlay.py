@@ -7,8 +7,6 @@ Both tools edit the kustomization at their `path` instead of wrapping it, so the
 before its `namespace`, `namePrefix` and `images`. What is built is therefore an edited copy.
 """
 
-from __future__ import annotations
-
 import glob
 import json
 import posixpath

@@ -10,8 +10,6 @@ renamed so that it cannot be told from a neighbour      with only the patches ap
 listed by the deployer that it defines                  with that deployer's edits, once
 """
 
-from __future__ import annotations
-
 import posixpath
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, replace

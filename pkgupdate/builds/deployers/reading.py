@@ -1,7 +1,5 @@
 """Read the Flux and Argo CD resources of one version of a repository, as they are deployed."""
 
-from __future__ import annotations
-
 import posixpath
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import replace

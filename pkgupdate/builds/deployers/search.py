@@ -1,7 +1,5 @@
 """Find the files with Flux or Argo CD resources. `gitops.py` loads only if there are any."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Sequence
 from functools import cache, partial
 from typing import TYPE_CHECKING, Final, NamedTuple

@@ -9,8 +9,6 @@
 Uses are counted over the whole build, so that a renamed resource and older uses stay quiet.
 """
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
 from collections.abc import Callable, Iterable, Iterator, Sequence, Set
 from enum import Enum

@@ -8,8 +8,6 @@ image: web:1.0                           web:1.0
 serverImageTag: "1.0"                    :1.0, since only the template knows its name
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any, Final, NamedTuple
 

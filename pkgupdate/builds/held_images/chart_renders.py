@@ -5,8 +5,6 @@ under any key. So if the output keeps a version that the team wrote, upstream's 
 rendered too, with the user's other values.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from functools import cached_property
 from typing import Any

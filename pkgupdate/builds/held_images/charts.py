@@ -5,8 +5,6 @@ The values say what upstream raised, and where the team pinned it. If the chart 
 `unread_values.py` finds those in files that no render reads.
 """
 
-from __future__ import annotations
-
 import posixpath
 from collections.abc import Iterator, Set
 from functools import cached_property

@@ -11,8 +11,6 @@ chooses what it reads:
     is rendered from a chart                  the same                         `rendered_charts.py`
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Sequence, Set
 from contextlib import suppress
 from typing import TYPE_CHECKING, NamedTuple

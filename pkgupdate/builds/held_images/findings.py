@@ -1,7 +1,5 @@
 """Turn held images into reasons for a review, unless the team has decided to keep them."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence
 from typing import Final, NamedTuple

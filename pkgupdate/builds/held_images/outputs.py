@@ -1,7 +1,5 @@
 """Compare each build with the outermost of upstream's kustomizations that it includes."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Set
 from functools import cache
 

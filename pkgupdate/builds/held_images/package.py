@@ -1,7 +1,5 @@
 """The versions of one merged package, as the check of held images reads them."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Sequence
 from functools import cache, cached_property
 from itertools import filterfalse

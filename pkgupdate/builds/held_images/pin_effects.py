@@ -4,8 +4,6 @@ One value may also be the tag of the team's own image, or of a container that up
 team that pins an image in several overlays promotes its releases by those pins.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Sequence
 from typing import NamedTuple
 

@@ -8,8 +8,6 @@ Upstream goes from v1.0.0 to v1.0.1, and the team runs `shop:1.0.0`:
     `shop:1.0.0`, or any other tag                          no
 """
 
-from __future__ import annotations
-
 import re
 from typing import Final, NamedTuple
 

@@ -1,7 +1,5 @@
 """Find what upstream's own release deploys, as far as one of the team's builds includes it."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable, Iterable, Sequence, Set
 from contextlib import suppress

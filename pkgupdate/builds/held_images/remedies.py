@@ -1,7 +1,5 @@
 """Say which file keeps a container's version, and what to write there."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import TYPE_CHECKING
 

@@ -3,8 +3,6 @@
 Both upstream sides of that merge have these values, so only the chart's defaults show the raise.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from functools import reduce
 from typing import Any

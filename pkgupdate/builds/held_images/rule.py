@@ -13,8 +13,6 @@ This checks the outcome, so it does not matter what kept the version. Upstream t
 Where upstream's files give no version, `release_numbers.py` decides.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from typing import NamedTuple

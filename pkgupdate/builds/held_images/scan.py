@@ -3,8 +3,6 @@
 A scan errs on one side only: whatever it cannot read may be a raise, and goes to the parser.
 """
 
-from __future__ import annotations
-
 import posixpath
 from collections import defaultdict
 from collections.abc import Iterable

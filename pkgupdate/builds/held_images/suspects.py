@@ -1,7 +1,5 @@
 """Find, without parsing them, the few files that can show a held image."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from pkgupdate.builds.held_images.files import DeployedFiles

@@ -14,8 +14,6 @@ A search for the old tag, or for the image's name, gives hundreds of false lines
 repositories. So keep this one narrow.
 """
 
-from __future__ import annotations
-
 import posixpath
 import re
 from collections.abc import Collection, Iterator, Set

@@ -1,7 +1,5 @@
 """Decide whether an image stays behind the version to which upstream has moved."""
 
-from __future__ import annotations
-
 from typing import Final, NamedTuple
 
 from pkgupdate.merge.versions import compare_versions, find_versions

@@ -7,8 +7,6 @@ is the target of a symlink in `mail/charts`                  in place
 has the name of a dependency that `mail` downloads           no
 """
 
-from __future__ import annotations
-
 import os
 import posixpath
 from collections.abc import Collection, Iterator

@@ -5,8 +5,6 @@
 ({'web': {'port': '80'}}, 2)
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any, Final
 

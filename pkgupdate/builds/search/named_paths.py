@@ -3,8 +3,6 @@
 `removed_paths.py` has examples of the forms that a path can take.
 """
 
-from __future__ import annotations
-
 import posixpath
 from collections.abc import Container, Iterator
 from typing import Any, Final, NamedTuple

@@ -14,8 +14,6 @@ The update removes `vendor/web/prod`, and the value is in `vendor/apps.yaml`:
     vendor/web/prod, in a kustomization that was built   none: the build reports it
 """
 
-from __future__ import annotations
-
 import posixpath
 from collections import defaultdict
 from collections.abc import Iterator, Mapping, Set

@@ -1,7 +1,5 @@
 """The team's YAML around a package, for the searches that need no build."""
 
-from __future__ import annotations
-
 import os
 import posixpath
 from collections.abc import Callable, Iterable, Iterator

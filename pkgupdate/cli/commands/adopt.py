@@ -1,7 +1,5 @@
 """`pkgupdate adopt`: start tracking manifests that were copied by hand."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator
 from enum import StrEnum

@@ -1,7 +1,5 @@
 """`pkgupdate bisect`: find the upstream commit that breaks a package."""
 
-from __future__ import annotations
-
 import json
 from enum import StrEnum
 from pathlib import Path

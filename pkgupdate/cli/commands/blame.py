@@ -1,7 +1,5 @@
 """`pkgupdate blame`: who set each value of a package."""
 
-from __future__ import annotations
-
 from enum import StrEnum
 from pathlib import Path
 from typing import Annotated

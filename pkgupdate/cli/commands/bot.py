@@ -1,7 +1,5 @@
 """`pkgupdate bot`: the job that keeps a repository's packages up to date."""
 
-from __future__ import annotations
-
 from typing import Annotated
 
 import typer

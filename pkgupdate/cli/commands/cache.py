@@ -1,7 +1,5 @@
 """`pkgupdate cache info`, `prune` and `clear`: manage cached repositories."""
 
-from __future__ import annotations
-
 import time
 from pathlib import Path
 from typing import Annotated

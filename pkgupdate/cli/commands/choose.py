@@ -1,7 +1,5 @@
 """`pkgupdate choose`: revisit the collisions of the last update."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import replace
 from functools import partial

@@ -1,7 +1,5 @@
 """`pkgupdate config`: show settings and validate policy files."""
 
-from __future__ import annotations
-
 import json
 from enum import StrEnum
 from pathlib import Path

@@ -1,7 +1,5 @@
 """`pkgupdate diff`: compare the versions of a package."""
 
-from __future__ import annotations
-
 import json
 import os
 from collections.abc import Mapping, Sequence

@@ -1,7 +1,5 @@
 """`pkgupdate eval`: run one function on a package."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Annotated
 

@@ -1,7 +1,5 @@
 """`pkgupdate fleet …`: update forks across many repositories."""
 
-from __future__ import annotations
-
 import json
 import sys
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence

@@ -1,7 +1,5 @@
 """`pkgupdate fn`: the KRM function."""
 
-from __future__ import annotations
-
 import sys
 from enum import StrEnum
 from typing import Annotated

@@ -1,7 +1,5 @@
 """`pkgupdate get`: fetch a package for the first time."""
 
-from __future__ import annotations
-
 from functools import partial
 from pathlib import Path
 from typing import Annotated

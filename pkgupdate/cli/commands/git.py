@@ -1,7 +1,5 @@
 """`pkgupdate git enable|disable|status`: the merge driver and the hooks of a repository."""
 
-from __future__ import annotations
-
 import json
 from enum import StrEnum
 from typing import TYPE_CHECKING, Annotated

@@ -1,7 +1,5 @@
 """`pkgupdate help` and `explain`: show documentation."""
 
-from __future__ import annotations
-
 import re
 import sys
 from collections.abc import Iterator

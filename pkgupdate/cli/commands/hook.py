@@ -1,7 +1,5 @@
 """`pkgupdate hook run NAME`: the entry point of the installed hooks."""
 
-from __future__ import annotations
-
 from enum import StrEnum
 from typing import TYPE_CHECKING, Annotated
 

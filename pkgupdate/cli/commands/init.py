@@ -1,7 +1,5 @@
 """`pkgupdate init`: make a folder a package."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from pathlib import Path
 from typing import Annotated

@@ -1,7 +1,5 @@
 """`pkgupdate log`: upstream's commits since the package was fetched."""
 
-from __future__ import annotations
-
 from enum import StrEnum
 from typing import Annotated
 

@@ -1,7 +1,5 @@
 """`pkgupdate match`: compare a package with live objects."""
 
-from __future__ import annotations
-
 import json
 from dataclasses import replace
 from enum import StrEnum

@@ -1,7 +1,5 @@
 """`pkgupdate merge`: three files or three folders, without Git."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Annotated
 

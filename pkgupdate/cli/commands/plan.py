@@ -1,7 +1,5 @@
 """`pkgupdate plan`: compute updates and store them for review."""
 
-from __future__ import annotations
-
 from typing import Annotated
 
 import typer

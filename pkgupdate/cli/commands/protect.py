@@ -1,7 +1,5 @@
 """`pkgupdate protect` and `unprotect`: edit the protections in the policy file."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Annotated
 

@@ -1,7 +1,5 @@
 """`pkgupdate recover` and `undo`: repair or revert an update."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from functools import partial
 from pathlib import Path

@@ -1,7 +1,5 @@
 """`pkgupdate render`: run the pipeline of a package, and keep its layout."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Annotated
 

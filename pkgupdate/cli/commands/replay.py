@@ -1,7 +1,5 @@
 """`pkgupdate replay`: cherry-pick local commits onto a package."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Annotated
 

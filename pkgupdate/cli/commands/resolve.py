@@ -1,7 +1,5 @@
 """`pkgupdate resolve`: finish a stopped Git merge."""
 
-from __future__ import annotations
-
 import os
 from pathlib import Path
 from typing import Annotated

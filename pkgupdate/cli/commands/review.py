@@ -1,7 +1,5 @@
 """`pkgupdate review` and `git mergetool`: decide on an update, or on conflicts, in a browser."""
 
-from __future__ import annotations
-
 import os
 import sys
 from collections.abc import Callable

@@ -1,7 +1,5 @@
 """`pkgupdate setup`: from a cluster repository to update pull requests."""
 
-from __future__ import annotations
-
 from enum import StrEnum
 from pathlib import Path
 from typing import TYPE_CHECKING, Annotated

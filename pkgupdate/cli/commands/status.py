@@ -1,7 +1,5 @@
 """`pkgupdate status` and `outdated`: the versions and local changes of packages."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from enum import StrEnum
 from pathlib import Path

@@ -1,7 +1,5 @@
 """`pkgupdate tree`: the resources of a package by file."""
 
-from __future__ import annotations
-
 from enum import StrEnum
 from pathlib import Path
 from typing import Annotated

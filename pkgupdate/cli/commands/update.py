@@ -1,7 +1,5 @@
 """`pkgupdate update`: merge upstream's changes into packages."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from typing import Annotated, Any
 

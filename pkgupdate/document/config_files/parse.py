@@ -4,8 +4,6 @@ Properties, env and INI values stay as written, including quotes and trailing `#
 programs that read them disagree about both.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import suppress
 from typing import Final

@@ -1,7 +1,5 @@
 """The statements of a config file. Joining their texts gives the file back."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from pkgupdate.document.values import MISSING, MaybeValue

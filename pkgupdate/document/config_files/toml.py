@@ -1,7 +1,5 @@
 """Split TOML into statements with tomlkit."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Find aliases whose anchor an edit removes or moves after them."""
 
-from __future__ import annotations
-
 from bisect import bisect_right
 from collections.abc import Iterator
 

@@ -5,8 +5,6 @@ path (under any name) or with the same value. If the target has the value withou
 added. Otherwise the alias is expanded.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import cached_property
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """Changes of one block collection as splices of whole lines."""
 
-from __future__ import annotations
-
 from bisect import bisect_left
 
 from pkgupdate.document.geometry import Geometry

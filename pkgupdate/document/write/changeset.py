@@ -1,7 +1,5 @@
 """Edits grouped by the collection that they change, with the order of the entries afterwards."""
 
-from __future__ import annotations
-
 from bisect import bisect_right
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, field

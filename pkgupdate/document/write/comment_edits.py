@@ -1,7 +1,5 @@
 """Setting and removing the comments of an entry."""
 
-from __future__ import annotations
-
 from typing import Final
 
 from pkgupdate.document.entry_comments import (

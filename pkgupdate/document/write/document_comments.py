@@ -5,8 +5,6 @@ only the part above that line. The *end* comment follows the last entry. A docum
 flow collection also has comments at its brackets.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 

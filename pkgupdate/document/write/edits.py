@@ -6,8 +6,6 @@ is the index of the local entry that the new one follows, -1 for the very start;
 place keep the order in which they are given.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Literal, NamedTuple

@@ -4,8 +4,6 @@ In this order: the contents that do not fit are rendered from data; the smallest
 all edits is rewritten; ruamel.yaml writes the whole document. If all fail, nothing is written.
 """
 
-from __future__ import annotations
-
 import io
 from collections.abc import Iterator
 from typing import Any

@@ -1,7 +1,5 @@
 """Changes of one flow collection: `{a: 1, b: 2}` and `[x, y]`."""
 
-from __future__ import annotations
-
 import re
 from functools import cached_property
 

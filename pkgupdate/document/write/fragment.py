@@ -4,8 +4,6 @@ A `Fragment` holds every form in which content may be needed: as a value beside 
 below it, as a whole entry, or inside a flow collection.
 """
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING

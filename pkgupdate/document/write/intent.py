@@ -5,8 +5,6 @@ stays), changes every alias of it. Deleting an anchored node leaves its aliases 
 had.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from functools import cached_property
 

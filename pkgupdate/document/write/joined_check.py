@@ -4,8 +4,6 @@ Each document is verified when it is merged, but that does not cover joining the
 independent check, this module shares no code with the writer.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from enum import Enum
 

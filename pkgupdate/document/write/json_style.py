@@ -1,7 +1,5 @@
 """Keep JSON valid by converting any YAML content that is inserted into it."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
 from typing import TYPE_CHECKING

@@ -1,7 +1,5 @@
 """Replace one-word strings without parsing the document again."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Final
 

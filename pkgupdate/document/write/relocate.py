@@ -5,8 +5,6 @@ while the indent of every block collection is the one that the target's style as
 is the source's own, a collection without comments or anchors is moved as one text.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left
 
 from pkgupdate.document.document import Document, edit_before_final_newline

@@ -1,7 +1,5 @@
 """Canonical values as YAML text: scalars, flow and block collections, in a given style."""
 
-from __future__ import annotations
-
 import json
 import re
 

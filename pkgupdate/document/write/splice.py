@@ -1,7 +1,5 @@
 """Splicing: only what an edit touches is written, every other byte stays."""
 
-from __future__ import annotations
-
 import contextlib
 
 from pkgupdate.document.document import Document, block_indicator_end, last_block_scalar

@@ -1,7 +1,5 @@
 """Replace ranges of a text, including ranges that move and contain further edits."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 from typing import NamedTuple
 

@@ -4,8 +4,6 @@ The nodes before and after the merge are matched. Each hidden line then goes bet
 surviving nodes as before, and each block is kept as narrow as its entries allow.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left, bisect_right
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Iterator, Sequence

@@ -1,7 +1,5 @@
 """Where the lines of a template's YAML are after a merge, indexed by where they were before."""
 
-from __future__ import annotations
-
 from bisect import bisect_left
 from collections.abc import Sequence
 from itertools import accumulate

@@ -4,8 +4,6 @@
 `trim_blocks`, which Ansible turns on, also removes the first line break after a statement.
 """
 
-from __future__ import annotations
-
 import re
 from bisect import bisect_left
 from collections import Counter

@@ -4,8 +4,6 @@ A changed string keeps its scalar style, and unchanged lines keep their whitespa
 escapes. New lines follow the style of their neighbours.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections import defaultdict

@@ -1,7 +1,5 @@
 """Replacing the value of one block entry: its key, its line comment and its anchor stay."""
 
-from __future__ import annotations
-
 from pkgupdate.document.entry_comments import CommentPlace
 from pkgupdate.document.geometry import Geometry, is_block_scalar
 from pkgupdate.document.nodes import Collection, Mapping, Sequence, is_block

@@ -10,8 +10,6 @@ upstream's value:
     is unknown, or of a cherry-pick, revert or stash       holds
 """
 
-from __future__ import annotations
-
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.git.driver.locked_versions import locked_commit
 from pkgupdate.git.repository.merge_commits import heads_in_environment

@@ -5,8 +5,6 @@ moved to a ConfigMap in a different file by the other. Git's conflict is then al
 the deletion. `resolve` sees the entire package, so it finishes such a merge or asks.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Iterator
 

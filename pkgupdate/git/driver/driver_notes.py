@@ -1,7 +1,5 @@
 """The merge driver's notes about policies and pipelines. It runs per file, so it reads little."""
 
-from __future__ import annotations
-
 from contextlib import suppress
 from pathlib import Path
 from typing import TYPE_CHECKING, Final

@@ -5,8 +5,6 @@ structural merge takes over if the lines hide a real collision, misplace a chang
 duplicate.
 """
 
-from __future__ import annotations
-
 import posixpath
 from collections import Counter
 from collections.abc import Callable, Hashable, Iterator

@@ -1,7 +1,5 @@
 """Fetch and compare the upstream versions that the sides of a merge lock."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from contextlib import suppress
 

@@ -11,8 +11,6 @@ Only the maps and lists of the merge base are compared with the structural merge
     has its entries in a different order                        no
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Hashable, Iterator
 

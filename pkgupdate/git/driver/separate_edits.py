@@ -12,8 +12,6 @@ b'spec:\\n  replicas: 3\\n  args:\\n  - x\\n  - b\\n'
 None
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from typing import Any, Final, NamedTuple
 

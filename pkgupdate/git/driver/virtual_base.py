@@ -1,7 +1,5 @@
 """Criss-cross merges. Git first merges the merge bases, and keeps their conflicts as markers."""
 
-from __future__ import annotations
-
 from typing import Final
 
 from pkgupdate.git.repository.markers import has_conflict_markers, resolve_conflicts_with_side

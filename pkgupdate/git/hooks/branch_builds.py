@@ -4,8 +4,6 @@ A build that fails on the target branch too is no finding: it would block every 
 Text that Flux rejects gives a note on any branch, since no comparison would ever show it.
 """
 
-from __future__ import annotations
-
 import os
 from collections.abc import Sequence
 from pathlib import Path

@@ -1,7 +1,5 @@
 """List a package's files once, for all that `check` looks at."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Set
 from contextlib import suppress

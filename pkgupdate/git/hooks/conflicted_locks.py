@@ -4,8 +4,6 @@ After `git am` or `git cherry-pick --no-commit`, the package cannot be merged ag
 only the losing version has would stay under the other version's lock.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from pathlib import Path
 from typing import Final

@@ -4,8 +4,6 @@
 lock still says that the file has them, so later updates would take their absence for local edits.
 """
 
-from __future__ import annotations
-
 from collections.abc import Set
 from contextlib import suppress
 from pathlib import Path

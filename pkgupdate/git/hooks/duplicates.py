@@ -1,7 +1,5 @@
 """Find resources that share an identity or a merge comment, and are deployed together."""
 
-from __future__ import annotations
-
 import posixpath
 from collections import defaultdict
 from collections.abc import Iterator, Sequence, Set

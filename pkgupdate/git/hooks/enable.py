@@ -7,8 +7,6 @@ Our settings go into a separate file, included at the end of the user's config. 
 for the same keys are untouched, and apply again after `disable`.
 """
 
-from __future__ import annotations
-
 import os
 import re
 import shlex

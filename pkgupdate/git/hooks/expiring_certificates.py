@@ -1,7 +1,5 @@
 """Report certificates that are close to expiry, for a `check` that runs on a schedule."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from datetime import UTC, datetime
 from pathlib import Path

@@ -8,8 +8,6 @@ A hook reads files as Git stores them. So it cannot see these:
     was changed on both branches, and is one of theirs  the other branch's change is lost
 """
 
-from __future__ import annotations
-
 from pkgupdate.advice import PKG, command
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.merge.sides import Sides

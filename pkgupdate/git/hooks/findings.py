@@ -1,7 +1,5 @@
 """Format check findings as text, JSON, GitHub annotations or SARIF."""
 
-from __future__ import annotations
-
 import hashlib
 import json
 from collections import Counter

@@ -1,7 +1,5 @@
 """Report the images that a Git merge keeps. The merged branch stands for upstream."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator
 from dataclasses import replace
 from typing import TYPE_CHECKING

@@ -16,8 +16,6 @@ config instead.
     post-rewrite          a finished rebase
 """
 
-from __future__ import annotations
-
 import os
 import re
 import shlex

@@ -1,7 +1,5 @@
 """Run the hooks from lefthook's configuration, since it rewrites its hook files by itself."""
 
-from __future__ import annotations
-
 import tomllib
 from collections.abc import Iterable
 from contextlib import suppress

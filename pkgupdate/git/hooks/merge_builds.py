@@ -1,7 +1,5 @@
 """Present a Git merge to `check_users_of`, as a change from our branch to the index."""
 
-from __future__ import annotations
-
 from collections.abc import Set
 from functools import partial
 from itertools import chain

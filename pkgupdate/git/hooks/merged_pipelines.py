@@ -7,8 +7,6 @@ Each branch is rendered, but their merge is not:
     removes it, with its labels     adds a Deployment   a Deployment with the labels
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
 

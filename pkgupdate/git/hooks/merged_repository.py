@@ -1,7 +1,5 @@
 """Read the repository as one side of a Git merge has it, whatever is on the disk."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Mapping
 from functools import cached_property
 from pathlib import Path

@@ -4,8 +4,6 @@ Git calls no driver for a file that one branch changed, so only a hook sees this
 obeyed the protections of its own branch, so a change of those values is a colleague's.
 """
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from pkgupdate.advice import shell_line

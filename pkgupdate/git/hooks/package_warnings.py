@@ -1,7 +1,5 @@
 """Find the warnings about the packages that a merge or a commit affects."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence, Set
 from contextlib import suppress
 from dataclasses import replace

@@ -4,8 +4,6 @@ A package that follows single files, or has a v1alpha1 Kptfile, records its ref 
 upstream's tags can then show that the ref and the locked commit disagree.
 """
 
-from __future__ import annotations
-
 from contextlib import suppress
 
 from pkgupdate.advice import PKG, command

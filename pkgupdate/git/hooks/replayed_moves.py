@@ -4,8 +4,6 @@ If one branch deletes a value and the other moves it to a different file, both r
 same file. A rebase then drops the deletion's commit as empty, and a stash applies without a trace.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Set
 from pathlib import Path
 

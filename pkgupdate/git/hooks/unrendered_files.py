@@ -11,8 +11,6 @@ autostashed change is committed.
     was not: the package is rendered on deployment   service.yaml           none
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from pathlib import Path

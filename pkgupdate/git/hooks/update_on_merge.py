@@ -1,7 +1,5 @@
 """Update a package while Git is merging, and stage the result."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from copy import copy
 from pathlib import Path

@@ -9,8 +9,6 @@ a rebase onto a colleague's update, upstream's changes are `ours`.
     on both sides     the same, from a base that already has the earlier update
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Set
 from contextlib import suppress
 from dataclasses import replace

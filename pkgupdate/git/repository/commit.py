@@ -1,7 +1,5 @@
 """Commit an update, with a message that describes its source and decisions."""
 
-from __future__ import annotations
-
 import os
 import shutil
 from collections.abc import Iterable, Iterator, Mapping, Sequence, Set

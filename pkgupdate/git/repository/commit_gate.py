@@ -10,8 +10,6 @@ A policy can waive each of these by name. `commit_updates` always asks; a route 
 that it need not write what is refused.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Sequence
 from typing import TYPE_CHECKING, Final, NamedTuple
 

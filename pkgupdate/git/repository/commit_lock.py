@@ -4,8 +4,6 @@ They share its index and HEAD, and the checks of one must see the commit of the 
 takes this lock before it plans, and before the lock of any package.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator
 from contextlib import ExitStack, contextmanager, suppress
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Keep what someone decrypted or rendered during a merge out of the index and Git's objects."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Iterable, Set
 from functools import partial

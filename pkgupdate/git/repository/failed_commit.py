@@ -13,8 +13,6 @@ journal before the attempt, and only renamed afterwards. The file has one line o
 `format`, `head` and the `names` to stage by package, and then Git's index from before the attempt.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import time

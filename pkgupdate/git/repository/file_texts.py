@@ -1,7 +1,5 @@
 """Read the files of a merge as text, and write them back in their own encoding."""
 
-from __future__ import annotations
-
 from pkgupdate.document.encoding import decode, detect_encoding, encode
 from pkgupdate.package.model.file_types import Route, file_type
 from pkgupdate.package.tree import FileState, Tree, read_file_state

@@ -1,7 +1,5 @@
 """Convert the files of a package between what a Git filter stores and what it checks out."""
 
-from __future__ import annotations
-
 from pkgupdate.errors import PackageError
 from pkgupdate.git.repository.filters import as_checked_out, paths_with_filter
 from pkgupdate.git.repository.process import Git

@@ -4,8 +4,6 @@ A filter such as git-crypt stores ciphertext and checks out plain text. Versions
 they are checked out, because some filters encrypt the same text differently each time.
 """
 
-from __future__ import annotations
-
 import os
 from collections.abc import Iterable
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Read Git's refs, reflog, index and state files. Hooks start here, so this imports very little."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from pkgupdate.git.repository.process import Git

@@ -4,8 +4,6 @@ Hosts link issues, notify users and skip CI because of what a message says. Upst
 altered just enough to stop that. Values are never altered: an unsafe one is omitted.
 """
 
-from __future__ import annotations
-
 from pkgupdate.util.regex import regex
 
 _MENTION = regex(r"(?<![\w\]])@(?=\w)")

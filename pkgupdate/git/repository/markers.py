@@ -5,8 +5,6 @@ differences are the smallest possible conflict blocks, and taking the same side 
 reproduces one of the two texts.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 

@@ -13,8 +13,6 @@
 Every hook starts here, so this imports very little.
 """
 
-from __future__ import annotations
-
 import os
 from enum import Enum, auto
 from itertools import dropwhile, takewhile

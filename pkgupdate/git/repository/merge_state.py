@@ -1,7 +1,5 @@
 """Read the trees of a merge, find the packages that it touches, and name its sides."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Set
 from dataclasses import dataclass, field, replace
 from functools import cache, partial

@@ -1,7 +1,5 @@
 """Follow a package whose folder one branch moved, so that its three versions can be compared."""
 
-from __future__ import annotations
-
 from collections.abc import Hashable, Iterator
 from contextlib import suppress
 

@@ -5,8 +5,6 @@ of such a file was made since, and is part of the resolution. Any other may be o
 staging it would commit it, or let `git merge --abort` destroy it.
 """
 
-from __future__ import annotations
-
 import os
 from collections.abc import Iterable, Set
 from pathlib import Path

@@ -5,8 +5,6 @@ variables are inherited here; the upstream layer drops them. Processes are start
 the driver runs once per file, and importing GitPython takes longer than a merge.
 """
 
-from __future__ import annotations
-
 import os
 import signal
 import subprocess

@@ -4,8 +4,6 @@ A commit that you drop looks like one that became empty, unless Git's list of st
 list is deleted right after `post-rewrite`, so the hook stores the dropped commits for `resolve`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Sequence
 from contextlib import suppress
 

@@ -9,8 +9,6 @@ shows both:
     cherry-pick -m 2            has their version only if the second parent is taken as the base
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Set
 from posixpath import basename
 from typing import NamedTuple

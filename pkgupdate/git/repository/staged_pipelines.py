@@ -4,8 +4,6 @@ A Kptfile mentions each config file, and itself by its kind. So a search of the 
 names of the edited files suffices: a false match only causes work.
 """
 
-from __future__ import annotations
-
 import os
 import shlex
 from posixpath import basename

@@ -1,7 +1,5 @@
 """Find the stash that Git applied. It names none, so each candidate must explain the result."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from pkgupdate.errors import PackageError

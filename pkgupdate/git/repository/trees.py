@@ -1,7 +1,5 @@
 """The files of a commit or of the index, as a tree that reads their contents on demand."""
 
-from __future__ import annotations
-
 from bisect import bisect_left
 from collections.abc import Iterable, Mapping, Set
 from functools import cached_property

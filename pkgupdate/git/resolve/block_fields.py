@@ -1,7 +1,5 @@
 """Find the fields that a conflict block covers, and what the merge base had in them."""
 
-from __future__ import annotations
-
 from bisect import bisect_right
 from collections.abc import Iterator, Sequence, Set
 

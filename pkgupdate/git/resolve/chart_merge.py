@@ -7,8 +7,6 @@ The branch whose version is taken is the *winner*, and the other one the *loser*
 Helm, so a hook can ask whether a render is pending. `chart_update.py` does the update.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, replace

@@ -7,8 +7,6 @@
 {'namespace': 'shop', 'valuesFiles': ['a.yaml', 'c.yaml', 'b.yaml']}
 """
 
-from __future__ import annotations
-
 from typing import Any, NamedTuple
 
 from pkgupdate.kptfile.kptfile import Kptfile

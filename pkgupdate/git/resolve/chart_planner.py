@@ -1,7 +1,5 @@
 """Ask the planner to update any copy of a merged chart to the same render."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import replace
 

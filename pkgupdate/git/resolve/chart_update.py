@@ -11,8 +11,6 @@ A file that the user has resolved cannot be merged again. It is updated in place
 mixture of both renders that it consists of.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Mapping, Sequence, Set
 from typing import NamedTuple
 

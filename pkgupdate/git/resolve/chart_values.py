@@ -1,7 +1,5 @@
 """Read a chart's values as the merge will commit them, without uncommitted edits."""
 
-from __future__ import annotations
-
 import os
 import posixpath
 from collections.abc import Set

@@ -1,7 +1,5 @@
 """Merge files again as Git would, to find out what Git did where it keeps no record."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Set
 from contextlib import suppress
 from pathlib import Path

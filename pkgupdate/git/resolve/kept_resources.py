@@ -8,8 +8,6 @@ That includes a `web` that the user has kept by hand, unless they edited it furt
 If it cannot be updated, or is a file without resources, the user gets a warning instead.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable, Set
 from pathlib import Path

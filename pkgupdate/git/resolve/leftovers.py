@@ -4,8 +4,6 @@ If two branches update a package, Git combines the files of both updates, but th
 only one version. Whatever only the other version has would count as a local edit for ever.
 """
 
-from __future__ import annotations
-
 import os
 from collections.abc import Sequence
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """Group the files that exchanged resources. Replacing only a part of a group could lose one."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence, Set
 
 

@@ -1,7 +1,5 @@
 """Search a repository for the merge, rebase or squash that combined two updates of a package."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from functools import cached_property, partial

@@ -4,8 +4,6 @@ Each is presented as a collision, and the answers are written back to the files.
 determines which of Git's sides is local.
 """
 
-from __future__ import annotations
-
 import os
 import textwrap
 from collections.abc import Iterable, Iterator, Mapping, Sequence, Set

@@ -4,8 +4,6 @@ One reading takes their side of every open conflict, and the other one ours. Wha
 has resolved is the same in both, and whatever differs is still a question.
 """
 
-from __future__ import annotations
-
 import os
 import shutil
 from collections.abc import Iterable, Iterator, Mapping, Sequence, Set

@@ -1,7 +1,5 @@
 """Repair the findings of a merge in one reading of a package, and keep everything else."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable, Mapping, Set
 from contextlib import suppress

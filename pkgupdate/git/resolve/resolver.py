@@ -12,8 +12,6 @@ in this order, and the user is asked wherever they still differ:
 6. Give the answer about a setter to the conflicting fields that it fills.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Set
 from dataclasses import dataclass, field
 from functools import cache

@@ -3,8 +3,6 @@
 Afterwards every open question is a conflict in the work tree, which `open_files.py` asks.
 """
 
-from __future__ import annotations
-
 import os
 from collections.abc import Callable, Sequence
 from pathlib import Path

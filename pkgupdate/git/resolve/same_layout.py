@@ -4,8 +4,6 @@ An update replaces an unedited file, but splices an edited one. So one reading m
 that Helm leaves after `resources:`, or a merge comment, and the other not.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from pkgupdate.document.merge_comment import drop_merge_comment, read_merge_comment

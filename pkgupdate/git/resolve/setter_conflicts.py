@@ -7,8 +7,6 @@ One branch set `zone` to `east`, the other to `west`, and both rendered. The ans
     db-special      db-west         still a question, since theirs is an edit
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence, Set
 from typing import NamedTuple
 

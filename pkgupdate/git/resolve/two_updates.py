@@ -10,8 +10,6 @@ has one branch's decision, the other's looks like a change, and wins unseen. So 
 the base against which its own branch wins, and the user is asked where the readings differ.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from contextlib import suppress
 from dataclasses import dataclass

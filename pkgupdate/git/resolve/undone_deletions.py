@@ -7,8 +7,6 @@
 Git runs no driver for either file, so only a comparison of the entire package shows the loss.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Set
 from contextlib import suppress

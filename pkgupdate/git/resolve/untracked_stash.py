@@ -3,8 +3,6 @@
 `git stash -u` keeps them in a third parent. That may hold secrets, so it stays out of the merge.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from pkgupdate.advice import shell_line

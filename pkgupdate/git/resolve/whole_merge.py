@@ -4,8 +4,6 @@ That is so if a resource moved to a different file, and if both branches updated
 new result replaces only files that the user has not resolved.
 """
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
 from collections.abc import Iterable, Mapping, Set
 from dataclasses import replace

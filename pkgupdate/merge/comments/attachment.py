@@ -1,7 +1,5 @@
 """Find the entries whose comments may differ between the three versions."""
 
-from __future__ import annotations
-
 from bisect import bisect_right
 from collections import Counter
 from collections.abc import Callable, Iterator

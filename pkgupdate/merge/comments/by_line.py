@@ -4,8 +4,6 @@ The field merge must guess which entry owns a comment; a line merge does not. Wh
 collides or is ambiguous, the field merge's text is used up to the next common line.
 """
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
 from collections.abc import Callable, Hashable, Iterable, Mapping, Sequence
 from functools import partial

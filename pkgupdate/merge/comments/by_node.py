@@ -5,8 +5,6 @@ local wins a colliding line, except for a `kpt-set:` marker. The comment beside 
 follows the winner. The `kpt-merge` comment always stays local.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Iterator
 from collections.abc import Sequence as Lines

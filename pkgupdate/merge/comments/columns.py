@@ -1,7 +1,5 @@
 """Keep the column of each comment line: in commented-out YAML, it gives the depth."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Sequence
 from typing import TYPE_CHECKING, NamedTuple

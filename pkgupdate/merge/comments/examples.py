@@ -3,8 +3,6 @@
 A blank line or deeper indentation separates them from the next entry.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from functools import lru_cache
 from typing import Final, NamedTuple

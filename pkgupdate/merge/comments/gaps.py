@@ -1,7 +1,5 @@
 """Fill the gaps of a line merge (collisions and ambiguous comments) from the field merge."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Sequence
 from functools import lru_cache

@@ -4,8 +4,6 @@ By default they are all header. If one side changed the first entry, the comment
 reveal the boundary, and all versions are split there.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence as Lines
 from itertools import groupby
 from typing import TYPE_CHECKING

@@ -1,7 +1,5 @@
 """Make comment decisions agree with the written file after comments were merged by line."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
 from typing import Final

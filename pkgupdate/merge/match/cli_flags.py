@@ -1,7 +1,5 @@
 """Recognize command-line flags and their values in lists such as `args` and `command`."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Hashable, Iterator
 from functools import partial

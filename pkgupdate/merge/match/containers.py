@@ -4,8 +4,6 @@ Unrelated containers share most of their values: the security context, requests 
 So similarity counts only if the images and executables are related, and any shell script is equal.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Collection, Hashable, Iterator
 from typing import Final

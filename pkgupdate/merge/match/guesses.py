@@ -4,8 +4,6 @@ Such a match is either followed and reported, or refused so that the changes col
 under exact matching, and if the two items are different principals or tenants.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Hashable, Iterable
 from typing import Final, NamedTuple
 

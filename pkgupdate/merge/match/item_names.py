@@ -1,7 +1,5 @@
 """Read the keys and names of list items, for matching, reports and policies."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Callable, Sequence

@@ -1,7 +1,5 @@
 """Detect new references to an item, which would dangle if the other side's rename were followed."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator
 from functools import lru_cache

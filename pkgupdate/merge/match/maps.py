@@ -1,7 +1,5 @@
 """Line up the fields of the three versions of a map."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from functools import cached_property, partial
 from typing import TYPE_CHECKING

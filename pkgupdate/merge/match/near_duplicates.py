@@ -1,7 +1,5 @@
 """Recognize two additions without a merge key that are nearly the same."""
 
-from __future__ import annotations
-
 import posixpath
 from collections.abc import Iterator
 from typing import Final

@@ -11,8 +11,6 @@ witnesses, beside the item's label and its wording. Two must agree, unless none 
     1 Memory mem      2 Memory rss        label              only a guess, left to the other passes
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Sequence, Set
 from itertools import chain, product

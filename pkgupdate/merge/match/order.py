@@ -5,8 +5,6 @@ upstream addition follows its upstream predecessor and any local additions there
 locally stay last when upstream reorders the list.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Sequence
 from itertools import accumulate

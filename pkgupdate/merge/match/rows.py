@@ -1,7 +1,5 @@
 """The result of matching the three versions of a list: one row of positions per item."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from types import MappingProxyType
 from typing import Final, NamedTuple

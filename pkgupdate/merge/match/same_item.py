@@ -11,8 +11,6 @@ The other side's edits follow an edited item. They must not follow into a differ
     False
 """
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
 from collections.abc import Collection, Hashable, Iterator, Mapping, Set
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """Score how similar two YAML values are."""
 
-from __future__ import annotations
-
 from collections import Counter
 from functools import lru_cache, partial
 from typing import Final, TypeGuard

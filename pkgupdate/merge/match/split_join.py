@@ -4,8 +4,6 @@ Such an entry looks new, but the original has it in an item with the same siblin
 other side deleted it, it stays deleted.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Collection, Hashable, Iterator, Mapping
 from itertools import product

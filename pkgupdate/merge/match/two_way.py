@@ -3,8 +3,6 @@
 Builds, checks and writers all ask "where is this item now?". They must get the merge's answer.
 """
 
-from __future__ import annotations
-
 from collections.abc import Hashable, Sequence
 from typing import Any
 

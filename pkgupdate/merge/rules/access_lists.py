@@ -10,8 +10,6 @@ Emptied, such a list is invalid, like the `resources` of a role, or allows every
     RoleBinding      subjects                      no: without subjects, it grants nothing
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from pkgupdate import profiles

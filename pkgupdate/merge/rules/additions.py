@@ -1,7 +1,5 @@
 """Rules for lists to which both sides added, or which both sides created."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Hashable, Iterator
 from itertools import islice, product

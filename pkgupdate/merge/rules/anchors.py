@@ -1,7 +1,5 @@
 """Index the anchors and aliases of a document, and expand aliases on request."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Set
 from functools import cached_property
 from typing import Final

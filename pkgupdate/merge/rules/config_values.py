@@ -1,7 +1,5 @@
 """Merge a string by key if its own key is a config file name, as in a ConfigMap."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from pkgupdate.document.values import MISSING, MaybeValue

@@ -1,7 +1,5 @@
 """What merge rules can see: the state of one document's merge, and the node being merged."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence, Set
 from typing import TYPE_CHECKING, NamedTuple
 

@@ -1,7 +1,5 @@
 """Merge a string that both sides changed: as data if it is JSON or YAML, otherwise by line."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator
 from dataclasses import replace

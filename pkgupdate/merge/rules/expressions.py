@@ -1,7 +1,5 @@
 """Value rules for a string in which local replaced literal text with a template expression."""
 
-from __future__ import annotations
-
 from pkgupdate.document.template_tags import has_local_template_tag
 from pkgupdate.merge.decisions import Kind, Rule
 from pkgupdate.merge.rules.context import Node, Proposal

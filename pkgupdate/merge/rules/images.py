@@ -10,8 +10,6 @@ moved the image, because the new location would bypass the mirror.
 branches, where either can be, so names that both changed collide there.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Mapping
 from typing import Any, Final, NamedTuple

@@ -3,8 +3,6 @@
 Applying both edits would give a pod that never starts or never becomes ready, so they collide.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Collection, Iterator
 from typing import Final

@@ -12,8 +12,6 @@ kustomize treats a missing, null and empty list as equal, so each entry is decid
 A patch is its file. So `path: b` is never an edit of `path: a`, however similar their targets are.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 
 from pkgupdate.document.values import MISSING, NULL, Value

@@ -5,8 +5,6 @@ is decided separately. There are two exceptions. A Helm chart no longer reads a 
 values. An empty selector or allow list matches everything.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from functools import cache

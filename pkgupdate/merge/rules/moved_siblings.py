@@ -16,8 +16,6 @@ The real case is a CNI config, whose bridge settings moved into `plugins[0]`. If
 deleted too, the ordinary collision of a deletion with an edit already reports the field.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from itertools import chain
 from typing import NamedTuple

@@ -11,8 +11,6 @@ In a patch and in Helm values, null deletes something, so it remains a value the
 team wrote remains one too: it may be meant to clear the field.
 """
 
-from __future__ import annotations
-
 from pkgupdate import profiles
 from pkgupdate.document.values import MISSING, NULL
 from pkgupdate.merge.decisions import Kind, Rule

@@ -1,7 +1,5 @@
 """Split an added, deleted or replaced value when the policy withholds only part of it."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import NamedTuple
 

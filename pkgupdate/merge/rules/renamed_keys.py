@@ -1,7 +1,5 @@
 """Follow renamed user-defined keys, such as job names, so that the other side's edits apply."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Mapping
 from itertools import chain, product

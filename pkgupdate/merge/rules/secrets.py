@@ -1,7 +1,5 @@
 """Detect secret values that must not be mixed: Sealed Secrets and `stringData`."""
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from pkgupdate import profiles

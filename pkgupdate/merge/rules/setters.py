@@ -7,8 +7,6 @@ merged pattern and setters; parts without a setter value are merged three ways. 
 upstream are also substituted.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace
 from functools import cached_property

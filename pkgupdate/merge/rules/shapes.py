@@ -1,7 +1,5 @@
 """Shape rules: choose whether a node is merged by field, by item or as one atomic value."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Final, Literal, NamedTuple
 

@@ -5,8 +5,6 @@ local new verb and an upstream new resource would grant what neither side did. I
 alternative, the only side that changed `type` wins.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Mapping, Set
 from functools import cache
 from itertools import chain

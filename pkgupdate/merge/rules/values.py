@@ -1,7 +1,5 @@
 """Value rules: refine the three-way outcome of an atomic value, then record the decision."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import TYPE_CHECKING, Final
 

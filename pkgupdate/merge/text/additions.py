@@ -5,8 +5,6 @@ it, an equal statement stays once, and an option with two values collides. State
 repeat both stay, and are reported if they are nearly the same.
 """
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
 from collections.abc import Iterator, Sequence
 from functools import cached_property

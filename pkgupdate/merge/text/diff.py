@@ -1,7 +1,5 @@
 """Two-way diff of lines and words."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Sequence

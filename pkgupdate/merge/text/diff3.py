@@ -6,8 +6,6 @@ by their key, and only the parts that both sides changed collide. Parts that are
 stay one: a rewritten line and its new block, a pair of brackets, or a template's `if` and `end`.
 """
 
-from __future__ import annotations
-
 import json
 from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Sequence

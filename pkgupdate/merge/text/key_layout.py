@@ -1,7 +1,5 @@
 """Lay out a config file whose keys are decided: local order, plus upstream's comment changes."""
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
 from collections.abc import Container, Hashable, Iterator, Mapping
 

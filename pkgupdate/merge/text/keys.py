@@ -1,7 +1,5 @@
 """Merge properties, env, INI and TOML by section and key."""
 
-from __future__ import annotations
-
 import json
 from collections import defaultdict
 from collections.abc import Callable, Iterator

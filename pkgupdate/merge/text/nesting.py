@@ -1,7 +1,5 @@
 """Determine which lines are nested below a line, in indented text that may have template tags."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import Final
 

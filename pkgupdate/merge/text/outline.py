@@ -5,8 +5,6 @@ or the lines that are indented below it. That fits INI, properties, systemd unit
 HAProxy, nginx and Corefiles.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, field

@@ -10,8 +10,6 @@ Authors realign the columns of a config text whenever they add a longer option.
 Spaces mean too much in a script, a template or YAML, so those always collide.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from typing import Final
 

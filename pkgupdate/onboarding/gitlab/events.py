@@ -4,8 +4,6 @@ Much depends on what we cannot know, such as the project's variables, so the ans
 Sources: lib/gitlab/ci/build/rules.rb, build/policy/refs.rb and config/entry/processable.rb.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Mapping
 from enum import IntEnum

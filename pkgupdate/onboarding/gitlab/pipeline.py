@@ -1,7 +1,5 @@
 """Assemble a pipeline from `.gitlab-ci.yml` and its local includes, as GitLab does."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping
 from posixpath import normpath

@@ -4,8 +4,6 @@ GitLab judges a merge request by its own pipeline if it has one, and otherwise b
 branch. The check must therefore join the kind that the team's tests use, and never displace it.
 """
 
-from __future__ import annotations
-
 from typing import Final, NamedTuple
 
 from pkgupdate.onboarding.gitlab.events import (

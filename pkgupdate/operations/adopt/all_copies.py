@@ -1,7 +1,5 @@
 """`adopt --scan --all`: adopt the copies about which a scan and upstream leave no doubt."""
 
-from __future__ import annotations
-
 import posixpath
 from collections.abc import Callable, Sequence
 from pathlib import Path

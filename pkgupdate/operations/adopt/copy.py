@@ -9,8 +9,6 @@ Files that Git ignores, policies and the files of other packages are no part of 
 it. For a Git upstream, 40% can suffice if other evidence fits; `from_git.py` has those cases.
 """
 
-from __future__ import annotations
-
 import math
 import os
 from collections.abc import Iterator, Sequence

@@ -1,7 +1,5 @@
 """Adopt from a Git repository: complete the address, judge the base and write the Kptfile."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator
 from contextlib import suppress
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Adopt from a source without history: a download, a chart, an artifact or a generator."""
 
-from __future__ import annotations
-
 import json
 from functools import cache
 from itertools import islice

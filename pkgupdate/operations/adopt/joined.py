@@ -1,7 +1,5 @@
 """Recognize a copy that joins the manifests of an upstream folder into one file."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Mapping
 

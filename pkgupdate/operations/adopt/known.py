@@ -1,7 +1,5 @@
 """`adopt` without an address: look the copy up among the well-known add-ons."""
 
-from __future__ import annotations
-
 import posixpath
 from functools import partial
 

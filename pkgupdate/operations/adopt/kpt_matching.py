@@ -1,7 +1,5 @@
 """Say if `kpt pkg update` would accept an adopted copy, but leave some of its resources behind."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from pkgupdate.document.encoding import decode_lenient

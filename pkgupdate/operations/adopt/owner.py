@@ -1,7 +1,5 @@
 """Decide which package gets a copy: its folder's, or one of several that share the folder."""
 
-from __future__ import annotations
-
 from contextlib import suppress
 from enum import Enum, auto
 from pathlib import Path

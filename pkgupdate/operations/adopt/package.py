@@ -1,7 +1,5 @@
 """Turn copied manifests into a package by finding and recording their merge base."""
 
-from __future__ import annotations
-
 import os
 from collections import Counter
 from collections.abc import Iterator, Sequence

@@ -1,7 +1,5 @@
 """Determine which files of a folder an adoption keeps up to date, and which only repeat those."""
 
-from __future__ import annotations
-
 import posixpath
 from collections import Counter
 from collections.abc import Callable

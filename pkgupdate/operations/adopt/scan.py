@@ -1,7 +1,5 @@
 """`adopt --scan`: give the scan a repository's files, and turn its proposals into commands."""
 
-from __future__ import annotations
-
 import os
 import posixpath
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence, Set

@@ -3,8 +3,6 @@
 Traefik has ten CRD files, of which one identifies it. The other nine need its updates too.
 """
 
-from __future__ import annotations
-
 import posixpath
 
 from pkgupdate.adoption.features import resource_keys_in

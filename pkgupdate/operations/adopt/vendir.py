@@ -1,7 +1,5 @@
 """Take over a folder from vendir, whose next `sync` would otherwise revert every update."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import NamedTuple
 

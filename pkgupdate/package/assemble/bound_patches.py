@@ -10,8 +10,6 @@ safe: either side may have edited it, or both. So this step moves entries back a
 that lists such a patch under `patches` itself has decided that.
 """
 
-from __future__ import annotations
-
 import posixpath
 from collections.abc import Callable, Iterator, Sequence, Set
 from contextlib import suppress

@@ -9,8 +9,6 @@
 The file may have a different name in each version. `prerequisites.py` has the last word.
 """
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
 from collections.abc import Mapping, Sequence
 from itertools import pairwise

@@ -3,8 +3,6 @@
 Example: upstream deletes a function with its config, which a local function also uses.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from pkgupdate.document.document import Document

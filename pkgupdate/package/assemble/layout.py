@@ -6,8 +6,6 @@ A local file keeps every byte around the changed documents, and a new file gets 
 The comments at the top belong to the file, not to its first document (but see `load/headers.py`).
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Mapping, Sequence
 from dataclasses import replace

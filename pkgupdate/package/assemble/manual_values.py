@@ -3,8 +3,6 @@
 This runs last, so that no comment or layout rule changes them.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping, MutableMapping, Sequence
 from contextlib import suppress
 from textwrap import indent

@@ -1,7 +1,5 @@
 """Detect paths that are a file on one side and a directory on the other."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Mapping, Set
 from typing import NamedTuple

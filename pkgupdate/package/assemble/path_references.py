@@ -4,8 +4,6 @@ Example: upstream renames a file that a local overlay lists. No file changed on 
 build would fail. The entry follows the file; if the new path is unclear, it is reported instead.
 """
 
-from __future__ import annotations
-
 import posixpath
 from collections.abc import Iterator, Mapping, Sequence, Set
 from contextlib import suppress

@@ -5,8 +5,6 @@ A side that has such an order itself keeps it. Otherwise the Namespace or CRD mo
 safe because it depends on nothing.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from typing import Final

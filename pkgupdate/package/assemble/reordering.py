@@ -1,7 +1,5 @@
 """Notice where a line merge of comments would move documents, or part them from their comments."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Sequence
 from itertools import pairwise

@@ -5,8 +5,6 @@ Its body is replaced by one placeholder line in every version. The comments abov
 so those between documents still merge.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Mapping, Sequence
 from typing import Final

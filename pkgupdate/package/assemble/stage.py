@@ -1,7 +1,5 @@
 """Stage 4: turn the merged files and resources into changes of local files."""
 
-from __future__ import annotations
-
 import json
 from contextlib import suppress
 

@@ -1,7 +1,5 @@
 """Turn the merged YAML of local templates back into templates."""
 
-from __future__ import annotations
-
 from collections.abc import Hashable, Iterator
 
 from pkgupdate.document.alignment import align

@@ -4,8 +4,6 @@ Teams keep a Secret out of Git, or create it in the cluster. The merge leaves it
 lock moves on, so no later update would bring the new key to whoever has the Secret.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from typing import Final
 

@@ -10,8 +10,6 @@
 Only ports are compared, not peers. What upstream closes of its own is upstream's choice.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from typing import Any, Final, NamedTuple
 

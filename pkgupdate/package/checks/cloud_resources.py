@@ -1,7 +1,5 @@
 """Decide whether pruning a custom resource deletes data in a cloud."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

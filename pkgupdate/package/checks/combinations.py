@@ -1,7 +1,5 @@
 """Report fields that are valid on each side but not together. See `profiles/validation.toml`."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter, defaultdict
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence

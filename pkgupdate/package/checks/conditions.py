@@ -1,7 +1,5 @@
 """Report an entry that a local template defines under several conditions, if only some changed."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterator
 from typing import Final, NamedTuple

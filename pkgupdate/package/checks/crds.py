@@ -1,7 +1,5 @@
 """Validate custom resources against the CRDs that an update changes, as an API server would."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from contextlib import suppress
 from functools import lru_cache

@@ -1,7 +1,5 @@
 """Report references to containers, CI jobs and other items that the update removes or renames."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Set
 from functools import cache

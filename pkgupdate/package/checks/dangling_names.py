@@ -1,7 +1,5 @@
 """Report references by name whose resource, data key or variable is missing after the update."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Set
 from typing import Any, NamedTuple
 

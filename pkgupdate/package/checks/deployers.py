@@ -1,7 +1,5 @@
 """How Flux and Argo CD apply a resource, and what they do if the API server refuses it."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Final, NamedTuple
 

@@ -1,7 +1,5 @@
 """Name the fields that one side edited, for somebody who has to repeat the edits."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable, Iterator
 from itertools import dropwhile

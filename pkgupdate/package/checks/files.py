@@ -1,7 +1,5 @@
 """Report local copies of a file that the update leaves behind."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterator, Mapping
 

@@ -1,7 +1,5 @@
 """Report local functions that select or replace something that upstream renamed or removed."""
 
-from __future__ import annotations
-
 import posixpath
 from collections.abc import Iterator
 from typing import Any, Final

@@ -1,7 +1,5 @@
 """Report changes that break the pipeline, or that take effect only when it next runs."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Final
 

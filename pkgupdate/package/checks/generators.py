@@ -1,7 +1,5 @@
 """Report generators that upstream adds to a package whose rendered output is committed."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import suppress
 from typing import Final

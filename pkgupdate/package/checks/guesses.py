@@ -1,7 +1,5 @@
 """Report changes that were carried across a heuristic match."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from pkgupdate.merge.decisions import MatchedBy, Place

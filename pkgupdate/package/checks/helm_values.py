@@ -1,7 +1,5 @@
 """Report local Helm values that upstream no longer reads."""
 
-from __future__ import annotations
-
 import posixpath
 from collections.abc import Collection, Iterator, Mapping, Set
 from typing import Any, Final, NamedTuple

@@ -1,7 +1,5 @@
 """Report image overrides that stop matching, and new images that bypass a local mirror."""
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence, Set
 from functools import cache, partial

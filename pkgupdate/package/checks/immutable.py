@@ -16,8 +16,6 @@
 `deployers.py` finds the tools that deploy a resource.
 """
 
-from __future__ import annotations
-
 from base64 import b64encode
 from collections.abc import Callable, Iterator
 from typing import Any, Final, NamedTuple

@@ -1,7 +1,5 @@
 """Report kustomization edits that change what is deployed, although no manifest changes."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Set
 
 from pkgupdate import profiles

@@ -1,7 +1,5 @@
 """Report removals that destroy data: of resources, and of the versions of a CRD."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any, Final
 

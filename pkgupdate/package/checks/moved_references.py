@@ -11,8 +11,6 @@ Upstream moves its pod from `kube-system` to `agent`. The pod reads the ConfigMa
 If the target moves and the reference stays, `references_to_removed_resources` reports it.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator
 from typing import Final, NamedTuple

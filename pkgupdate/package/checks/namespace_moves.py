@@ -1,7 +1,5 @@
 """Recognize the resources that lose, gain or change their namespace, and say what follows."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable, Iterator
 

@@ -1,7 +1,5 @@
 """Report upstream additions that use a namespace which the local package has left."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator
 from itertools import pairwise

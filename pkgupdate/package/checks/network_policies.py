@@ -4,8 +4,6 @@ Source: NetworkPolicySpec in the Kubernetes API reference. Only a rule that visi
 covers it, so several narrow rules do not add up to a wide one.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from ipaddress import ip_network
 from itertools import chain, product

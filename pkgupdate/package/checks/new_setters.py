@@ -9,8 +9,6 @@ Upstream's setter values are examples. A team that has filled in others must fil
     adds a setter that no field uses                            no
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from pkgupdate.document.values import MaybeValue

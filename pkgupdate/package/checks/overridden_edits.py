@@ -15,8 +15,6 @@ The team changed, added or removed a setting, and the container got the result:
 An edit whose text the update replaces is the merge's to report, as in the last row.
 """
 
-from __future__ import annotations
-
 import posixpath
 from collections import defaultdict
 from collections.abc import Iterator, Sequence

@@ -1,7 +1,5 @@
 """What the checks for overridden edits share: a resource's versions, and its collisions."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterable, Iterator, Sequence
 from typing import Any, Final

@@ -10,8 +10,6 @@
 `profiles/precedence.toml` has the fields and the kinds.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any, Final, NamedTuple
 

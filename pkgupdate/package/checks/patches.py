@@ -1,7 +1,5 @@
 """Find the patches of kustomizations, and report those that the update makes stale."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from fnmatch import fnmatchcase
 from typing import Any, NamedTuple

@@ -3,8 +3,6 @@
 Example: upstream points a RoleBinding at a stronger role while a subject is added locally.
 """
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence, Set

@@ -1,7 +1,5 @@
 """Report possible renames that were too uncertain for the merge to follow."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Iterator
 from functools import cache, partial

@@ -3,8 +3,6 @@
 A test may ask whether a word occurs in a text, but not where: that depends on the YAML's style.
 """
 
-from __future__ import annotations
-
 import posixpath
 from collections.abc import Callable, Iterable
 from typing import Any

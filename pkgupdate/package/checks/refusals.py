@@ -1,7 +1,5 @@
 """Report resources that a current cluster refuses, whatever their fields hold."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from functools import cache

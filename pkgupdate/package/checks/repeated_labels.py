@@ -9,8 +9,6 @@ The entries of `labels` have no merge key, so the merge keeps those of both side
     [team: a]   [team: a, tier: c]   [team: a, team: b]    nothing: `b` overrides `a` on purpose
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from pkgupdate.merge.decisions import Place

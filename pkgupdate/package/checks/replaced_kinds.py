@@ -9,8 +9,6 @@
 lacks, and `builds/comparison.py` a deletion by an overlay's patch.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 
 from pkgupdate.merge.decisions import Place, Rule

@@ -11,8 +11,6 @@ A pod does not start without such a key. Upstream makes `web` read the key `salt
     is outside the package, and new to it                 nothing; see `report/needed_secrets.py`
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Set
 from typing import Final

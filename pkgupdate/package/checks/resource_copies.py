@@ -12,8 +12,6 @@ A copy has the original's name, or its merge comment. This reads the result, so 
 merge by Git.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterator, Mapping, Sequence
 from functools import cached_property

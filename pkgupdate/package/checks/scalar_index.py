@@ -1,7 +1,5 @@
 """Index the scalars of a package by location, in a form that a move does not change."""
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence, Set
 from functools import cache, cached_property

@@ -9,8 +9,6 @@ What the team replaced in a Secret or `secretGenerator` shows what a placeholder
     nothing                     token: change-me          no: the Secret may be unused
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from difflib import SequenceMatcher
 from typing import Final

@@ -1,7 +1,5 @@
 """Compare a workload's selector with the labels of its pods. The API server requires a match."""
 
-from __future__ import annotations
-
 from typing import Any, Final
 
 from pkgupdate.package.checks.context import Finding, place_of

@@ -1,7 +1,5 @@
 """Stage 5: run the checks that `registry.py` lists."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import ExitStack
 from functools import partial

@@ -1,7 +1,5 @@
 """Find the structural changes that a strict verdict asks about. See `profiles/verdict.toml`."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable, Iterator
 from typing import Any, Final

@@ -14,8 +14,6 @@ A successor that is found by its strings needs at least three of them. A contain
 replaces with one of the same image gets a warning too.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence, Set
 from contextlib import suppress
 from functools import cache, partial

@@ -1,7 +1,5 @@
 """Report files that the update leaves with a duplicate key or an unbalanced template."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Iterator
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """Report upstream text that a local template's engine would read as the start of a tag."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator
 from typing import Final

@@ -1,7 +1,5 @@
 """Report files that are in the package but will not be built."""
 
-from __future__ import annotations
-
 import posixpath
 from collections.abc import Iterable, Iterator, Set
 from typing import Final

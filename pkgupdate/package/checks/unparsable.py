@@ -1,7 +1,5 @@
 """Report manifests that no check can read, so that an update never passes them unchecked."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Final
 

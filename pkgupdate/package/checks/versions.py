@@ -1,7 +1,5 @@
 """Warn when a collision replaces a local version number with a lower one."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from pkgupdate.merge.decisions import Place

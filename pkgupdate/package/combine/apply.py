@@ -4,8 +4,6 @@ If an edit cannot be spliced, a line merge that gives the same data is used. Fai
 unwritable values stay local and collide, and the other edits are applied.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Hashable
 from typing import Final

@@ -1,7 +1,5 @@
 """Merge a properties, env, INI or TOML file by key."""
 
-from __future__ import annotations
-
 from pkgupdate.document.config_files import config_format_by_name
 from pkgupdate.document.document import Document
 from pkgupdate.document.values import MaybeValue

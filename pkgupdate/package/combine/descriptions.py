@@ -4,8 +4,6 @@ See `profiles/descriptions.toml`. These rules never apply between Git branches, 
 describe the same release, nor if `--on-conflict` names the other side.
 """
 
-from __future__ import annotations
-
 import posixpath
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Final

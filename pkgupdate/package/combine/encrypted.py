@@ -9,8 +9,6 @@ show what there is to do:
     encrypts the file itself         an ordinary collision, since its version is an alternative
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any, Final, NamedTuple
 

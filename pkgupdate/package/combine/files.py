@@ -1,7 +1,5 @@
 """Merge plain files: text by lines, binary files whole, modes and link targets as values."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from functools import partial

@@ -1,7 +1,5 @@
 """Merge the Kptfiles of a package and its subpackages."""
 
-from __future__ import annotations
-
 from pkgupdate.document.document import Document
 from pkgupdate.document.values import MISSING
 from pkgupdate.document.write.apply import apply_edits

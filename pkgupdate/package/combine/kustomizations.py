@@ -5,8 +5,6 @@ file that upstream deleted and the merge keeps counts as local, and so does its 
 local removed stays removed if upstream renames its file.
 """
 
-from __future__ import annotations
-
 import posixpath
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Mapping, Sequence, Set

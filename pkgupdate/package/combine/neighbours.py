@@ -1,7 +1,5 @@
 """Find the edited resources that get no decision, since upstream changed only their neighbours."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from typing import TYPE_CHECKING
 

@@ -1,7 +1,5 @@
 """Merge the matched resources of a package, in parallel if there is enough to parse."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from typing import NamedTuple
 

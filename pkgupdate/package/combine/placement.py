@@ -9,8 +9,6 @@
 | moves it                  | moved it elsewhere        | the local file; a collision |
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence, Set
 from functools import cached_property
 

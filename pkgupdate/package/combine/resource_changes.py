@@ -1,7 +1,5 @@
 """Describe a whole resource to the judge: its location, its outcome and its policy."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from dataclasses import replace

@@ -14,8 +14,6 @@
 A resource that only one side changed is taken as text, without parsing.
 """
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
 from collections.abc import Hashable, Mapping, Sequence
 from contextlib import suppress

@@ -11,8 +11,6 @@ Moving the local entries is a decision. If the policy withholds it, upstream's e
 instead, since both lists would otherwise have them.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Set
 from itertools import dropwhile
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """Stage 3: merge each matched file and resource."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from typing import TYPE_CHECKING, NamedTuple
 

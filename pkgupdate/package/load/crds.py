@@ -1,7 +1,5 @@
 """The schemas of a merge: Kubernetes' built-in types and, on demand, the package's CRDs."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterable, Iterator
 from functools import cache, cached_property

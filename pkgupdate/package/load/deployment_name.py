@@ -4,8 +4,6 @@ Upstream's name is a placeholder. Functions copy the local one into namespaces a
 so taking a new placeholder would move the deployment.
 """
 
-from __future__ import annotations
-
 import posixpath
 from collections.abc import Iterable
 from contextlib import suppress

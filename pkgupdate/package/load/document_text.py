@@ -1,7 +1,5 @@
 """Split a document's text into significant content, margins and metadata."""
 
-from __future__ import annotations
-
 import re
 from typing import NamedTuple
 

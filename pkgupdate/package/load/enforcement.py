@@ -1,7 +1,5 @@
 """Find protections that cannot be enforced because a file cannot be merged field by field."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from fnmatch import fnmatchcase
 

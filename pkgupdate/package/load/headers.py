@@ -1,7 +1,5 @@
 """Decide where the comment header of a file ends, consistently in all three versions."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Sequence
 from contextlib import suppress

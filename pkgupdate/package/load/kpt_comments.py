@@ -1,7 +1,5 @@
 """Recognize the comments that `kpt pkg get` drops, so that they count as nobody's edit."""
 
-from __future__ import annotations
-
 from collections import Counter
 from typing import Final
 

@@ -1,7 +1,5 @@
 """Handle submodules and symbolic links that leave the package. The merge follows neither."""
 
-from __future__ import annotations
-
 import os
 import posixpath
 from collections.abc import Iterable, Set

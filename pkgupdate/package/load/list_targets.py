@@ -1,7 +1,5 @@
 """Let a protection or scope that names a resource select it inside a `List`."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from itertools import product
 from typing import Literal

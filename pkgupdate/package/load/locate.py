@@ -9,8 +9,6 @@ A path selects a list item by position or by merge key. The item may omit a key 
     1
 """
 
-from __future__ import annotations
-
 from pkgupdate import profiles
 from pkgupdate.document.document import Document
 from pkgupdate.document.nodes import Entry, Mapping, Node, Sequence, key_data

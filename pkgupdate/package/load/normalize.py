@@ -4,8 +4,6 @@ Layout is ignored, and so are the fetch marks: the merge comment and the annotat
 get` writes into every resource.
 """
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Iterable, Sequence

@@ -1,7 +1,5 @@
 """Ask `model/patches.py` about the documents that a merge has loaded."""
 
-from __future__ import annotations
-
 from functools import cache
 
 from pkgupdate.package.load.resource import Resource

@@ -3,8 +3,6 @@
 They are derived from the Kptfile, so they do not keep a resource that upstream deleted.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence, Set
 from typing import TYPE_CHECKING, Any, Final
 

@@ -1,7 +1,5 @@
 """A document of a file, with the cached properties that identify it."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence, Set
 from functools import cached_property
 from typing import Final

@@ -1,7 +1,5 @@
 """Find local resources in files that upstream did not touch."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterator, Set
 from functools import cached_property

@@ -4,8 +4,6 @@ The conversion changes only the text that the merge sees. It is skipped unless i
 data exactly, which rules out flow-style items and anchors shared between items.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Sequence
 from contextlib import suppress

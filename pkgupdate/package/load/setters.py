@@ -5,8 +5,6 @@ functions also see its subpackages and run after theirs, so the outermost setter
 an inner package was rendered.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping
 from contextlib import suppress
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Stage 1: find the files that upstream changed, and decide how each can be merged."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from functools import cached_property
 from types import MappingProxyType

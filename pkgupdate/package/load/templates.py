@@ -1,7 +1,5 @@
 """Present local templates as YAML, if the files that they were copied from are not templates."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from functools import cached_property
 from typing import TYPE_CHECKING

@@ -1,7 +1,5 @@
 """Decide subpackages that were added or deleted as a whole."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Hashable, Iterator, Set
 from contextlib import suppress

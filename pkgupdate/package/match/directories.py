@@ -1,7 +1,5 @@
 """Detect renamed directories, so that files which the other side added to them can follow."""
 
-from __future__ import annotations
-
 import posixpath
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence, Set

@@ -1,7 +1,5 @@
 """Detect moves and renames of files. `resource_files.py` extends this to files of resources."""
 
-from __future__ import annotations
-
 import posixpath
 from collections.abc import Mapping, Set
 from functools import cached_property

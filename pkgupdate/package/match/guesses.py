@@ -1,7 +1,5 @@
 """Find the heuristic matches of resources that would carry a change, and follow or refuse them."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from pkgupdate.errors import DocumentError

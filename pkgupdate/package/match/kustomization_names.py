@@ -1,7 +1,5 @@
 """kustomize reads one of three file names in a folder, and refuses a folder that has two."""
 
-from __future__ import annotations
-
 import posixpath
 from collections import defaultdict
 

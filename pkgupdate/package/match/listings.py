@@ -1,7 +1,5 @@
 """Find the files that a kustomization lists in place of others, as evidence of a rename."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Collection, Iterator, Mapping, Set
 from itertools import product

@@ -5,8 +5,6 @@ resource, whichever namespace its file states. A patch still finds its target by
 namespace, which is why `Identity` keeps that.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterator, Mapping, Set
 from functools import cached_property

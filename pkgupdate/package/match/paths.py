@@ -15,8 +15,6 @@ Files for two environments are similar, but one is not the other's new name:
     False
 """
 
-from __future__ import annotations
-
 import posixpath
 from collections import Counter, defaultdict
 from collections.abc import Collection, Iterable, Iterator

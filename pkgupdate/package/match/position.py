@@ -3,8 +3,6 @@
 This is the weakest evidence, so it runs last, and only where a change would otherwise be lost.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Hashable
 from functools import partial

@@ -3,8 +3,6 @@
 Equal content is not enough: the autoscaler of `web` may have been replaced by that of `web-worker`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Mapping, Set
 from contextlib import suppress
 

@@ -3,8 +3,6 @@
 A merge matches only the files that both sides edited, and a build's output is never merged.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from pkgupdate.package.load.resource import Resource

@@ -1,7 +1,5 @@
 """Match the resources of three versions: each side to the original, then the additions."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from itertools import product

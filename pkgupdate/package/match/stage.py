@@ -1,7 +1,5 @@
 """Stage 2: decide which directories, files and resources of the three versions correspond."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from functools import partial
 from typing import TYPE_CHECKING, NamedTuple

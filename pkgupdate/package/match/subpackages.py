@@ -3,8 +3,6 @@
 The merge sees every version under the final directory name; its result is then turned into a move.
 """
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
 from collections.abc import Callable, Hashable, Iterable, Iterator, Mapping, Set
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Lazy indexes of the rest of a package, which show whether a resemblance is unique."""
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
 from collections.abc import Callable, Hashable, Iterable, Iterator, Mapping, Sequence
 from functools import cached_property

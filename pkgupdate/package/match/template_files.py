@@ -8,8 +8,6 @@ Its documents mean nothing alone, since `---` may lie between `{{ if }}` and `{{
     web.yaml.template   renames it to shop.yaml    edits it         merged by line in shop.yaml
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence, Set
 from pathlib import PurePosixPath
 from typing import TYPE_CHECKING

@@ -1,7 +1,5 @@
 """The fast path: replace unedited resource files with upstream's, without merging."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Set
 from functools import cached_property
 

@@ -1,7 +1,5 @@
 """Find the documents of a package that reach the cluster, where it has several of one name."""
 
-from __future__ import annotations
-
 import posixpath
 from collections.abc import Collection, Sequence
 from functools import cache

@@ -3,8 +3,6 @@
 `profiles/precedence.toml` says where they come from, and which place wins.
 """
 
-from __future__ import annotations
-
 from base64 import b64decode
 from collections import Counter, defaultdict
 from collections.abc import Iterator, Sequence, Set

@@ -3,8 +3,6 @@
 Each function leaves alone a text whose style it does not know.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Set
 from functools import cache

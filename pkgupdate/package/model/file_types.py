@@ -1,7 +1,5 @@
 """Classify files for merging, and record why some cannot be merged as YAML."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 from enum import Enum, auto
 from typing import NamedTuple, Self

@@ -1,7 +1,5 @@
 """Read what a kustomization's `configMapGenerator` or `secretGenerator` entry makes."""
 
-from __future__ import annotations
-
 import posixpath
 from collections.abc import Callable
 from typing import Any

@@ -4,8 +4,6 @@ A line scan finds it in most documents, so that large files need not be parsed. 
 falls back to the parser.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping, Sequence
 from functools import lru_cache

@@ -1,7 +1,5 @@
 """The images of a manifest: those that a resource runs, and those that a kustomization sets."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from typing import Any
 

@@ -6,8 +6,6 @@ migrate-x7k2p    migrate-9qw4z    yes, within one file: a generated word keeps i
 migrate-x7k2p    seed-9qw4z       no
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from itertools import product
 from typing import Final, Protocol

@@ -8,8 +8,6 @@ exponential time (`*a*a*a*b`). Instead, each `*` stops at the first position whe
 text matches, which suffices within a path segment, and `**` is tracked as a set of states.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 from functools import cache, partial

@@ -3,8 +3,6 @@
 This predicts no output: real kustomize decides that, in `builds/`.
 """
 
-from __future__ import annotations
-
 import posixpath
 from collections.abc import Callable, Iterable, Iterator
 from functools import cache

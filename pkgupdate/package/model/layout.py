@@ -4,8 +4,6 @@ A kustomization deploys what it includes, also from outside the package. Without
 count as one set, as for `kpt live apply`, except those that `profiles/deployment.toml` describes.
 """
 
-from __future__ import annotations
-
 import posixpath
 from collections import defaultdict
 from collections.abc import Callable, Mapping, Sequence, Set

@@ -1,7 +1,5 @@
 """Recognise the documents that only configure tools, and are never applied to a cluster."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any, Final
 

@@ -1,7 +1,5 @@
 """Read the resources of a YAML file."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from functools import cache

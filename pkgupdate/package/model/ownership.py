@@ -1,7 +1,5 @@
 """Determine which files belong to a package: those that its Kptfile lists, or else its folder."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from contextlib import suppress
 from pathlib import Path

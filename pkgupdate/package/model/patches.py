@@ -10,8 +10,6 @@
 In doubt a document is an object, so that its removal is still reported.
 """
 
-from __future__ import annotations
-
 import posixpath
 from collections.abc import Iterator
 

@@ -12,8 +12,6 @@ of a build ask this to stop where such a change would be lost.
 Namespaces are not compared, since a copy often changes them.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from functools import cache

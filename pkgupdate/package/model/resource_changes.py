@@ -1,7 +1,5 @@
 """The resources that an update adds, edits and removes, as a cluster would see them."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Sequence
 from typing import Final, NamedTuple
 

@@ -3,8 +3,6 @@
 Neither their name nor their content shows that.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from typing import Final
 

@@ -1,7 +1,5 @@
 """Recognize the files of a package that do not run: documentation, tests and samples."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator
 from fnmatch import fnmatchcase
 from typing import TYPE_CHECKING

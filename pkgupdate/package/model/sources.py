@@ -1,7 +1,5 @@
 """The three trees of one merge, with cached reads, and helpers for their paths."""
 
-from __future__ import annotations
-
 import posixpath
 import re
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Set

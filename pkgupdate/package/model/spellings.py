@@ -7,8 +7,6 @@ patches:
 - path: size.yaml # ours
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Hashable, Iterator, Sequence, Set
 from functools import cache

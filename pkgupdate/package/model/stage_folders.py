@@ -10,8 +10,6 @@
 `profiles/deployment.toml` has the names of each stage.
 """
 
-from __future__ import annotations
-
 import posixpath
 import re
 from typing import NamedTuple

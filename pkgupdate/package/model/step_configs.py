@@ -8,8 +8,6 @@
 In a clone that is not unlocked, any encrypted file may hold the referenced resource.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping
 from contextlib import suppress
 

@@ -1,7 +1,5 @@
 """Find the packages nested in a package."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from pkgupdate.errors import PackageError

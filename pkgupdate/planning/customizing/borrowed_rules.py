@@ -7,8 +7,6 @@ A team may also have put its mirror into that file on purpose, so the rules do a
 the section has `inherit: false`.
 """
 
-from __future__ import annotations
-
 import os
 from collections.abc import Iterator
 from pathlib import Path

@@ -4,8 +4,6 @@ The invariant: building the customised package gives the same as customising ups
 rule breaks it if it renames a resource or an image, but not what selects it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any, Final
 

@@ -3,8 +3,6 @@
 A rule is then no local edit, additions arrive customised, and exceptions merge as ordinary edits.
 """
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence

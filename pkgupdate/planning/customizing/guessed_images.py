@@ -1,7 +1,5 @@
 """Warn about values that the registry rule for `*` rewrites although they may not be images."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any, Final
 

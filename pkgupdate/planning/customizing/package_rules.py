@@ -4,8 +4,6 @@ The Kptfile records the latter. Without that record, a resource that does not fo
 be an exception as well as one that is older than the rule.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from pathlib import Path
 from typing import NamedTuple

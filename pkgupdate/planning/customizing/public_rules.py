@@ -6,8 +6,6 @@ those, and a plain file, even one that is not committed      yes
 all plain files, but an encrypted one has upstream's image   no: that is an exception
 """
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from pkgupdate.customize.inference import infer_rules

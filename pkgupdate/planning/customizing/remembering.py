@@ -1,7 +1,5 @@
 """Store the rules that `--remember` inferred in a package's policy file."""
 
-from __future__ import annotations
-
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.kptfile import read_kptfile
 from pkgupdate.package.model.ownership import Ownership

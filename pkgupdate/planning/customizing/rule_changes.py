@@ -4,8 +4,6 @@ The result is what an overlay would give: upstream's values follow the new rules
 were edited locally stay.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Callable, Iterator, Mapping
 from typing import Final, NamedTuple

@@ -1,7 +1,5 @@
 """The steps that `customize` rules add before and after the merge of a package."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import TYPE_CHECKING
 

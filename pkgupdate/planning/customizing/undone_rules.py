@@ -5,8 +5,6 @@ the rule       image: mirror/web:2  # kpt-set: quay.io/web:${tag}
 the pipeline   image: quay.io/web:2
 """
 
-from __future__ import annotations
-
 from collections.abc import Hashable, Iterator, Set
 from typing import Final
 

@@ -1,7 +1,5 @@
 """Warn about new images in the places that registry rules do not rewrite."""
 
-from __future__ import annotations
-
 from base64 import b64decode
 from collections.abc import Iterator, Sequence
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """Find the rules that match nothing, such as a typo or a reversed pair."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from pkgupdate.customize.trees import all_images, customized_tree

@@ -1,7 +1,5 @@
 """Find the resources in the team's repository that use what an update removes from a CRD."""
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 from collections.abc import Iterator, Sequence

@@ -1,7 +1,5 @@
 """Find the Flux and Argo CD resources of a work tree, for the commands that build nothing."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from pathlib import Path
 from typing import TYPE_CHECKING

@@ -7,8 +7,6 @@ adds a kind that an AppProject forbids      `undeployed`
 removes a path or a chart's value           see `unbuilt_users.py`
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Mapping, Sequence
 from dataclasses import replace
 from functools import cache, partial

@@ -1,7 +1,5 @@
 """Find out whether an update changes what runs. Whatever is not understood counts as a change."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from typing import Final
 

@@ -7,8 +7,6 @@ The option keeps an edited value whole, while the rest of the package advances:
     one line of a text      other lines          those lines
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from typing import Final
 

@@ -5,8 +5,6 @@ still has the image v6.1.0, and the patch v6.2.2 brings v6.2.1. By its number an
 neither step would need a review.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence
 

@@ -1,7 +1,5 @@
 """Find the cluster objects that an update adds and removes, whatever its source."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from typing import TYPE_CHECKING

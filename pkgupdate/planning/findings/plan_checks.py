@@ -12,8 +12,6 @@ The merge's own checks see one package. These see the whole update, and the repo
     raises an image that the team's copy keeps       the reason `held-image`
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import TYPE_CHECKING

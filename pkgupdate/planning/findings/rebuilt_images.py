@@ -4,8 +4,6 @@ A team runs `someone/argocd`, a rebuild of `argoproj/argocd` for ARM. Name and t
 separately, but nobody knows whether that person has built the new release.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 
 from pkgupdate import profiles

@@ -1,7 +1,5 @@
 """Put the renders of forked charts into a plan, without the secrets that they have."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 from typing import TYPE_CHECKING

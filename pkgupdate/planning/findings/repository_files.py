@@ -1,7 +1,5 @@
 """Give the checks of builds their view of the team's repository, on every route to an update."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Iterable
 from functools import cache
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Collect what the verdict needs beyond collisions, warnings and notes."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence, Set
 from typing import TYPE_CHECKING
 

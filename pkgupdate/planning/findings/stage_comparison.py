@@ -32,8 +32,6 @@ If production has a value of its own, that is only a note:
     staging/app changed a value for which this package has its own: ... `data.memory` ...
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable, Iterator
 from enum import Enum, auto

@@ -28,8 +28,6 @@ A higher version is no rollback, but does not test the update either:
     'nothing that is deployed has the image `web:1.1`'
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterable, Iterator, Sequence, Set
 from functools import lru_cache

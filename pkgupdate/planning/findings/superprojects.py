@@ -8,8 +8,6 @@
 Each repository is checked by itself, because a deployer's paths start at the top of its own.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from dataclasses import replace
 from pathlib import Path

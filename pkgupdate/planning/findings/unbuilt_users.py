@@ -8,8 +8,6 @@
 Every update runs this module, so each search loads only if something is removed.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Mapping, Sequence, Set
 from functools import cache
 from typing import TYPE_CHECKING, Final, NamedTuple

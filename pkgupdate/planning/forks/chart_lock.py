@@ -1,7 +1,5 @@
 """Read a chart's lock as `helm dependency build` does, without Helm and without a network."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Sequence
 from hashlib import sha256

@@ -8,8 +8,6 @@ a `Chart.lock` with cache 1.0.0                                 Flux deploys tha
 a `Chart.lock` that was made for one side's dependencies        Argo CD fails
 """
 
-from __future__ import annotations
-
 import posixpath
 from collections.abc import Iterator, Sequence
 from typing import TYPE_CHECKING, Final

@@ -1,7 +1,5 @@
 """Check the dependencies of the charts that an update changes, and those on these charts."""
 
-from __future__ import annotations
-
 import posixpath
 from collections.abc import Iterator, Sequence
 from typing import TYPE_CHECKING

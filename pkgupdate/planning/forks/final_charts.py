@@ -1,7 +1,5 @@
 """The repository's charts as a deployer gets them after an update, and how to refresh one."""
 
-from __future__ import annotations
-
 import posixpath
 from collections.abc import Iterable
 from typing import TYPE_CHECKING

@@ -8,8 +8,6 @@ a lower version and `appVersion`    the versions as they are, which collide
 a `Chart.lock` of its own           a change of that file on one side only
 """
 
-from __future__ import annotations
-
 import posixpath
 from typing import Final
 

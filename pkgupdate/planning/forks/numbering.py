@@ -6,8 +6,6 @@
 A fork that raised only the patch number has no numbering of its own, so the merge decides.
 """
 
-from __future__ import annotations
-
 import re
 from typing import Final
 

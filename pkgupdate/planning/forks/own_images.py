@@ -9,8 +9,6 @@ by default the team's. Upstream has `example.org/gate:v1.1.0`:
     mirror.example.com/gate:v1.0.9    no: a mirror
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import TYPE_CHECKING
 

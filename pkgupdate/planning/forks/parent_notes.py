@@ -9,8 +9,6 @@ The chart `relay` goes from 1.4.0 to 1.4.1:
     nothing, but `site` has mail-0.1.0.tgz       the same for `site`
 """
 
-from __future__ import annotations
-
 import posixpath
 from collections.abc import Callable, Collection, Iterator, Sequence
 from typing import NamedTuple

@@ -11,8 +11,6 @@ what the chart renders, and would leave its version alone:
 With `valuesFiles`, Flux replaces what follows a `+`, so that part does not count.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence
 from functools import partial

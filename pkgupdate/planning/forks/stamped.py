@@ -13,8 +13,6 @@ This holds only if `version` is the same in both releases. Without that conditio
 releases would be misread.
 """
 
-from __future__ import annotations
-
 import posixpath
 from collections.abc import Iterator
 from functools import partial

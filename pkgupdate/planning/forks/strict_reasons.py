@@ -8,8 +8,6 @@ a helper, if the renders show every template whole     the same
 any other, such as `values.yaml` or a CRD              by its own changes
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from typing import TYPE_CHECKING, Final

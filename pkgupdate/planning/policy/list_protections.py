@@ -4,8 +4,6 @@ The merge protects the items of a List that stays in place. It does not follow a
 List or to a new name, and adds a new List whole.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from pathlib import Path
 from typing import Final

@@ -11,8 +11,6 @@ Only a file with the right name is read as a policy, so one with a similar name 
 A backup is not meant to have an effect, and `rules.yaml` is not opened.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from pathlib import Path

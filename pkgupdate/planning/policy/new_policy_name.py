@@ -4,8 +4,6 @@ An Argo CD `directory` source applies `pkgupdate.yaml`, and its unknown kind sto
 Such a package gets `pkgupdate.policy`. An existing file keeps its name.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from pathlib import Path
 from typing import Final

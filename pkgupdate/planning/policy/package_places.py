@@ -1,7 +1,5 @@
 """List the files, resources and fields of a package, to find out what a target selects."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from contextlib import suppress
 from difflib import get_close_matches

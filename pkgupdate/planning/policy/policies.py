@@ -1,7 +1,5 @@
 """Combine and extend the policies of a package and its subpackages."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from dataclasses import replace
 from pathlib import Path

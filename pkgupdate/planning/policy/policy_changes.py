@@ -11,8 +11,6 @@ A policy belongs to the team, so upstream must not weaken it:
 `policy_guard.py` defines what weakens a policy.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 from typing import TYPE_CHECKING
 

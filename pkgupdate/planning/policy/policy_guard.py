@@ -5,8 +5,6 @@ may add protections and list rules. A package's first policy may also make updat
 other change to a policy file is withheld.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from dataclasses import replace
 from typing import Any, Final

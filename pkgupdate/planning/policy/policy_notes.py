@@ -4,8 +4,6 @@
 and `list_protections.py` find the protections that match nothing.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from typing import TYPE_CHECKING
 

@@ -8,8 +8,6 @@ Upstream renames the Deployment `web` to `frontend`, and the merge follows:
     in a parent's policy                gains `Deployment/frontend`; the parent's stays as it is
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Report protections that match nothing, because the values that they mean are not protected."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from pathlib import Path
 

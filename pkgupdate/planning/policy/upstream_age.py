@@ -3,8 +3,6 @@
 `get` and `update` never take the setting from upstream, but `cp` and kpt do.
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from pkgupdate.errors import DocumentError, PolicyError

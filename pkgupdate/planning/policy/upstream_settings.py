@@ -1,7 +1,5 @@
 """Find lenient settings that a package's policy has from upstream, as 0.4.0 and `cp` leave them."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from typing import Any, NamedTuple
 

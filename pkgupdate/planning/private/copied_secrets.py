@@ -1,7 +1,5 @@
 """The secrets that a chart or a generator copied into ordinary fields, even if Git has them."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import suppress
 from pathlib import Path

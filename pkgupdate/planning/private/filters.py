@@ -13,8 +13,6 @@ is Git LFS                       a pointer to the plain text          in Git
 (True, False, True)
 """
 
-from __future__ import annotations
-
 import os
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from functools import cached_property

@@ -11,8 +11,6 @@ whatever it writes is public. A fragment may be staged if Git, upstream or that 
 Usually Git and upstream have every fragment of the result, and nothing is repeated.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from functools import partial
 from typing import NamedTuple

@@ -9,8 +9,6 @@ a file that the update does not change            a warning that quotes it
 an overlay, or the values of a forked chart       the error of kustomize or Helm
 """
 
-from __future__ import annotations
-
 import posixpath
 from collections.abc import Iterable, Iterator
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Determine which private fragments a plan's report must not show."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence, Set
 from functools import cached_property
 from itertools import pairwise

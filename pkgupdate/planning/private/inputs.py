@@ -15,8 +15,6 @@ it. It has copies of private values if kpt has recorded a render in its `status`
 `sources/private_output.py` finds those of a chart or a generator.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from functools import cache, cached_property

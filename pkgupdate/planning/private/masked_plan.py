@@ -10,8 +10,6 @@ An answer needs the name of a list item, and a report reads more from the files,
 the plan also keeps the masks, with which `report/masked.py` makes a copy for the renderers.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import replace
 from functools import partial

@@ -1,7 +1,5 @@
 """What a report says about the files that have something private."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from typing import Final, NamedTuple
 

@@ -3,8 +3,6 @@
 A commit would have only the deletion, and the deployer would prune the resources.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Mapping
 from posixpath import basename
 from typing import Final

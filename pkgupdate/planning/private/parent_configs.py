@@ -3,8 +3,6 @@
 Only a command for that package follows them, so an update of a subpackage does without them.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from pathlib import Path
 

@@ -8,8 +8,6 @@
 A rule copies its value as it is, so a search finds what depends on it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from contextlib import suppress
 from typing import Final

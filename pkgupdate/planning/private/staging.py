@@ -15,8 +15,6 @@ A file that the update stops ignoring or encrypting counts as changed. A policy 
 `plain-text-secret`; the files with secrets are then staged too.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Mapping, Sequence
 from functools import cached_property
 from pathlib import Path

@@ -1,7 +1,5 @@
 """How Git stores the files of a package, and which text it has in plain form."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager

@@ -1,7 +1,5 @@
 """Find the uncommitted files that nobody should be advised to commit or stash."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Callable, Collection, Iterable, Sequence
 from contextlib import suppress

@@ -3,8 +3,6 @@
 The other ignored files are not read: a folder such as `.venv` can be far larger than the package.
 """
 
-from __future__ import annotations
-
 from collections.abc import Set
 from posixpath import basename, dirname
 

@@ -12,8 +12,6 @@ All requests run in threads, and a run waits for them at most `PATIENCE` seconds
 What they need is imported here, because imports in two threads can deadlock.
 """
 
-from __future__ import annotations
-
 import threading
 import time
 from collections.abc import Callable, Collection, Hashable

@@ -4,8 +4,6 @@ Nothing here is needed for an update, so no failure is raised as an error of the
 listings of refs and single commits without their files are fetched, never history.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from contextlib import AbstractContextManager, contextmanager, suppress
 from functools import cached_property

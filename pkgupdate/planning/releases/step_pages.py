@@ -1,7 +1,5 @@
 """Choose the release pages to read for a step between two versions."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import Final, NamedTuple
 

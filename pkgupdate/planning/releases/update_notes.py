@@ -1,7 +1,5 @@
 """Put the notes, breaking items and links of an update into its record, whatever its source."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from contextlib import suppress
 from functools import cache

@@ -10,8 +10,6 @@ here, before the merge. A function keeps one condition for each Link:
     nothing                nothing                 approved: True    stays
 """
 
-from __future__ import annotations
-
 from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.document.kubernetes_values import map_at_path, scalar_text
 from pkgupdate.document.stream import shared_stream

@@ -1,7 +1,5 @@
 """What Git history and the last update show about the output in a package's files."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence, Set
 from contextlib import suppress
 from functools import cache, cached_property, partial

@@ -12,8 +12,6 @@ rebased onto each later commit, whose edits win. A step set `hostNetwork`, and u
 The usual render of an up-to-date package follows, with today's settings.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Set
 from contextlib import suppress
 from dataclasses import replace

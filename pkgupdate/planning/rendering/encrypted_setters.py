@@ -4,8 +4,6 @@ SOPS encrypts a `# kpt-set:` comment together with its value, so `apply-setters`
 change. Upstream's version of the resource still shows which setters it uses.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from functools import partial
 

@@ -14,8 +14,6 @@ merged pipeline on the rest, and then the validators:
 all packages together, and asks `render_losses.py` what local work is undone.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from dataclasses import replace

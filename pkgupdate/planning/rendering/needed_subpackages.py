@@ -4,8 +4,6 @@
 separately. `render` sees the entire folder, so there the same step works.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import contextmanager
 

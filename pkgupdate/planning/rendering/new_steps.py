@@ -11,8 +11,6 @@ The team has replaced `project: example` by `project: shop`, and upstream adds a
     one whose setting a later step overrides                    no
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Set
 from contextlib import suppress
 from typing import Final

@@ -11,8 +11,6 @@ removed the step that set `hostNetwork`:
     rendered           any                                 is quiet
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import suppress
 from functools import cached_property

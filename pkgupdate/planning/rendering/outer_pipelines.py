@@ -13,8 +13,6 @@ namespace, `update site/app` does not run that step. So it is tried on a copy of
 `Trial` decides which row applies, as it does for a package's own steps.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable, Iterable, Mapping, Sequence, Set
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """Run a package's pipelines on what it owns, and not on the rest of its folder."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from typing import TYPE_CHECKING
 

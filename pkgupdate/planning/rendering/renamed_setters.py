@@ -10,8 +10,6 @@ has `shop`, so the merge would take upstream's placeholder and rename the Namesp
 So such a setter's value does not count as output, and the merge's rules for setters decide.
 """
 
-from __future__ import annotations
-
 from posixpath import dirname
 
 from pkgupdate.functions.resources import Resources, as_read_by

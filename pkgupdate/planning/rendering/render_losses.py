@@ -25,8 +25,6 @@ locations of the local files, so `touches(location)` means "that version differs
     _default_upstream        the new version, rendered with upstream's settings
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from functools import cached_property
 from itertools import chain

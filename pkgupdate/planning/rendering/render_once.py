@@ -15,8 +15,6 @@ and a resource is rendered only if that changes nothing more. A step that sets a
 this test, and so reaches every resource.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Hashable, Iterator, Sequence
 from dataclasses import dataclass, field, replace

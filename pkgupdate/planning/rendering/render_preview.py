@@ -12,8 +12,6 @@ overwrites is a hand edit, so under `--render` it is merged if `changes_data` is
     needs a function that cannot start                False: the last render reports that
 """
 
-from __future__ import annotations
-
 from collections.abc import Container, Iterable, Iterator
 
 from pkgupdate.document.encoding import decode_lenient

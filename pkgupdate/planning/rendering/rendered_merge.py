@@ -22,8 +22,6 @@ and adds the ConfigMap `dns` in `kube-system`, which it excludes from the step:
     dns         -          -       -       kube-system  kube-system  kube-system
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace

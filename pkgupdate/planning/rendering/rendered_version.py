@@ -26,8 +26,6 @@ Metadata in flow style has no place for the comment. The merge then matches such
 content, and warns.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Container, Iterator, Mapping, Sequence
 from functools import cached_property

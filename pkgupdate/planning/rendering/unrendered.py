@@ -18,8 +18,6 @@ The hint of each `render-pending` warning, including those from the merge, depen
     upstream won a collision on a setting       `choose` first, then one of the above
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Final
 

@@ -1,7 +1,5 @@
 """List the resources that files define, and match two such lists, without a full parse."""
 
-from __future__ import annotations
-
 from collections import defaultdict, deque
 from collections.abc import Callable, Hashable, Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace

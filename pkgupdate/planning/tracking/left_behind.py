@@ -11,8 +11,6 @@ an earlier upstream version, but so does one in which the team has reverted upst
 Nothing proves that kpt skipped a file: a squash merge or a shallow clone hides a rollback.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping
 from contextlib import suppress
 from functools import cache

@@ -3,8 +3,6 @@
 A link that leaves the package would dangle in a copy. Its content comes from the same commit.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from typing import NamedTuple
 

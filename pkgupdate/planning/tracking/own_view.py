@@ -1,7 +1,5 @@
 """Show a command only what a package owns, and turn its changes into those of the folder."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable, Mapping
 from functools import cached_property

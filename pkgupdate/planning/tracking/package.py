@@ -1,7 +1,5 @@
 """A package as a command resolves it once: its address, its folder and what it owns."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Callable, Iterable, Set
 from functools import cache, cached_property

@@ -8,8 +8,6 @@ what vendir fetched. An exclusion wins. Source: vendir's `FileFilter`.
 [True, False, False]
 """
 
-from __future__ import annotations
-
 import json
 import posixpath
 from collections.abc import Iterable, Iterator, Sequence

@@ -4,8 +4,6 @@ The Kptfile annotation `pending` is a JSON list. Each entry names an earlier loc
 which it is still the merge base. An empty commit means that they were never fetched.
 """
 
-from __future__ import annotations
-
 import json
 from collections import defaultdict
 from collections.abc import Iterable

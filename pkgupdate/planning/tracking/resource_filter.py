@@ -5,8 +5,6 @@ neither a local deletion nor a withheld change. Only cluster objects are filtere
 still needs its Kptfile, function configs and other files.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Set
 from contextlib import suppress
 from typing import NamedTuple

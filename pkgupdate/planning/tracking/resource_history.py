@@ -4,8 +4,6 @@ A resource moved if one commit took it out of one file and put it into another. 
 detection cannot show that, because it compares entire files.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from functools import cache
 from itertools import takewhile

@@ -4,8 +4,6 @@ Its annotation `paths` has one shell-quoted line per upstream file: the local na
 repository and, until the file is next updated, the commit that it was copied from.
 """
 
-from __future__ import annotations
-
 import shlex
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Mapping, Sequence

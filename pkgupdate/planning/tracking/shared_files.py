@@ -1,7 +1,5 @@
 """Cut a package's resources out of a file that also has others, and put them back."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Collection, Mapping, Set
 

@@ -6,8 +6,6 @@ update would delete them from the copy. The warning names the new file, and how 
 Lines are compared, not resources: a split may divide one resource, such as a PrometheusRule.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from contextlib import suppress
 from posixpath import basename, dirname, join

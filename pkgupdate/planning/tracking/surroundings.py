@@ -3,8 +3,6 @@
 Paths start at the top of the repository.
 """
 
-from __future__ import annotations
-
 import posixpath
 import re
 from collections import defaultdict

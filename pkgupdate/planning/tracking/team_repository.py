@@ -1,7 +1,5 @@
 """Read the repository around a package, and its history. Paths start at its top."""
 
-from __future__ import annotations
-
 import os
 from abc import ABC, abstractmethod
 from codecs import BOM_UTF16_BE, BOM_UTF16_LE

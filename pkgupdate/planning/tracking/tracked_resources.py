@@ -3,8 +3,6 @@
 Nothing is searched, and no history is read, unless a resource is not in upstream's file for it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import replace
 from functools import cache, cached_property

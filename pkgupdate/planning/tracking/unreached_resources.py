@@ -1,7 +1,5 @@
 """Name upstream's changes to resources that the team still has, but that no update reaches."""
 
-from __future__ import annotations
-
 import posixpath
 from collections import defaultdict
 from collections.abc import Iterator, Mapping, Sequence, Set

@@ -14,8 +14,6 @@ Upstream changes a resource. An untracked file has one of the same kind and name
 A copy of a whole file is also named if upstream adds a resource to that file.
 """
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence, Set
 from contextlib import suppress

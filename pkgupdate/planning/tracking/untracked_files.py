@@ -1,7 +1,5 @@
 """Report the upstream and local files that a package does not track, and add needed ones."""
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 from collections.abc import Callable, Collection, Iterable, Iterator, Sequence, Set

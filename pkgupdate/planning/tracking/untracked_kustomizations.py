@@ -3,8 +3,6 @@
 external-dns has no tag in its Deployment, and sets it in the kustomization beside that.
 """
 
-from __future__ import annotations
-
 import posixpath
 from collections import defaultdict
 from collections.abc import Sequence

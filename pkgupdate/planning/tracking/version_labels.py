@@ -1,7 +1,5 @@
 """Find version labels that an installer added to a copy, and that no update changes."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Final
 

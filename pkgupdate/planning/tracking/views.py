@@ -1,7 +1,5 @@
 """Apply a Kptfile's tracking annotations to the versions of its upstream."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from pkgupdate.kptfile import BASE_FILE, KPTFILE

@@ -15,8 +15,6 @@ The package lacks the ConfigMap `web`, and another file of the repository has on
 Updates follow only what is MOVED. `resource_history.py` reads the commits.
 """
 
-from __future__ import annotations
-
 import posixpath
 from collections import Counter, defaultdict
 from collections.abc import Collection, Iterable, Mapping, Sequence, Set

@@ -1,7 +1,5 @@
 """Identify the add-on that a package is a copy or a part of."""
 
-from __future__ import annotations
-
 from typing import Final, NamedTuple
 
 from pkgupdate.planning.repositories import public_repo

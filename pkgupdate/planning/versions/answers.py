@@ -1,7 +1,5 @@
 """The answers about a copy and its next version, which requests and reports carry along."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 from typing import TYPE_CHECKING, Final, NamedTuple
 

@@ -1,7 +1,5 @@
 """Read the commits that the current branch has had as its tip, and their files, once in a run."""
 
-from __future__ import annotations
-
 import threading
 from functools import cache, lru_cache
 from typing import TYPE_CHECKING, Final, NamedTuple

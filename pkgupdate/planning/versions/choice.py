@@ -1,7 +1,5 @@
 """Choose the version that a package is updated to. Every front end asks here."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from itertools import dropwhile
 from typing import TYPE_CHECKING, NamedTuple

@@ -3,8 +3,6 @@
 `latest` selects only releases, so such a package never moves unless a person names a ref.
 """
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from pkgupdate.advice import command

@@ -10,8 +10,6 @@ The lock has 1.0, and release 1.1 adds a permission and raises the image:
     has only the image, raised by a bot   None
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Mapping
 
 from pkgupdate.adoption.features import FeatureReader

@@ -1,7 +1,5 @@
 """Say how a copy differs from its lock, and what to do about it."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator
 from contextlib import suppress

@@ -4,8 +4,6 @@ Every front end asks here before it chooses a version. Nothing is fetched or par
 sign disagrees with the lock: the files name another release, or there are no manifests.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence, Set
 from contextlib import suppress
 from functools import cached_property, cmp_to_key

@@ -13,8 +13,6 @@ The `arrival` of v2 is B, and its `restart` is D. The history is read from the n
 and only as far as a caller asks.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import suppress
 from difflib import SequenceMatcher

@@ -1,7 +1,5 @@
 """Compare a package's lock with upstream's refs."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from contextlib import suppress
 from typing import TYPE_CHECKING

@@ -1,7 +1,5 @@
 """Report a copy of which nothing is left, or whose workload is now outside of the package."""
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
 from collections.abc import Mapping, Sequence
 

@@ -4,8 +4,6 @@ One team copies Rook's operator, and takes its CRDs by URL. Another copies the C
 the operator from its chart. A third runs the package's image in a CronJob of its own.
 """
 
-from __future__ import annotations
-
 import posixpath
 from collections.abc import Iterable, Iterator, Sequence
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """Fetch the upstream files that a package is updated to, wherever upstream has moved them."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field

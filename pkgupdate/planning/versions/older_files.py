@@ -4,8 +4,6 @@ The package is locked at v2, and `adopt` took `role.yaml` for a copy of v1. The 
 also adds the rule that v2 introduced. If the team had removed that rule, the guess was wrong.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 
 from pkgupdate.errors import UpstreamError

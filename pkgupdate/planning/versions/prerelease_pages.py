@@ -1,7 +1,5 @@
 """Find the versions whose tag looks stable, but whose release page calls them a pre-release."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import TYPE_CHECKING
 

@@ -1,7 +1,5 @@
 """Find the releases that ship a version of their program. A chart has numbers of its own."""
 
-from __future__ import annotations
-
 from bisect import bisect_left
 from collections.abc import Sequence
 from typing import TYPE_CHECKING

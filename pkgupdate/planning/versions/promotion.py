@@ -15,8 +15,6 @@ The last is a backport: the newest patch of a minor version that staging has lef
 The locks decide only what is offered. `stage_comparison.py` then checks what staging deployed.
 """
 
-from __future__ import annotations
-
 import math
 import time
 from collections.abc import Sequence

@@ -1,7 +1,5 @@
 """Hold back releases until they have a minimum age."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Sequence
 from typing import TYPE_CHECKING, Final, NamedTuple

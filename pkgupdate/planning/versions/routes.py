@@ -11,8 +11,6 @@
 The third to fifth also skip a stage, if any policy has `follows` and the package is not exempt.
 """
 
-from __future__ import annotations
-
 from itertools import combinations
 from typing import TYPE_CHECKING, NamedTuple
 

@@ -1,7 +1,5 @@
 """Read the versions that a copy's files name, in image tags and version labels."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from contextlib import suppress
 from typing import Final, NamedTuple

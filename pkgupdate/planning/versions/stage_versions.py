@@ -11,8 +11,6 @@ A copy has *kept* a version if its lock has not gone below it since. Production 
 If there are several copies, each must have kept a version, with the same download.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from dataclasses import dataclass

@@ -13,8 +13,6 @@ Production is at v1.4.0, and the highest version that it allows is v1.5.0:
 A remedy makes the dashboard ask for a person.
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING, NamedTuple
 
 from pkgupdate.advice import PKG, command

@@ -12,8 +12,6 @@
 If staging follows `dev` in turn, `dev/gate` is an indirect copy, and production's depth is 2.
 """
 
-from __future__ import annotations
-
 import posixpath
 import re
 from collections.abc import Hashable, Iterator, Mapping, Sequence, Set

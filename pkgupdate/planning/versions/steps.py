@@ -1,7 +1,5 @@
 """Divide the way to the newest release into steps of one minor version."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from contextlib import suppress
 from typing import TYPE_CHECKING

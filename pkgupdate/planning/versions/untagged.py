@@ -9,8 +9,6 @@ c → v2.0.0      v1.9.0           the same; this step is a major one
 c → v1.9.1      nothing          v1.9.1 lacks c, so the update takes something away
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from pkgupdate.errors import UpstreamError

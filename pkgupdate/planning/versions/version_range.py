@@ -1,7 +1,5 @@
 """Convert the `range` setting to a constraint, and list the versions that it allows."""
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING, Final
 
 from pkgupdate.errors import PkgUpdateError

@@ -1,7 +1,5 @@
 """The section "Before you merge": every action that we know of, once, as a sentence."""
 
-from __future__ import annotations
-
 from bisect import bisect_right
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence

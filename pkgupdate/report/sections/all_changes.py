@@ -1,7 +1,5 @@
 """The fold that has everything in full: warnings, changes, notes, builds and files."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from typing import Final
 

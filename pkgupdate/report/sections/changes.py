@@ -1,7 +1,5 @@
 """The section "What changes": one list item for each effect, in as many words as there is room."""
 
-from __future__ import annotations
-
 import posixpath
 from collections.abc import Iterator, Sequence
 from typing import TYPE_CHECKING, Final, NamedTuple

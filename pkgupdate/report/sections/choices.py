@@ -1,7 +1,5 @@
 """The last fold: the reasons by name, and how to hold, decline or waive."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from typing import Final
 

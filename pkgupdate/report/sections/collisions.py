@@ -1,7 +1,5 @@
 """Collisions: a line for each that needs a decision, and a fold with the values of all."""
 
-from __future__ import annotations
-
 from bisect import bisect_right
 from collections import Counter, defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Sequence

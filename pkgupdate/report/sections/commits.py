@@ -1,7 +1,5 @@
 """Upstream's commits: a fold with all, and a line for those that change a default."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Final
 

@@ -1,7 +1,5 @@
 """The objects that an update leaves in the cluster: a sentence each, and a fold with commands."""
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
 from collections.abc import Iterator, Sequence, Set
 from typing import Final

@@ -1,7 +1,5 @@
 """The open collisions of images. A release raises many at once, so each outcome gets one line."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence
 from enum import IntEnum

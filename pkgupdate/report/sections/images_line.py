@@ -1,7 +1,5 @@
 """The line with the images that an update changes, adds or leaves as they are."""
 
-from __future__ import annotations
-
 from bisect import bisect_right
 from collections.abc import Iterable, Sequence
 from itertools import accumulate

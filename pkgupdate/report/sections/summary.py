@@ -1,7 +1,5 @@
 """The first lines: why the update needs a review, and its versions with links."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from pathlib import Path
 

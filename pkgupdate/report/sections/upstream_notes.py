@@ -1,7 +1,5 @@
 """Upstream's own words: its breaking changes, and its release notes."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
 

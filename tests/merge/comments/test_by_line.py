@@ -1,7 +1,5 @@
 """In a file that merges by line, each comment stays between the same two lines."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from textwrap import indent
 

@@ -1,7 +1,5 @@
 """A comment line that no side removed is in the result once, at its column."""
 
-from __future__ import annotations
-
 import random
 from collections import Counter
 

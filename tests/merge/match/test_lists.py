@@ -1,7 +1,5 @@
 """Matching, merging and ordering of list items."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 import pytest

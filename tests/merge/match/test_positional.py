@@ -1,7 +1,5 @@
 """Matching the items of lists without merge keys."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 import pytest

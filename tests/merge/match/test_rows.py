@@ -1,7 +1,5 @@
 """What follows from the rows of a list: respelled flags and replaced backends."""
 
-from __future__ import annotations
-
 import pytest
 import yaml
 

@@ -1,7 +1,5 @@
 """The similarity of two values, and which scalars are unrelated."""
 
-from __future__ import annotations
-
 import pytest
 
 from pkgupdate.document.values import from_plain

@@ -1,7 +1,5 @@
 """Regrouped list entries, checked against the expected set of routes."""
 
-from __future__ import annotations
-
 from random import Random
 
 import pytest

@@ -1,7 +1,5 @@
 """Where the items of a list are in its next version."""
 
-from __future__ import annotations
-
 import pytest
 
 from pkgupdate.merge.match.two_way import match_plain_positions, match_template_positions

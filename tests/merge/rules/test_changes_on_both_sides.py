@@ -1,7 +1,5 @@
 """Changes that are harmless on each side, and not together."""
 
-from __future__ import annotations
-
 import pytest
 
 from pkgupdate import merge_yaml

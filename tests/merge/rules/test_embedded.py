@@ -1,7 +1,5 @@
 """Which embedded strings merge by field, and which by line."""
 
-from __future__ import annotations
-
 import pytest
 import yaml
 

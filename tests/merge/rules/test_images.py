@@ -1,7 +1,5 @@
 """Images: the parts of a reference merge on their own, and a digest stays with its tag."""
 
-from __future__ import annotations
-
 import pytest
 import yaml
 

@@ -1,7 +1,5 @@
 """Labels and other maps with user-defined keys, for which absent and empty are equivalent."""
 
-from __future__ import annotations
-
 import pytest
 
 from pkgupdate.field_paths import parse_pattern

@@ -1,7 +1,5 @@
 """A field that one side adds to a map whose fields the other side moves to another level."""
 
-from __future__ import annotations
-
 import json
 
 import pytest

@@ -1,7 +1,5 @@
 """Map keys that one side renamed while the other edited the value."""
 
-from __future__ import annotations
-
 import pytest
 
 from pkgupdate.field_paths import parse_pattern

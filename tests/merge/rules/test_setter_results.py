@@ -4,8 +4,6 @@ It was built from github.com/kptdev/krm-functions-catalog (`functions/go/apply-s
 0.10.21. Each case is a field, the setters, and the field as the function left it.
 """
 
-from __future__ import annotations
-
 import json
 
 import pytest

@@ -1,7 +1,5 @@
 """Values that setters control are substituted as by kpt's `apply-setters`."""
 
-from __future__ import annotations
-
 import pytest
 import yaml
 from hypothesis import given

@@ -1,7 +1,5 @@
 """A file's header comment is never lost or duplicated."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.package.support import Files, collisions, merge, resource, texts

@@ -1,7 +1,5 @@
 """Paths in kustomizations follow files and folders that the other side moved."""
 
-from __future__ import annotations
-
 from itertools import product
 from posixpath import basename, relpath
 from typing import NamedTuple

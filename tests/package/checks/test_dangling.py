@@ -1,7 +1,5 @@
 """Warnings about references to removed ports and labels."""
 
-from __future__ import annotations
-
 import pytest
 
 from pkgupdate.merge.policy import Policy

@@ -1,7 +1,5 @@
 """Warnings about references to removed jobs, tasks and services."""
 
-from __future__ import annotations
-
 import pytest
 
 from pkgupdate.field_paths import format_path

@@ -1,7 +1,5 @@
 """Warnings about patches and autoscalers whose container is removed."""
 
-from __future__ import annotations
-
 import pytest
 
 from pkgupdate.merge.policy import Policy

@@ -1,7 +1,5 @@
 """Warnings about kustomize `images` entries that stop matching."""
 
-from __future__ import annotations
-
 import pytest
 
 from pkgupdate.merge.policy import Policy

@@ -1,7 +1,5 @@
 """Warnings about new images that bypass a local mirror."""
 
-from __future__ import annotations
-
 import pytest
 
 from pkgupdate.merge.policy import Policy

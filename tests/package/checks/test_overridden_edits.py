@@ -1,7 +1,5 @@
 """`stale-override` for an edit that the merge keeps, but that no longer takes effect."""
 
-from __future__ import annotations
-
 import random
 from base64 import b64encode
 

@@ -1,7 +1,5 @@
 """Warnings about permissions that neither side intended."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.package.support import merge, resource

@@ -1,7 +1,5 @@
 """Warnings about resources that both sides renamed."""
 
-from __future__ import annotations
-
 import pytest
 
 from pkgupdate.merge.policy import Policy

@@ -1,7 +1,5 @@
 """Warnings about local files that no kustomization lists."""
 
-from __future__ import annotations
-
 import pytest
 
 from pkgupdate.merge.policy import Policy

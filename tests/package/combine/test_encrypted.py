@@ -1,7 +1,5 @@
 """Encrypted files are atomic, because each side encrypts them for different recipients."""
 
-from __future__ import annotations
-
 import pytest
 
 from pkgupdate.field_paths import parse_pattern

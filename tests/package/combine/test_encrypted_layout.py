@@ -1,7 +1,5 @@
 """A merge puts no further document into a SOPS file, because its checksum covers them all."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.package.support import collisions, merge, resource, texts

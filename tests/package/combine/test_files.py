@@ -1,7 +1,5 @@
 """Merging files that are not KRM resources."""
 
-from __future__ import annotations
-
 import pytest
 
 from pkgupdate.errors import PackageError

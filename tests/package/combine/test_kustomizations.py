@@ -1,7 +1,5 @@
 """Kustomizations keep referencing existing files, whichever side renamed them."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.package.support import Files, merge, resource, texts

@@ -1,7 +1,5 @@
 """Resource identity, additions, deletions, moves and renames."""
 
-from __future__ import annotations
-
 import pytest
 
 from pkgupdate.field_paths import parse_pattern

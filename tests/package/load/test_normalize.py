@@ -1,7 +1,5 @@
 """The metadata that `kpt pkg get` adds is not a local change, and is not reported as one."""
 
-from __future__ import annotations
-
 import pytest
 
 from pkgupdate.merge.decisions import Kind

@@ -1,7 +1,5 @@
 """Only changes made by the package's own functions let upstream delete an edited resource."""
 
-from __future__ import annotations
-
 import pytest
 
 from pkgupdate.merge.policy import Policy

@@ -1,7 +1,5 @@
 """Which setters apply to a file, and how the setters themselves are merged."""
 
-from __future__ import annotations
-
 import re
 from typing import Any
 

@@ -1,7 +1,5 @@
 """A change that follows a heuristic match is reported, and collides under exact matching."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """YAML files without resources (values, workflows) that one side renamed."""
 
-from __future__ import annotations
-
 import pytest
 
 from pkgupdate import merge_package

@@ -1,7 +1,5 @@
 """Matching of resources with several candidates."""
 
-from __future__ import annotations
-
 from collections import Counter
 
 import pytest

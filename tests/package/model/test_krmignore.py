@@ -1,7 +1,5 @@
 """Ignore patterns against `git check-ignore`, and in bounded time."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 from collections.abc import Callable

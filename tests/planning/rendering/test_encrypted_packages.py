@@ -1,7 +1,5 @@
 """Commands on a rendered package that has SOPS files."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

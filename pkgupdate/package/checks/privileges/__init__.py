@@ -4,8 +4,6 @@ Every update loads this module, so it only decides what can be skipped. The anal
 `comparison.py`, which loads when a document that may matter changed in more than its images.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from typing import TYPE_CHECKING

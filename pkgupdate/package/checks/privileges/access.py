@@ -12,8 +12,6 @@ A gain is a sensitive permission that no earlier rule gave to the same holder:
     adds a binding to a role that the package does not define   the role, as its rules are unknown
 """
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
 from collections.abc import Iterable, Iterator, Sequence
 from functools import cached_property

@@ -1,7 +1,5 @@
 """The ServiceAccounts that workloads run as, and whether an update needs its RBAC resolved."""
 
-from __future__ import annotations
-
 from functools import lru_cache
 from typing import Any, Final
 

@@ -1,7 +1,5 @@
 """Collect the gains of all kinds, and report each once."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from typing import Final

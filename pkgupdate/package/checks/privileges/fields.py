@@ -3,8 +3,6 @@
 A resource is judged as a whole. It does not matter which of a pod's containers has a privilege.
 """
 
-from __future__ import annotations
-
 import posixpath
 from collections.abc import Collection, Iterator, Sequence
 from fnmatch import fnmatchcase

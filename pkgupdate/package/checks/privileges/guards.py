@@ -1,7 +1,5 @@
 """Protections that an update lowers or removes."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 
 from pkgupdate import profiles

@@ -1,7 +1,5 @@
 """Resolve the roles and bindings of one version: what does each subject hold, and through what?"""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping
 from functools import cache, cached_property

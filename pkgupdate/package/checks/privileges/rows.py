@@ -1,7 +1,5 @@
 """Apply the rows of `privileges.toml`. A row's own kinds and keys say which texts it can skip."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from functools import lru_cache
 from typing import TYPE_CHECKING, Any, Final

@@ -1,7 +1,5 @@
 """Decide which part of an RBAC permission is sensitive, by the rows of `privileges.toml`."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from itertools import product
 from typing import Final

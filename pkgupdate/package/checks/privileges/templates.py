@@ -7,8 +7,6 @@ an RBAC rule without tags: `*` on the package's own CRD    no
 the same, but a tag may add to its resources               yes
 """
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from functools import cache

@@ -1,7 +1,5 @@
 """The resources before and after an update, and which of them are the same resource."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from functools import cached_property
 from typing import NamedTuple

@@ -4,8 +4,6 @@ The reasons of a strict verdict and the effect on what runs both come from it. T
 parsed and compared once, and only when one of those asks.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence
 from functools import cache

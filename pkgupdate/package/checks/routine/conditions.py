@@ -1,7 +1,5 @@
 """The conditions that rows of `profiles/routine.toml` name in `if`."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from typing import Final
 

@@ -3,8 +3,6 @@
 Schemas can be megabytes long, so the text that both versions share is cut before the parse.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from enum import Enum, auto
 from typing import Any, Final, NamedTuple

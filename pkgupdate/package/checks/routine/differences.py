@@ -1,7 +1,5 @@
 """List the differences between two versions of a document."""
 
-from __future__ import annotations
-
 from collections.abc import Hashable, Iterator
 from contextlib import suppress
 from enum import StrEnum

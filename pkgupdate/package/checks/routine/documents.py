@@ -1,7 +1,5 @@
 """Read the documents of a changed file, and compare what matters in them."""
 
-from __future__ import annotations
-
 import posixpath
 from collections.abc import Iterator
 from itertools import zip_longest

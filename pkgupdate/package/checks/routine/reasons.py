@@ -1,7 +1,5 @@
 """Classify a list of changes as routine, structural or not routine. Reports print the result."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Collection, Iterator
 from functools import partial

@@ -1,7 +1,5 @@
 """The conditions of `profiles/routine.toml` that need the rest of the update: a row's `needs`."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Mapping, Sequence
 from itertools import zip_longest
 from typing import Final, NamedTuple

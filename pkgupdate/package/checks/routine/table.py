@@ -1,7 +1,5 @@
 """Look a difference up in `profiles/routine.toml`."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Sequence
 from fnmatch import fnmatchcase
 from functools import cache

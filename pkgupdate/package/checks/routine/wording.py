@@ -1,7 +1,5 @@
 """Say in a few words what a difference is. No value that may be secret is named."""
 
-from __future__ import annotations
-
 from typing import Final
 
 from pkgupdate.document.values import MaybeValue, Missing, key_text
