@@ -58,7 +58,8 @@ def format_report(report: Report, form: Format, policy: Policy | None = None, **
         from pkgupdate.report.unified import REFUSED, color_diff, has_masked_hunks, render_diff
 
         site, masks = report.site, None if report.shows_secrets else report.masks
-        diff = render_diff(report.changes, site.folder, is_update=True, file=site.file, masks=masks)
+        changes = report.all_changes
+        diff = render_diff(changes, site.folder, is_update=True, file=site.file, masks=masks)
         if has_masked_hunks(diff):
             console.print_note(f"{REFUSED}; {_how_to_share(report)}")
         return color_diff(diff, console.style)

@@ -13,7 +13,7 @@ from tempfile import TemporaryDirectory
 from typing import TYPE_CHECKING, Final, NamedTuple
 
 from pkgupdate.advice import command
-from pkgupdate.errors import ApplyError, PkgUpdateError
+from pkgupdate.errors import ApplyError, Location, PkgUpdateError
 from pkgupdate.functions.kpt_render import FAILURES
 from pkgupdate.git.repository.commit import (
     check_index,
@@ -27,7 +27,7 @@ from pkgupdate.git.repository.process import PATHS_FROM_STDIN, Git, work_tree_ro
 from pkgupdate.git.repository.trees import tree_of_commit
 from pkgupdate.history.function_replay import StepReplay, prepare_replay
 from pkgupdate.history.upstream_steps import UpstreamRoute, UpstreamStep
-from pkgupdate.journal.journal import begin_walk, undo, undo_changes
+from pkgupdate.journal.journal import begin_walk, undo, undo_changes, undo_follow_ups
 from pkgupdate.journal.stopped_walk import StoppedWalk, load_stopped_walk, save_walk_progress
 from pkgupdate.kptfile import KPTFILE, is_kptfile
 from pkgupdate.kptfile.kptfile import read_kptfile, read_package_kptfile
@@ -47,7 +47,7 @@ from pkgupdate.planning.in_memory import (
     masking_function_errors,
     plan_tree,
 )
-from pkgupdate.planning.on_disk import check_builds_in_checkout, plan_update
+from pkgupdate.planning.on_disk import check_builds_in_checkout, let_parents_follow, plan_update
 from pkgupdate.planning.plan import Plan
 from pkgupdate.planning.policy.renamed_protections import renamed_targets
 from pkgupdate.planning.record import UpdateRecord
@@ -67,6 +67,7 @@ from pkgupdate.report.report import (
 )
 from pkgupdate.secrets.printable import printable
 from pkgupdate.util.lines import plain_lines, to_lf
+from pkgupdate.util.package_site import package_path
 from pkgupdate.util.repository import path_in_repository, site_in_repository
 from pkgupdate.verdict.notes import NamedNote
 from pkgupdate.verdict.versions import version_of
@@ -238,6 +239,9 @@ class Walk:
             return draft.work(plan.changes)._replace(added=added)
 
         decide_staging_in_checkout(plan, checkout, describe_work)
+        if isinstance(package, LocalPackage):
+            earlier = [change for _, step, _ in self.merged for change in step.found.follow_ups]
+            let_parents_follow(plan, package, settings, {self.root: earlier})
         return plan
 
     def _commit_step(self, step: UpstreamStep, outcome: StepOutcome, result: UpdateResult) -> None:
@@ -276,7 +280,7 @@ class Walk:
             report = Report("update", dry_run=True)
         self.reports.append(report)
         commit, author, _, date, subject, _ = step.commit
-        files = len(plan.changes)
+        files = len(plan.all_changes)
         line = StepLine(
             outcome, commit, subject, author, date, step.ref, made, files, report.counts
         )
@@ -400,6 +404,8 @@ def abort_walk(root: Path) -> AbortResult:
     written = [change.path for change in _reverting_changes(root)]
     owner = ownership_on_disk(root).including(written)._replace(site=site_in_repository(root))
     paths = [path or "." for path in owner.paths]
+    if written:
+        paths += map(owner.site.path, _unedited_follow_ups(root))
     elsewhere = [f":(top,exclude,literal){path}" for path in paths]
     stays = paths != ["."] and bool(
         git.run_checked(
@@ -426,6 +432,22 @@ def abort_walk(root: Path) -> AbortResult:
     commits = [(commit, subject) for commit, _, subject in (line.partition(" ") for line in gone)]
     foreign = [commit for commit in commits if commit[0] not in walk.made]
     return AbortResult(len(commits) - len(foreign), foreign, stays)
+
+
+def _unedited_follow_ups(root: Path) -> list[str]:
+    """Return the parent charts' files that a walk changed. Raises ApplyError `undo-changed`."""
+    changes = undo_follow_ups(root, whole_walk=True)
+    for name, updated, earlier in changes:
+        file = package_path(root, name)
+        contents = [state.content for state in (updated, earlier) if state]
+        if not file.is_file() or file.read_bytes() not in contents:
+            raise ApplyError(
+                "undo-changed",
+                "a parent chart changed during the walk; aborting would discard that change",
+                where=Location(printable(str(file))),
+                hint="revert that change first, or keep the steps and revert their commits",
+            )
+    return [change.path for change in changes]
 
 
 def _pathspecs(root: Path) -> list[str]:

@@ -2,7 +2,8 @@
 
 The first line is a JSON object (format, purpose, id, directories, entries, options). The file
 contents follow; each entry gives their offset, length and SHA-256. Because the record is a single
-file, one rename begins or finishes a change. Format 1 has no options.
+file, one rename begins or finishes a change. Format 1 has no options. Only a record that changes
+a parent chart has format 3, in which its paths may start with `..`.
 """
 
 import hashlib
@@ -19,13 +20,17 @@ from pkgupdate.journal.folder import ChangedError, Folder, Found, replacement_fi
 from pkgupdate.kptfile import is_kptfile
 from pkgupdate.package.tree import FileKind
 from pkgupdate.package.upstream_paths import path_problem, shorten_path
+from pkgupdate.util.package_site import is_follow_up
+from pkgupdate.util.regex import regex
 
 if TYPE_CHECKING:
     from pkgupdate.package.changes import FileChange
     from pkgupdate.package.tree import FileState
     from pkgupdate.settings.config import MergeOptions
 
-_FORMAT = 2
+_FORMAT = 3
+_WITHOUT_FOLLOW_UPS = 2
+_FOLLOW_UP = regex(r"(?:\.\./)+(?P<rest>(?:.+/)?(?:Chart|requirements)\.(?:yaml|lock))")
 
 
 class ChangePurpose(StrEnum):
@@ -83,7 +88,10 @@ class ChangeRecord:
 
 
 def record_changes(
-    folder: Folder, purpose: ChangePurpose, changes: Iterable[FileChange]
+    folder: Folder,
+    purpose: ChangePurpose,
+    changes: Sequence[FileChange],
+    follow_ups: Sequence[FileChange] = (),
 ) -> ChangeRecord:
     """Return the record of `changes` to the package open as `folder`.
 
@@ -91,8 +99,8 @@ def record_changes(
     path that leads out of the package or into a `.git` (a stored plan may hold any).
     """
     entries = []
-    for change in changes:
-        if why := path_problem(change.path):
+    for change in (*changes, *follow_ups):
+        if why := _path_problem(change.path, may_follow_up=change in follow_ups):
             what = f"refusing to write to {shorten_path(change.path)}"
             raise ApplyError("unsafe-path", what, why=why, hint="nothing was changed")
         found = folder.read_file(change.path)
@@ -165,6 +173,8 @@ def file_change(entry: PathChange) -> FileChange:
 
 def parent_directories(path: str) -> list[str]:
     """Return the directories above `path` inside the package, deepest first."""
+    if is_follow_up(path):
+        return []
     return [str(p) for p in PurePosixPath(path).parents][:-1]
 
 
@@ -204,8 +214,9 @@ def encode_record(record: ChangeRecord) -> bytes:
             "sha256": hashlib.sha256(found.content).hexdigest(),
         }
 
+    has_follow_ups = any(is_follow_up(entry.path) for entry in record.entries)
     head = {
-        "format": _FORMAT,
+        "format": _FORMAT if has_follow_ups else _WITHOUT_FOLLOW_UPS,
         "purpose": record.purpose,
         "id": record.id,
         "directories": record.directories,
@@ -241,11 +252,11 @@ def decode_record(data: bytes, *, file: str = "the journal") -> ChangeRecord:
         head = json.loads(line)
         if head["format"] > _FORMAT:
             raise newer_format_error("the journal", file, head["format"])
-        if head["format"] not in (1, _FORMAT):
+        if head["format"] not in (1, _WITHOUT_FOLLOW_UPS, _FORMAT):
             raise ValueError(f"format {head['format']} is not known to this version")
         entries = tuple(
             PathChange(
-                _validate_path(e["path"]),
+                _validate_path(e["path"], may_follow_up=head["format"] == _FORMAT),
                 decode_side(e["before"]),
                 decode_side(e["after"]),
                 tuple(filter(None, map(decode_side, e.get("between", ())))),  # optional in format 1
@@ -266,8 +277,13 @@ def decode_record(data: bytes, *, file: str = "the journal") -> ChangeRecord:
         ) from e
 
 
-def _validate_path(path: str) -> str:
-    if why := path_problem(path):
+def _path_problem(path: str, *, may_follow_up: bool) -> str | None:
+    follow_up = _FOLLOW_UP.fullmatch(path) if may_follow_up else None
+    return path_problem(follow_up["rest"] if follow_up else path)
+
+
+def _validate_path(path: str, *, may_follow_up: bool) -> str:
+    if why := _path_problem(path, may_follow_up=may_follow_up):
         raise ValueError(f"{shorten_path(path)}: {why}")
     return path
 

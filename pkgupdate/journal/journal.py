@@ -14,7 +14,7 @@ does that later, or finishes if all new content was in place already.
 """
 
 import os
-from collections.abc import Container, Iterable, Iterator
+from collections.abc import Container, Iterable, Iterator, Sequence
 from contextlib import contextmanager, suppress
 from dataclasses import replace
 from enum import StrEnum
@@ -54,6 +54,7 @@ from pkgupdate.package.write_check import check_write
 from pkgupdate.settings.policy_file import POLICY_FILES, UNDEPLOYED_POLICY, declares_policy
 from pkgupdate.util.listing import abbreviate_names
 from pkgupdate.util.locks import open_file
+from pkgupdate.util.package_site import is_follow_up, package_path
 
 if TYPE_CHECKING:
     from pkgupdate.merge.policy import Target
@@ -76,6 +77,7 @@ class Recovery(StrEnum):
 def apply_changes(
     root: Path,
     changes: Iterable[FileChange],
+    follow_ups: Sequence[FileChange] = (),
     *,
     amends: bool = False,
     is_step: bool = False,
@@ -83,6 +85,7 @@ def apply_changes(
 ) -> None:
     """Apply `changes` to the package at `root` atomically.
 
+    follow_ups: the changes to parent charts. No other path may lead out of the package.
     amends: the changes extend the last update, and `undo` reverts both.
     is_step: the changes are a step of the walk started by `begin_walk`.
     options: those of the update that made the changes.
@@ -94,15 +97,14 @@ def apply_changes(
     changes = list(changes)
     if not changes:
         return
-    for change in changes:
+    for change in (*changes, *follow_ups):
         check_write(change.path, change.after)
     with lock_package(root) as state, _open_folder(root) as folder:
         require_no_unfinished_change(root)
         walks = is_step or (amends and _load_change_record(state / _WALK) is not None)
         try:
-            record = record_changes(
-                folder, ChangePurpose.STEP if walks else ChangePurpose.UPDATE, changes
-            )
+            purpose = ChangePurpose.STEP if walks else ChangePurpose.UPDATE
+            record = record_changes(folder, purpose, changes, follow_ups)
         except ChangedError as e:
             raise _file_changed_error(str(e)) from e
         record = replace(record, options=options)
@@ -124,11 +126,20 @@ def begin_walk(root: Path) -> None:
 
 
 def undo_changes(root: Path, *, whole_walk: bool = False) -> list[FileChange]:
-    """Return the changes that would revert the last update, ignoring later edits.
+    """Return the changes that would revert the last update in its package, ignoring later edits.
 
     whole_walk: all steps of the last walk. Raises ApplyError `nothing-to-undo`, `package-locked`,
     `journal-broken`.
     """
+    return [c for c in _reverting_changes(root, whole_walk) if not is_follow_up(c.path)]
+
+
+def undo_follow_ups(root: Path, *, whole_walk: bool = False) -> list[FileChange]:
+    """Like `undo_changes`, for its parent charts."""
+    return [c for c in _reverting_changes(root, whole_walk) if is_follow_up(c.path)]
+
+
+def _reverting_changes(root: Path, whole_walk: bool) -> list[FileChange]:
     entries = _last_record(root, whole_walk=whole_walk).reverting_entries()
     return [file_change(entry) for entry in entries if entry.changes_file]
 
@@ -214,13 +225,14 @@ def undo(root: Path, *, whole_walk: bool = False, edited_too: bool = False) -> l
             raise _nothing_to_undo_error(root)
         left = _entries_to_revert(folder, record, everything=edited_too)
         if (edited := _edited_paths(left)) and not edited_too:
+            parents = (package_path(root, e.path) for e, _ in left if is_follow_up(e.path))
             raise ApplyError(
                 "undo-changed",
                 "files changed since the update; undoing it would discard those edits",
                 why=_abbreviate_paths(edited),
                 hint="if it is committed: git revert COMMIT\n"
                 "otherwise, stash the update together with the edits: "
-                + shell_line("git", "stash", "push", "--include-untracked", "--", root),
+                + shell_line("git", "stash", "push", "--include-untracked", "--", root, *parents),
             )
         inverse = new_record(
             folder, ChangePurpose.UNDO, (PathChange(e.path, found, e.before) for e, found in left)

@@ -24,13 +24,17 @@ from pkgupdate.planning.last_update import LastUpdate
 from pkgupdate.planning.plan import Plan
 from pkgupdate.planning.policy.policies import add_protection_changes
 from pkgupdate.planning.previous_files import find_last_update
+from pkgupdate.planning.tracking.package import LocalPackage
 from pkgupdate.planning.undecrypted_files import locked_collisions
 from pkgupdate.planning.write_file import store_schema
 from pkgupdate.planning.written import Written
 from pkgupdate.report.display import count
 from pkgupdate.report.report import Report, make_report
 from pkgupdate.secrets.printable import printable
+from pkgupdate.util.file_names import CHART_FILE
 from pkgupdate.util.listing import abbreviate_names
+from pkgupdate.util.package_site import package_path
+from pkgupdate.verdict.notes import Note
 
 
 def require_updated_package(folder: Path, flags: Mapping[str, Any]) -> None:
@@ -52,13 +56,22 @@ def amend_last_update(
     """Write answers and protections. One `undo` reverts them with an update from the journal.
 
     plan: that of the answers. It gets the changes that are to be staged, and the decision on them.
+        Its notes on dependencies then say which parent charts could not follow.
     """
     changes = add_protection_changes(root, last.changes_for_answers(answers), protected)
     changes = Checkout(root).with_line_endings(changes)
     if changes:
         plan.root = root
         last.decide_staging(plan, answers, changes)
-    apply_changes(root, changes, amends=not last.commit, options=last.options)
+    plan.withdraw(notes=lambda note: note.name is Note.DEPENDENCY_IS_STALE)
+    if any(change.path.endswith(CHART_FILE) for change in changes):
+        from pkgupdate.planning.forks.follow_ups import follow_ups_with_notes
+
+        follow_ups, notes = follow_ups_with_notes(LocalPackage(root), changes)
+        plan.found = replace(plan.found, follow_ups=follow_ups)
+        plan.notes += notes
+    follow_ups = plan.found.follow_ups
+    apply_changes(root, changes, follow_ups, amends=not last.commit, options=last.options)
     if protected:
         store_schema(root)
     return changes
@@ -66,11 +79,12 @@ def amend_last_update(
 
 def suggest_commit_commands(plan: Plan, last: LastUpdate) -> tuple[str, ...]:
     """Suggest how to inspect and commit the correction of a committed update."""
-    git, places = git_prefix_and_paths([plan.root])
-    add = add_commands(git, [Written.by(plan)], [places[plan.root]])
+    parents = (package_path(plan.root, change.path) for change in plan.found.follow_ups)
+    git, places = git_prefix_and_paths([plan.root, *parents])
+    add = add_commands(git, [Written.by(plan)], [*places.values()])
     if not add:
         return ()
-    place = shell_line(places[plan.root])
+    place = shell_line(*places.values())
     message = shell_line(f"Revise the collisions of {last.commit[:12]}")
     return (
         f"{add} && {git} diff --cached -- {place}",

@@ -19,7 +19,7 @@ from pkgupdate.planning.policy.policies import creates_policy_file
 from pkgupdate.planning.record import Staging
 from pkgupdate.report.report import PackageReport, short_ref
 from pkgupdate.upstream.remote import is_non_git_source
-from pkgupdate.util.package_site import package_folder, package_path
+from pkgupdate.util.package_site import is_follow_up, package_folder, package_path
 
 FEW = 4
 """Maximum number of packages that a suggested command lists individually."""
@@ -103,8 +103,10 @@ def next_steps(
 
 def _changed_paths(root: Path, changes: Iterable[FileChange]) -> list[Path]:
     """Name a package's folder, or its changed files if others share the folder."""
-    files = [package_path(root, change.path) for change in changes]
-    return files if files and ownership_on_disk(root).listed else [root]
+    files = {change.path: package_path(root, change.path) for change in changes}
+    if files and ownership_on_disk(root).listed:
+        return [*files.values()]
+    return [root, *(file for name, file in files.items() if is_follow_up(name))]
 
 
 def _deploy_steps(root: Path, changes: Sequence[FileChange]) -> list[str]:

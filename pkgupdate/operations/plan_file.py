@@ -35,7 +35,7 @@ from pkgupdate.planning.write_file import write_file
 from pkgupdate.report.as_json import API_VERSION, read_report, report_json
 from pkgupdate.settings.policy_file import folder_and_parents, policy_path
 from pkgupdate.util.lines import plain_lines
-from pkgupdate.util.package_site import is_package, package_folder, site_on_disk
+from pkgupdate.util.package_site import is_follow_up, is_package, package_folder, site_on_disk
 from pkgupdate.util.repository import path_in_repository
 
 if TYPE_CHECKING:
@@ -47,11 +47,36 @@ LIST: Final = "UpdatePlanList"
 
 @dataclass(frozen=True, slots=True)
 class StoredPlan:
-    """A plan read from a file. `folder` is relative to the working directory."""
+    """A plan read from a file. `folder` is relative to the working directory.
+
+    parents: the files of parent charts that it changes. plan_again: the advice if it is outdated.
+    """
 
     folder: Path
     changes: list[FileChange]
     report: Report
+    parents: frozenset[str]
+    plan_again: str
+
+    def with_follow_ups(self) -> Report:
+        """Return the report, with edits of the parent charts as they are now.
+
+        An earlier plan of a list may have changed them. Raises PackageError `plan-outdated`.
+        """
+        if not self.parents:
+            return self.report
+        from pkgupdate.planning.forks.follow_ups import follow_ups
+        from pkgupdate.planning.tracking.package import LocalPackage
+
+        changes = follow_ups(LocalPackage(self.folder), self.changes, {})
+        if self.parents != {change.path for change in changes}:
+            raise PackageError(
+                "plan-outdated",
+                "a parent chart has changed since the package was planned",
+                where=Location(str(self.folder)),
+                hint=self.plan_again,
+            )
+        return replace(self.report, follow_ups=changes)
 
 
 def package_hash(root: Path, plan: Path) -> str:
@@ -98,19 +123,18 @@ def serialize_plan(root: Path, report: Report, plan: Path) -> dict[str, Any]:
     # The plan may be applied from another folder, or after the package has moved.
     data = report_json(report.readdressed(PKG), is_stored=True)
     del data["command"], data["dryRun"]
+    files = [
+        {"path": c.path, "before": _before_state_json(c), "after": _after_state_json(c)}
+        for c in report.changes
+    ]
+    # `apply` derives their contents. A release that cannot do so refuses these paths.
+    files += ({"path": c.path, "before": None, "after": None} for c in report.follow_ups)
     return data | {
         "kind": KIND,
         "folder": _stored_package_path(root, plan),
         "packageHash": package_hash(root, plan),
         "policyHash": _policy_hash(root),
-        "files": [
-            {
-                "path": change.path,
-                "before": _before_state_json(change),
-                "after": _after_state_json(change),
-            }
-            for change in report.changes
-        ],
+        "files": files,
     }
 
 
@@ -169,6 +193,8 @@ def _package_folder_of_plan(path: Path, data: dict[str, Any]) -> Path:
 def _parse_stored_plan(path: Path, data: dict[str, Any], root: Path | None) -> StoredPlan:
     folder = root or _package_folder_of_plan(path, data)
     files = [(str(f["path"]), f["before"], _parse_file_state(f["after"])) for f in data["files"]]
+    parents = {name for name, _, _ in files if is_follow_up(name)}
+    files = [file for file in files if file[0] not in parents]
     tree = DiskTree(folder)
     # The Kptfile does not have the planned version yet.
     again = command("plan", folder, "--output", path, ref=data["packages"][0]["to"]["ref"])
@@ -189,7 +215,8 @@ def _parse_stored_plan(path: Path, data: dict[str, Any], root: Path | None) -> S
     )
     report = replace(report, shares_folder=bool(site_on_disk(folder).file))
     report = with_staging(with_recovered_facts(report, data), folder)
-    return StoredPlan(folder, changes, report.readdressed(folder))
+    stored = StoredPlan(folder, changes, report.readdressed(folder), frozenset(parents), plan_again)
+    return replace(stored, report=stored.with_follow_ups())
 
 
 def _describe_outdated_plan(

@@ -2,12 +2,13 @@
 
 import os
 from collections.abc import Callable, Sequence, Set
+from contextlib import suppress
 from pathlib import Path
 from typing import Final
 
 from pkgupdate.advice import command, git_prefix_and_paths, shell_line
-from pkgupdate.errors import ApplyError
-from pkgupdate.git.repository.commit import undo_update
+from pkgupdate.errors import ApplyError, PackageError
+from pkgupdate.git.repository.commit import differing_files, undo_update
 from pkgupdate.git.repository.decrypted_files import decrypted_among
 from pkgupdate.git.repository.process import Git
 from pkgupdate.journal.journal import (
@@ -19,6 +20,7 @@ from pkgupdate.journal.journal import (
 from pkgupdate.journal.stopped_walk import load_stopped_walk, save_walk_progress
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.operations.protect import Note, suggest_policy_commit
+from pkgupdate.operations.shared_parents import later_siblings
 from pkgupdate.package.model.ownership import ownership_on_disk, package_address
 from pkgupdate.planning.checkout import Checkout
 from pkgupdate.planning.packages import find_updatable_packages
@@ -26,7 +28,13 @@ from pkgupdate.planning.refusals import check_package
 from pkgupdate.secrets.printable import printable
 from pkgupdate.settings.policy_file import POLICY_FILES
 from pkgupdate.util.listing import abbreviate_names
-from pkgupdate.util.package_site import is_package, package_folder, site_on_disk
+from pkgupdate.util.package_site import (
+    is_follow_up,
+    is_package,
+    package_folder,
+    package_path,
+    site_on_disk,
+)
 
 _MAX_LATER_COMMITS: Final = 20
 """How far to look for an update's commit. Each step runs Git."""
@@ -117,14 +125,19 @@ def _git_step(package: Path, restored: Sequence[str], *, keeps_policy: bool) -> 
     if not git_words:
         return None
     policies = {*map(owner.site.stored_name, POLICY_FILES)} if keeps_policy else set()
-    changed, staged = (_differing(folder, of) - policies for of in ("HEAD", "--cached"))
+    parents = sorted(set(filter(is_follow_up, restored)))
+    changed, staged = (_differing(folder, of, parents) - policies for of in ("HEAD", "--cached"))
     if owner.listed:
         staged &= {*restored, *(os.path.relpath(path, folder) for path in owner.paths)}
 
     def pathspec(names: Set[str], among: Set[str]) -> str:
-        is_whole_folder = names == among and not owner.listed
-        paths = (Path(places[folder], name) for name in sorted(names))
-        return shell_line(places[folder]) if is_whole_folder else shell_line(*paths)
+        paths = [Path(places[folder], name) for name in sorted(names) if name not in parents]
+        if names == among and not owner.listed:
+            paths = [Path(places[folder])]
+        outside = [package_path(package, name) for name in parents if name in names]
+        if outside:
+            paths += map(Path, git_prefix_and_paths(outside)[1].values())
+        return shell_line(*paths)
 
     if not staged:
         return None
@@ -140,11 +153,11 @@ def _git_step(package: Path, restored: Sequence[str], *, keeps_policy: bool) -> 
     return f"note: other changes are still staged: {look}"
 
 
-def _differing(folder: Path, revision: str) -> set[str]:
-    """Return the files that `git diff` lists in a folder. It leaves out those that Git ignores."""
-    options = ("--name-only", "-z", "--no-renames", "--no-ext-diff", "--relative")
-    listing = Git(folder).run("diff", *options, revision, "--", ".")
-    return set() if listing.status else set(listing.output_names)
+def _differing(folder: Path, revision: str, outside: Sequence[str]) -> set[str]:
+    """Return the files that `git diff` lists. It leaves out those that Git ignores."""
+    with suppress(PackageError):
+        return differing_files(Git(folder), revision, outside)
+    return set()
 
 
 def _exposed_by_commit(package: Path) -> list[str]:
@@ -161,6 +174,13 @@ def _hint_for_edits(package: Path, whole_walk: bool) -> str | None:
     from pkgupdate.planning.private.messages import protect_uncommitted
     from pkgupdate.planning.private.uncommitted import files_with_secrets
 
+    if siblings := later_siblings(package, whole_walk=whole_walk):
+        roots = [os.path.relpath(sibling) for sibling in siblings]
+        together = command("undo", *roots, package, *(["--walk"] if whole_walk else []))
+        return (
+            f"the later update of {printable(abbreviate_names(roots))} changed the same parent "
+            f"chart. Revert them together, and then repeat that one: {together}"
+        )
     checkout = Checkout(package)
     uncommitted = checkout.git_status_codes.keys() - checkout.ignored_files
     with_secrets = files_with_secrets(checkout, uncommitted)

@@ -6,7 +6,7 @@ upstream has it.
 """
 
 import os
-from collections.abc import Callable, Iterable, Iterator, Mapping, Set
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence, Set
 from contextlib import contextmanager, suppress
 from dataclasses import replace
 from fnmatch import fnmatchcase
@@ -484,6 +484,13 @@ class Checkout:
             place = self._path_in_repository(path)
             return self._run_git("cat-file", "--filters", f"--path={place}", oid, git=git)
 
+    def stores_as_written(self, names: Sequence[str]) -> bool:
+        """Return whether Git would notice edits of some files, and convert only line endings."""
+        paths = (f":(top,literal){self._path_in_repository(name)}" for name in names)
+        rows = self._run_git("ls-files", "-z", "-v", "--", *paths).split(b"\0")
+        is_noticed = all(row.startswith(b"H") for row in rows if row)
+        return is_noticed and not self._filtered_paths(names)
+
     def _filtered_paths(self, paths: Iterable[str]) -> Set[str]:
         """Return the files for which Git converts more than line endings."""
         listed = b"".join(os.fsencode(f"{self._path_in_repository(path)}\0") for path in paths)
@@ -529,7 +536,7 @@ class Checkout:
         return self._root / self._stored_name(name)
 
     def _path_in_repository(self, name: str) -> str:
-        return self._prefix + self._stored_name(name)
+        return self.site._replace(folder=self._prefix).path(name)
 
     def _name_in_package(self, path: str) -> str:
         return self._stored_name(path.removeprefix(self._prefix))

@@ -32,6 +32,7 @@ from pkgupdate.planning.resource_merge import parent_packages
 from pkgupdate.planning.tracking.package import LocalPackage
 from pkgupdate.planning.trees import may_have_mutators
 from pkgupdate.planning.update_options import PackageSettings, UpdateRequest
+from pkgupdate.util.file_names import CHART_FILE
 from pkgupdate.util.preload import preload
 from pkgupdate.verdict.notes import NamedNote, Note
 
@@ -42,6 +43,7 @@ if TYPE_CHECKING:
     from pkgupdate.merge.policy import OriginOf
     from pkgupdate.merge.sides import Sides
     from pkgupdate.planning.findings.deployment import PlannedFiles
+    from pkgupdate.planning.forks.follow_ups import Unwritten
     from pkgupdate.planning.merging import Narrow
     from pkgupdate.planning.repositories import Repositories
 
@@ -104,6 +106,7 @@ def plan_update(
         _report_unshared_files(plan, checkout)
         _report_undecrypted_files(plan, checkout)
         report_borrowed_rules(plan)
+        let_parents_follow(plan, package, settings, request.planned)
         return plan
     except OSError as e:
         raise PackageError(
@@ -112,6 +115,17 @@ def plan_update(
             where=Location(file=ascii(str(e.filename or root))[1:-1]),
             why=e,
         ) from e
+
+
+def let_parents_follow(
+    plan: Plan, package: LocalPackage, settings: PackageSettings, unwritten: Unwritten
+) -> None:
+    """Add the edits that a chart's new version calls for in the charts that contain it."""
+    changes_chart = any(change.path.endswith(CHART_FILE) for change in plan.changes)
+    if changes_chart and not settings.policy.kpt_compat:
+        from pkgupdate.planning.forks.follow_ups import add_follow_ups
+
+        add_follow_ups(plan, package, unwritten)
 
 
 def _report_unshared_files(plan: Plan, checkout: Checkout) -> None:
@@ -265,7 +279,8 @@ def apply_plan(plan: Plan, *, is_step: bool = False) -> None:
     if plan.changes:
         from pkgupdate.journal.journal import apply_changes
 
-        apply_changes(plan.root, plan.changes, is_step=is_step, options=plan.found.options)
+        follow_ups, options = plan.found.follow_ups, plan.found.options
+        apply_changes(plan.root, plan.changes, follow_ups, is_step=is_step, options=options)
 
 
 @contextmanager

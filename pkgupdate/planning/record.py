@@ -355,6 +355,7 @@ class UpdateRecord:
     renders: how the output of each forked chart changes, once for each set of values.
     adopted_file: the only file of a package whose folder also has unrelated manifests.
     side_files: the changed documentation, tests and samples that no kustomization uses.
+    follow_ups: the changes to parent charts, with `..` in their paths. See `forks/follow_ups.py`.
     """
 
     directory: Annotated[str, Fact(first, is_stored=False)] = ""
@@ -377,6 +378,12 @@ class UpdateRecord:
     renders: Annotated[tuple[RenderedChart, ...], Fact(_net_renders)] = ()
     adopted_file: Annotated[str, Fact(first)] = ""
     side_files: Annotated[tuple[str, ...], Fact(union)] = ()
+    follow_ups: Annotated[tuple[FileChange, ...], Fact(_net_changes, is_stored=False)] = ()
+
+    @property
+    def all_changes(self) -> tuple[FileChange, ...]:
+        """The changes to the package, and to its parent charts."""
+        return (*self.changes, *self.follow_ups)
 
     @property
     def site(self) -> PackageSite:

@@ -33,7 +33,7 @@ class Written(NamedTuple):
     @classmethod
     def by(cls, plan: Plan) -> Written:
         """Describe an applied plan."""
-        return cls(plan.root, plan.changes, plan.staging)
+        return cls(plan.root, plan.all_changes, plan.staging)
 
     @classmethod
     def without_plan(cls, root: Path, changes: Sequence[FileChange]) -> Written:

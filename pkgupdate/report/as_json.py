@@ -48,16 +48,10 @@ def report_json(report: Report, *, is_stored: bool = False) -> dict[str, Any]:
         **record_json(UpdateRecord, report, is_stored=is_stored),
         "summary": {kind.value: counts[kind] for kind in Kind},
         "decisions": [decision_json(item, is_stored=is_stored) for item in report.items],
-        "files": [
-            {
-                "path": change.path,
-                "action": change_action(change),
-                "before": change.before.kind.value if change.before else None,
-                "after": change.after.kind.value if change.after else None,
-            }
-            for change in report.changes
-        ],
+        "files": [_file_json(change) for change in report.changes],
     }
+    if report.follow_ups:
+        data["followUps"] = [_file_json(change) for change in report.follow_ups]
     if is_stored:
         data["facts"]["note_names"] = note_names_json(report.notes)
         data["facts"] |= masks_json(report.masks, data, report.changes)
@@ -73,6 +67,15 @@ def report_json(report: Report, *, is_stored: bool = False) -> dict[str, Any]:
         for package in data["packages"]:
             package["verdict"] = verdict.of_package(package["directory"]).to_json()
     return data
+
+
+def _file_json(change: FileChange) -> dict[str, str | None]:
+    return {
+        "path": change.path,
+        "action": change_action(change),
+        "before": change.before.kind.value if change.before else None,
+        "after": change.after.kind.value if change.after else None,
+    }
 
 
 def read_report(

@@ -57,6 +57,7 @@ def masked_report(report: Report, *, only_secrets: bool = False) -> Report:
         report,
         items=masked_copy(report.items, masks),
         changes=tuple(FileChange(c.path, *map(masked_file, c[1:])) for c in report.changes),
+        follow_ups=tuple(FileChange(c.path, *map(masked_file, c[1:])) for c in report.follow_ups),
         notes=masked_copy(report.notes, masks),
         warnings=masked_copy(report.warnings, masks),
         builds=masked_copy(report.builds, masks),

@@ -362,7 +362,7 @@ def counts_line(report: Report) -> str:
     if has_nothing_to_do(report):
         return printable(": ".join(filter(None, ("Nothing to do", report.standing, report.way_on))))
     return format_counts(
-        len(report.changes),
+        len(report.all_changes),
         report.shown_counts,
         dry_run=report.dry_run,
         warnings=len(report.warnings),

@@ -315,7 +315,7 @@ def counts_line(packages: Sequence[PackageReport]) -> str:
     is_dry = all(report.dry_run for report in reports)  # else only what was done is counted
     reports = [report for report in reports if report.dry_run == is_dry]
     total: Counter[Kind] = sum((report.shown_counts for report in reports), Counter())
-    changed = sum(len(report.changes) for report in reports)
+    changed = sum(len(report.all_changes) for report in reports)
     warnings = sum(len(report.warnings) for report in reports)
     numbers = format_counts(changed, total, dry_run=is_dry, warnings=warnings)
     rest = f"; {numbers}" if changed or total else "."
@@ -384,7 +384,7 @@ def _table_row(package: PackageReport, *, explains_error: bool) -> tuple[str, ..
     if not result:
         is_plain = report.changes or report.standing == UP_TO_DATE
         result = _package_state(package) if is_plain else report.standing
-    numbers = (len(report.changes), *(report.counts[kind] for kind in _COUNTED))
+    numbers = (len(report.all_changes), *(report.counts[kind] for kind in _COUNTED))
     old, new = _old_and_new_refs(report.packages[0]) if report.packages else (_NONE, _NONE)
     cells = (folder, old, new, *(str(number or _NONE) for number in numbers), result)
     return tuple(map(printable, cells))

@@ -641,7 +641,7 @@ def render_files(report: Report) -> Iterator[Text]:
     """List the changed files as `git status` does."""
     if report.changes:
         yield Text("Files that would change" if report.dry_run else "Files changed", "bold")
-    for change in report.changes:
+    for change in report.all_changes:
         yield Text(
             f"  {status_letter(change)} {printable(change.path)}", _STYLES[status_letter(change)]
         )

@@ -60,7 +60,13 @@ class PackageSite(NamedTuple):
 
     def path(self, name: str) -> str:
         """Return the path of one of the package's files, from where `folder` starts."""
-        return posixpath.join(self.folder, self.stored_name(name))
+        path = posixpath.join(self.folder, self.stored_name(name))
+        return posixpath.normpath(path) if is_follow_up(name) else path
+
+
+def is_follow_up(name: str) -> bool:
+    """Return whether a change is to a parent chart. Only such a path leads out of the package."""
+    return name.startswith("../")
 
 
 def can_be_address(name: str) -> bool:
@@ -119,7 +125,11 @@ def package_folder(root: Path) -> Path:
 def package_path(root: Path, name: str) -> Path:
     """Return where one of a package's files is on disk."""
     site = site_on_disk(root)
-    return Path(site.folder, site.stored_name(name))
+    if not is_follow_up(name):
+        return Path(site.folder, site.stored_name(name))
+    # The way up starts at the real folder, also if a symlink leads there.
+    file = os.path.normpath(Path(site.folder).resolve() / name)
+    return Path(file if root.is_absolute() else os.path.relpath(file))
 
 
 def is_package(root: Path) -> bool:

@@ -471,3 +471,30 @@ def test_journal_of_another_user_names_its_owner(shared: Path) -> None:
         os.seteuid(0)
     assert caught.value.code == "state-unusable"
     assert "belongs to root" in caught.value.what
+
+
+def parent_change(root: Path, path: str) -> FileChange:
+    (root / path).write_text("version: 1\n")
+    return FileChange(path, file("version: 1\n"), file("version: 2\n"))
+
+
+OWN_CHANGE = FileChange("a.yaml", file("a: 1\n"), file("a: 2\n"))
+
+
+def test_only_a_record_with_follow_ups_has_the_later_format(root):
+    record = state_directory(root) / "undo"
+    for follow_ups, number in (([], 2), ([parent_change(root, "../Chart.lock")], 3)):
+        apply_changes(root, [OWN_CHANGE], follow_ups)
+        assert record.read_bytes().startswith(b'{"format": %d,' % number)
+        undo(root)
+    assert (root / "../Chart.lock").read_text() == "version: 1\n"
+
+
+def test_only_a_follow_up_to_a_charts_dependencies_leaves_the_package(root):
+    attempts = [
+        ([parent_change(root, "../Chart.yaml")], []),
+        ([OWN_CHANGE], [parent_change(root, "../values.yaml")]),
+    ]
+    for changes, follow_ups in attempts:
+        with pytest.raises(ApplyError, match="refusing to write"):
+            apply_changes(root, changes, follow_ups)

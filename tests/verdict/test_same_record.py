@@ -13,6 +13,8 @@ from typing import TypeAliasType, get_args, get_origin, get_type_hints
 import pytest
 
 from pkgupdate.fleet import engine, updating
+from pkgupdate.package.changes import FileChange
+from pkgupdate.package.tree import FileKind, FileState
 from pkgupdate.planning.facts import Step, combine_steps, facts_of
 from pkgupdate.planning.plan import Plan
 from pkgupdate.planning.record import PackageRecord, UpdateRecord
@@ -120,6 +122,8 @@ def sample(hint):
         return sample(get_args(hint)[0])
     if hint is Masks:  # a plan stores only the texts that it has; see test_masks_json.py
         return Masks(files=frozenset({"sample"}), public_names=frozenset({"sample"}))
+    if hint is FileChange:
+        return FileChange("sample", None, FileState.whole(FileKind.FILE, b""))
     if issubclass(hint, tuple):
         return hint(*map(sample, get_type_hints(hint).values()))
     return {str: "sample", int: 7, bool: True}[hint]
@@ -175,7 +179,8 @@ def test_every_way_records_the_same_facts(way, report_of, monkeypatch):
     of_update = samples_for_unset_facts(UpdateRecord, found, UpdateRecord())
     of_package = samples_for_unset_facts(PackageRecord, found.packages[0], PackageRecord(*[""] * 5))
     del of_package["directory"]
-    del of_update["shares_folder"]  # `apply` and a fleet look at the repository again
+    # `apply` and a fleet look at the repository again.
+    del of_update["shares_folder"], of_update["follow_ups"]
     plain_record = Plan.record.fget
 
     def record_with_samples(plan):

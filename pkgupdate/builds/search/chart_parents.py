@@ -30,6 +30,7 @@ class Parent(NamedTuple):
 
     name: the subchart's. listing: the file that has `entry`; empty if none lists the subchart.
     is_in_place: Helm reads the subchart's own folder, and needs no archive of it.
+    position: that of the entry in its file.
     """
 
     folder: str
@@ -37,6 +38,7 @@ class Parent(NamedTuple):
     listing: str
     entry: dict[str, Any]
     is_in_place: bool
+    position: int = 0
 
     @property
     def key(self) -> str:
@@ -110,10 +112,11 @@ class RepositoryCharts:
 
     def _inclusions(self, folder: str, chart: str, *, is_in_place: bool) -> list[Parent]:
         name, parents = self.name_of(chart), []
-        for listing, entry in self.dependencies_of(folder):
-            is_named = is_in_place and entry.get("name") == name
-            if is_named or _local_path(folder, entry) == chart:
-                parents.append(Parent(folder, name, listing, entry, is_in_place))
+        for listing in (path_in(folder, file) for file in DEPENDENCY_FILES):
+            for position, entry in enumerate(dependencies_in(self.content(listing))):
+                is_named = is_in_place and entry.get("name") == name
+                if is_named or _local_path(folder, entry) == chart:
+                    parents.append(Parent(folder, name, listing, entry, is_in_place, position))
         if is_in_place and not parents:
             return [Parent(folder, name, "", {}, is_in_place)]
         return parents

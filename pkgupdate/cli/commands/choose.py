@@ -49,6 +49,7 @@ from pkgupdate.settings.config import RESTRUCTURING
 from pkgupdate.settings.merge_options import with_flags
 from pkgupdate.verdict.notes import Note
 
+_ABOUT_PARENTS: Final = (Note.DEPENDENCY_IS_STALE,)
 _RENDER_FLAGS: Final = frozenset({"render", "allow_exec"})
 """These answer no collision."""
 
@@ -127,6 +128,7 @@ def choose(
         warnings = last.new_warnings(answers)
         changes = amend_last_update(root, last, answers, [*protected.values()], plan)
         notes += (note for note in plan.notes if note.name.is_about_staging)
+        notes += (note for note in plan.notes if note.name in _ABOUT_PARENTS)
         warnings = _with_caveats(warnings, caveats(is_written=bool(changes)))
         warnings = masked_copy(warnings, plan.found.masks)
     steps: tuple[str, ...] = ()
@@ -134,7 +136,7 @@ def choose(
         steps = suggest_commit_commands(plan, last)
     elif changes:
         steps = next_steps(
-            {root: plan.changes},
+            {root: plan.all_changes},
             has_undo=can_undo(root),
             undone="the update and your answers",
             staging={root: plan.staging},
@@ -149,6 +151,7 @@ def choose(
         root=root,
         masks=plan.found.masks,
     )
+    report = replace(report, follow_ups=plan.found.follow_ups)
     if not last.has_other_settings:  # which may change any decision
         chosen = tuple(item for item in report.items if item.decision.key in answers)
         report = replace(report, items=chosen)

@@ -88,6 +88,7 @@ def undo(
     For a parent folder, revert every package below it that has an update to undo. Without
     an argument, the committed updates of earlier runs stay.
     """
+    from pkgupdate.operations.shared_parents import in_order_of_undo
     from pkgupdate.operations.undo import recently_updated_packages, undo_package, updated_packages
     from pkgupdate.report.display import count
 
@@ -101,5 +102,5 @@ def undo(
         chosen = [package for folder in named for package in updated_packages(folder)]
     else:
         chosen = recently_updated_packages(named[0], console.print_note)
-    for package in chosen:
+    for package in in_order_of_undo(chosen, whole_walk=walk):
         undo_package(package, partial(print_restored, package), console.print_note, whole_walk=walk)

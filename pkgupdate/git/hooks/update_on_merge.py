@@ -1,6 +1,6 @@
 """Update a package while Git is merging, and stage the result."""
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Set
 from copy import copy
 from pathlib import Path
 from typing import Final
@@ -34,8 +34,10 @@ def update_and_stage(root: Path, packages: Mapping[str, Config]) -> list[Package
     plans: dict[str, Plan] = {}
     errors: dict[str, PkgUpdateError] = {}
     for package, config in packages.items():
+        earlier = (plan for name, plan in plans.items() if name not in errors)
+        own = {path for plan in earlier for path in _paths_to_stage(plan)}
         try:
-            plans[package], error, _ = _update(root, package, config)
+            plans[package], error, _ = _update(root, package, config, own)
         except PkgUpdateError as failure:
             error = failure
         if error:
@@ -78,7 +80,8 @@ def _update_later(folder: Path, *options: str) -> str:
     return f"commit the merge with --no-verify, then run `{update}`"
 
 
-def _update(root: Path, package: str, config: Config) -> UpdateResult:
+def _update(root: Path, package: str, config: Config, own: Set[str]) -> UpdateResult:
+    """own: the files that earlier updates wrote, such as those of the same parent chart."""
     folder = root / package
     settings = PackageSettings.from_config(config)._replace(allow_dirty=True)
     updating = f"updating {package or 'the package'} during the merge"
@@ -105,7 +108,8 @@ def _update(root: Path, package: str, config: Config) -> UpdateResult:
 
     def plan(repositories: Repositories) -> Plan:
         planned = plan_update(folder, settings, UpdateRequest(), repositories)
-        if edited := sorted(unstaged_among(Git(root), _paths_to_stage(planned))):
+        paths = [path for path in _paths_to_stage(planned) if path not in own]
+        if edited := sorted(unstaged_among(Git(root), paths)):
             raise PkgUpdateError(
                 "uncommitted-work",
                 f"{updating} would stage your changes",

@@ -19,7 +19,7 @@ from pkgupdate.git.repository.host_markup import (
     omit_mentions_and_references,
 )
 from pkgupdate.git.repository.process import PATHS_FROM_STDIN, Git, work_tree_root
-from pkgupdate.journal.journal import last_update_contents, undo, undo_changes
+from pkgupdate.journal.journal import last_update_contents, undo, undo_changes, undo_follow_ups
 from pkgupdate.kptfile import BASE_FILE
 from pkgupdate.kptfile.kptfile import read_package_kptfile
 from pkgupdate.planning.checkout import Checkout
@@ -280,17 +280,17 @@ def undo_update(root: Path, *, whole_walk: bool = False) -> list[str]:
     Files are restored even if Git fails. Raises PackageError `commit-impossible` if the index must
     be written and is locked.
     """
-    git = Git(root)
+    git, follow_ups = Git(root), undo_follow_ups(root, whole_walk=whole_walk)
+    parents = [change.path for change in follow_ups]
     try:
-        tracked = set(git.run_checked("ls-files", "-z").output_names)
-        # Not `diff-files`, which reports files whose timestamp alone changed.
-        diff = ("-c", "diff.autoRefreshIndex=true", "diff", "--no-ext-diff", "--relative")
+        listing = ("--literal-pathspecs", "ls-files", "-z", "--", ".", *parents)
+        tracked = set(git.run_checked(*listing).output_names)
         # Exclude intent-to-add files (`git add -N`), which have no content in the index.
-        differing = set(git.run_checked(*diff, "--name-only", "--diff-filter=a", "-z").output_names)
+        differing = differing_files(git, "--diff-filter=a", parents)
     except PackageError, OSError:
         return undo(root, whole_walk=whole_walk)
     stored = site_on_disk(root).stored_name
-    changes = undo_changes(root, whole_walk=whole_walk)
+    changes = [*undo_changes(root, whole_walk=whole_walk), *follow_ups]
     restored = {stored(c.path): c.after for c in changes}
     staged = (restored.keys() & tracked) - differing
     # Only a file that the update deleted can have left the index.
@@ -308,6 +308,21 @@ def undo_update(root: Path, *, whole_walk: bool = False) -> list[str]:
             "--literal-pathspecs", "reset", "-q", revision, *PATHS_FROM_STDIN, stdin=listed
         )
     return paths
+
+
+def differing_files(git: Git, option: str, outside: Sequence[str]) -> set[str]:
+    """Return what `git diff` lists in Git's folder, and among some paths that lead out of it.
+
+    Raises PackageError.
+    """
+    # Not `diff-files`, which reports files whose timestamp alone changed.
+    diff = ("-c", "diff.autoRefreshIndex=true", "--literal-pathspecs", "diff", "--no-ext-diff")
+    listing = (*diff, "--name-only", "-z", "--no-renames", option)
+    names = set(git.run_checked(*listing, "--relative", "--").output_names)
+    for path in outside:
+        if git.run_checked(*listing, "--no-relative", "--", path).output_names:
+            names.add(path)
+    return names
 
 
 def _last_committed(git: Git, root: Path, names: Set[str]) -> dict[str, list[str]]:

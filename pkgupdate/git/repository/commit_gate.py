@@ -15,6 +15,7 @@ from typing import TYPE_CHECKING, Final, NamedTuple
 
 from pkgupdate.builds.outcome import Build, final_build_results
 from pkgupdate.errors import PkgUpdateError
+from pkgupdate.git.repository.dirty_parents import dirty_parent_error
 from pkgupdate.report.report import Report
 from pkgupdate.secrets.printable import printable
 from pkgupdate.verdict.notes import NamedNote, Note
@@ -71,6 +72,7 @@ class CommitGate(NamedTuple):
         """Return why written changes must not become one commit."""
         errors = [package.staging.error for package in packages]
         errors += map(self.private_refusal, updates)
+        errors.append(dirty_parent_error(packages))
         return next(filter(None, errors), None) or self.broken_refusal([*map(Checked.of, updates)])
 
     def private_refusal(self, update: Plan | Report) -> PkgUpdateError | None:

@@ -140,7 +140,7 @@ class Attempt:
     def _leaving_failure_to_recover(self, lines: Sequence[str]) -> Iterator[None]:
         """lines: what the user must know, even if the rest fails."""
         remedies = []
-        for root in self._roots:
+        for root in reversed(self._roots):  # they may share a parent chart
             state = state_directory(root)
             with suppress(OSError):
                 (state / _ATTEMPT).rename(state / FAILED_COMMIT)

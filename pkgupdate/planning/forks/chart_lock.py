@@ -1,11 +1,14 @@
 """Read a chart's lock as `helm dependency build` does, without Helm and without a network."""
 
 import json
+import posixpath
 from collections.abc import Sequence
 from hashlib import sha256
 from typing import Any, Final, NamedTuple
 
 from pkgupdate.builds.search.chart_parents import dependencies_in
+from pkgupdate.package.checks.helm_values import DEPENDENCY_FILES
+from pkgupdate.package.model.sources import path_in
 from pkgupdate.sources.helm_chart import load_values
 
 type Entry = dict[str, Any]
@@ -37,6 +40,12 @@ class ChartLock(NamedTuple):
     def versions_of(self, name: object) -> list[str]:
         """Return the versions of a dependency. With aliases, there are several."""
         return [str(e.get("version", "")) for e in self.entries if e.get("name") == name]
+
+
+def lock_of(listing: str) -> str:
+    """Return the path of the lock for a file with dependencies."""
+    folder, name = posixpath.split(listing)
+    return path_in(folder, LOCK_FILES[DEPENDENCY_FILES.index(name)])
 
 
 def lock_digest(wanted: Sequence[Entry], locked: Sequence[Entry]) -> str:

@@ -14,12 +14,17 @@ from collections.abc import Callable, Collection, Iterator, Sequence
 from typing import NamedTuple
 
 from pkgupdate.advice import shell_line
-from pkgupdate.builds.search.chart_parents import SUBCHARTS, Parent, dependencies_in
-from pkgupdate.package.checks.helm_values import DEPENDENCY_FILES
+from pkgupdate.builds.search.chart_parents import (
+    SUBCHARTS,
+    Parent,
+    RepositoryCharts,
+    dependencies_in,
+)
 from pkgupdate.package.model.sources import is_below, path_in
-from pkgupdate.planning.forks.chart_lock import LOCK_FILES, ChartLock, Entry, lock_digest
+from pkgupdate.planning.forks.chart_lock import ChartLock, Entry, lock_digest, lock_of
 from pkgupdate.planning.forks.dependencies import archived_chart, satisfies
 from pkgupdate.planning.forks.final_charts import FinalCharts
+from pkgupdate.references.files import relative_path
 from pkgupdate.secrets.printable import printable
 from pkgupdate.verdict.notes import NamedNote, Note
 
@@ -32,6 +37,10 @@ class ChangedChart(NamedTuple):
     new: str
 
 
+type _Problem = tuple[str, str]
+"""A file, and the rest of a sentence about it."""
+
+
 def parent_notes(
     charts: FinalCharts,
     chart: ChangedChart,
@@ -39,7 +48,7 @@ def parent_notes(
     is_deployed: Callable[[str], bool],
 ) -> Iterator[NamedNote]:
     """written: the paths that the update writes. is_deployed: false for upstream's examples."""
-    problems: list[str] = []
+    problems: list[_Problem] = []
     for chain in charts.chains_above(chart.folder):
         parent = chain[-1]
         if not is_deployed(parent.folder):
@@ -48,25 +57,23 @@ def parent_notes(
             problems += _unfit_listing(charts, chart, parent)
             problems += _unfit_lock(charts, chart, parent)
         problems += _old_archives(charts, chart, chain, written)
-    for problem in dict.fromkeys(problems):
-        yield NamedNote(Note.DEPENDENCY_IS_STALE, printable(problem))
+    for path, problem in dict.fromkeys(problems):
+        file = relative_path(path, charts.package.site.folder)
+        yield NamedNote(Note.DEPENDENCY_IS_STALE, printable(f"{path} {problem}"), files=(file,))
 
 
-def _unfit_listing(charts: FinalCharts, chart: ChangedChart, parent: Parent) -> Iterator[str]:
+def _unfit_listing(charts: FinalCharts, chart: ChangedChart, parent: Parent) -> Iterator[_Problem]:
     if parent.is_in_place and is_below(parent.listing, charts.package.site.folder):
         return  # `subchart_notes` has it
     constraint = parent.entry.get("version")
     if satisfies(chart.old, constraint) and not satisfies(chart.new, constraint):
-        yield (
-            f"{parent.listing} depends on {parent.name} {constraint}, but that chart is now "
-            f"{chart.new}; change the dependency's version"
-        )
+        problem = f"depends on {parent.name} {constraint}, but that chart is now {chart.new}"
+        yield parent.listing, f"{problem}; change the dependency's version"
 
 
-def _unfit_lock(charts: FinalCharts, chart: ChangedChart, parent: Parent) -> Iterator[str]:
+def _unfit_lock(charts: FinalCharts, chart: ChangedChart, parent: Parent) -> Iterator[_Problem]:
     """Helm and Flux build the very version in a lock."""
-    name = LOCK_FILES[DEPENDENCY_FILES.index(posixpath.basename(parent.listing))]
-    for path in charts.checked([path_in(parent.folder, name)]):
+    for path in charts.checked([lock_of(parent.listing)]):
         lock = ChartLock.parse(charts.content(path))
         versions = lock.versions_of(parent.name)
         if not versions or any(satisfies(chart.new, version) for version in versions):
@@ -74,7 +81,7 @@ def _unfit_lock(charts: FinalCharts, chart: ChangedChart, parent: Parent) -> Ite
         remedy = charts.refresh_advice(parent.folder) or _lock_edit(charts, chart, parent, lock)
         if not satisfies(chart.new, parent.entry.get("version")):
             remedy = f"once the dependency's version is {chart.new}, {remedy}"
-        yield f"{path} has {parent.name} {versions[0]}, but that chart is now {chart.new}; {remedy}"
+        yield path, f"has {parent.name} {versions[0]}, but that chart is now {chart.new}; {remedy}"
 
 
 def _lock_edit(charts: FinalCharts, chart: ChangedChart, parent: Parent, lock: ChartLock) -> str:
@@ -94,18 +101,22 @@ def _lock_edit(charts: FinalCharts, chart: ChangedChart, parent: Parent, lock: C
 
 def _old_archives(
     charts: FinalCharts, chart: ChangedChart, chain: Sequence[Parent], written: Collection[str]
-) -> Iterator[str]:
-    parent = chain[-1]
+) -> Iterator[_Problem]:
+    for path in charts.checked(archives_in(charts, chain[-1])):
+        if path not in written:
+            remedy = _archive_remedy(charts, chart, chain)
+            yield path, f"has the old {chain[0].name}, and Helm deploys that; {remedy}"
+
+
+def archives_in(charts: RepositoryCharts, parent: Parent) -> list[str]:
+    """Return the archives that a parent has of its subchart."""
     subcharts = path_in(parent.folder, SUBCHARTS)
     beside = (path for path in charts.paths if posixpath.dirname(path) == subcharts)
     archives = sorted(path for path in beside if archived_chart(path)[0] == parent.name)
-    for path in charts.checked(archives):
-        if path not in written and not _serves_other_entry(charts, parent, path):
-            remedy = _archive_remedy(charts, chart, chain)
-            yield f"{path} has the old {chain[0].name}, and Helm deploys that; {remedy}"
+    return [path for path in archives if not _serves_other_entry(charts, parent, path)]
 
 
-def _serves_other_entry(charts: FinalCharts, parent: Parent, archive: str) -> bool:
+def _serves_other_entry(charts: RepositoryCharts, parent: Parent, archive: str) -> bool:
     """Under an alias, a parent may also download a different version of the same chart."""
     _, version = archived_chart(archive)
     entries = (entry for _, entry in charts.dependencies_of(parent.folder))

@@ -136,13 +136,14 @@ def _format_values(change: Change) -> str:
 
 
 def _render_files(report: Report) -> Iterator[str]:
-    if not report.changes:
+    changes = report.all_changes
+    if not changes:
         return
     yield "<details>"
-    yield f"<summary>Files ({len(report.changes)})</summary>"
+    yield f"<summary>Files ({len(changes)})</summary>"
     yield ""
-    for change in report.changes[:_MAX_FILES]:
+    for change in changes[:_MAX_FILES]:
         yield f"- {change_action(change)} {inline_code(change.path)}"
-    yield from omitted_count_line(len(report.changes) - _MAX_FILES)
+    yield from omitted_count_line(len(changes) - _MAX_FILES)
     yield ""
     yield "</details>"
