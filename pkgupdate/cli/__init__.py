@@ -36,14 +36,11 @@ def _run_command_line(words: list[str]) -> int:
         from pkgupdate.git.driver.run import main as merge_driver
 
         return merge_driver(words[1:])
-    from pkgupdate.util.git_answers import remembering_answers
+    if words[:2] == ["hook", "run"] and len(words) == 3 and _is_idle_hook(words[2]):
+        return 0
+    from pkgupdate.cli.exit_codes import run_reporting_errors
 
-    with remembering_answers():
-        if words[:2] == ["hook", "run"] and len(words) == 3 and _is_idle_hook(words[2]):
-            return 0
-        from pkgupdate.cli.exit_codes import run_reporting_errors
-
-        return run_reporting_errors(lambda: run_command(words))
+    return run_reporting_errors(lambda: run_command(words))
 
 
 def _is_idle_hook(hook: str) -> bool:

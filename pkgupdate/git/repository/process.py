@@ -16,7 +16,6 @@ from pathlib import Path
 from typing import Final
 
 from pkgupdate.errors import PackageError
-from pkgupdate.util.git_answers import ask_once
 from pkgupdate.util.limits import LOCAL_SECONDS
 from pkgupdate.util.package_site import package_folder
 from pkgupdate.util.repository import find_repository
@@ -105,9 +104,8 @@ class Git:
         env = self._env
         if _hidden_from_hooks and not _RUNS_HOOKS.isdisjoint(args):
             env = {name: value for name, value in env.items() if name not in _hidden_from_hooks}
-
-        def start() -> subprocess.CompletedProcess[bytes]:
-            pipe = subprocess.PIPE
+        pipe = subprocess.PIPE
+        try:
             with subprocess.Popen(
                 ["git", *args], cwd=self.directory, env=env, stdin=pipe, stdout=pipe, stderr=pipe
             ) as child:
@@ -116,10 +114,6 @@ class Git:
                 except BaseException:
                     _interrupt(child)
                     raise
-            return subprocess.CompletedProcess(child.args, child.returncode, output, errors)
-
-        try:
-            done = ask_once(args, self.directory, self._env, start)
         except subprocess.TimeoutExpired as error:
             raise PackageError(
                 "git-failed", f"git {args[0]} failed", why=f"timed out after {seconds:g} seconds"
@@ -131,7 +125,7 @@ class Git:
                 why="there is no program 'git' in PATH",
                 hint="install git 2.31 or newer",
             ) from error
-        return Result(done.returncode, done.stdout, done.stderr.decode("utf-8", "replace"))
+        return Result(child.returncode, output, errors.decode("utf-8", "replace"))
 
     def run_checked(
         self, *args: str, stdin: bytes = b"", seconds: float | None = LOCAL_SECONDS
