@@ -208,8 +208,9 @@ def test_a_weekly_workflow_runs_all_seeds():
 
 STAND_INS = {
     "scripts/environment": "prepare() { :; }",
-    "scripts/test": 'echo "pytest $VENV $*"; case "$*" in *--group=$FAILING_PART\\ *) exit 1; esac',
-    ".venv/bin/python": 'case "$*" in *branch_coverage*) echo floor; exit $FLOOR; esac; echo true',
+    "scripts/test": 'echo "pytest $VENV $*"; case "$*" in *--group=$FAILING_PART\\ *) exit 1; esac'
+    '\n[ -z "$COVERAGE_FILE" ] || touch "$COVERAGE_FILE"',
+    ".venv/bin/python": 'case "$*" in *"coverage report"*) echo floor; exit $FLOOR; esac; echo true',
 }
 
 
@@ -254,7 +255,7 @@ def test_a_plain_run_is_the_parts_of_the_workflow(ci_run):
 )
 def test_only_a_full_run_and_the_workflow_measure_coverage(ci_run, mode, variables, is_measured):
     done = ci_run(*mode, "tests", **variables)
-    has_plugin = ["tests.support.branch_coverage" in run for run in pytest_runs(done)]
+    has_plugin = ["--cov" in run for run in pytest_runs(done)]
     assert (done.returncode, has_plugin) == (0, [is_measured] * 3)
     assert ("floor" in done.stdout) is is_measured
 
@@ -262,6 +263,14 @@ def test_only_a_full_run_and_the_workflow_measure_coverage(ci_run, mode, variabl
 def test_a_run_below_the_floor_fails(ci_run):
     assert ci_run("full", "tests", FLOOR="1").returncode == 1
     assert ci_run("coverage", FLOOR="1").returncode == 1
+
+
+def test_the_floor_needs_every_part(ci_run):
+    for part in ("1/2", "2/2"):
+        done = ci_run("coverage")
+        assert (done.returncode, "is missing" in done.stderr) == (1, True)
+        ci_run("full", "--shard", part, "tests")
+    assert "floor" in ci_run("coverage").stdout
 
 
 def test_the_other_parts_run_after_one_failed_and_then_the_stage_fails(ci_run):

@@ -146,10 +146,7 @@ class _CrashWatchFinder:
 def watch():
     """Record the crashes of this process and of its forks."""
     # A worker of pytest has this module twice: from `sitecustomize.py` and from the plugin.
-    finders = [f for f in sys.meta_path if type(f).__name__ == _CrashWatchFinder.__name__]
-    if finders:
-        sys.meta_path.remove(finders[0])  # it must precede the finder that measures coverage
-        sys.meta_path.insert(0, finders[0])
+    if any(type(finder).__name__ == _CrashWatchFinder.__name__ for finder in sys.meta_path):
         return
     sys.meta_path.insert(0, _CrashWatchFinder())
     for name in WATCHED.keys() & sys.modules.keys():
