@@ -245,7 +245,7 @@ def variant_rank(path: str, patterns: Iterable[str]) -> int | None:
     parts = path.strip("/").split("/")
     for rank, pattern in enumerate(patterns):
         wanted = pattern.split("/")
-        if len(parts) >= len(wanted) and all(map(fnmatchcase, parts, wanted, strict=False)):
+        if len(parts) >= len(wanted) and all(map(fnmatchcase, parts, wanted)):
             return rank
     return None
 

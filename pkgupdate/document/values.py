@@ -217,7 +217,7 @@ def restore_number_formatting(original: MaybeValue, value: Value) -> Value:
         pairs = ((key, original.get(key, MISSING), item) for key, item in value.items())
         return {key: restore_number_formatting(old, item) for key, old, item in pairs}
     if isinstance(original, list) and isinstance(value, list) and len(original) == len(value):
-        return list(map(restore_number_formatting, original, value, strict=False))
+        return list(map(restore_number_formatting, original, value))
     return value
 
 

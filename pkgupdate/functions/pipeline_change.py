@@ -105,7 +105,7 @@ class PipelineChange:
         self, kptfile: str, old: Sequence[PipelineStep], new: Sequence[PipelineStep]
     ) -> list[_Match]:
         if [step.entry for step in old] == [step.entry for step in new]:
-            return list(map(_Match, old, new, strict=False))
+            return list(map(_Match, old, new))
         from pkgupdate.kptfile.pipeline import match_mutators
 
         before, after = (read_items(tree, kptfile)[0] for tree in (self.before, self.after))

@@ -138,9 +138,7 @@ class ItemTrees:
             if found is not None:
                 texts[i], restored[number] = found
         before = file.documents
-        if len(before) == len(texts) and all(
-            map(differs_only_in_layout, before, texts, strict=False)
-        ):
+        if len(before) == len(texts) and all(map(differs_only_in_layout, before, texts)):
             for number, *texts_of in zip(numbers, before, own, strict=True):
                 self.restored[number] = FetchedText(*texts_of)
             return file.content

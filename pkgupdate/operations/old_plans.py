@@ -64,7 +64,7 @@ def with_recovered_facts(report: Report, data: Mapping[str, Any]) -> Report:
     """Complete the report that was read from a stored plan."""
     if "reasons" in data.get("facts", {}):
         return report
-    items = tuple(map(_with_grant, report.items, data["decisions"], strict=False))
+    items = tuple(map(_with_grant, report.items, data["decisions"]))
     report = replace(report, items=items)
     if report.stored_verdict is None:
         return _with_review_reasons(report)

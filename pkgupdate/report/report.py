@@ -421,7 +421,7 @@ def redact_decision(decision: Decision) -> Decision:
         else:
             shown.append(value if shown[first] is values[first] else shown[first])
     note = redact(decision.note)
-    is_hidden = not all(map(is_, shown, values, strict=False))
+    is_hidden = not all(map(is_, shown, values))
     if is_hidden or decision.is_secret:  # a quoted comment may be secret too
         from pkgupdate.merge.comments.by_node import without_quoted_comments
 
@@ -497,7 +497,7 @@ def _redact_text_part(item: Item, whole: Decision, shown: Decision) -> Item:
     """Redact a part of a text so that it reveals no more than the redacted whole."""
     part = item.decision
     known = Sides(shown.original, shown.upstream, shown.local)
-    if all(map(is_, known, (whole.original, whole.upstream, whole.local), strict=False)):
+    if all(map(is_, known, (whole.original, whole.upstream, whole.local))):
         return item
     text = "\n".join(map(str, known))
     lines = {line.strip() for line in text.split("\n")}

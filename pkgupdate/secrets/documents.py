@@ -317,11 +317,7 @@ class _Redactor:
                 )
                 for key, item in value.items()
             }
-            return (
-                value
-                if all(map(_is_same_object_pair, value.items(), shown.items(), strict=False))
-                else shown
-            )
+            return value if all(map(_is_same_object_pair, value.items(), shown.items())) else shown
         if part is _Context.HIDDEN or (isinstance(value, list) and part is _Context.SECRET):
             return value if value in _NULLS else self._label(value)
         if isinstance(value, list):

@@ -22,7 +22,7 @@ def version(source, built):
 
 
 def comparison(sources, outputs, upstreams=(), unedited=None, patches=None, layers=()):
-    before, after = map(version, sources, outputs, strict=False)
+    before, after = map(version, sources, outputs)
     original = sources[0] if unedited is None else unedited
     return BuildComparison(
         "live", before, after, lambda: upstreams, lambda _: original, patches, False, lambda: layers

@@ -31,7 +31,7 @@ def package(names, prefix):
 @pytest.mark.parametrize("change", CHANGES)
 def test_each_file_is_listed_once(change, prefixes):
     upstream, local, wanted = CHANGES[change]
-    sides = list(map(package, ("a b", upstream, local), prefixes, strict=False))
+    sides = list(map(package, ("a b", upstream, local), prefixes))
     merged = merge_package(*sides)
     files = sides[2] | {c.path: c.after.content for c in merged.changes if c.after}
     listed = yaml.safe_load(files["kustomization.yaml"])["resources"]

@@ -43,7 +43,7 @@ def random_values(rng: random.Random) -> tuple[list[str], list[str]]:
     if rng.random() < 0.5:
         names = names[:1] * 3
     digests = [rng.choice(("", f"@sha256:{rng.getrandbits(256):064x}")) for _ in tags]
-    images = map("{}:{}{}".format, names, tags, digests, strict=False)
+    images = map("{}:{}{}".format, names, tags, digests)
     return [text.format(image) for image in images], tags
 
 

@@ -83,7 +83,7 @@ def _joining_tags(text: str) -> Iterator[re.Match[str]]:
         gaps = TAG.split(text[start:end])
         tags = ["", *(tag[0] for tag in run), ""]
         has_line_break = any("\n" in gap for gap in gaps)
-        keeps_line_break = any(map(_keeps_line_break, tags, gaps, tags[1:], strict=False))
+        keeps_line_break = any(map(_keeps_line_break, tags, gaps, tags[1:]))
         if has_line_break and not keeps_line_break:
             yield run[-1]
 

@@ -81,7 +81,7 @@ def read_locked_trees(
         from pkgupdate.sources.base_file import read_base
         from pkgupdate.sources.masking import Masker
 
-        bases = map(read_base, packages, kptfiles, strict=False)
+        bases = map(read_base, packages, kptfiles)
         trees = (MemoryTree(Masker(b.salt).restore_secrets(b.files, *secrets)) for b in bases)
         return Sides(*(customized_view(tree, kptfiles[-1]) for tree in trees))
     locks = [kptfile.require_lock() for kptfile in kptfiles if not kptfile.stores_base]

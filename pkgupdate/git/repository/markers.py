@@ -178,10 +178,7 @@ def base_spans_of_conflicts(text: str, base: str) -> list[range]:
     lines = lines_of(base)
     (ours, first), (theirs, second) = (lines_of_side(text, side) for side in ("ours", "theirs"))
     anchors = [align(ours, lines), align(theirs, lines)]
-    return [
-        _base_span(len(lines), anchors, block)
-        for block in map(DiffBlock, first, second, strict=False)
-    ]
+    return [_base_span(len(lines), anchors, block) for block in map(DiffBlock, first, second)]
 
 
 def _read_block(lines: list[str], start: int, size: int) -> Conflict | None:

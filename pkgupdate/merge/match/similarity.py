@@ -35,7 +35,7 @@ def similarity(a: Value, b: Value, *, ignore_extra: bool = False) -> float:
             for s in (a, b)
         )
         size = 2 * min(len(a), len(b)) if ignore_extra else len(a) + len(b)
-        return 2 * (shared.total() + sum(map(score, *rest, strict=False))) / max(1, size)
+        return 2 * (shared.total() + sum(map(score, *rest))) / max(1, size)
     if isinstance(a, str) and isinstance(b, str):
         return _string_similarity(a, b)
     same_tag = isinstance(a, Typed) and isinstance(b, Typed) and a.tag == b.tag

@@ -78,7 +78,7 @@ def _lines_matched_across_blocks(original: list[str], changed: list[str], pairs:
     If a side changes `timeout 60` and appends a block with `timeout 60`, the shortest diff is one
     insertion. The other side's edit of that line would then reach the new block.
     """
-    if not any(map(_has_new_parent, (original, changed), zip(*pairs, strict=True), strict=False)):
+    if not any(map(_has_new_parent, (original, changed), zip(*pairs, strict=True))):
         return set()
     old, new = _parent_lines(original), _parent_lines(changed)
     kept, before, after = dict(pairs), Counter(original), Counter(changed)

@@ -126,7 +126,7 @@ def _allows_permission(granted: Set[_Permission], permission: _Permission) -> bo
         return False
     if len(granted) > MAX_CONDITIONAL:
         return True
-    return any(all(map(_includes_permission, other, permission, strict=False)) for other in granted)
+    return any(all(map(_includes_permission, other, permission)) for other in granted)
 
 
 def _includes_permission(other: str, part: str) -> bool:

@@ -239,7 +239,7 @@ def is_file_unchanged(
     is_same = is_unchanged if with_comments else partial(has_same_data, ignoring=ignoring)
     if route is Route.KPTFILE:
         is_same = _is_same_kptfile
-    return all(map(is_same, before, after, strict=False))
+    return all(map(is_same, before, after))
 
 
 def _is_same_kptfile(original: Part, local: Part) -> bool:

@@ -55,9 +55,7 @@ def find_renamed_subpackages(trees: Sides[Tree]) -> dict[Sides[str], MatchedBy |
             guess = describe_heuristic_match(theirs, old, UPSTREAM) or describe_heuristic_match(
                 ours, old, LOCAL
             )
-            carries_edits = guess and len(
-                {*map(_directory_contents, trees, places, strict=False)}
-            ) == len(trees)
+            carries_edits = guess and len({*map(_directory_contents, trees, places)}) == len(trees)
             found[places] = guess if carries_edits else None
     return found
 

@@ -49,7 +49,7 @@ def is_next_run(old: _Resource, new: _Resource) -> bool:
     new_start, *new_words = new_name.split("-")
     if old.file != new.file or old_start != new_start or len(old_words) != len(new_words):
         return False
-    return all(map(_may_have_same_source, old_words, new_words, strict=False))
+    return all(map(_may_have_same_source, old_words, new_words))
 
 
 def _may_have_same_source(old: str, new: str) -> bool:

@@ -65,7 +65,7 @@ def test_a_patch_that_stops_working_is_reported_at_the_release(old, new, problem
     versions = ({"templates/a.yaml": MAP % data} for data in (old, new))
     warnings = list(stale_post_renderers(render_of(*versions, PATCHING)))
     assert [warning.file for warning in warnings] == ["r.yaml"] * len(problems)
-    assert all(map(str.endswith, (warning.message for warning in warnings), problems, strict=False))
+    assert all(map(str.endswith, (warning.message for warning in warnings), problems))
 
 
 @pytest.mark.usefixtures("scripted_kustomize")

@@ -21,6 +21,6 @@ def render(value, token):
 
 @pytest.mark.parametrize(("old", "new", "shown", "masked"), CASES.values(), ids=CASES)
 def test_the_earlier_text_is_kept_only_if_it_was_random(old, new, shown, masked):
-    before = TwoRenders(*map(render, old, ("Hq81LmZx40Ty", "Pw27NcVb93Ka"), strict=False))
-    after = TwoRenders(*map(render, new, ("Ue55RdGs16Jo", "Yi09FtBn72Xl"), strict=False))
+    before = TwoRenders(*map(render, old, ("Hq81LmZx40Ty", "Pw27NcVb93Ka")))
+    after = TwoRenders(*map(render, new, ("Ue55RdGs16Jo", "Yi09FtBn72Xl")))
     assert without_random_changes(before, after) == (render(shown, "Hq81LmZx40Ty"), masked)

@@ -49,7 +49,7 @@ def random_versions(chance):
     def version(mark, rate):
         names = [name for name in "abc" if chance.random() >= rate / 3 or name == "b"]
         values = ({key: mark if chance.random() < rate else "0" for key in "xy"} for _ in names)
-        return [*map(config_map, names, values, strict=False)]
+        return [*map(config_map, names, values)]
 
     added = [config_map("d", {"x": "1", "y": "1"})] * chance.randrange(2)
     return version("0", 0), version("new", 0.6) + added, version("own", chance.choice([0, 0.3]))

@@ -577,7 +577,7 @@ def test_render_after_an_update_changes_nothing(
     versions: tuple[Resources, ...], setters: tuple[Values, ...], ours: Values
 ) -> None:
     """Whatever arrived, and again after the next update; edits by hand stay."""
-    original, *later = map(written, versions, setters, strict=False)
+    original, *later = map(written, versions, setters)
     assert texts(original, merge(original, later[0], original)) == later[0]
     edit = "  ours: true\n"
     local = written(versions[0], ours, edit)

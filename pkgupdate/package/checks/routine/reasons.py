@@ -61,9 +61,7 @@ def is_reported_by(other: Decision | MergeWarning, reason: MergeWarning) -> bool
     """Return whether a collision or warning is about the field that is not routine."""
     is_same_object = (other.resource or other.file) == (reason.resource or reason.file)
     goes_deeper = any(isinstance(key, str) for key in other.path[len(reason.path) :])
-    is_same_field = not goes_deeper and all(
-        map(_may_be_same, other.path, reason.path, strict=False)
-    )
+    is_same_field = not goes_deeper and all(map(_may_be_same, other.path, reason.path))
     return reason.check == ReasonName.NOT_ROUTINE and is_same_object and is_same_field
 
 
