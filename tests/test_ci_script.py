@@ -210,7 +210,7 @@ STAND_INS = {
     "scripts/environment": "prepare() { :; }",
     "scripts/test": 'echo "pytest $VENV $*"; case "$*" in *--group=$FAILING_PART\\ *) exit 1; esac'
     '\n[ -z "$COVERAGE_FILE" ] || touch "$COVERAGE_FILE"',
-    ".venv/bin/python": 'case "$*" in *"coverage report"*) echo floor; exit $FLOOR; esac; echo true',
+    ".venv/bin/python": 'case "$*" in *coverage\\ r*) echo floor; exit $FLOOR; esac; echo true',
 }
 
 
