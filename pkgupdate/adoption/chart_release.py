@@ -14,11 +14,12 @@ from collections.abc import Mapping
 from pkgupdate.adoption.base import Candidate
 from pkgupdate.adoption.releases import CLOSE_LINES
 from pkgupdate.adoption.revisions import read_revision
-from pkgupdate.adoption.vendored_charts import chart_field
 from pkgupdate.upstream.chart_tags import is_numbered_like_chart, may_release_chart
 from pkgupdate.upstream.refs import ResolvedRef
 from pkgupdate.upstream.repository import Upstream
 from pkgupdate.upstream.versions import Version, parse_version
+from pkgupdate.util.chart_metadata import chart_field
+from pkgupdate.util.file_names import CHART_FILE
 from pkgupdate.util.lines import to_lf
 
 
@@ -43,12 +44,13 @@ def earlier_chart_release(
 
 def _named_tag(upstream: Upstream, contents: Mapping[str, bytes], base: Candidate) -> str:
     """Return the tag with the number in `Chart.yaml`; empty if there is none, or no clear one."""
-    own_version = parse_version(chart_field(contents, "version"))
+    metadata = contents.get(CHART_FILE, b"")
+    own_version = parse_version(chart_field(metadata, "version"))
     if own_version is None:
         return ""
     base_version = parse_version(base.nearest_tag)
     base_family = base_version.family if base_version else None
-    own_families = {base_family, f"{chart_field(contents, 'name')}-"}
+    own_families = {base_family, f"{chart_field(metadata, 'name')}-"}
     versions = filter(None, map(parse_version, upstream.refs().tags))
     of_chart = [
         v for v in versions if v.family in own_families or may_release_chart(v.family, base.path)

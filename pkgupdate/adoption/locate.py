@@ -34,7 +34,6 @@ from pkgupdate.adoption.origins import (
 )
 from pkgupdate.adoption.revisions import default_branch_commit_at_time, read_revision, sample_evenly
 from pkgupdate.adoption.scoring import Documents
-from pkgupdate.adoption.vendored_charts import chart_field
 from pkgupdate.adoption.well_known import variant_rank
 from pkgupdate.errors import UpstreamError
 from pkgupdate.upstream.refs import package_versions
@@ -42,6 +41,8 @@ from pkgupdate.upstream.release_images import scan_images, version_numbers
 from pkgupdate.upstream.repository import Upstream
 from pkgupdate.upstream.tag_families import tag_named_by_images
 from pkgupdate.upstream.versions import Version, parse_version
+from pkgupdate.util.chart_metadata import chart_field
+from pkgupdate.util.file_names import CHART_FILE
 
 SAMPLED_RELEASES: Final = 4
 MIN_LEAD: Final = 2
@@ -132,7 +133,7 @@ class PathSearch:
 
         By its resources, a chart with large CRDs would match the project's plain manifests.
         """
-        name = chart_field(self._contents, "name")
+        name = chart_field(self._contents.get(CHART_FILE, b""), "name")
         if not name:
             return None
         for commit in commits:

@@ -51,11 +51,11 @@ from pkgupdate.adoption.vendir import VENDIR_FILES, vendir_sources
 from pkgupdate.adoption.vendored_charts import vendored_charts
 from pkgupdate.adoption.well_known import known_upstreams, rendered_chart
 from pkgupdate.package.model.kustomization import patch_files
-from pkgupdate.package.model.manifests import split_manifests
 from pkgupdate.package.model.sources import ancestors, is_below
 from pkgupdate.references.fields import field_values
 from pkgupdate.references.files import join_path
 from pkgupdate.references.image_fields import container_images
+from pkgupdate.util.chart_metadata import chart_metadata
 from pkgupdate.util.lines import is_blank_or_comment, plain_lines
 
 _SCRIPT: Final = re.compile(r"(?i)(?:gnu)?makefile.*|.*\.(?:mk|sh|bash)|justfile|taskfile\.ya?ml")
@@ -381,12 +381,12 @@ class Scan:
     def _chart_dependencies(self, folder: str) -> dict[str, str]:
         """Read a Chart.yaml that only pins a chart's version, so that Renovate can raise it."""
         addresses = {}
-        for document in split_manifests("", self._read(join_path(folder, "Chart.yaml"))):
-            for dependency in field_values(document.data, "dependencies.*"):
-                fields = field_values(dependency, "repository", "name", "version")
-                if len(fields) == 3 and "://" in str(fields[0]):
-                    repository, name, version = map(str, fields)
-                    addresses[name] = f"{repository.rstrip('/')}/{name}@{version}"
+        text = self._read(join_path(folder, "Chart.yaml"))
+        for dependency in field_values(chart_metadata(text.encode()), "dependencies.*"):
+            fields = field_values(dependency, "repository", "name", "version")
+            if len(fields) == 3 and "://" in str(fields[0]):
+                repository, name, version = map(str, fields)
+                addresses[name] = f"{repository.rstrip('/')}/{name}@{version}"
         return addresses
 
     def _files_rendered_from(self, folder: str, source: Source) -> frozenset[str]:

@@ -1,13 +1,12 @@
 """Propose the source that a `Chart.yaml` names, for the chart or for its `crds`."""
 
 import posixpath
-from collections.abc import Callable, Iterator, Mapping, Sequence, Set
+from collections.abc import Callable, Iterator, Sequence, Set
 from fnmatch import fnmatchcase
 from typing import Final
 
 from pkgupdate.adoption.mentions import Source, source_of_url
 from pkgupdate.adoption.proposals import Evidence, Proposal
-from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.package.model.manifests import split_manifests
 from pkgupdate.package.model.sources import ancestors
 from pkgupdate.references.fields import field_values
@@ -67,12 +66,6 @@ def _only_wraps_dependency(
     templates = (path for path in paths if path.startswith(f"{chart}/templates/"))
     kinds = (kind for path in templates for kind in _KIND.findall(read(path)))
     return not dependencies.isdisjoint(configured) and not any(map(is_workload, kinds))
-
-
-def chart_field(files: Mapping[str, bytes], key: str) -> str:
-    """Return a field of a folder's `Chart.yaml`; empty if the folder is not a chart."""
-    documents = split_manifests("", decode_lenient(files.get("Chart.yaml", b"")))
-    return next((str(value) for d in documents for value in field_values(d.data, key)), "")
 
 
 def _git_sources(metadata: Sequence[Manifest], field: str) -> list[Source]:

@@ -13,6 +13,7 @@ from pkgupdate.document.encoding import decode, decode_lenient
 from pkgupdate.releases.notes_files import is_notes_name
 from pkgupdate.sources.content import read_archive
 from pkgupdate.sources.source import ChartDefaults
+from pkgupdate.util.chart_metadata import chart_metadata
 
 Keys = tuple[str, ...]
 _PATH: Final = r"\$?\.Values((?:\.\w+)+)"
@@ -88,8 +89,7 @@ class Chart:
             while len(steps) > 2 and steps[0] == "charts":
                 steps, prefix = steps[2:], (*prefix, steps[1])
             if steps == ["Chart.yaml"] and not prefix:
-                # Without type resolution, `version: 1.10` stays as written.
-                self.metadata = yaml.load(state.content, yaml.BaseLoader)
+                self.metadata = chart_metadata(state.content)
             elif steps == ["values.yaml"]:
                 self._defaults.append((prefix, state.content))
             elif steps[:1] == ["templates"] and steps[-1] != "NOTES.txt":

@@ -17,6 +17,7 @@ from typing import Any, Final, NamedTuple, Protocol
 
 from pkgupdate.upstream.refs import Refs, package_versions, tag_prefixes
 from pkgupdate.upstream.versions import Version, compare_versions, parse_version
+from pkgupdate.util.chart_metadata import chart_field
 from pkgupdate.util.file_names import CHART_FILE
 from pkgupdate.util.regex import regex
 
@@ -160,20 +161,13 @@ def is_numbered_like_chart(upstream: ChartRepository, tag: str, directory: str) 
 
 def chart_version(upstream: ChartRepository, commit: str, directory: str) -> Version:
     """Return the `version` of a folder's chart; 0.0.0 if it has none."""
-    import yaml
-
     path = _chart_file(directory)
     upstream.fetch_trees([commit])
     blob = upstream.content_id(commit, path)
     if not blob:
         return _NO_VERSION
     upstream.ensure_all([(commit, path)])
-    try:
-        metadata = yaml.load(upstream.read_one(blob), yaml.BaseLoader)
-    except yaml.YAMLError, RecursionError:
-        return _NO_VERSION
-    text = str(metadata.get("version", "")) if isinstance(metadata, dict) else ""
-    return parse_version(text) or _NO_VERSION
+    return parse_version(chart_field(upstream.read_one(blob), "version")) or _NO_VERSION
 
 
 def _chart_file(directory: str) -> str:

@@ -24,9 +24,10 @@ from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.package.checks.helm_values import DEPENDENCY_FILES
 from pkgupdate.package.model.sources import path_in
-from pkgupdate.references.fields import field_values, value_at_path
+from pkgupdate.references.fields import field_values
 from pkgupdate.sources.content import read_archive
 from pkgupdate.sources.helm_chart import load_values
+from pkgupdate.util.chart_metadata import chart_field
 from pkgupdate.util.file_names import CHART_FILE, VALUES_FILE
 from pkgupdate.util.package_site import split_own_file
 from pkgupdate.util.regex import regex
@@ -61,7 +62,7 @@ class ChartCopy:
     @property
     def version(self) -> str:
         """The `version` in `Chart.yaml`."""
-        return str(load_values(self.files.get(CHART_FILE, b"")).get("version", ""))
+        return chart_field(self.files.get(CHART_FILE, b""), "version")
 
     @cached_property
     def dependencies(self) -> list[Any]:
@@ -93,7 +94,7 @@ class ChartCopy:
             if parent == path_in(folder, "charts") and name.endswith(_ARCHIVE):
                 names.add(_ARCHIVE_VERSION.sub("", name).removesuffix(_ARCHIVE))
             elif posixpath.dirname(parent) == path_in(folder, "charts") and name == CHART_FILE:
-                names.add(str(value_at_path(load_values(content), "name")))
+                names.add(chart_field(content, "name"))
         return names
 
     @cached_property

@@ -24,6 +24,7 @@ from pkgupdate.references.fields import field_values
 from pkgupdate.references.image_fields import REGISTRY
 from pkgupdate.references.image_ref import ImageRef, base_name, is_mirror_of, split_image
 from pkgupdate.sources.source import ChartDefaults
+from pkgupdate.util.chart_metadata import chart_metadata
 from pkgupdate.util.file_names import CHART_FILE, VALUES_FILE
 
 VERSION_FILES: Final = (CHART_FILE, VALUES_FILE)
@@ -48,8 +49,14 @@ class ChartImage(NamedTuple):
 
 def read_chart(read: Reader, folder: str) -> ChartDefaults:
     """Return the `Chart.yaml` and the `values.yaml` in a folder."""
-    metadata, values = (_read_map(read, path_in(folder, name)) for name in VERSION_FILES)
-    return ChartDefaults(metadata, values)
+    return ChartDefaults(
+        _read_metadata(read, folder), _read_map(read, path_in(folder, VALUES_FILE))
+    )
+
+
+def _read_metadata(read: Reader, folder: str) -> dict[str, Any]:
+    file = read(path_in(folder, CHART_FILE))
+    return chart_metadata(file.content) if file else {}
 
 
 def _read_map(read: Reader, path: str) -> dict[str, Any]:
@@ -62,8 +69,7 @@ def _read_map(read: Reader, path: str) -> dict[str, Any]:
 
 def stamps_version(original: Reader, upstream: Reader, folder: str) -> bool:
     """Return whether two releases have one `version`, as if only their archives get the number."""
-    path = path_in(folder, CHART_FILE)
-    old, new = (_read_map(read, path).get("version") for read in (original, upstream))
+    old, new = (_read_metadata(read, folder).get("version") for read in (original, upstream))
     return old is not None and old == new
 
 

@@ -19,6 +19,7 @@ from pkgupdate.package.model.sources import path_in
 from pkgupdate.references.fields import field_values
 from pkgupdate.references.files import join_path
 from pkgupdate.sources.helm_chart import load_values
+from pkgupdate.util.chart_metadata import chart_field
 from pkgupdate.util.file_names import CHART_FILE
 
 LOCAL_REPOSITORY: Final = "file://"
@@ -77,8 +78,8 @@ class RepositoryCharts:
 
     def name_of(self, chart: str) -> str:
         """Return the name in a chart's `Chart.yaml`, or else that of its folder."""
-        name = load_values(self.content(path_in(chart, CHART_FILE))).get("name")
-        return str(name or posixpath.basename(chart))
+        name = chart_field(self.content(path_in(chart, CHART_FILE)), "name")
+        return name or posixpath.basename(chart)
 
     def dependencies_of(self, chart: str) -> Iterator[tuple[str, dict[str, Any]]]:
         """Yield each entry of a chart's dependencies, after the file that has it."""

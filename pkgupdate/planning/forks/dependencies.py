@@ -18,10 +18,10 @@ from pkgupdate.merge.versions import compare_versions
 from pkgupdate.package.checks.helm_values import DEPENDENCY_FILES
 from pkgupdate.package.model.sources import path_in
 from pkgupdate.package.tree import Tree
-from pkgupdate.planning.field_edits import field_text
 from pkgupdate.planning.forks.chart_lock import LOCK_FILES, ChartLock, Entry
 from pkgupdate.secrets.printable import printable
 from pkgupdate.upstream.versions import parse_constraint, parse_version
+from pkgupdate.util.chart_metadata import chart_field
 from pkgupdate.util.file_names import CHART_FILE
 from pkgupdate.util.regex import regex
 from pkgupdate.verdict.notes import NamedNote, Note
@@ -146,7 +146,7 @@ def _subcharts(tree: Tree, folder: str) -> Iterator[tuple[str, str, str]]:
             yield path, *archive
         elif name == CHART_FILE and posixpath.dirname(parent) == charts and _is_file(tree, path):
             content = tree.read(path)
-            yield path, field_text(content, ("name",)), field_text(content, ("version",))
+            yield path, chart_field(content, "name"), chart_field(content, "version")
 
 
 def _is_file(tree: Tree, path: str) -> bool:

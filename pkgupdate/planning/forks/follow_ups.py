@@ -23,7 +23,6 @@ from pkgupdate.merge.sides import Sides
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.model.sources import is_below, path_in
 from pkgupdate.package.tree import DiskTree, FileKind, FileState, read_file_state
-from pkgupdate.planning.field_edits import field_text
 from pkgupdate.planning.findings.repository_files import repository_files
 from pkgupdate.planning.forks.chart_lock import lock_of
 from pkgupdate.planning.forks.dependency_check import DependencyCheck
@@ -33,6 +32,7 @@ from pkgupdate.planning.plan import Plan
 from pkgupdate.planning.tracking.package import LocalPackage
 from pkgupdate.planning.trees import changed_tree
 from pkgupdate.references.files import join_path, relative_path
+from pkgupdate.util.chart_metadata import chart_field
 from pkgupdate.util.file_names import CHART_FILE
 from pkgupdate.util.package_site import is_follow_up, package_path, site_of_kptfile
 from pkgupdate.util.regex import regex
@@ -97,8 +97,8 @@ def _renumbered_charts(
         if not (change and change.before and change.after):
             continue
         sides = change.before.content, change.after.content
-        old, new = (field_text(side, ("version",)) for side in sides)
-        old_name, new_name = (field_text(side, ("name",)) for side in sides)
+        old, new = (chart_field(side, "version") for side in sides)
+        old_name, new_name = (chart_field(side, "name") for side in sides)
         if old != new and old_name == new_name and _VERSION.fullmatch(new):
             yield ChangedChart(join_path(package.site.folder, folder), old, new)
 

@@ -30,13 +30,14 @@ from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.three_way import Outcome
 from pkgupdate.package.model.sources import path_in
 from pkgupdate.package.tree import Tree, fingerprint
-from pkgupdate.planning.field_edits import field_text, with_field
+from pkgupdate.planning.field_edits import with_field
 from pkgupdate.planning.forks.merge_view import README, VERSION, edited_readme
 from pkgupdate.planning.forks.numbering import raised_fork_version
 from pkgupdate.planning.plan import FileEdit
 from pkgupdate.references.index import Manifest
 from pkgupdate.secrets.printable import printable
 from pkgupdate.settings.policy_file import is_policy_file
+from pkgupdate.util.chart_metadata import chart_field
 from pkgupdate.util.file_names import CHART_FILE
 from pkgupdate.util.listing import abbreviate_names
 from pkgupdate.util.regex import regex
@@ -192,7 +193,7 @@ def _image_tags(resources: Iterable[Manifest]) -> str:
 def version_in(tree: Tree, folder: str = "") -> str:
     """Return the version of the chart in a folder; empty if there is none."""
     path = path_in(folder, CHART_FILE)
-    return field_text(tree.read(path), VERSION) if path in tree.entries else ""
+    return chart_field(tree.read(path), "version") if path in tree.entries else ""
 
 
 def is_read_by_helm(path: str) -> bool:
