@@ -1,25 +1,19 @@
 """Read the team's CI files, also those that a sparse checkout hides."""
 
-from functools import cached_property
 from pathlib import Path
 
-from pkgupdate.git.repository.process import Git
+from pkgupdate.planning.tracking.team_repository import WorkTree
+from pkgupdate.util.repository import find_repository
 
 
 class CiFiles:
-    """The files of a repository as CI will see them."""
+    """The files of a repository as CI will see them. hidden: those that are not on the disk."""
 
     def __init__(self, top: Path) -> None:
         self.top = top
-
-    @cached_property
-    def hidden(self) -> set[str]:
-        """The tracked files that a sparse checkout keeps off the disk."""
-        if not (self.top / ".git").exists():
-            return set()
-        entries = Git(self.top).run_checked("ls-files", "-t", "-z").output_names
-        skipped = (entry.removeprefix("S ") for entry in entries if entry.startswith("S "))
-        return {path for path in skipped if not (self.top / path).exists()}
+        repository = find_repository(top) if (top / ".git").exists() else None
+        self._work_tree = WorkTree(*repository) if repository else None
+        self.hidden = self._work_tree.absent_paths if self._work_tree else frozenset()
 
     def below(self, folder: str) -> list[str]:
         """List the YAML files below a folder."""
@@ -36,8 +30,8 @@ class CiFiles:
         """Return a file's text, from which its bytes can be restored; None if it is absent."""
         if (self.top / path).is_file():
             content = (self.top / path).read_bytes()
-        elif path in self.hidden:
-            content = Git(self.top).run_checked("cat-file", "blob", f":{path}").stdout
+        elif self._work_tree and path in self.hidden:
+            content = self._work_tree.read(path) or b""
         else:
             return None
         return content.decode("utf-8", "surrogateescape")

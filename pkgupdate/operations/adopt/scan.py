@@ -15,14 +15,15 @@ from pkgupdate.adoption.proposals import Evidence, Proposal
 from pkgupdate.adoption.scan import Scan
 from pkgupdate.document.encoding import decode, decoding_problem
 from pkgupdate.errors import PackageError, PkgUpdateError
-from pkgupdate.git.repository.process import Git, work_tree_root
-from pkgupdate.kptfile import KPTFILE
+from pkgupdate.git.repository.process import Git
+from pkgupdate.kptfile import KPTFILE, is_kptfile
 from pkgupdate.kptfile.kptfile import read_kptfile
 from pkgupdate.operations.adopt.owner import Sharing
 from pkgupdate.package.model.file_types import CR_LINE_ENDS, has_cr_line_ends
-from pkgupdate.package.model.ownership import IGNORE_ATTRIBUTE, Ownership, ignored_paths
+from pkgupdate.package.model.ownership import Ownership
 from pkgupdate.package.model.sources import is_below
 from pkgupdate.package.tree import DiskTree
+from pkgupdate.planning.tracking.team_repository import WorkTree
 from pkgupdate.util.file_names import YAML_SUFFIXES
 from pkgupdate.util.lines import plain_lines
 from pkgupdate.util.package_site import PackageSite, site_of_kptfile
@@ -94,27 +95,28 @@ def scan_for_copies(folder: Path) -> ScanReport:
             f"{folder} is not a folder",
             hint="give a folder, or none for this one",
         )
-    is_repository = bool(find_repository(folder))
-    top = work_tree_root(folder) if is_repository else folder.resolve()
+    repository = find_repository(folder)
+    work_tree = WorkTree(*repository) if repository else None
+    top = repository[0] if repository else folder.resolve()
     disk = DiskTree(top)
-    if is_repository:
-        listing = Git(top).run("ls-files", "-z", "--cached", "--others", "--exclude-standard")
-        paths = set(listing.output_names)
-    else:
-        paths = set(disk.entries)
+    paths = set(work_tree.paths if work_tree else disk.entries)
+    hidden = work_tree.absent_paths if work_tree else frozenset()
 
     @cache
     def read(path: str) -> str:
+        # A partial clone gets its hidden manifests at once, but any other file by itself.
+        is_stored = path in hidden and (path.endswith(YAML_SUFFIXES) or is_kptfile(path))
         try:  # the "content" of a link is its target, so none is followed
-            return (decode(disk.read(path)) or "").removeprefix("\ufeff")
+            content = work_tree.read(path) if work_tree and is_stored else disk.read(path)
         except OSError, PkgUpdateError:
             return ""
+        return (decode(content or b"") or "").removeprefix("\ufeff")
 
     def first_commits(files: Set[str]) -> Mapping[str, tuple[str, str]]:
-        return dict(_commits_adding(top, files)) if is_repository and files else {}
+        return dict(_commits_adding(top, files)) if work_tree and files else {}
 
     inside = "/".join(folder.resolve().relative_to(top.resolve()).parts)
-    candidates = {path for path in paths if is_below(path, inside)}
+    candidates = {path for path in paths - hidden if is_below(path, inside)}
     owned: set[str] = set()
     followed, whole_folders = set(), []
     for site in filter(None, map(site_of_kptfile, paths)):
@@ -127,9 +129,9 @@ def scan_for_copies(folder: Path) -> ScanReport:
                 if not kptfile.listed_files and is_below(site.path(KPTFILE), inside):
                     whole_folders.append(_from_here(top, site.address))
     candidates -= owned
-    if is_repository:
-        candidates -= _dismissed(top, candidates)
-    own_addresses = _origin_addresses(top) if is_repository else []
+    if work_tree:
+        candidates -= work_tree.ignored(candidates)
+    own_addresses = _origin_addresses(top) if work_tree else []
     scan = Scan(
         paths, candidates, read, first_commits, followed, own_addresses=own_addresses, tracked=owned
     )
@@ -162,12 +164,6 @@ def _names_beside(file: str, paths: Iterable[str]) -> Iterator[str]:
 
 def _yaml_files(paths: Iterable[str]) -> list[str]:
     return [path for path in paths if path.lower().endswith(YAML_SUFFIXES)]
-
-
-def _dismissed(top: Path, paths: Iterable[str]) -> set[str]:
-    listed = b"".join(os.fsencode(f"{path}\0") for path in paths)
-    output = Git(top).run("check-attr", "-z", "--stdin", IGNORE_ATTRIBUTE, stdin=listed)
-    return ignored_paths(os.fsdecode(output.stdout))
 
 
 def _why_unread(disk: DiskTree, path: str, read: Callable[[str], str]) -> str:

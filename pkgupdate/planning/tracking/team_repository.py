@@ -284,6 +284,11 @@ class WorkTree(TeamRepository):
     def _hidden_paths(self) -> set[str]:
         return set(_SKIP_WORKTREE.findall(self._listing()))
 
+    @cached_property
+    def absent_paths(self) -> Set[str]:
+        """The files that a sparse checkout keeps off the disk."""
+        return {path for path in self._stored_paths if not os.path.lexists(self._top / path)}
+
     def read_file(self, path: str) -> RepositoryFile | None:
         """Read from the disk, also an ignored file such as the input of a `secretGenerator`.
 
