@@ -78,6 +78,7 @@ nav:
       - The bot and CI jobs: ci.md
       - Decision format: decision-format.md
       - Changelog: changelog.md
+      - Upgrading from 0.x: upgrading-from-0.md
   - For contributors:
       - Architecture: architecture.md
       - Measurements: measurements.md

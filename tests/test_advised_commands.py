@@ -15,7 +15,8 @@ from pkgupdate.cli.registry import COMMANDS, GROUPS
 from tests.support.advice import parse_error
 
 ROOT = Path(__file__).parents[1]
-GUIDES = [ROOT / "README.md", *(p for p in ROOT.glob("docs/*.md") if p.name != "changelog.md")]
+ABOUT_THE_PAST = ("changelog.md", "upgrading-from-0.md")
+GUIDES = [ROOT / "README.md", *(p for p in ROOT.glob("docs/*.md") if p.name not in ABOUT_THE_PAST)]
 NAMES = "|".join(sorted({name.split()[0] for name in COMMANDS}, key=len, reverse=True))
 START = rf"pkgupdate (?:{NAMES})(?![\w-])"
 ABOUT_A_PACKAGE = re.compile(
