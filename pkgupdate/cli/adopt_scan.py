@@ -54,17 +54,23 @@ def scan_lines(report: ScanReport, *, has_adopted: bool = False) -> Iterator[str
         return
     yield from (printable(f"Not read: {path}: {why}") for path, why in report.unread.items())
     yield from without_upstream_lines(report)
-    if not (
-        report.unread or report.unknown or report.suggestions or report.untracked or has_adopted
-    ):
-        yield "No untracked manifests were found."
-        yield from _whole_folder_lines(report.whole_folders)
+    yield from _conclusion_lines(report, has_adopted=has_adopted)
+
+
+def _conclusion_lines(report: ScanReport, *, has_adopted: bool) -> Iterator[str]:
     if report.suggestions and has_adopted:
         yield "The copies with evidence above were not adopted. Their notes say why."
     elif report.suggestions:
         yield "Nothing was written. `adopt` checks each address against your files."
         if not all(suggestion.notes for suggestion in report.suggestions):
             yield "Add --all to adopt these copies. It skips each one that has a note."
+    elif has_adopted:
+        yield "No further copy with a known upstream was found."
+    elif report.unread or report.unknown or report.untracked or report.charts:
+        yield "No untracked copy with a known upstream was found."
+    else:
+        yield "No untracked manifests were found."
+        yield from _whole_folder_lines(report.whole_folders)
 
 
 def _whole_folder_lines(folders: Sequence[str]) -> Iterator[str]:
