@@ -141,8 +141,7 @@ def terminal_dialog() -> Dialog:
         raise UsageError(
             "not-a-terminal",
             "cannot prompt without a terminal",
-            hint="update and plan take --on-conflict upstream, local or fail; "
-            "for a Git conflict, edit the marked blocks, then run: git add FILE",
+            hint="update and plan take --on-conflict upstream, local or fail",
         )
     page = Page(console.terminal_width(sys.stderr), console.has_color(sys.stderr))
     height = console.terminal_height(sys.stderr)

@@ -150,6 +150,8 @@ def test_invalid_yaml_result_is_not_staged(repository: Repository) -> None:
 def test_the_command_needs_a_terminal(conflicted: Repository) -> None:
     done = conflicted.pkgupdate("resolve")
     assert done.returncode == 2 and "not-a-terminal" in done.stderr
+    assert "hint: run `pkgupdate resolve` in a terminal" in done.stderr
+    assert "--on-conflict" not in done.stderr
     conflicted.git("reset", "-q", "--hard")
     assert "nothing to resolve" in conflicted.pkgupdate("resolve").stderr
 

@@ -99,7 +99,12 @@ def _dialog_about(files: list[OpenFile]) -> Dialog:
         whole = [file.path for file in files if file.text is None and file.is_filtered]
         whole += [file.path for file in files if file.is_encrypted]
         if not whole:
-            raise
+            raise UsageError(
+                "not-a-terminal",
+                "cannot prompt without a terminal",
+                hint=f"run `{command('resolve')}` in a terminal, or `{command('git mergetool')}` "
+                "for a browser; or edit the marked blocks, then run: git add FILE",
+            ) from None
         raise UsageError(
             "not-a-terminal",
             "cannot prompt without a terminal",
