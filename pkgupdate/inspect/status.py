@@ -8,7 +8,7 @@ from enum import StrEnum
 from pathlib import Path
 from typing import TYPE_CHECKING, cast
 
-from pkgupdate.advice import fill_in
+from pkgupdate.advice import command, fill_in
 from pkgupdate.errors import PackageError, PkgUpdateError, UpstreamError
 from pkgupdate.inspect.differences import attach_commit_origins
 from pkgupdate.journal.state import has_unfinished_change
@@ -41,11 +41,16 @@ from pkgupdate.planning.versions.choice import (
 from pkgupdate.planning.versions.commit_pins import newer_commits_note
 from pkgupdate.planning.versions.copy_notes import Mismatch, describe_copy
 from pkgupdate.planning.versions.copy_state import examine_copy
-from pkgupdate.planning.versions.locks import abandoned_family_note, is_target_already_locked
+from pkgupdate.planning.versions.locks import (
+    abandoned_family_note,
+    is_target_already_locked,
+    release_after_branch,
+)
 from pkgupdate.planning.versions.next_version import follows_path_of_other_release
 from pkgupdate.planning.versions.version_range import skipped_minor_versions
 from pkgupdate.report.display import count
 from pkgupdate.secrets.masks import NO_MASKS, Masks
+from pkgupdate.secrets.printable import printable
 from pkgupdate.settings.config import VersionSettings, load_config
 from pkgupdate.upstream.address import check_ref, normalize_directory
 from pkgupdate.upstream.refs import is_unversioned_tag, package_versions
@@ -82,6 +87,7 @@ class PackageStatus:
     settings: the package's own. choice: what they allow, if `newest` is limited by them.
     pending_files: the files that the KRM function skipped when it advanced the lock.
     locked_commit: the commit that the lock means; kpt may lock a tag object or a branch name.
+    branch_note: says that upstream has a release after the tip of the followed branch.
     family_note: says that upstream's releases went on under another tag prefix.
     pin_note: says that an upstream without releases has commits after the pinned one.
     copy: how the files differ from the lock, other than by edits.
@@ -103,6 +109,7 @@ class PackageStatus:
     choice: VersionChoice | None = None
     pending_files: Sequence[str] = ()
     locked_commit: str = ""
+    branch_note: str = ""
     family_note: str = ""
     copy: CopyState = AS_LOCKED
     next_minor: str = ""
@@ -400,10 +407,25 @@ class _StatusCollector:
                 directory = normalize_directory(follows.directory)
                 status.family_note = abandoned_family_note(upstream, directory, status.newest)
                 status.pin_note = newer_commits_note(upstream, kptfile, status.newest, status.root)
+            elif status.newest.kind == "branch" and not status.commits_behind:
+                status.branch_note = _branch_note(upstream, status)
             if self._local:
                 locked.cache_commits([lock.commit], normalize_directory(lock.directory))
         except PkgUpdateError as e:
             status.error = e
+
+
+def _branch_note(upstream: Upstream, status: PackageStatus) -> str:
+    assert status.newest
+    follows, lock = _upstream_and_lock(status)
+    directory = normalize_directory(follows.directory)
+    release = release_after_branch(upstream, directory, lock, status.newest.commit)
+    if not release:
+        return ""
+    return printable(
+        f"it follows the branch {status.newest.ref}, but the later release {release} is out; "
+        f"to take that, run `{command('update', status.root, ref=release)}`"
+    )
 
 
 def _needs_history(upstream: Upstream, status: PackageStatus) -> bool:

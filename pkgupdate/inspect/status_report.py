@@ -58,6 +58,7 @@ def status_line(statuses: Sequence[PackageStatus]) -> str:
     found = {
         "behind": sum(status.is_behind for status in statuses),
         "pinned to a commit": sum(bool(status.pin_note) for status in statuses),
+        "on a branch before a release": sum(bool(status.branch_note) for status in statuses),
         "changed locally": sum(status.has_local_changes for status in statuses),
         "unknown": sum(status.error is not None for status in statuses),
         "without an upstream": sum(
@@ -167,8 +168,8 @@ def _detail_lines(status: PackageStatus, style: Style, verbose: bool) -> Iterato
         yield style(str(mismatch), "warning")
     if status.ref_before_edit:
         yield style(_describe_edited_ref(status), "warning")
-    if status.family_note:
-        yield style(status.family_note, "warning")
+    if later_release := status.family_note or status.branch_note:
+        yield style(later_release, "warning")
     if status.pin_note:
         yield style(status.pin_note, "warning")
     if status.error:
@@ -232,8 +233,8 @@ def _outdated_lines(status: PackageStatus, style: Style) -> Iterator[str]:
             yield f"  {mismatch.problem}"
     elif status.held_back:
         yield _describe_held_back(status)
-    elif status.family_note:
-        yield f"{name}: {status.family_note}"
+    elif later_release := status.family_note or status.branch_note:
+        yield f"{name}: {later_release}"
     elif lock and newest is None and status.stores_base:
         yield f"{name} is at {printable(lock.ref)}; its source lists no comparable versions"
     elif lock and (newest is None or has_unknown_form(newest)):

@@ -185,12 +185,37 @@ def newer_ref(
 
     `status` and `log` ask `newest_ref` too. Raises UpstreamError if the versions cannot be listed.
     """
-    if resolved.kind == "branch" or resolved.passed_over:
+    if resolved.passed_over:
         return ""
+    if resolved.kind == "branch":
+        return release_after_branch(upstream, directory, lock, resolved.commit)
     if resolved.kind == "tag" and is_unversioned_tag(resolved.ref):
         return None
     newest = upstream.newest_ref(wanted, directory, fetched=lock, prereleases=prereleases)
     return newest.ref if newest.commit != resolved.commit else ""
+
+
+def release_after_branch(upstream: Upstream, directory: str, lock: LockSection, tip: str) -> str:
+    """Return the highest release, if it is later than a branch's tip and changes the directory.
+
+    the release                                              result
+    descends from the tip, as after a dormant `stable`       its tag
+    is on another line, and the tip is a lower release       its tag
+    is on a release branch, while `main` has moved on        nothing
+    """
+    refs = upstream.refs()
+    with suppress(UpstreamError):  # the branch itself is up to date, also if this is unknown
+        versions = package_versions(refs, directory, upstream.family_tag(directory, lock))
+        releases = [version.tag for version in versions if not version.is_prerelease]
+        if not releases or (highest := refs.tags[releases[-1]]) == tip:
+            return ""
+        upstream.fetch_trees([tip, highest])
+        if upstream.content_id(highest, directory) in ("", upstream.content_id(tip, directory)):
+            return ""
+        is_at_lower_release = any(refs.tags[tag] == tip for tag in releases)
+        if is_at_lower_release or upstream.descends_from(highest, tip):
+            return releases[-1]
+    return ""
 
 
 def moved_tag_commit(upstream: Upstream, lock: LockSection) -> str:

@@ -120,3 +120,23 @@ def test_update_advises_the_release_that_outdated_names(fork):
 def test_a_commit_after_the_last_release_is_up_to_date(fork):
     fork.ok("update", f"p@{fork.release(sized('xxl')).strip()}", "--commit")
     assert "Nothing to do: the package is up to date." in fork.ok("update", "p")
+
+
+@pytest.mark.parametrize(
+    ("start", "has_own_commit", "later"),
+    [
+        pytest.param("v1.10.0~1", False, "v1.10.0", id="the release descends from its tip"),
+        pytest.param("v1.9.0", False, "v1.10.0", id="its tip is a lower release"),
+        pytest.param("v1.10.0", False, "", id="its tip is the highest release"),
+        pytest.param("v1.10.0", True, "", id="it is ahead of the release"),
+        pytest.param("v1.10.0~1", True, "", id="the release is on a different branch"),
+    ],
+)
+def test_a_branch_is_not_just_up_to_date_before_a_later_release(fork, start, has_own_commit, later):
+    git(fork.upstream, "checkout", "-qb", "stable", start)
+    if has_own_commit:
+        fork.release(sized("own"))
+    fork.ok("get", f"{fork.address}@stable", "q")
+    fork.edit({})
+    for command in ("update", "status", "outdated"):
+        assert ("v1.10.0 is out" in fork.ok(command, "q")) is bool(later)
