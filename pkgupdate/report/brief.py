@@ -22,6 +22,7 @@ from pkgupdate.merge.decisions import (
     Subject,
     list_item_resource,
 )
+from pkgupdate.merge.match.cli_flags import is_flag
 from pkgupdate.merge.resource_id import CRD_KIND, parse_resource_id
 from pkgupdate.references.importance import is_workload
 from pkgupdate.references.rbac import PolicyRule, read_plain_rule
@@ -211,10 +212,25 @@ def short_field_name(decision: Decision, *, is_security_implied: bool = False) -
     if is_security_implied:
         path = (*(key for key in path[:-1] if key != "securityContext"), *path[-1:])
     names = decision.names
+    if flag := _colliding_flag(decision):
+        return f"{short_field_name(decision._replace(path=decision.path[:-1]))} {_shown_name(flag)}"
     if path[:1] + path[2:3] == _ALERTS:
         names, path = names[len(positional_segments(path[:2])) :], path[2:]
     words = _path_words(path, kind_and_name(resource)[2], names)
     return _shown_name(" ".join(words))
+
+
+def _colliding_flag(decision: Decision) -> str:
+    """Return `--level` for a collision of the items `--level=1` and `--level=2` of a list."""
+    is_item = len(decision.path) > 1 and isinstance(decision.path[-1], int | Foreign)
+    if not (is_item and decision.kind is Kind.COLLISION):
+        return ""
+    sides = (decision.original, decision.upstream, decision.local)
+    flags = [side for side in sides if not isinstance(side, Missing)]
+    names = {flag.partition("=")[0] if is_flag(flag) else "" for flag in flags}
+    # Without `=`, the name may include a value, as in `-pPASSWORD`.
+    has_value = any("=" in str(flag) for flag in flags)
+    return names.pop() if len(names) == 1 and has_value else ""
 
 
 def _shown_name(name: str) -> str:
