@@ -21,7 +21,7 @@ from pkgupdate.document.write.apply import apply_edits
 from pkgupdate.document.write.edits import Edit, FromData, FromEntry, SetComment, SetValue
 from pkgupdate.document.write.render import dedented, reads_as_json
 from pkgupdate.errors import DocumentError
-from pkgupdate.merge.decisions import Choice, Decision, DecisionKey, FreeValue
+from pkgupdate.merge.decisions import Choice, Decision, DecisionKey, FreeValue, Subject
 from pkgupdate.merge.slots import Slot
 from pkgupdate.package.load.locate import slot_at_path
 from pkgupdate.package.model.identity import parse_identity
@@ -31,6 +31,7 @@ from pkgupdate.package.write_check import check_write
 from pkgupdate.util.lines import indent_width
 
 _WIDTH: Final = 2
+_TYPED_COMMENTS: Final = (Subject.COMMENT_LINE, Subject.COMMENT_FOOT)
 
 
 def value_source_text(text: str, decision: Decision, value: MaybeValue) -> str:
@@ -59,9 +60,13 @@ def write_manual_values(
     decisions: Sequence[Decision],
     choices: Mapping[DecisionKey, Choice],
 ) -> list[Decision]:
-    """Write the typed choices into `results`; return the decisions, noting lost comments."""
+    """Write the typed choices into `results`; return the decisions, noting lost comments.
+
+    A typed text has decided the comments beside and below its value, so their decisions go.
+    """
     moved = {(d.file, d.resource): d.new_path for d in decisions if d.new_path}
     found = []
+    typed_comments: set[DecisionKey] = set()
     for decision in decisions:
         notes = [decision.note]
         for place in decision.places:
@@ -80,12 +85,13 @@ def write_manual_values(
                 new = _insert_typed_text(text, place, choice, before)
             if new != text:
                 results[path] = FileState.whole(state.kind, new.encode())
+            typed_comments.update(place._replace(subject=s).key for s in _TYPED_COMMENTS)
             lost = [c for _, c in Document(choice.text).all_comments if c not in new]
             if lost:
                 named = "" if decision.is_secret else f": {', '.join(lost)}"
                 notes.append(f"a comment could not be written{named}")
         found.append(decision._replace(note="; ".join(filter(None, notes))))
-    return found
+    return [decision for decision in found if decision.key not in typed_comments]
 
 
 def _candidate_documents(stream: Stream, decision: Decision) -> Iterator[tuple[int, Document]]:
