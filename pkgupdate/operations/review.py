@@ -1,6 +1,6 @@
 """Decide updates and Git conflicts on the review page."""
 
-from collections.abc import Callable
+from collections.abc import Callable, Mapping
 from dataclasses import replace
 from functools import partial
 from pathlib import Path
@@ -14,6 +14,7 @@ from pkgupdate.git.resolve.open_files import OpenFile, resolve_files
 from pkgupdate.merge.decisions import Choice, Choices, DecisionKey, FreeValue, Rule
 from pkgupdate.merge.policy import Target
 from pkgupdate.merge.protection_targets import protection_target
+from pkgupdate.merge.sides import Sides
 from pkgupdate.operations.choose import amend_last_update
 from pkgupdate.operations.frontend import Frontend
 from pkgupdate.operations.next_steps import next_steps
@@ -26,7 +27,8 @@ from pkgupdate.operations.plan_file import (
 )
 from pkgupdate.operations.target import apply_plan_command
 from pkgupdate.package.assemble.manual_values import value_in_file, value_source_text
-from pkgupdate.package.tree import EMPTY_TREE, DiskTree
+from pkgupdate.package.changes import PackageMerge
+from pkgupdate.package.tree import EMPTY_TREE, DiskTree, Tree
 from pkgupdate.planning.last_update import LastUpdate
 from pkgupdate.planning.on_disk import (
     is_single_resource_merge,
@@ -37,6 +39,7 @@ from pkgupdate.planning.on_disk import (
 from pkgupdate.planning.plan import Plan
 from pkgupdate.planning.policy.policies import (
     add_protection_changes,
+    add_subpackage_protections,
     planned_protections,
     policy_file_warning,
     protection_notes,
@@ -50,10 +53,11 @@ from pkgupdate.report.display import count
 from pkgupdate.report.report import Report, package_line, report_plan
 from pkgupdate.report.verdict import summary_line
 from pkgupdate.review.answers import edit_value_from_result
-from pkgupdate.review.deciding import FirstFiles, Review
+from pkgupdate.review.deciding import FirstFiles, Review, outdated_page_error
 from pkgupdate.review.git_conflicts import GitConflicts
 from pkgupdate.review.kept_answers import KeptAnswers
 from pkgupdate.review.package_texts import upstream_versions
+from pkgupdate.review.revising import RevisedUpdate
 from pkgupdate.review.serving import Rest
 from pkgupdate.secrets.documents import HIDDEN
 from pkgupdate.secrets.printable import printable
@@ -124,6 +128,7 @@ def review_update(  # noqa: C901
             shows_secrets=shows_secrets,
             is_part=bool(few.left_out),
             package=root,
+            policy=add_subpackage_protections(settings(start).policy, DiskTree(root)),
             masks=lambda: first.found.masks,
         )
 
@@ -228,35 +233,50 @@ def review_last_update(
     settings: PackageSettings, run: RunOptions, root: Path, serve: Serve, *, shows_secrets: bool
 ) -> str:
     """Review the last update again and write the effects of changed answers."""
-    last = LastUpdate(root, settings, run)
-    standing = last.current_answers
-    first = last.plan(standing)
-    last.attach_commit_origins(first)
-    with Repositories(run) as repositories:
-        versions = upstream_versions(first, repositories)
-    masks = last.masks()
+
+    def read_update() -> RevisedUpdate:
+        return RevisedUpdate(LastUpdate(root, settings, run), DiskTree(root))
+
+    def versions_of(update: RevisedUpdate) -> Mapping[str, Tree]:
+        with Repositories(run) as repositories:
+            return upstream_versions(update.standing_plan, repositories)
+
+    shown_hash, shown = package_hash(root, root), read_update()
+    shown.last.attach_commit_origins(shown.standing_plan)
+    masks = shown.last.masks()
+
+    def merge_alone(sides: Sides[Tree], choices: Choices) -> PackageMerge:
+        return shown.last.merge_file_subset(sides, choices)
+
     decided = Review(
-        last.before,
-        versions,
-        lambda choices: first if choices == standing else last.plan(choices),
-        last.merge_file_subset if is_single_resource_merge(first) else None,
-        choices=standing,
+        shown.last.before,
+        versions_of(shown),
+        lambda choices: shown.outcome(choices),
+        merge_alone if is_single_resource_merge(shown.standing_plan) else None,
+        choices=shown.standing,
         begin_with=edit_value_from_result,
         is_done=True,
         shows_secrets=shows_secrets,
         package=root,
+        policy=add_subpackage_protections(settings.policy, DiskTree(root)),
         masks=lambda: masks,
     )
 
     notes: list[str] = []
 
     def apply_changed_answers() -> str:
-        answers = {k: new for k, new in decided.choices.items() if standing.get(k) != new}
+        nonlocal shown_hash, shown, masks
         with lock_and_recover(root):
-            notes.extend(protection_notes(root, decided.protected_targets))
-            current = LastUpdate(root, settings, run)
-            plan = current.plan(answers)
-            changes = amend_last_update(root, current, answers, decided.protected_targets, plan)
+            current_hash, current = package_hash(root, root), read_update()
+            if current_hash != shown_hash:
+                shown_hash, shown, masks = current_hash, current, current.last.masks()
+                decided.start_over(current.last.before, versions_of(current), current.standing)
+                raise outdated_page_error()
+            decided.verify_outcome_unchanged(current.outcome(decided.choices))
+            answers, protected = current.changed_answers(decided.choices), decided.protected_targets
+            notes[:] = protection_notes(root, protected)
+            plan = current.last.plan(answers)
+            changes = amend_last_update(root, current.last, answers, protected, plan)
             notes.extend(note for note in plan.notes if note.name.is_about_staging)
         return f"Revised: {count(len(changes), 'file')} changed."
 

@@ -7,7 +7,7 @@ difference that the new answers make is merged into them, which preserves those 
 from collections import deque
 from contextlib import suppress
 from dataclasses import replace
-from functools import cached_property
+from functools import cache, cached_property
 from operator import eq
 from pathlib import Path
 from typing import TYPE_CHECKING, Final
@@ -247,11 +247,27 @@ class LastUpdate:
         """The answers implied by the current files, where they differ from the default result."""
         if self.has_other_settings:
             return self._as_made.current_answers
+        return self._implied_answers(self.plan({}).collisions)
+
+    @cached_property
+    def overrides(self) -> Choices:
+        """The same for the changes that did not collide, which only the review page asks about."""
+        plan = self.plan({})
+        unanswered = changed_tree(self.before, plan.changes)
+
+        @cache
+        def is_edited(path: str) -> bool:
+            return read_file_state(self._now, path) != read_file_state(unanswered, path)
+
+        others = (d for d in plan.decisions if d.kind is not Kind.COLLISION)
+        values = (d for d in others if d.subject is Subject.VALUE or d.is_whole)
+        return self._implied_answers([d for d in values if is_edited(d.new_path or d.file)])
+
+    def _implied_answers(self, decisions: Iterable[Decision]) -> Choices:
         found: dict[DecisionKey, Choice] = {}
         as_text, as_yaml = PackageVersion(self._now, Stats()), LocalVersion(self._now, Stats())
-        plan = self.plan({})
-        unanswered = LocalVersion(changed_tree(self.before, plan.changes), Stats())
-        for decision in (q.as_merged for d in plan.collisions for q in d.questions):
+        unanswered = LocalVersion(changed_tree(self.before, self.plan({}).changes), Stats())
+        for decision in (q.as_merged for d in decisions for q in d.questions):
             files = as_text if decision.subject is Subject.FILE else as_yaml
             value = self._value_in(files, unanswered, decision)
             if value is None or value == decision.result:
@@ -446,8 +462,14 @@ class LastUpdate:
         """Merge the difference that the answers make into files that have later edits."""
         others = {key: _opposite_side(choice) for key, choice in answers.items()}
         # Against a side, a value with lines of both would look like a later edit.
-        typed = ((key, self.current_answers.get(key)) for key in answers)
-        others |= {key: now._replace(text="") for key, now in typed if isinstance(now, FreeValue)}
+        for key, answer in answers.items():
+            present = self.current_answers.get(key)
+            if isinstance(present, FreeValue):
+                others[key] = present._replace(text="")
+            elif isinstance(answer, FreeValue):  # it may equal the side that the file does not have
+                del others[key]
+                if present := present or self.overrides.get(key):
+                    others[key] = _choice_without_text(present)
         # A rendered value may depend on several settings, and so on the earlier answers too.
         has_side_effects = bool(self._settings.render) or self.has_other_settings
         current = self.current_answers if has_side_effects else {}

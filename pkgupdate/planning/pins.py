@@ -50,7 +50,7 @@ if TYPE_CHECKING:
     from pkgupdate.merge.policy import Policy
     from pkgupdate.package.tree import Tree
 
-_NOTE: Final = "the pin had upstream's previous version"
+PIN_NOTE: Final = "the pin had upstream's previous version"
 _BUILD_NUMBER: Final = regex(r"[-.]r?\d+(?:-|\Z)")
 
 
@@ -83,7 +83,7 @@ class Pin(NamedTuple):
         place = Place(self.field.file, self.field.resource)
         case = Case(place, self.field.path, values=Sides(self.old, self.new, self.old))
         verdict = pick_winner(Outcome(Kind.APPLIED, Rule.PIN, "upstream"), policy, case)
-        return verdict.decision(note=_NOTE)
+        return verdict.decision(note=PIN_NOTE)
 
     def offer(self, policy: Policy) -> Decision | None:
         """Return the decision to keep it, which an answer can reverse; None if it is protected."""

@@ -7,17 +7,39 @@ from pkgupdate.advice import PKG, command
 from pkgupdate.document.document import Document
 from pkgupdate.document.values import MaybeValue, Missing
 from pkgupdate.errors import DocumentError
-from pkgupdate.field_paths import format_path, positional_segments
+from pkgupdate.field_paths import Keyed, format_path, positional_segments
 from pkgupdate.merge.decisions import Choice, Decision, DecisionKey, FreeValue, Subject
 from pkgupdate.merge.policy import Target
 from pkgupdate.merge.protection_targets import decision_to_protect, protection_target
+from pkgupdate.report.brief import resource_location, short_field_name
 from pkgupdate.report.message import winner_name
-from pkgupdate.review.field_types import is_int_or_string_field, type_problem
+from pkgupdate.review.field_types import type_problem
+from pkgupdate.secrets.printable import printable
 
 
 def can_share_answer(one: Decision, other: Decision) -> bool:
     """Return whether two decisions have the same rule and subject, and can share an answer."""
     return (one.rule, one.subject) == (other.rule, other.subject)
+
+
+def shared_field_name(decision: Decision) -> str:
+    """Name a field as it is called in every resource and container; empty for a whole one.
+
+    Lines count as the text that has them.
+    """
+    if decision.is_about_lines:
+        text = decision.path[:-1]
+        if not text:
+            return printable(decision.file)
+        decision = decision._replace(subject=Subject.VALUE, path=text, text=None)
+    if decision.text is None:
+        _, resource, path = resource_location(decision)
+        for end in range(2, len(path)):
+            if path[end - 2] in ("containers", "initContainers") and isinstance(
+                path[end - 1], Keyed
+            ):
+                decision = decision._replace(resource=resource, path=path[end:])
+    return short_field_name(decision) if decision.path else ""
 
 
 def answer_to_choice(
@@ -52,6 +74,13 @@ def advice_to_protect_list(target: Target, package: PurePath | None) -> str:
     return f"this item has no key other than its position, so protect its list: {line}"
 
 
+def advice_to_unprotect(target: Target, package: PurePath | None) -> str:
+    """Explain that an answer leaves an entry of the policy in place."""
+    words = filter(None, (target.resource, format_path(target.path)))
+    line = command("unprotect", package / target.directory if package else PKG, *words)
+    return f"The protection stays, so later updates keep this new value. To end it: `{line}`"
+
+
 def initial_edit_value(decision: Decision) -> MaybeValue:
     """Return the initial value for editing, preferring a result that combines both sides."""
     if winner_name(decision) == "merged":
@@ -79,8 +108,7 @@ def read_value(
 ) -> FreeValue | str:
     """Parse a value that the user entered, or return an error message.
 
-    The value must have the shape (map, list or scalar) of one side. It must be a string if both
-    sides are: Kubernetes rejects a number as an annotation.
+    The value must have the shape (map, list or scalar) of one side. `type_problem` judges the rest.
 
     are_lines: the values and the input are raw lines of a file.
     known: the current source text, if shown; otherwise a scalar keeps its line comment.
@@ -105,9 +133,6 @@ def read_value(
         return (
             f"this is {_type_name(document.data)}, but the field needs {' or '.join(sorted(kinds))}"
         )
-    is_text = all(isinstance(value, str) for value in values)
-    if is_text and not isinstance(document.data, str) and not is_int_or_string_field(decision.path):
-        return "this field is a string: put it in quotes"
     if problem := type_problem(document.data, values, decision):
         return problem
     if are_lines:

@@ -9,6 +9,7 @@ from markupsafe import Markup
 
 from pkgupdate.merge.decisions import Decision, DecisionKey, Kind, Rule
 from pkgupdate.merge.text.diff import differing_words
+from pkgupdate.planning.pins import PIN_NOTE
 from pkgupdate.report.brief import resource_location, short_field_name
 from pkgupdate.report.display import count
 from pkgupdate.report.message import describe_outcome, origin_text
@@ -263,10 +264,14 @@ def _relative_to_list_item(decision: Decision) -> Decision:
 def _make_line_note(item: Item) -> LineNote:
     decision = item.decision
     rule = "" if decision.rule in _OBVIOUS_RULES else decision.rule.value
+    words = describe_outcome(decision, item.winner)
+    if decision.note == PIN_NOTE and decision.kind is Kind.COLLISION:
+        fate = "it stays" if item.winner == "local" else "it gets the new one"
+        words = f"this pin holds the image at upstream's previous version; {fate}"
     return LineNote(
         decision.key,
         short_field_name(decision) if decision.path else "",
-        describe_outcome(decision, item.winner),
+        words,
         NAMES[decision.kind],
         decision.ruling.name if decision.ruling else rule,
         origin_text(decision.origin) if decision.is_question else "",  # that of a text as a whole

@@ -15,23 +15,27 @@ from pkgupdate.document.encoding import decode
 from pkgupdate.document.merge_comment import strip_merge_comment
 from pkgupdate.document.values import MaybeValue
 from pkgupdate.errors import PkgUpdateError
-from pkgupdate.merge.decisions import Choice, Choices, Decision, DecisionKey, Kind
-from pkgupdate.merge.policy import Target
+from pkgupdate.merge.decisions import Choice, Choices, Decision, DecisionKey, FreeValue, Kind, Rule
+from pkgupdate.merge.policy import Policy, Target
 from pkgupdate.merge.protection_targets import decision_to_protect, protection_target
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.warnings import MergeWarning
 from pkgupdate.package.assemble.manual_values import value_source_text
 from pkgupdate.package.model.sources import path_in
 from pkgupdate.package.tree import Entries, FileEntry, FileKind, Tree, blob_id
+from pkgupdate.report.message import COMMENTS
 from pkgupdate.report.report import Item, ItemCache, redact_decision
 from pkgupdate.review.answers import (
     advice_to_protect_list,
+    advice_to_unprotect,
     answer_to_choice,
     can_share_answer,
     edit_value_from_result,
     enclosing_list,
     initial_edit_value,
+    is_protectable,
     read_value,
+    shared_field_name,
 )
 from pkgupdate.review.content import SectionContent
 from pkgupdate.review.package_texts import PackageTexts, add_local_and_result_trees
@@ -98,7 +102,7 @@ class Review:
     begin_with: returns the initial value for editing an unanswered decision.
     is_done: the update is already applied; see `answer_to_choice`.
     is_part: only the first files are merged until `replace_partial_merge` is called.
-    package: named in advised commands.
+    package: named in advised commands. policy: has the protections that no answer removes.
     touched: the sections that the last answer may have changed.
     """
 
@@ -118,9 +122,10 @@ class Review:
         is_part: bool = False,
         side_names: Sides[str] = SIDE_NAMES,
         package: Path | None = None,
+        policy: Policy | None = None,
         masks: Callable[[], Masks] = lambda: NO_MASKS,
     ) -> None:
-        self._masks = masks
+        self._masks, self._policy = masks, policy or Policy()
         self._side_names, self._package = side_names, package
         self._is_part = is_part
         self._begin_with, self._is_done = begin_with, is_done
@@ -138,6 +143,7 @@ class Review:
         self._changes: dict[str, FileChange] = {}
         self._sections: dict[tuple[str, str], ReviewSection] = {}
         self._contents: dict[int, SectionContent] = {}  # of the section that was looked at last
+        self._field_names: dict[DecisionKey, str] = {}
         self.touched: set[int] = set()
         first = merge(self.choices)
         self._replace_displayed_outcome(first)
@@ -152,6 +158,23 @@ class Review:
             self._apply_answers(given, self._changed_answers(self._start, given))
         self._earlier = earlier
 
+    def start_over(self, local: Tree, versions: Mapping[str, Tree], choices: Choices) -> None:
+        """Show files that were edited meanwhile, and the answers that they imply.
+
+        An answer is given again only if its place has kept its value.
+        """
+        given, before = self.given_answers, self._start.choices
+        self._local, self._versions, self._is_alone = local, versions, {}
+        self._answers = self._start = self._start._replace(choices=choices)
+        self._earlier = []
+        self._replace_displayed_outcome(self._merge(choices))
+        repeated = []
+        for answer in given:
+            unedited = [d.key for d in answer.decisions if before.get(d.key) == choices.get(d.key)]
+            if decisions := [*filter(None, map(self.unredacted_decision, unedited))]:
+                repeated.append(answer._replace(decisions=decisions))
+        self.repeat_answers(repeated)
+
     @property
     def sections(self) -> list[ReviewSection]:
         """The affected resources and files, in a stable order."""
@@ -161,6 +184,12 @@ class Review:
     def unanswered_count(self) -> int:
         """The number of unanswered collisions."""
         return sum(map(self.count_unanswered, self.sections))
+
+    @property
+    def unanswered(self) -> list[Decision]:
+        """The collisions without an answer, as they may be shown."""
+        shown = (item.decision for section in self.sections for item in section.items)
+        return [d for d in shown if d.kind is Kind.COLLISION and d.key not in self.choices]
 
     @property
     def answered_count(self) -> int:
@@ -207,9 +236,29 @@ class Review:
         """Return the answer to a decision, if any."""
         return self._answers.choices.get(key)
 
+    def can_protect(self, decision: Decision) -> bool:
+        """A comment has no protection of its own; its path is that of its value."""
+        return decision.subject not in COMMENTS and is_protectable(decision)
+
     def is_protected(self, decision: Decision) -> bool:
         """Return whether the user protected the decision's field."""
-        return protection_target(decision) in self._answers.protected
+        return self.can_protect(decision) and protection_target(decision) in self._answers.protected
+
+    def lasting_protection(self, decision: Decision) -> str:
+        """Say that the policy still protects a field, if an answer replaces its local value."""
+        if self.answer_for_key(decision.key) in (None, "local", "protect"):
+            return ""
+        place = decision.as_merged
+        for target in self._policy.protected:
+            if Policy(protected=(target,)).is_protected(place.resource, place.file, place.path):
+                return advice_to_unprotect(target, self._package)
+        return ""
+
+    def replaces_later_edit(self, key: DecisionKey) -> bool:
+        """Return whether an answer overwrites a value that was written after the update."""
+        present = self._start.choices.get(key)
+        is_edited = self._is_done and isinstance(present, FreeValue)
+        return is_edited and self.answer_for_key(key) != present
 
     def unredacted_decision(self, key: DecisionKey) -> Decision | None:
         """Return the unredacted decision for a key; for a whole text, any decision within it."""
@@ -246,14 +295,20 @@ class Review:
         return next(filter(None, texts), "")
 
     def similar_collisions(self, decision: Decision) -> list[Decision]:
-        """Return the unanswered collisions of the same kind, including this one."""
-        found = _overridable_decisions(self.decisions)
-        known = self._answers.choices
-        return [
-            d
-            for d in found
-            if d.kind is Kind.COLLISION and can_share_answer(d, decision) and d.key not in known
-        ]
+        """Return this decision, and the unanswered collisions of the same kind and field."""
+        field, similar = self.field_name(decision), [decision]
+        for other in _overridable_decisions(self.decisions):
+            is_open = other.kind is Kind.COLLISION and other.key not in self.choices
+            is_of_kind = is_open and other.key != decision.key and can_share_answer(other, decision)
+            if is_of_kind and self.field_name(other) == field:
+                similar.append(other)
+        return similar
+
+    def field_name(self, decision: Decision) -> str:
+        """Return `shared_field_name`, which each card needs of all collisions."""
+        if decision.key not in self._field_names:
+            self._field_names[decision.key] = shared_field_name(decision)
+        return self._field_names[decision.key]
 
     def section_content(self, section: ReviewSection) -> SectionContent:
         """Return a section's document with the answers applied."""
@@ -272,19 +327,44 @@ class Review:
     def answer_decision(
         self, decision: Decision, answer: Answer, written: str = "", *, for_kind: bool = False
     ) -> str:
-        """Answer one decision, or all open ones of its kind. Return an error message, if any.
+        """Answer one decision, or its `similar_collisions`. Return an error message, if any.
 
-        Raises NotYet, and what `merge` raises.
+        Raises MergePending, and what `merge` raises.
         """
         if for_kind and self._is_part:
             raise MergePending
-        decided = [decision, *(self.similar_collisions(decision) if for_kind else ())]
-        return self.answer_decisions(decided, answer, written)
+        decided = self.similar_collisions(decision) if for_kind else [decision]
+        answers = self._with_answer(self._answers, GivenAnswer(decided, answer, written))
+        if isinstance(answers, str):
+            return answers
+        self._apply_answers(answers, decided)
+        return ""
 
-    def answer_decisions(
-        self, decided: Sequence[Decision], answer: Answer, written: str = ""
-    ) -> str:
-        """Give some decisions one answer, in the form that the first offers. As above."""
+    def repeat_answers(self, given: Sequence[GivenAnswer]) -> list[bool]:
+        """Give several answers with one merge, and return whether each one was taken."""
+        states, are_taken = [self._answers], []
+        for answer in given:
+            state = self._with_answer(states[-1], answer)
+            are_taken.append(not isinstance(state, str))
+            if not isinstance(state, str):
+                states.append(state)
+        if not any(are_taken):
+            return are_taken
+        try:
+            outcome = self._merge(states[-1].choices)
+        except PkgUpdateError:  # the page must open, whatever an old answer does to today's files
+            if len(given) == 1:
+                return [False]
+            middle = len(given) // 2
+            return self.repeat_answers(given[:middle]) + self.repeat_answers(given[middle:])
+        self._answers = states.pop()
+        self._earlier += states
+        self._replace_displayed_outcome(outcome)
+        return are_taken
+
+    def _with_answer(self, answers: _Answers, given: GivenAnswer) -> _Answers | str:
+        """Add an answer, in the form that its first decision offers, or say why it is refused."""
+        decided, answer, written, _ = given
         decision, given = decided[0], GivenAnswer(decided, answer)
         choice: Choice
         if answer == "protect":
@@ -302,17 +382,16 @@ class Review:
                 return value
             choice = value
             given = given._replace(written=written, has_secret=self._is_secret(decision, written))
-        places = [protection_target(d) for d in decided]
-        protected = [place for place in self._answers.protected if place not in places]
+        places = [protection_target(d) for d in decided if d.subject not in COMMENTS]
+        protected = [place for place in answers.protected if place not in places]
         if answer == "protect":
+            if not places:
+                return "a comment is protected together with its value"
             if whole := next(filter(None, map(enclosing_list, places)), None):
                 return advice_to_protect_list(whole, self._package)
-            protected += places
-        answers = dict(answer_to_choice(d, choice, is_done=self._is_done) for d in decided)
-        choices = {**self._answers.choices, **answers}
-        all_given = (*self._answers.given, given)
-        self._apply_answers(_Answers(choices, tuple(protected), all_given), decided)
-        return ""
+            protected += dict.fromkeys(places)
+        choices = dict(answer_to_choice(d, choice, is_done=self._is_done) for d in decided)
+        return _Answers({**answers.choices, **choices}, tuple(protected), (*answers.given, given))
 
     def _is_secret(self, decision: Decision, written: str) -> bool:
         """Judge a typed value as a report would, also if this page shows secrets."""
@@ -351,11 +430,7 @@ class Review:
         """
         if {change.path: change for change in outcome.changes} != self._changes:
             self._replace_displayed_outcome(outcome)
-            raise PkgUpdateError(
-                "plan-outdated",
-                "the package or its upstream changed since you looked at it",
-                hint="review the updated page, then apply again",
-            )
+            raise outdated_page_error()
 
     def _changed_answers(self, before: _Answers, after: _Answers) -> list[Decision]:
         """Return the decisions whose answers differ between two states."""
@@ -364,7 +439,7 @@ class Review:
         return [d for key in keys if (d := self.unredacted_decision(key))]
 
     def _apply_answers(self, answers: _Answers, decisions: Sequence[Decision]) -> None:
-        """Merge again after the answers to these decisions changed. Raises NotYet."""
+        """Merge again after the answers to these decisions changed. Raises MergePending."""
         files = frozenset(path for d in decisions for path in (d.file, d.new_path) if path)
         are_most = len(files) > _MAX_QUICK_FILES and 2 * len(files) > len(self._changes)
         is_alone = not are_most and self._can_merge_separately(files)
@@ -433,7 +508,7 @@ class Review:
         # The page is not shared, and its user has to see the files.
         self._items.masks = masks = self._masks().of_secrets
         items: list[Item] = []
-        for decision in decisions:
+        for decision in map(_pin_as_question, decisions):
             if decision.origin is None:
                 decision = decision._replace(origin=origins.get(decision.places[0].key))
             self._decisions.setdefault(decision.file, []).append(decision)
@@ -454,6 +529,22 @@ class Review:
             sections[place] = fresh
         self._sections, self._contents = sections, {}
         self.touched = {s.number for s in sections.values() if s.file in files}
+
+
+def outdated_page_error() -> PkgUpdateError:
+    """Refuse to write, after the page has been updated."""
+    return PkgUpdateError(
+        "plan-outdated",
+        "the package or its upstream changed since you looked at it",
+        hint="review the updated page, then apply again",
+    )
+
+
+def _pin_as_question(decision: Decision) -> Decision:
+    """The offer to raise a pin is asked like a collision, unless the policy has raised it."""
+    is_offer = decision.kind is Kind.WITHHELD or decision.rule is Rule.CHOICE
+    is_asked = decision.merge_rule is Rule.PIN and is_offer
+    return decision._replace(kind=Kind.COLLISION) if is_asked else decision
 
 
 def _values(decision: Decision) -> tuple[MaybeValue, ...]:

@@ -1,17 +1,25 @@
 """Refuse a typed value that the API server would not take for a field of a built-in kind.
 
 The table of built-in types knows which fields are scalars. The two sides show which kind of scalar.
+
+    field                    taken              refused
+    a quantity               3, "3", 500m       2GB
+    replicas                 0                  -1, "3", ten
+    any other, in any file   what a side has    a number, where both sides have a string
 """
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from typing import Final
 
-from pkgupdate.document.values import MaybeValue, Typed
+from pkgupdate.document.values import MaybeValue, Missing, Typed, to_plain
 from pkgupdate.field_paths import Path
 from pkgupdate.merge.decisions import Decision
 from pkgupdate.merge.resource_id import parse_resource_id
 from pkgupdate.patch.server import QUANTITIES, UNSET_PORTS
+from pkgupdate.report.brief import resource_location
+from pkgupdate.schema import Schema
 from pkgupdate.schema.builtin import builtin_types
+from pkgupdate.schema.quantity import parse_quantity
 
 _AMOUNTS: Final = ("maxSurge", "maxUnavailable", "minAvailable")
 _INT_OR_STRING: Final = ("port", "targetPort", *_AMOUNTS)
@@ -27,25 +35,78 @@ def is_int_or_string_field(path: Path) -> bool:
 
 
 def type_problem(value: MaybeValue, sides: Sequence[MaybeValue], decision: Decision) -> str:
-    """Say why a field of numbers or booleans does not take a value; empty if it may."""
+    """Say why a field does not take a value; empty if it may."""
+    _, resource, path = resource_location(decision)
+    known = [scalar for side in sides for scalar in _scalars(side, path)]
+    for place, scalar in _scalars(value, path):
+        problem = _amount_problem(scalar, resource, place)
+        # A side such as `${MEMORY}` shows that something fills the field in later.
+        is_template = any(at == place and _amount_problem(old, resource, at) for at, old in known)
+        if problem and not is_template:
+            return problem
+    if all(isinstance(side, str) for side in sides) and not isinstance(value, str):
+        takes_number = is_int_or_string_field(path) or _is_quantity(resource, path)
+        return "" if takes_number else "this field is a string: put it in quotes"
     tags = {side.tag if isinstance(side, Typed) else "" for side in sides}
     needed = tags.pop() if len(tags) == 1 else ""
     if needed not in _NEEDS or (isinstance(value, Typed) and value.tag in (needed, "null")):
         return ""
-    return f"this field needs {_NEEDS[needed]}" if _has_one_type(decision) else ""
+    return f"this field needs {_NEEDS[needed]}" if _has_one_type(resource, path) else ""
 
 
-def _has_one_type(decision: Decision) -> bool:
-    if not (decision.resource and decision.path):
+def _scalars(value: MaybeValue, path: Path) -> Iterator[tuple[Path, MaybeValue]]:
+    """Yield the scalars in a value with their paths. All items of a list have the position 0."""
+    if isinstance(value, dict):
+        for key, field in value.items():
+            yield from _scalars(field, (*path, str(key)))
+    elif isinstance(value, list):
+        for item in value:
+            yield from _scalars(item, (*path, 0))
+    else:
+        yield path, value
+
+
+def _amount_problem(scalar: MaybeValue, resource: str, path: Path) -> str:
+    """Say why a scalar is not the quantity or the number of replicas that its field needs."""
+    if isinstance(scalar, Missing) or (amount := to_plain(scalar)) is None:
+        return ""
+    if _is_quantity(resource, path) and parse_quantity(amount) is None:
+        return f"`{path[-1]}` needs a quantity, such as 3, 500m, 2G or 2Gi"
+    if path[-1:] == ("replicas",) and _has_one_type(resource, path):
+        if type(amount) is not int:
+            return f"this field needs {_NEEDS['int']}"
+        if amount < 0:
+            return "`replicas` cannot be negative"
+    return ""
+
+
+def _is_quantity(resource: str, path: Path) -> bool:
+    """A field of the table has either one quantity, or a map of them, as `limits` does."""
+    for field in (path, path[:-1]):
+        parent = _parent_schema(resource, field)
+        if parent and (parent.type_name, field[-1]) in QUANTITIES:
+            return True
+    return False
+
+
+def _has_one_type(resource: str, path: Path) -> bool:
+    parent = _parent_schema(resource, path)
+    if parent is None or not isinstance(name := path[-1], str):
         return False
-    resource = parse_resource_id(decision.resource)
-    parent = builtin_types().find_newest(resource.group, resource.kind)
-    *way, name = decision.path
-    if parent is None or not isinstance(name, str):
-        return False
-    for segment in way:
-        parent = parent.field(segment) if isinstance(segment, str) else parent.items()
     # A CRD's schema has limits and defaults of any type.
     is_struct = parent.shape == "struct" and parent.type_name != "JSONSchemaProps"
     takes_text = (parent.type_name, name) in _TAKE_TEXT or name in _AMOUNTS
     return is_struct and parent.field(name).shape == "scalar" and not takes_text
+
+
+def _parent_schema(resource: str, path: Path) -> Schema | None:
+    """Return the schema of what has a field; None unless the resource's kind is built in."""
+    if not (resource and path):
+        return None
+    identity = parse_resource_id(resource)
+    parent = builtin_types().find_newest(identity.group, identity.kind)
+    if parent is None:
+        return None
+    for segment in path[:-1]:
+        parent = parent.field(segment) if isinstance(segment, str) else parent.items()
+    return parent

@@ -2,11 +2,15 @@
 
 An answer is stored with a digest of the values that it chose between, and returns only to that
 question. A typed value that reports would hide is never stored.
+
+Several reviews of a package may run at once. Each adds and removes only its own answers.
 """
 
 import hashlib
 import json
 from collections.abc import Iterator, Sequence
+from itertools import compress, takewhile
+from operator import eq
 from pathlib import Path
 from typing import Final, NamedTuple, get_args
 
@@ -15,9 +19,10 @@ from pkgupdate.journal.state import make_state_directory, state_directory, state
 from pkgupdate.merge.decisions import Decision
 from pkgupdate.report.display import count
 from pkgupdate.review.deciding import Answer, GivenAnswer, Review
-from pkgupdate.util.locks import atomic_replacement
+from pkgupdate.util.locks import atomic_replacement, locked_file
 
 _FORMAT: Final = 1
+_LOCK_SECONDS: Final = 10
 
 
 class _Stored(NamedTuple):
@@ -38,7 +43,8 @@ class KeptAnswers:
         self._root = root
         self._file = state_directory(root) / f"{kind}-answers"
         self._earlier = self._read()
-        self._unused: list[_Stored] = []
+        self._unused = self._earlier
+        self._own: list[_Stored] = []
 
     @property
     def exist(self) -> bool:
@@ -47,12 +53,8 @@ class KeptAnswers:
 
     def restore(self, review: Review) -> str:
         """Give the earlier answers again, and say what became of them."""
-        for stored in self._earlier:
-            # An answer can bring up further questions.
-            asked = {_digest(q): q for decision in review.decisions for q in decision.questions}
-            decisions = [asked[digest] for digest in stored.questions if digest in asked]
-            if not (decisions and _gives_answer(review, decisions, stored)):
-                self._unused.append(stored)
+        while self._give_unused_answers(review):  # an answer can bring up further questions
+            pass
         sentences = []
         if restored := len(_answered(review.given_answers)):
             sentences.append(f"Restored from your last review: {count(restored, 'answer')}.")
@@ -60,20 +62,51 @@ class KeptAnswers:
             sentences.append(f"Left out, since the values differ now: {count(unused, 'answer')}.")
         return " ".join(sentences)
 
+    def _give_unused_answers(self, review: Review) -> bool:
+        """Give those whose questions are asked now, and return whether any was taken."""
+        asked = {_digest(q): q for decision in review.decisions for q in decision.questions}
+        given: dict[int, GivenAnswer] = {}
+        for number, (digests, answer, written) in enumerate(self._unused):
+            if decisions := [asked[digest] for digest in digests if digest in asked]:
+                given[number] = GivenAnswer(decisions, answer, written)
+        taken = list(compress(given, review.repeat_answers(list(given.values()))))
+        self._own += (self._unused[number] for number in taken)
+        self._unused = [stored for n, stored in enumerate(self._unused) if n not in taken]
+        return bool(taken)
+
     def save(self, given: Sequence[GivenAnswer]) -> None:
         """Store the answers so far. Those for a different version stay until a review is done."""
-        answers = [*self._unused, *_storable(given)]
-        text = json.dumps({"format": _FORMAT, "answers": [each._asdict() for each in answers]})
-        make_state_directory(self._root)
-        try:
-            with atomic_replacement(self._file) as draft:
-                draft.write_text(text)
-        except OSError as error:
-            raise state_error(self._file.parent, error) from error
+        old, new = self._own, list(_storable(given))
+        unchanged = sum(takewhile(bool, map(eq, old, new, strict=False)))
+        self._edit_file(removed=old[unchanged:], added=new[unchanged:])
+        self._own = new
 
     def forget(self) -> None:
         """The answers are in the files or in a plan now."""
-        self._file.unlink(missing_ok=True)
+        if done := [*self._unused, *self._own]:
+            self._edit_file(removed=done, added=())
+
+    def _edit_file(self, removed: Sequence[_Stored], added: Sequence[_Stored]) -> None:
+        make_state_directory(self._root)
+        lock = self._file.with_suffix(".lock")
+        try:
+            with locked_file(lock, _LOCK_SECONDS):
+                latest_first = self._read()[::-1]
+                for stored in removed:
+                    if stored in latest_first:
+                        latest_first.remove(stored)
+                self._write([*reversed(latest_first), *added])
+                lock.unlink()
+        except OSError as error:
+            raise state_error(self._file.parent, error) from error
+
+    def _write(self, answers: Sequence[_Stored]) -> None:
+        if not answers:
+            self._file.unlink(missing_ok=True)
+            return
+        text = json.dumps({"format": _FORMAT, "answers": [each._asdict() for each in answers]})
+        with atomic_replacement(self._file) as draft:
+            draft.write_text(text)
 
     def _read(self) -> list[_Stored]:
         try:
@@ -102,13 +135,6 @@ def how_to_go_on(given: Sequence[GivenAnswer]) -> str:
     if secret:
         sentences.append(f"not kept, and to be typed again: {count(secret, 'secret value')}")
     return f"{'; '.join(sentences)}. To go on, run the same command again" if sentences else ""
-
-
-def _gives_answer(review: Review, decisions: Sequence[Decision], stored: _Stored) -> bool:
-    try:
-        return not review.answer_decisions(decisions, stored.answer, stored.written)
-    except PkgUpdateError:  # the page must open, whatever an old answer does to today's files
-        return False
 
 
 def _answered(given: Sequence[GivenAnswer]) -> set[str]:

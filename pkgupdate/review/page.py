@@ -26,6 +26,7 @@ if TYPE_CHECKING:
     from pkgupdate.report.report import PackageReport, Report
     from pkgupdate.review.content import SectionContent
     from pkgupdate.review.sections import ReviewSection
+    from pkgupdate.review.stops import Stop
 
 _HERE: Final = Path(__file__).parent
 _MOST_FOLDED: Final = 10_000
@@ -47,6 +48,7 @@ class PackagePage(NamedTuple):
     overview: Mapping[str, Sequence[StyledLine]]
     sections: list[tuple[ReviewSection, SectionContent]]
     warnings: Sequence[MergeWarning] = ()
+    stops: Sequence[Stop] = ()
 
 
 def require_review_extra(*, serves: bool = False) -> None:
@@ -91,6 +93,7 @@ def summary_blocks(report: Report) -> dict[str, list[StyledLine]]:
     sections = summary_sections(report, Page(sys.maxsize, color=True))
     # Unwrapped, the values of a collision would run into each other.
     sections["collisions"] = summary_sections(report, Page(color=True))["collisions"]
+    del sections["reasons"]  # `find_stops` has them, with links
     sections = {"topics": _summary_by_topic(report), **sections}
     blocks = {name: [*map(_styled_pieces, lines)] for name, lines in sections.items()}
     return {name: lines for name, lines in blocks.items() if lines}
@@ -129,6 +132,7 @@ def report_page(package: PackageReport) -> PackagePage:
     from pkgupdate.review.content import SectionContent
     from pkgupdate.review.package_texts import PackageTexts, add_local_and_result_trees
     from pkgupdate.review.sections import build_sections
+    from pkgupdate.review.stops import find_stops
 
     folder, report, error, _ = package
     if report is None:
@@ -147,6 +151,7 @@ def report_page(package: PackageReport) -> PackagePage:
         overview,
         [(s, SectionContent(s, texts)) for s in build_sections(report.items, report.changes)],
         report.warnings,
+        find_stops(report),
     )
 
 

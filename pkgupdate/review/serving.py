@@ -12,7 +12,7 @@ import secrets
 import socket
 import sys
 import time
-from collections.abc import Awaitable, Callable, Sequence
+from collections.abc import Awaitable, Callable, Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
 from functools import cache
@@ -28,10 +28,11 @@ from starlette.routing import Route
 from pkgupdate.document.values import Missing
 from pkgupdate.errors import PkgUpdateError, UsageError
 from pkgupdate.merge.decisions import Decision, DecisionKey, FreeValue, Kind
+from pkgupdate.merge.protection_targets import decision_to_protect, protection_target
 from pkgupdate.report.display import as_yaml
 from pkgupdate.report.message import path_text
 from pkgupdate.report.report import Report
-from pkgupdate.review.answers import allows_custom_value, is_protectable, read_value
+from pkgupdate.review.answers import allows_custom_value, read_value
 from pkgupdate.review.content import element_id
 from pkgupdate.review.deciding import Answer, MergePending, Review
 from pkgupdate.review.kept_answers import KeptAnswers
@@ -39,8 +40,9 @@ from pkgupdate.review.page import read_asset, summary_blocks, template_environme
 from pkgupdate.review.questions import Question
 from pkgupdate.review.revisions import Revisions
 from pkgupdate.review.sections import ReviewSection
+from pkgupdate.review.stops import find_stops
 from pkgupdate.secrets.documents import HIDDEN
-from pkgupdate.secrets.printable import printable
+from pkgupdate.secrets.printable import printable, redact
 
 LOOPBACK: Final = "127.0.0.1"
 _GRACE: Final = 2.0
@@ -81,9 +83,8 @@ class Rest(NamedTuple):
 
 
 class _Rejected(NamedTuple):
-    """A typed value that was not taken. form: the id of its decision."""
+    """A typed value that was not taken. It stays on its card until that gets an answer."""
 
-    form: str
     written: str
     reason: str
 
@@ -125,7 +126,7 @@ class ReviewServer:
     ) -> None:
         self._kept, self._notice, self._on_left = kept, notice, on_left
         self._revisions = Revisions()
-        self._rejected: _Rejected | None = None
+        self._rejected: dict[DecisionKey, _Rejected] = {}
         self._rest, self._is_seen = rest, asyncio.Event()
         self._is_whole: asyncio.Task[None] | None = None
         self._can_protect, self._previews, self._fate = can_protect, previews, fate
@@ -263,6 +264,7 @@ class ReviewServer:
                 show = await asyncio.get_running_loop().run_in_executor(thread, self._rest.work_out)
             sys.setswitchinterval(usual)
             show()
+            self._revisions.record()
             self._rest = None
 
     async def _handle_merge_finished(self, request: Request) -> Response:
@@ -288,12 +290,11 @@ class ReviewServer:
         self._notice_missed_changes(request.headers.get("x-revision", ""))
         return self._render_response(request, self._find_section(request.query_params.get("r", "")))
 
-    def _notice_missed_changes(self, shown: str) -> bool:
+    def _notice_missed_changes(self, shown: str) -> None:
         """A tab gets the current revision with any answer, so it must learn what it has missed."""
         missed = "" if self._done else self._revisions.missed_since(shown)
         if missed:
             self._notice = f"Changed since this tab last showed it: {missed}."
-        return bool(missed)
 
     async def _serve_collapsed_lines(self, request: Request) -> Response:
         """Serve collapsed lines of a document."""
@@ -345,10 +346,12 @@ class ReviewServer:
             self._error = None
             while not self._done:
                 try:
-                    is_outdated = self._notice_missed_changes(form.get("v", ""))
+                    self._notice_missed_changes(form.get("v", ""))
                     # One answer concerns only what its form shows.
                     is_single_answer = "answer" in form and not form.get("alike")
-                    if is_outdated and not is_single_answer:
+                    if self._revisions.is_outdated(form.get("v", "")) and not is_single_answer:
+                        if not self._notice:
+                            self._notice, form["r"] = "The remaining files are merged now.", ""
                         self._notice += " Nothing was done; check that, and press again."
                     else:
                         act(form)
@@ -361,7 +364,7 @@ class ReviewServer:
                 break
             section = self._find_section(form.get("r", ""))
             if request.headers.get("x-parts"):
-                return self._render_response(request, section, form.get("undone", ""))
+                return self._render_response(request, section, form.get("card", ""))
             place = f"/?r={section.number if section else ''}#d{form.get('d', '')}"
             return RedirectResponse(place, status_code=303)
 
@@ -378,8 +381,11 @@ class ReviewServer:
         if wrong := self._review.answer_decision(decision, answer, value, for_kind=is_for_kind):  # type: ignore[arg-type]
             if answer != "edit":
                 raise UsageError("usage", wrong)
-            self._rejected = _Rejected(element_id(decision.key), value, wrong)
+            self._rejected[decision.key] = _Rejected(value, wrong)
+            self._lead_to(decision, form)
             return
+        for answered in self._review.given_answers[-1].decisions:
+            self._rejected.pop(answered.key, None)
         others = " and others of its kind" if is_for_kind else ""
         self._record_change(f"the answer for {self._name_of(decision)}{others}")
 
@@ -396,28 +402,48 @@ class ReviewServer:
         """Undo the last answer and navigate to its decision."""
         undone = self._review.undo()
         self._record_change(f"the answer for {self._name_of(undone)}" if undone else "an answer")
-        if undone and (section := self._review.section_of_decision(undone)):
+        if undone:
+            self._lead_to(undone, form)
+
+    def _lead_to(self, decision: Decision, form: dict[str, str]) -> None:
+        """Make the response to a form show the card of a decision."""
+        if section := self._review.section_of_decision(decision):
             form["r"] = str(section.number)
-            form["d"] = form["undone"] = element_id(undone.key)
+            form["d"] = form["card"] = element_id(decision.key)
 
     def _handle_finish(self, form: dict[str, str]) -> None:
-        self._end_review(self._apply)
+        self._end_review(self._apply, form)
 
     def _handle_save_plan(self, form: dict[str, str]) -> None:
         if self._save:
-            self._end_review(self._save)
+            self._end_review(self._save, form)
 
-    def _end_review(self, write: Callable[[], str]) -> None:
+    def _end_review(self, write: Callable[[], str], form: dict[str, str]) -> None:
         if self._rest:
             raise MergePending
-        shown = self._review.shown_changes
+        self._refuse_rejected_values(form)
+        shown, given = self._review.shown_changes, self._review.given_answers
         try:
             self._done = write()
         finally:
-            if not self._done and self._review.shown_changes != shown:
-                self._revisions.record("the package or its upstream")
+            is_same = (self._review.shown_changes, self._review.given_answers) == (shown, given)
+            if not (self._done or is_same):
+                self._record_change("the package or its upstream")
         self._kept.forget()
         self._last_request = time.monotonic()  # a slow write must not use up the grace period
+
+    def _refuse_rejected_values(self, form: dict[str, str]) -> None:
+        """Whoever typed a value wants neither side, so no default may take its place."""
+        for key, rejected in self._rejected.items():
+            decision = self._review.unredacted_decision(key)
+            if decision and self._review.section_of_decision(decision):
+                self._lead_to(decision, form)
+                raise UsageError(
+                    "usage",
+                    f"Nothing was written: your value for {self._name_of(decision)} was not taken",
+                    why=rejected.reason,
+                    hint="Correct it, or choose a side",
+                )
 
     def _find_section(self, number: str) -> ReviewSection | None:
         """Return the section with this number; otherwise None for the summary, or the first."""
@@ -434,26 +460,29 @@ class ReviewServer:
         return self._review.unredacted_decision(key) if key else None
 
     def _render_response(
-        self, request: Request, section: ReviewSection | None, undone: str = ""
+        self, request: Request, section: ReviewSection | None, card: str = ""
     ) -> Response:
-        """Render the page, or only its changed fragments. `undone` is an undone decision's id."""
+        """Render the page, or only its changed fragments. card: the id of one to go to."""
         name = "parts_only.html" if request.headers.get("x-parts") else "review.html"
         template = template_environment().get_template(name)
         title, summary = self._heading()
-        overview = None
+        overview, stops = None, []
         if self._report and section is None and not self._rest:
             try:
-                overview = summary_blocks(self._report())
+                report = self._report()
+                overview = summary_blocks(report)
+                stops = find_stops(report, self._review.unanswered)
             except PkgUpdateError as error:
                 self._error = error
         text = template.render(
             has_overview=self._report is not None,
             overview=overview,
+            stops=stops,
             title=title,
             summary=summary,
             review=self._review,
             **self._section_context(section),
-            undone=undone,
+            card=card,
             can_save=self._save is not None,
             can_protect=self._can_protect,
             previews=self._previews and section is not None and self._review.has_file(section),
@@ -464,7 +493,7 @@ class ReviewServer:
             wanted=request.query_params.get("state", ""),
             notice=self._notice,
         )
-        self._notice, self._rejected = "", None
+        self._notice = ""
         return HTMLResponse(text)
 
     def _section_context(self, section: ReviewSection | None) -> dict[str, Any]:
@@ -480,11 +509,9 @@ class ReviewServer:
     def _form_context(self, key: DecisionKey) -> dict[str, Any]:
         """Return the template context for a decision's form."""
         question = self._review.question(key)
-        decision, given = question.decision, self._review.answer_for_key(key)
+        decision = question.decision
         collides = decision.kind is Kind.COLLISION
-        choice: Answer | None = "edit" if isinstance(given, FreeValue) else given
-        choice = next((o.name for o in question.offers.values() if o.choice == given), choice)
-        choice = "protect" if self._review.is_protected(decision) else choice
+        choice = self._pressed_answer(question)
         value = self._review.draft_value(question.item.decision)
         is_long = len(str(value)) > _LONGEST_EDIT
         if isinstance(value, Missing) or is_long:
@@ -494,23 +521,48 @@ class ReviewServer:
         else:  # unless some of it is hidden
             is_open = self._review.is_draft_shown(decision)
             text = (is_open and self._review.draft_source_text(decision)) or as_yaml(value)
-        text, problem = "" if HIDDEN in text else text, ""
-        if self._rejected and self._rejected.form == element_id(key):
-            _, text, problem = self._rejected
+        text, problem = self._rejected.get(key, ("" if HIDDEN in text else text, ""))
+        labels = _offer_labels(question)
+        if self._can_protect and self._review.can_protect(decision):
+            labels["protect"] = _protection_label(decision)
         return {
             "choice": choice,
-            "offers": _offer_labels(question),
+            "offers": labels,
             "offered_lines": question.offered_lines(_OFFERED_LINES) if collides else {},
-            "warning": self._protection_warning if choice == "protect" else "",
+            "effects": [*filter(None, self._further_effects(decision, choice))],
             "can_edit": allows_custom_value(decision) and not is_long,
-            "can_protect": self._can_protect and is_protectable(decision),
-            "is_in_text": decision.text is not None,
-            "alike": len(self._review.similar_collisions(decision))
-            if collides and not self._rest
-            else 0,
+            "alike": self._label_for_kind(decision) if collides and not self._rest else "",
             "text": text,
             "problem": problem,
         }
+
+    def _pressed_answer(self, question: Question) -> Answer | None:
+        """Only the protections that will be written decide whether their button is pressed."""
+        if self._review.is_protected(question.decision):
+            return "protect"
+        given = self._review.answer_for_key(question.decision.key)
+        if given == "protect":
+            return "local"
+        typed_or_side: Answer | None = "edit" if isinstance(given, FreeValue) else given
+        return next((o.name for o in question.offers.values() if o.choice == given), typed_or_side)
+
+    def _further_effects(self, decision: Decision, choice: Answer | None) -> Iterator[str]:
+        """Say what an answer does that the document does not show."""
+        if choice == "protect":
+            yield redact(f"The policy will protect `{protection_target(decision)}`.")
+            yield self._protection_warning
+        yield redact(self._review.lasting_protection(decision))
+        if self._review.replaces_later_edit(decision.key):
+            yield "This replaces the value that the file has now, which is neither side's."
+
+    def _label_for_kind(self, decision: Decision) -> str:
+        """Say what one answer for all similar collisions covers; empty if there is no other."""
+        number = len(self._review.similar_collisions(decision))
+        if number == 1:
+            return ""
+        if field := self._review.field_name(decision):
+            return f"all {number} collisions of {field}"
+        return f"all {number} {decision.subject}s that collide in this way"
 
 
 def _offer_labels(question: Question) -> dict[str, str]:
@@ -518,6 +570,12 @@ def _offer_labels(question: Question) -> dict[str, str]:
     _, upstream, local = question.side_names
     labels = {"upstream": f"Take {upstream}", "local": f"Keep {local}", "both": "Keep both"}
     return {name: labels[name] for name in question.offers}
+
+
+def _protection_label(decision: Decision) -> str:
+    if decision_to_protect(decision).key != decision.key:
+        return "Always keep the whole text"
+    return "Always keep this key" if decision.config_format else "Always keep local"
 
 
 def _add_response_headers(send: Any) -> Any:

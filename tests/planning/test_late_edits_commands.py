@@ -37,12 +37,23 @@ def test_a_run_without_builds_only_reports(fork):
     assert "tag: 2.1.0\n" in fork.read("values.yaml")
 
 
-def test_the_review_page_offers_the_new_tag(fork):
+def cards_of(review):
+    content = review.section_content(review.sections[0])
+    rows = (row for part in content.stretches for row in content.build_rows(part.rows))
+    return [note for row in rows for note in row.notes if note.is_collision]
+
+
+def test_the_review_page_asks_about_the_new_tag(fork):
     pin_beside_mirror(fork)
 
     def serve(review, _title, apply, _save, **_):
         (offer,) = (decision for decision in review.decisions if decision.rule is Rule.PIN)
+        assert [decision.key for decision in review.unanswered] == [offer.key]
+        (card,) = cards_of(review)
+        assert "this pin holds the image" in card.words
         review.answer_decision(offer, "upstream")
+        assert (review.unanswered_count, review.answered_count) == (0, 1)
+        assert "it gets the new one" in cards_of(review)[0].words
         return apply()
 
     ui, plan_file = KeywordFrontend({}), Path("plan.json")

@@ -4,13 +4,16 @@ from functools import partial
 
 import pytest
 
+from pkgupdate.errors import PkgUpdateError
+from pkgupdate.journal.state import make_state_directory, state_directory
 from pkgupdate.merge.decisions import Choices
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.changes import PackageMerge
 from pkgupdate.package.package_merge import merge_trees
 from pkgupdate.package.tree import MemoryTree, Tree
-from pkgupdate.review.deciding import MergePending, Review
+from pkgupdate.review.deciding import GivenAnswer, MergePending, Review
+from pkgupdate.review.kept_answers import KeptAnswers
 from pkgupdate.secrets.masks import Masks
 
 FIRST = "c0.yaml"
@@ -224,3 +227,53 @@ def test_a_typed_value_that_may_be_private_is_not_kept_on_disk(masks, is_secret)
     review = Review(sides.local, versions, partial(merge, sides), masks=lambda: masks)
     review.answer_decision(review.sections[0].items[0].decision, "edit", "db.internal")
     assert [given.has_secret for given in review.given_answers] == [is_secret]
+
+
+def counted_review(merges, refused=()):
+    """A review of 50 collisions. A merge fails if it has an answer for a refused file."""
+    sides = Sides[Tree](*(package(v, *(f"{n:02}.yaml" for n in range(50))) for v in (1, 2, 3)))
+
+    def counted(each, choices):
+        merges.append(len(choices))
+        if any(file in refused for file, *_ in choices):
+            raise PkgUpdateError("usage", "refused")
+        return merge(each, choices)
+
+    versions = {"original": sides.original, "upstream": sides.upstream}
+    return Review(sides.local, versions, partial(counted, sides), counted)
+
+
+@pytest.fixture
+def fifty_kept_answers(tmp_path):
+    given = [GivenAnswer([decision], "local") for decision in counted_review([]).decisions]
+    KeptAnswers(tmp_path, "update").save(given)
+    return KeptAnswers(tmp_path, "update")
+
+
+@pytest.mark.integration
+def test_kept_answers_return_with_one_merge_and_are_undone_one_by_one(fifty_kept_answers):
+    merges = []
+    review = counted_review(merges)
+    assert fifty_kept_answers.restore(review) == "Restored from your last review: 50 answers."
+    assert merges == [0, 50]
+    review.undo()
+    assert review.unanswered_count == 1
+
+
+@pytest.mark.integration
+def test_kept_answer_that_fails_the_merge_is_left_out_alone(fifty_kept_answers):
+    review = counted_review([], refused=["17.yaml"])
+    fifty_kept_answers.restore(review)
+    assert [decision.file for decision in review.unanswered] == ["17.yaml"]
+
+
+def test_answers_that_release_1_1_stored_still_open(tmp_path):
+    sides = Sides[Tree](*(package(value, FIRST) for value in (1, 2, 3)))
+    review = Review(sides.local, {}, partial(merge, sides))
+    digest = "81ca9ba7dc785a1cb3ab561d8dc54e3e5d08dd76b44e047f2fcedbdadb03562a"
+    stored = f'{{"questions": ["{digest}"], "answer": "edit", "written": "seven"}}'
+    make_state_directory(tmp_path)
+    file = state_directory(tmp_path) / "update-answers"
+    file.write_text(f'{{"format": 1, "answers": [{stored}]}}')
+    KeptAnswers(tmp_path, "update").restore(review)
+    assert "seven" in review.merged_file_text(review.sections[0])

@@ -10,6 +10,9 @@ WEB = "apps/Deployment/shop/web"
 POD = ("spec", "template", "spec")
 CONTAINER = (*POD, "containers", 0)
 NUMBER, BOOLEAN = "this field needs a whole number", "this field needs true or false"
+LIMITS = (*CONTAINER, "resources", "limits")
+MEMORY = "`memory` needs a quantity, such as 3, 500m, 2G or 2Gi"
+QUOTES = "this field is a string: put it in quotes"
 
 CASES = {
     "word for replicas": (WEB, ("spec", "replicas"), "1", "ten", NUMBER),
@@ -34,6 +37,25 @@ CASES = {
         NUMBER,
     ),
     "quantity": (WEB, (*CONTAINER, "resources", "limits", "cpu"), "1", "500m", ""),
+    "negative replicas": (WEB, ("spec", "replicas"), "1", "-1", "`replicas` cannot be negative"),
+    "no replicas": (WEB, ("spec", "replicas"), "1", "0", ""),
+    "unknown suffix": (WEB, (*LIMITS, "memory"), "1Gi", "2GB", MEMORY),
+    "word beside numbers": (WEB, (*LIMITS, "memory"), "1", "much", MEMORY),
+    "boolean for a quantity": (WEB, (*LIMITS, "memory"), "1Gi", "true", MEMORY),
+    "number beside strings": (WEB, (*LIMITS, "cpu"), "500m", "3", ""),
+    "fraction beside strings": (WEB, (*LIMITS, "cpu"), "500m", "0.5", ""),
+    "quantity in a typed map": (WEB, LIMITS, "{memory: 1Gi}", "{memory: 2GB}", MEMORY),
+    "placeholder beside placeholders": (WEB, (*LIMITS, "memory"), "${SMALL}", "${LARGE}", ""),
+    "size of a volume": (
+        WEB,
+        (*POD, "volumes", 0, "emptyDir", "sizeLimit"),
+        "1Gi",
+        "2GB",
+        MEMORY.replace("memory", "sizeLimit"),
+    ),
+    "number for a string": (WEB, (*POD, "hostname"), "a", "1", QUOTES),
+    "quantity in a values file": ("", ("resources", "limits", "memory"), "1Gi", "2GB", ""),
+    "negative in a values file": ("", ("replicas",), "1", "-1", ""),
     "percentage": (WEB, ("spec", "strategy", "rollingUpdate", "maxSurge"), "1", "25%", ""),
     "custom resource": ("a.io/Widget/shop/web", ("spec", "replicas"), "1", "auto", ""),
     "values file": ("", ("replicas",), "1", "auto", ""),
@@ -53,7 +75,7 @@ CRD = "apiextensions.k8s.io/CustomResourceDefinition/a"
 SCHEMA = ("spec", "versions", 0, "schema", "openAPIV3Schema")
 OPEN = {
     "null removes the field": (WEB, ("spec", "replicas"), ("1", "2"), "null"),
-    "the sides have texts": (WEB, (*POD, "hostname"), ("a", "b"), "1"),
+    "the sides have texts": (WEB, (*POD, "hostname"), ("a", "b"), "c"),
     "the sides differ in type": (WEB, ("spec", "replicas"), ("1", "${COUNT}"), "${OTHER}"),
     "a whole resource": (WEB, (), ("1", "2"), "a"),
     "an item of a list": (WEB, (*CONTAINER, "args", 0), ("1", "2"), "a"),

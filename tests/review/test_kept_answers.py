@@ -164,7 +164,7 @@ def test_rejected_value_stays_beside_the_reason(browser, collided, has_scripts):
         page.locator("textarea").fill("ten")
         page.get_by_text("Take this value").click()
         # Without scripts, the address leads to the form instead.
-        page.locator("textarea[autofocus]" + ":focus" * has_scripts).wait_for()
+        page.locator("textarea[aria-invalid=true]" + ":focus" * has_scripts).wait_for()
         assert page.locator("textarea").input_value() == "ten"
         assert page.locator("output.wrong").inner_text() == "this field needs a whole number"
         assert page.get_by_text("3 to review").is_visible()

@@ -170,7 +170,7 @@ def test_page_is_accessible_and_works_without_javascript(browser: Browser, shop:
     with reviewing("shop@v3", cwd=shop.parent) as (_, address):
         plain, _ = watched(browser, java_script_enabled=False)
         plain.goto(address)
-        plain.get_by_role("link", name="Deployment web").click()
+        plain.locator("#list a", has_text="Deployment web").click()
         plain.locator(".card:not(.decided)").get_by_role(
             "button", name="Keep local", exact=True
         ).click()
@@ -232,7 +232,7 @@ def test_large_update_shows_its_first_files_before_the_rest_is_merged(
         held.pop().continue_()
         page.get_by_text("120 to review").wait_for()
         assert page.locator("#list a[aria-current]").count() == 1
-        page.get_by_text("all 120 of this kind").click()
+        page.get_by_text("all 120 collisions of data.value").click()
         page.get_by_role("button", name="Keep local", exact=True).first.click()
         page.get_by_text("No collisions to review").wait_for()
         page.get_by_role("button", name="Undo").click()

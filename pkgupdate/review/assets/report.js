@@ -32,8 +32,11 @@ document.getElementById("search").hidden = false;
 document.getElementById("search").addEventListener("submit", (event) => event.preventDefault());
 window.refresh();
 
-// The list sticks below the top bar, whose height depends on the title.
-new ResizeObserver(([bar]) => list.style.setProperty("--bar", `${bar.target.offsetHeight}px`)).observe(document.getElementById("bar"));
+// The list and the target of a link start below the top bar, whose height depends on its text.
+const bar = document.getElementById("bar");
+const measureBar = () => document.documentElement.style.setProperty("--bar", `${bar.offsetHeight}px`);
+measureBar(); // before the browser scrolls to the address's fragment
+new ResizeObserver(measureBar).observe(bar);
 
 document.addEventListener("keydown", (event) => {
   if (event.target.matches("input[type=search], textarea") || event.ctrlKey || event.metaKey || event.altKey) return;

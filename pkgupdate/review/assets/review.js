@@ -8,8 +8,12 @@ async function show(address, options = {}) {
   const parts = parser.parseFromString(await response.text(), "text/html");
   for (const old of document.querySelectorAll("#list a[aria-current]")) old.removeAttribute("aria-current");
   put(parts.querySelectorAll("body > [id]"));
-  visit(document.getElementById(document.getElementById("document").dataset.undone));
-  document.querySelector("textarea[aria-invalid=true]")?.focus();
+  // A reload must show the same resource, also after the server has led to a different one.
+  const current = document.querySelector("#list a[aria-current]");
+  if (current) history.replaceState(null, "", current.href);
+  const card = document.getElementById(document.getElementById("document").dataset.card);
+  visit(card);
+  card?.querySelector("textarea[aria-invalid=true]")?.focus();
 }
 
 // With this, the server can say what another tab has changed since.
@@ -29,16 +33,15 @@ function put(parts) {
 }
 
 // Replacing the document would discard unsubmitted edits in other forms.
-function confirmDiscard(form) {
-  const isLost = [...document.querySelectorAll("textarea")].some((each) => each.form !== form && each.value !== each.defaultValue);
-  return !isLost || confirm("You have an unsaved value. Discard it?");
-}
+const hasUnsavedValue = (form) => [...document.querySelectorAll("textarea")].some((each) => each.form !== form && each.value !== each.defaultValue);
+const confirmDiscard = (form) => !hasUnsavedValue(form) || confirm("You have an unsaved value. Discard it?");
 
+let sent;
 async function send(form, button) {
   if (!confirmDiscard(form)) return;
   const body = new URLSearchParams(new FormData(form, button));
   body.set("v", shownRevision()["X-Revision"]); // a form may be older than the rest of its tab
-  const sent = show(form.action, { method: "POST", body });
+  sent = show(form.action, { method: "POST", body });
   if (button?.id !== "apply") return sent;
   for (const each of document.querySelectorAll("#status button, form.ask button")) each.disabled = true;
   button.textContent = "Applying…";
@@ -85,8 +88,10 @@ document.addEventListener("toggle", async ({ target }) => {
 async function complete() {
   const merged = await fetch("/whole");
   if (!merged.ok) throw new Error(merged.statusText);
+  await sent; // a form that has waited for the merge says what became of it
   const page = parser.parseFromString(await (await fetch(location.href, { headers: shownRevision() })).text(), "text/html");
-  const isWriting = document.activeElement.matches("textarea");
+  if (!document.querySelector("#status[data-waiting]")) return put(page.querySelectorAll("#resources"));
+  const isWriting = document.activeElement.matches("textarea") || hasUnsavedValue();
   put(page.querySelectorAll(`#heading, #status, #resources${isWriting ? "" : ", #document"}`));
 }
 if (document.querySelector("#list li[data-state=waiting]")) complete();
