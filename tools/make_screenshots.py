@@ -28,7 +28,7 @@ def main() -> None:
         browser = playwright.chromium.launch(executable_path=program, args=["--no-sandbox"])
         page = browser.new_page(viewport={"width": 1280, "height": 860})
         page.goto(address)
-        page.get_by_role("link", name="Deployment web").click()
+        page.locator("#list a", has_text="Deployment web").click()
         page.get_by_role("heading", name="Deployment web").wait_for()
         page.locator(".card:not(.decided)").scroll_into_view_if_needed()
         page.screenshot(path=Path(sys.argv[1], "review.png"))
