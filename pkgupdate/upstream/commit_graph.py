@@ -145,15 +145,24 @@ class CommitGraph(CommitNames):
         self._has_all_history = True
 
     def commit_times_for_path(self, path: str) -> dict[str, int]:
-        """Return the time of each commit to a path on any branch or tag, oldest first."""
+        """Return the time of each commit to a path on any branch or tag, oldest first.
+
+        The cache's own refs do not count: they keep commits that upstream has since removed.
+        """
         self.cache_all_history()
-        options = ("--all", "--timestamp", "--date-order", "--reverse")
-        fields = self.run_query("rev-list", *options, "--", path[1:] or ".").split()
+        refs = self.refs()
+        tips = "".join(f"{tip}\n" for tip in (*refs.branches.values(), *refs.tags.values()))
+        # Offline, the list of refs may be newer than the cached history.
+        options = ("--timestamp", "--date-order", "--reverse", "--ignore-missing", "--stdin")
+        listed = self.run_query("rev-list", *options, "--", path[1:] or ".", stdin=tips.encode())
+        fields = listed.split()
         return {commit: int(time) for time, commit in zip(fields[::2], fields[1::2], strict=True)}
 
-    def run_query(self, *args: str) -> str:
+    def run_query(self, *args: str, stdin: bytes = b"") -> str:
         """Run a Git command that reads only cached objects. Paths are literal."""
-        output = self._run_with_recovery(lambda: self.git.run("--literal-pathspecs", *args))
+        output = self._run_with_recovery(
+            lambda: self.git.run("--literal-pathspecs", *args, stdin=stdin)
+        )
         return output.stdout.decode("utf-8", "surrogateescape")
 
     def nearest_tag(self, commit: str, *, among: Iterable[str] | None = None) -> str:
