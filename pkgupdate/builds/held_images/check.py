@@ -142,12 +142,16 @@ def _held_images(update: ImageUpdate) -> list[HeldImage]:
 
 def _release_numbers(update: ImageUpdate, directory: str) -> ReleaseNumbers | None:
     """The locks show them on every route, also in a Git merge."""
-    path, refs = path_in(directory, KPTFILE), []
+    path, locks = path_in(directory, KPTFILE), []
     for tree in (update.before, update.after):
         with suppress(PkgUpdateError):  # the merge reports a broken Kptfile
             if path in tree.entries and (lock := read_kptfile(tree.read(path), path).lock):
-                refs.append(lock.ref)
-    return ReleaseNumbers.of(VersionStep(directory, refs[0], refs[1])) if len(refs) == 2 else None
+                locks.append(lock)
+    if len(locks) < 2:
+        return None
+    old, new = locks
+    numbers = ReleaseNumbers.of(VersionStep(directory, old.ref, new.ref))
+    return numbers and numbers._replace(old_commit=old.commit, new_commit=new.commit)
 
 
 def _needs_builds(update: ImageUpdate, merged: MergedPackage, scan: ImageScan) -> bool:

@@ -6,12 +6,15 @@ Upstream goes from v1.0.0 to v1.0.1, and the team runs `shop:1.0.0`:
     `shop`, or `shop:latest`                                yes
     `shop:0.0.0`, in a chart whose `version` stays too      yes; its archives get the number
     `shop:1.0.0`, or any other tag                          no
+
+A pin such as `shop:8e60e9b` counts in the same way, if that is the commit of v1.0.0.
 """
 
 import re
 from typing import Final, NamedTuple
 
 from pkgupdate.references.image_ref import ImageRef
+from pkgupdate.upstream.refs import SHORT_ID_LENGTH
 from pkgupdate.verdict.versions import VersionStep, version_of
 
 _MOVING_TAGS: Final = ("", ":latest")
@@ -21,11 +24,14 @@ class ReleaseNumbers(NamedTuple):
     """The numbers of two releases, without a `v`.
 
     is_stamped: upstream writes them only into the archives of a chart.
+    old_commit, new_commit: those of the releases, which many projects use as an image's tag.
     """
 
     old: str
     new: str
     is_stamped: bool = False
+    old_commit: str = ""
+    new_commit: str = ""
 
     @staticmethod
     def of(step: VersionStep | None) -> ReleaseNumbers | None:
@@ -36,16 +42,26 @@ class ReleaseNumbers(NamedTuple):
         return ReleaseNumbers(old.number, new.number)
 
     def is_old(self, text: str) -> bool:
-        """Return whether a tag or a field has the old number."""
-        return text.removeprefix("v") == self.old
+        """Return whether a tag or a field has the old number, or the old commit."""
+        return text.removeprefix("v") == self.old or bool(self._old_commit_in(text))
+
+    def _old_commit_in(self, text: str) -> str:
+        """Return the id at the end of a tag such as `sha-8e60e9b`, if it is the old commit's."""
+        digits = text.removeprefix(":").rpartition("-")[2]
+        is_old = len(digits) >= SHORT_ID_LENGTH and self.old_commit.startswith(digits)
+        return digits if is_old and not self.new_commit.startswith(digits) else ""
 
     def is_pinned_in(self, text: str) -> bool:
-        """Return False if no value of a text ends with the old number."""
+        """Return False if no value of a text ends with the old number or commit."""
+        if self.old_commit and self.old_commit[:SHORT_ID_LENGTH] in text:
+            return True
         number = re.escape(self.old)  # a literal start makes the search fast
         return bool(re.search(rf"{number}(?<![\d.]{number})(?![\w.-])", text))
 
     def new_like(self, text: str) -> str:
         """Return the new number in the spelling of the old one."""
+        if digits := self._old_commit_in(text):
+            return text.removesuffix(digits) + self.new_commit[: len(digits)]
         return text.removesuffix(self.old) + self.new
 
     def applies(self, original: ImageRef, upstream: ImageRef) -> bool:

@@ -39,3 +39,20 @@ def test_the_release_decides_only_without_a_real_tag(old, new, in_manifests, in_
 )
 def test_a_pin_has_the_whole_number(text, is_pinned):
     assert NUMBERS.is_pinned_in(text) is is_pinned
+
+
+@pytest.mark.parametrize(
+    ("tag", "raised"),
+    [
+        ("8e60e9b", "7fc23a1"),
+        ("sha-8e60e9b465", "sha-7fc23a16dc"),
+        ("8e60e9", None),
+        ("8e60e9c", None),
+    ],
+)
+def test_a_pin_may_have_the_commit_of_the_old_release(tag, raised):
+    numbers = NUMBERS._replace(old_commit="8e60e9b465db44cd", new_commit="7fc23a16dc1a2d51")
+    assert numbers.is_old(tag) is bool(raised)
+    if raised:
+        assert numbers.is_pinned_in(f'tag: "{tag}"')
+        assert numbers.new_like(tag) == raised
