@@ -5,7 +5,8 @@ the branch `v1`, then an abbreviated commit id. A full commit id needs no server
 
 A version constraint selects from one tag family (see `versions`), normally that of the locked ref.
 If that ref is not a version, the first family with any versions is used: `a/b/`, `b-`, `b@`,
-`b-blueprint-`, the same for `a`, then unprefixed tags. See `tag_families` for the rest.
+`b-blueprint-`, the same for `a`, then unprefixed tags, then `release-` and the like. See
+`tag_families` for the rest.
 """
 
 import re
@@ -126,6 +127,8 @@ def is_commit_id(text: str) -> bool:
 _INVALID_NAME = regex(r"[\x00-\x20\x7f~^:?*\[\\]|\.\.|@\{|//|(?:\A|/)\.|\.lock(?:/|\Z)|[./]\Z|\A\Z")
 _ID_PREFIX = regex(r"[0-9a-f]{4,64}")
 _FAMILY_FORMATS = ("{}-", "{}@", "{}-blueprint-")
+REPOSITORY_FAMILIES: Final = ("", "release-", "release_", "release/", "releases/")
+"""The prefixes of tags that name no package, and so release the whole repository."""
 _LISTED = 5
 
 type Newest = Callable[[Iterable[str]], str]
@@ -355,10 +358,11 @@ def _available_tags_hint(refs: Refs) -> str:
 
 def tag_prefixes(directory: str) -> Iterator[str]:
     """Yield the possible tag prefixes of the package in `directory`, most specific first."""
-    for prefix in _directory_prefixes(directory):
+    for prefix in filter(None, _directory_prefixes(directory)):
         yield prefix
-        if name := prefix.rstrip("/").rpartition("/")[2]:
-            yield from (form.format(name) for form in _FAMILY_FORMATS)
+        name = prefix.rstrip("/").rpartition("/")[2]
+        yield from (form.format(name) for form in _FAMILY_FORMATS)
+    yield from REPOSITORY_FAMILIES
 
 
 def _directory_prefixes(directory: str) -> Iterator[str]:

@@ -11,7 +11,7 @@ well-known add-on, `profiles/upstreams.toml` names the family.
     controller-v1.9.4
 
 A directory's *usual* family is the one named after it, such as `deploy/v1.0.0`, or else the plain
-tags. Those give way only if the project has abandoned them:
+tags, such as `v1.0.0` or `release-1.0.0`. Those give way only if the project has abandoned them:
 
     >>> family_tag("controller:v1.9.4", "controller-v1.9.4", "v0.30.0")
     controller-v1.9.4
@@ -26,7 +26,7 @@ from typing import Any, Final, Protocol
 from pkgupdate import profiles
 from pkgupdate.upstream.chart_tags import chart_family_tag, mentions_chart
 from pkgupdate.upstream.objects import TreeEntry
-from pkgupdate.upstream.refs import Refs, package_versions, tag_prefixes
+from pkgupdate.upstream.refs import REPOSITORY_FAMILIES, Refs, package_versions, tag_prefixes
 from pkgupdate.upstream.release_images import (
     ReleaseImages,
     TaggedImage,
@@ -78,7 +78,7 @@ def family_tag_of_images(
     """
     usual, others = package_versions(refs, directory, ""), _prefixed_versions(refs)
     numbers = {image.number for image in images}
-    if _has_prefix(usual) or not any(version.number in numbers for version in others):
+    if _is_of_directory(usual) or not any(version.number in numbers for version in others):
         return None  # spares reading releases
     shown = set()
     for release in (version for version in (*usual, *others) if version.number in numbers):
@@ -91,7 +91,7 @@ def family_tag_of_images(
 def tag_named_by_images(refs: Refs, directory: str, numbers: Set[str]) -> str | None:
     """Return a tag that an image names, if only another family than the directory's has it."""
     usual = package_versions(refs, directory, "")
-    if _has_prefix(usual):  # a family that is named after the directory is always its own
+    if _is_of_directory(usual):  # a family that is named after the directory is always its own
         return None
     if any(version.number in numbers for version in usual):
         return None
@@ -101,8 +101,8 @@ def tag_named_by_images(refs: Refs, directory: str, numbers: Set[str]) -> str | 
     return _tag_of_only_family(named)
 
 
-def _has_prefix(family: Sequence[Version]) -> bool:
-    return bool(family and family[0].family)
+def _is_of_directory(family: Sequence[Version]) -> bool:
+    return bool(family) and family[0].family not in REPOSITORY_FAMILIES
 
 
 def family_tag_of_commit(upstream: _Repository, commit: str, directory: str) -> str | None:
@@ -113,7 +113,7 @@ def family_tag_of_commit(upstream: _Repository, commit: str, directory: str) -> 
     """
     refs = upstream.refs()
     usual, others = package_versions(refs, directory, ""), _prefixed_versions(refs)
-    if _has_prefix(usual):
+    if _is_of_directory(usual):
         return chart_family_tag(upstream, directory, commit)
     known = _known_families(upstream.repo, directory) - {""}
     versions = filter(None, map(parse_version, refs.tags))
@@ -139,7 +139,7 @@ def tags_with_content(upstream: _Repository, commit: str, paths: Sequence[str]) 
     """
     refs, path = upstream.refs(), paths[0]
     usual = package_versions(refs, path, "")
-    if _has_prefix(usual) and upstream.content_id(refs.tags[usual[-1].tag], path):
+    if _is_of_directory(usual) and upstream.content_id(refs.tags[usual[-1].tag], path):
         return []  # the path has its own family
     families = {version.family for version in filter(None, map(parse_version, refs.tags))}
     known = _known_families(upstream.repo, path)
@@ -186,7 +186,7 @@ def successor_tag(upstream: _Repository, tag: str, directory: str) -> str | None
         return None
     usual = package_versions(refs, directory, "")
     # In a catalog, each directory has its own family, and none continues another.
-    if _has_prefix(usual) and usual[0].family == last.family:
+    if _is_of_directory(usual) and usual[0].family == last.family:
         return None
     others = (v for v in (*_prefixed_versions(refs), *usual) if v.family != last.family)
     a_tag_by_family = {version.family: version.tag for version in others if not version.is_date}
@@ -259,7 +259,7 @@ def _higher_tags_covering(refs: Refs, tag: str, directory: str) -> list[str]:
 
 def _may_release(family: str, repo: str, directory: str) -> bool:
     """Return whether a family may release a package, and not another part of its repository."""
-    if not family or family in _known_families(repo, directory):
+    if family in REPOSITORY_FAMILIES or family in _known_families(repo, directory):
         return True
     if any(family in row.get("other_tags", ()) for row in _known_add_ons(repo)):
         return False
