@@ -4,7 +4,7 @@
 # CONTROL=1 empties the cache.
 . "$(dirname "$0")/../prelude.sh" || exit 2
 publish() {
-  rm -rf "$W/app"; upstream; rmdir app/deploy; cd app; mkdir meter; echo "$1" > notes.txt
+  cd "$W"; rm -rf app app.git; upstream; rmdir app/deploy; cd app; mkdir meter; echo "$1" > notes.txt
   for patch in $2; do
     workload Deployment meter | sed "s/:1.0.0/:1.0.$patch/" > meter/app.yaml
     when="$((1700000000 + patch * 86400)) +0000"; GIT_AUTHOR_DATE=$when GIT_COMMITTER_DATE=$when release v1.0.$patch
