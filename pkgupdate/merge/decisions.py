@@ -138,7 +138,7 @@ class Rule(StrEnum):
     CHOICE = "choice"
     """The user chose the result."""
     NEWER_VERSION = "newer-version"
-    """Both sides changed a version, and `prefer_newer` took the higher one."""
+    """Both sides changed a version, and the higher one was taken."""
     KEYS = "config-keys"
     """Properties, env, INI or TOML were merged by key."""
     RENDERED = "rendered"
@@ -383,7 +383,7 @@ class Decision(NamedTuple):
 
     @property
     def is_unsettled(self) -> bool:
-        """Whether it is or contains a collision that `prefer_newer` did not settle."""
+        """Whether it is or contains a collision that the higher version did not settle."""
         rules = {place.rule for place in self.places if place.kind is Kind.COLLISION}
         return self.kind is Kind.COLLISION and rules != {Rule.NEWER_VERSION}
 

@@ -25,7 +25,7 @@ The first of these that applies picks the winner:
 2. protected paths, where upstream's change is withheld;
 3. the scope, outside of which it is also withheld;
 4. policy rules, for which 2, 3 and 5 are shorthands;
-5. `prefer_newer`, then `on_conflict`, if both sides changed the value;
+5. the higher version (see `newer_side`), then `on_conflict`, if both sides changed the value;
 6. the merge rules, under which a local template expression beats a literal.
 """
 
@@ -264,8 +264,11 @@ def withhold_from_encrypted(case: Case) -> Verdict:
 
 
 def newer_side(outcome: Outcome, policy: Policy, case: Case) -> Winner | None:
-    """Return the side with the higher version, if `prefer_newer` settles this collision."""
-    if not policy.prefer_newer or outcome.kind is not Kind.COLLISION:
+    """Return the side with the higher version, if that settles this collision.
+
+    Without `prefer_newer`, only upstream can win: by passing a version that the team had raised.
+    """
+    if outcome.kind is not Kind.COLLISION or not (policy.prefer_newer or policy.lets_upstream_pass):
         return None
     if case.is_secret:  # a password may look like a version
         return None
@@ -273,8 +276,13 @@ def newer_side(outcome: Outcome, policy: Policy, case: Case) -> Winner | None:
         return None
     if not case.is_comparable or not _is_edit_of_both_sides(outcome, case):
         return None
-    from pkgupdate.merge.versions import compare_versions
+    from pkgupdate.merge.versions import compare_versions, is_passed_by_upstream
 
+    if not policy.prefer_newer:
+        # A line of text does not show whose version it has, and a rule may have chosen local.
+        is_upstreams_value = case.subject is Subject.VALUE and outcome.winner == "upstream"
+        is_passed = is_upstreams_value and is_passed_by_upstream(*case.values, case.path)
+        return "upstream" if is_passed else None
     order = compare_versions(case.values.upstream, case.values.local, case.path)
     if not order:  # they are equal, or not versions
         return None

@@ -56,7 +56,7 @@ def decide_verdict(report: Report) -> UpdateVerdict:
 
 
 def is_settled(collision: Decision) -> bool:
-    """Return whether `preferNewer` took the higher version, and so undid no local decision.
+    """Return whether the higher version was taken, and that undid no local decision.
 
     A local version below the original is a deliberate step back, so replacing it needs a review.
     """

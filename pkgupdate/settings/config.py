@@ -115,8 +115,10 @@ class Config:
         rules = [rule for file in self.policies for rule in file.warning_rules]
         if self.accepts_warnings:
             rules = [rule._replace(then="warn") if rule.then == "fail" else rule for rule in rules]
+        handling = self.on_collision(can_prompt=False)
         return Policy(
-            on_conflict=self.on_collision(can_prompt=False).winner,
+            on_conflict=handling.winner,
+            stops_at_collisions=handling.refuses,
             protected=self.protected,
             scope=self.scope,
             pipeline_fallback=self["pipeline_fallback"],

@@ -1,5 +1,6 @@
-"""`prefer_newer` settles collisions between comparable versions of the same thing."""
+"""The higher version settles a collision between comparable versions of the same thing."""
 
+from itertools import permutations
 from pathlib import Path
 
 import pytest
@@ -167,3 +168,62 @@ def test_the_newer_version_keeps_your_prefix_except_between_branches(
     sides = texts(f"{key}: {name}{{}}", "1.4.2 1.5.0 v1.4.3")
     policy = Policy(prefer_newer=True, merges_branches=merges_branches)
     assert merge_yaml(*sides, policy=policy).text == f"{key}: {name}{tag}\n"
+
+
+def is_question(sides: list[str], policy: Policy) -> bool:
+    return any(decision.is_unsettled for decision in merge_yaml(*sides, policy=policy).decisions)
+
+
+@pytest.mark.parametrize(
+    "form",
+    [
+        "tag: v{}",
+        "image: a/b:{}-alpine",
+        "args: [--image=quay.io/a/b:{}]",
+        "url: https://example.com/{}/install.yaml",
+    ],
+)
+def test_upstream_passes_only_a_raised_version_of_the_same_major_one(form: str) -> None:
+    versions = [(1, 9, 0), (1, 10, 0), (2, 0, 4), (2, 0, 5), (2, 2, 2)]
+    for original, upstream, local in permutations(versions, 3):
+        numbers = (".".join(map(str, version)) for version in (original, upstream, local))
+        sides = texts(form, " ".join(numbers))
+        is_passed = original < local < upstream and local[0] == upstream[0]
+        assert is_question(sides, Policy()) is not is_passed, sides
+        assert merge_yaml(*sides).text == sides[1]
+
+
+@pytest.mark.parametrize(
+    ("form", "values"),
+    [
+        pytest.param("image: {}", "a/b:1.0 a/b:1.2 a/own:1.1", id="a different image"),
+        pytest.param("image: a/b:{}", "1.0 1.2 1.1-alpine", id="a variant"),
+        pytest.param("image: a/b:{}", f"1.0 1.2 1.1@{A}", id="a digest"),
+        pytest.param("tag: {}\ndigest: {}", f"v1.0|{A} v1.2|{B} v1.1|{C}", id="a split digest"),
+        pytest.param("chart: {}\nversion: {}", "a|1.0.0 a|1.2.0 b|1.1.0", id="a different chart"),
+        pytest.param(
+            "apiVersion: v1\nkind: Secret\nmetadata:\n  name: a\nstringData:\n  key: {}",
+            "1.0.0 1.2.0 1.1.0",
+            id="a Secret",
+        ),
+        pytest.param(
+            "{{{{- if .on }}}}\ntag: {}\n{{{{- end }}}}", "1.0.0 1.2.0 1.1.0", id="a line of text"
+        ),
+    ],
+)
+def test_upstream_passes_nothing_that_is_more_than_a_version(form: str, values: str) -> None:
+    assert is_question(texts(form, values), Policy())
+
+
+@pytest.mark.parametrize(
+    "setting", ["merges_branches", "conflict_markers", "kpt_compat", "stops_at_collisions"]
+)
+@pytest.mark.parametrize("form", ["image: a/b:{}", "values: |\n  a: 1\n  tag: {}"])
+def test_other_settings_keep_the_question_about_a_raised_version(setting: str, form: str) -> None:
+    assert is_question(texts(form, "1.0.0 1.2.0 1.1.0"), Policy(**{setting: True}))
+
+
+def test_a_mirror_stays_when_upstream_passes_its_version() -> None:
+    sides = texts("image: {}", "ghcr.io/a/b:1.0.0 ghcr.io/a/b:1.2.0 mirror.example/a/b:1.1.0")
+    assert not is_question(sides, Policy())
+    assert merge_yaml(*sides).text == "image: mirror.example/a/b:1.2.0\n"

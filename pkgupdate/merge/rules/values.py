@@ -219,7 +219,7 @@ def record_value_decision(node: Node, proposal: Proposal, restriction: Restricti
     (outcome, combined, note), sides, record = proposal, node.sides, node.record
     assert outcome is not None
     case = record.make_case(node.path, sides.map(value_with_aliases))
-    if record.policy.prefer_newer:  # a note means that the collision has a further cause
+    if outcome.kind is Kind.COLLISION:  # a note means that it has a further cause
         case = case._replace(
             is_comparable=bool(combined or not note) and _has_same_chart_or_image(node)
         )
