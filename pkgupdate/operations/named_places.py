@@ -3,14 +3,18 @@
 from collections.abc import Collection, Iterator, Sequence
 from contextlib import suppress
 from difflib import get_close_matches
+from itertools import chain
 from pathlib import Path
+from typing import Final
 
 from pkgupdate.advice import command
+from pkgupdate.document.values import Value
 from pkgupdate.errors import UsageError
 from pkgupdate.field_paths import Path as FieldPath
 from pkgupdate.field_paths import Wildcard, format_path, parse_pattern, positional_segments
 from pkgupdate.merge.decisions import Place, Rule
 from pkgupdate.merge.judge import Case, note_decision
+from pkgupdate.merge.match.item_names import item_keys
 from pkgupdate.merge.policy import Target
 from pkgupdate.merge.protection_targets import protection_target
 from pkgupdate.planning.policy.package_places import NEAR, NamedEntry, PackagePlaces
@@ -19,6 +23,13 @@ from pkgupdate.report.message import pipeline_location
 from pkgupdate.schema.lists import is_list
 from pkgupdate.secrets.printable import printable
 from pkgupdate.settings.policy_file import parse_target
+from pkgupdate.util.regex import regex
+
+_LINE: Final = regex(r"lines? \d+(?:-\d+)?|\[\d+\]")
+
+
+class AmbiguousPlace(UsageError):
+    """Several locations have the name."""
 
 
 class NamedPlaces(PackagePlaces):
@@ -27,7 +38,7 @@ class NamedPlaces(PackagePlaces):
     def resolve_target(
         self, words: Sequence[str], known: Collection[Target] = (), *, anyway: bool = False
     ) -> tuple[Target, bool]:
-        """Resolve words to a target, and return whether it was widened to an entire string.
+        """Resolve words to a target, and return whether it was widened to a file, string or list.
 
         known: targets accepted even if absent. anyway: accept any plausible future location. Raises
         UsageError `path-syntax` or `unknown-place`.
@@ -55,9 +66,13 @@ class NamedPlaces(PackagePlaces):
         ]
         if len(found) > 1:
             what = f"several locations match {printable(text)}"
-            raise UsageError("unknown-place", what, hint="\n".join(str(each) for each, _ in found))
+            choices = "\n".join(str(each) for each, _ in found)
+            raise AmbiguousPlace("unknown-place", what, hint=choices)
         if found:
             return found[0]
+        folder = f"{text.removesuffix('/')}/"
+        if any(entry.file.startswith(folder) for entry in self._entries):  # such as a subpackage
+            return Target(f"{folder}*"), False
         if anyway and targets and self._is_plausible_path(targets[-1]):
             return targets[-1], False
         near = "" if NEAR in what else self._suggest_report_name(text)
@@ -77,6 +92,11 @@ class NamedPlaces(PackagePlaces):
                 if place.about.path == target.path:
                     return target._replace(path=protection_target(place.about).path)
         return target
+
+    def is_list(self, target: Target) -> bool:
+        """Return whether the target selects a list."""
+        selected = (self.values_of(target, entry.name) for entry in self._selected(target))
+        return any(isinstance(value, list) for value in chain(*chain(*selected)))
 
     def as_target_text(self, text: str) -> str:
         """Convert a location's name to ``RESOURCE:PATH``."""
@@ -110,6 +130,9 @@ class NamedPlaces(PackagePlaces):
             if not rest:
                 found[Target(resource, start)] = False
                 continue
+            if not entry.name and _LINE.fullmatch(rest):
+                around[Target(entry.file)] = True
+                continue
             for place in self._list_values(entry):
                 path = place.about.path
                 short = short_field_name(place.about) if path else ""
@@ -120,9 +143,7 @@ class NamedPlaces(PackagePlaces):
                 )
                 if rest in (short, whole, format_path(place.positions)):
                     found[Target(resource, path)] = False
-                elif isinstance(place.value, str) and any(
-                    rest.startswith(f"{name}{mark}") for name in (short, whole) for mark in " .["
-                ):
+                elif path and _is_unprotectable_part(rest, (short, whole), place.value):
                     around[Target(resource, path)] = True
                 elif short.endswith(f" {rest}"):
                     longer[Target(resource, path)] = False
@@ -153,6 +174,19 @@ class NamedPlaces(PackagePlaces):
                 _, name, path = resource_location(place.about)
                 if path == ("kind",) and name != entry.name:  # once per resource
                     yield entry, _entry_names(NamedEntry(entry.file, name)), place.about.path[:2]
+
+
+def _is_unprotectable_part(text: str, names: Sequence[str], value: Value) -> bool:
+    """Return whether a text names a part of a value that has no path of its own.
+
+    That is a line of a string, an item such as a flag, or `[+1]`, an item of upstream's list.
+    """
+    if isinstance(value, list) and any(text.startswith(f"{name}[+") for name in names):
+        return True
+    is_inside = any(text.startswith(f"{name}{mark}") for name in names for mark in " .[")
+    if is_inside and isinstance(value, list):
+        return not any(item_keys(value))
+    return is_inside and isinstance(value, str)
 
 
 def _outermost_targets(targets: Collection[Target]) -> list[Target]:

@@ -15,13 +15,18 @@ from pkgupdate.kptfile.kptfile import read_kptfile
 from pkgupdate.merge.policy import Target
 from pkgupdate.operations.named_places import NamedPlaces
 from pkgupdate.operations.package_hints import name_the_package, require_package
+from pkgupdate.operations.reported_places import (
+    other_versions,
+    place_to_protect,
+    resolve_protectable,
+)
 from pkgupdate.package.policy_declaration import with_policy_declared
 from pkgupdate.package.tree import FileKind, FileState
 from pkgupdate.planning.checkout import IGNORED, Checkout
 from pkgupdate.planning.policy.policies import add_protection_changes, policy_file_warning
 from pkgupdate.planning.refusals import check_package
+from pkgupdate.planning.update_options import RunOptions
 from pkgupdate.planning.write_file import store_schema, write_file
-from pkgupdate.review.answers import enclosing_list
 from pkgupdate.settings.policy_edit import without_protection
 from pkgupdate.settings.policy_file import (
     POLICY_FILES,
@@ -38,6 +43,7 @@ from pkgupdate.util.package_site import is_package, package_path
 
 _YAML_POLICIES = tuple(name for name in POLICY_FILES if name != UNDEPLOYED_POLICY)
 Note = Callable[[str], None]
+_ABSENT = "the package does not have this place now, and updates will not add it"
 _SYNTAX_HINT = "name it as reports do, or as RESOURCE PATH: Deployment/web spec.replicas"
 
 
@@ -51,7 +57,13 @@ def list_protections(package: Path) -> list[str]:
 
 
 def add_protection(
-    package: Path, words: list[str], note: Note, *, anyway: bool, undeployed: bool = False
+    package: Path,
+    words: list[str],
+    note: Note,
+    run: RunOptions,
+    *,
+    anyway: bool,
+    undeployed: bool = False,
 ) -> None:
     """Protect the location that `words` name.
 
@@ -66,25 +78,22 @@ def add_protection(
     _require_package(package, "protect", words, flags, matches, "no package has that")
     places = NamedPlaces(package)
     try:
-        target, is_wider = places.resolve_target(words, protected, anyway=anyway)
+        if anyway:
+            target, widening = resolve_protectable(words, places, protected, anyway=True)
+        else:
+            target, widening = place_to_protect(
+                words, places, other_versions(package, run), protected
+            )
     except UsageError as error:
         if error.code == "unknown-place" and not error.hint:
             protect = places.protect_command_for_words(words)
             error.hint = f"to protect it in advance: {protect}" if protect else _SYNTAX_HINT
         raise
-    target = places.replace_indexes_with_keys(target)
     if undeployed:
         move_policy_out_of_manifests(package, note)
     if target in protected:
         note(f"already protected: {target}")
         return
-    if whole := enclosing_list(target):
-        raise UsageError(
-            "unknown-place",
-            f"cannot protect {target}: upstream may reorder the list",
-            why="no field uniquely identifies this list item",
-            hint=f"protect the list: {places.protect_command(whole)}",
-        )
     warning = policy_file_warning(package)
     change, *declarations = add_protection_changes(package, [], [target])
     for declaration in declarations:
@@ -96,10 +105,10 @@ def add_protection(
     if warning:
         # On a line of its own, the command is easier to copy.
         note(f"note: {warning}".replace(": pkgupdate ", ":\n      pkgupdate ", 1))
-    if is_wider:
-        note("note: the entire string is protected; its lines cannot be protected separately")
-    if anyway and (unknown := places.explain_no_match(target)):
-        note(f"note: {unknown}")
+    if widening:
+        note(f"note: {widening}")
+    if unknown := places.explain_no_match(target):
+        note(f"note: {unknown if anyway else _ABSENT}")
     suggest_policy_commit(package, "Add a protection", note, is_moved=undeployed)
 
 
@@ -133,9 +142,7 @@ def remove_protection(package: Path, words: list[str], note: Note) -> None:
     listing = command("protect", package, "--list")
     try:
         places = NamedPlaces(package)
-        target, _ = places.resolve_target(words, {*protected, *around})
-        if target not in protected:
-            target = places.replace_indexes_with_keys(target)
+        target, _ = resolve_protectable(words, places, {*protected, *around})
     except UsageError as error:
         if error.code == "unknown-place" and not error.hint:
             error.hint = f"list the protections: {listing}"

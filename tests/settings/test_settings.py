@@ -351,10 +351,8 @@ def test_items_are_protected_by_their_identifying_field(run: Run, web: Path) -> 
         assert run("protect", "-p", web, "--list").out == down
     assert run("config", "validate", web).code == 0
     assert run("unprotect", "-p", web, "PrometheusRule r rules Down for").code == 0
-    refused = run("protect", "-p", web, name, "spec.groups[name=g].rules[1].for")
-    assert (refused.code, "hint: protect the list: " in refused.err) == (2, True)
-    hint = refused.err.partition("protect the list: pkgupdate ")[2].splitlines()[0]
-    assert run(*shlex.split(hint)).code == 0
+    widened = run("protect", "-p", web, name, "spec.groups[name=g].rules[1].for")
+    assert (widened.code, "the entire list is protected" in widened.err) == (0, True)
     assert run("protect", "-p", web, "--list").out == f"{name} spec.groups[name=g].rules\n"
 
 

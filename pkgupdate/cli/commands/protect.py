@@ -8,7 +8,7 @@ import typer
 from pkgupdate.advice import command
 from pkgupdate.cli import console
 from pkgupdate.cli.completion import complete_package
-from pkgupdate.cli.options import warn_if_interrupted
+from pkgupdate.cli.options import run_options, warn_if_interrupted
 from pkgupdate.errors import UsageError
 from pkgupdate.operations.target import enclosing_package
 
@@ -30,6 +30,7 @@ _WORDS_HELP = (
 
 
 def protect(
+    context: typer.Context,
     words: Annotated[list[str] | None, typer.Argument(metavar="PLACE", help=_WORDS_HELP)] = None,
     show: Annotated[bool, typer.Option("--list", help="List the protections.")] = False,
     anyway: Annotated[
@@ -60,7 +61,14 @@ def protect(
         if not lines:
             console.print_note("nothing is protected")
     elif words:
-        add_protection(package, words, console.print_note, anyway=anyway, undeployed=undeployed)
+        add_protection(
+            package,
+            words,
+            console.print_note,
+            run_options(context),
+            anyway=anyway,
+            undeployed=undeployed,
+        )
     elif undeployed:
         move_policy_out_of_manifests(package, console.print_note)
         suggest_policy_commit(package, "Move the policy file", console.print_note, is_moved=True)

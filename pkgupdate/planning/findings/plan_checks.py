@@ -21,7 +21,7 @@ from pkgupdate.kptfile import KPTFILE
 from pkgupdate.merge.warnings import MergeWarning
 from pkgupdate.package.model.file_types import is_lfs_pointer
 from pkgupdate.package.model.sources import ancestors, path_in
-from pkgupdate.package.tree import DiskTree, read_file_state
+from pkgupdate.package.tree import EMPTY_TREE, DiskTree, read_file_state
 from pkgupdate.planning.findings.review_reasons import (
     judge_changes,
     subpackage_steps,
@@ -62,7 +62,7 @@ def check_files(
     """Add the notes, warnings and reasons for a review that follow from the changed files."""
     _check_version_labels(plan, workspace, log)
     _try_pipelines(plan, workspace, log, settings)
-    _check_changes(plan, workspace, settings, request)
+    _check_changes(plan, workspace, log, settings, request)
     _try_outer_pipelines(plan, workspace, package, log, settings)
 
 
@@ -204,12 +204,19 @@ def outermost_pipeline(package: Package) -> str | None:
 
 
 def _check_changes(
-    plan: Plan, workspace: Workspace, settings: PackageSettings, request: UpdateRequest
+    plan: Plan,
+    workspace: Workspace,
+    log: MergeLog,
+    settings: PackageSettings,
+    request: UpdateRequest,
 ) -> None:
     """Add the notes, warnings and findings that concern the update as a whole."""
     local = workspace.on_disk
     plan.notes += lfs_notes(plan.changes)
-    plan.notes += ineffective_policy_notes(local, plan.changes, plan.decisions, settings, request)
+    upstream = log.sides[""].upstream if "" in log.sides else EMPTY_TREE
+    plan.notes += ineffective_policy_notes(
+        local, plan.changes, plan.decisions, settings, request, upstream
+    )
     if settings.policy.rules:
         from pkgupdate.planning.findings.kept_local import notes_on_kept_values
 

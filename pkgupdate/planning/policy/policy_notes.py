@@ -7,6 +7,7 @@ and `list_protections.py` find the protections that match nothing.
 from collections.abc import Iterator, Sequence
 from typing import TYPE_CHECKING
 
+from pkgupdate.package.tree import EMPTY_TREE, Tree
 from pkgupdate.planning.policy.misnamed_policies import (
     misnamed_policies_in_package,
     misnamed_policies_on_disk,
@@ -18,7 +19,6 @@ from pkgupdate.verdict.notes import NamedNote, Note
 if TYPE_CHECKING:
     from pkgupdate.merge.decisions import Decision
     from pkgupdate.package.changes import FileChange, PackageMerge
-    from pkgupdate.package.tree import Tree
     from pkgupdate.settings.config import Config
 
 
@@ -28,6 +28,7 @@ def ineffective_policy_notes(
     decisions: Sequence[Decision],
     settings: PackageSettings,
     request: UpdateRequest,
+    upstream: Tree = EMPTY_TREE,
 ) -> Iterator[NamedNote]:
     """Yield a note for each policy that is not read, and each protection that matches nothing."""
     misnamed = list(misnamed_policies_in_package(local))
@@ -47,6 +48,7 @@ def ineffective_policy_notes(
         settings.policy_files,
         changed_tree(local, changes),
         decisions,
+        upstream=upstream,
         is_on_disk=request.root is not None,
         is_one_of_several=request.is_one_of_several,
     )

@@ -1,13 +1,14 @@
 """Report protections that match nothing, because the values that they mean are not protected."""
 
 from collections.abc import Callable, Iterable, Iterator, Sequence
+from functools import cache
 from pathlib import Path
 
 from pkgupdate.field_paths import covers_path
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.merge.decisions import Decision, Rule, list_item_resource
 from pkgupdate.merge.policy import Target
-from pkgupdate.package.tree import Tree
+from pkgupdate.package.tree import EMPTY_TREE, Tree
 from pkgupdate.planning.packages import find_updatable_packages
 from pkgupdate.planning.policy.package_places import PackagePlaces
 from pkgupdate.secrets.printable import printable
@@ -22,12 +23,14 @@ def unused_protection_notes(
     result: Tree,
     decisions: Iterable[Decision],
     *,
+    upstream: Tree = EMPTY_TREE,
     is_on_disk: bool = False,
     is_one_of_several: bool = False,
 ) -> Iterator[NamedNote]:
     """Yield a note for each protection without effect in a merged package.
 
     policies: the files that the protections come from; the others come from `--protect`.
+    upstream: the version that was merged.
     is_on_disk: the other packages that a parent's policy applies to can be read.
     is_one_of_several: a target of `--protect` may belong to a different package.
     """
@@ -36,10 +39,11 @@ def unused_protection_notes(
     places = PackagePlaces(Path(), result, own.schema if own else ())
     withheld = [decision for decision in decisions if decision.rule is Rule.PROTECTED]
     inherited: dict[Path, Note] = {}
+    shipped = cache(lambda: PackagePlaces(Path(), upstream, own.schema if own else ()))
     for target in dict.fromkeys(protected):
         if _has_withheld_addition(target, withheld) or not (why := places.explain_no_match(target)):
             continue
-        is_deliberate = places.may_keep_field_absent(target)
+        is_deliberate = places.may_keep_field_absent(target) or _is_deleted(target, places, shipped)
         name = Note.PROTECTED_FIELD_IS_ABSENT if is_deliberate else Note.POLICY_HAS_NO_EFFECT
         policy = next((policy for policy in policies if target in policy.protected), None)
         if target.directory:
@@ -112,6 +116,14 @@ def unmatched_protection_notes(policy: SettingsFile) -> Iterator[str]:
             if packages:
                 alone = hints[0] if len(packages) == 1 and hints else ""
                 yield alone or f"no package has {target}"
+
+
+def _is_deleted(
+    target: Target, local: PackagePlaces, upstream: Callable[[], PackagePlaces]
+) -> bool:
+    """Return whether a missing field is upstream's, and the team has kept what is around it."""
+    parent = target._replace(path=target.path[:-1])
+    return not local.explain_no_match(parent) and not upstream().explain_no_match(target)
 
 
 def _has_withheld_addition(target: Target, withheld: Iterable[Decision]) -> bool:

@@ -1,0 +1,91 @@
+"""Find what to protect for a place that a report has named, even if the files do not have it.
+
+the collision was about                           the place is in
+a value that both sides changed                   the package
+a block that the team deleted                     upstream's locked version
+a step or a name that the update has replaced     the files before the last update
+"""
+
+from collections.abc import Collection, Iterable, Iterator, Sequence
+from contextlib import suppress
+from itertools import chain
+from pathlib import Path
+from typing import TYPE_CHECKING
+
+from pkgupdate.errors import PkgUpdateError, UsageError
+from pkgupdate.merge.policy import Target
+from pkgupdate.operations.named_places import AmbiguousPlace, NamedPlaces
+from pkgupdate.review.answers import enclosing_list
+
+if TYPE_CHECKING:
+    from pkgupdate.planning.update_options import RunOptions
+
+_STRING = "the entire string is protected; its lines cannot be protected separately"
+_FILE = "the entire file is protected; its lines cannot be protected separately"
+_LIST = "the entire list is protected, since no field identifies this item"
+
+
+def place_to_protect(
+    words: Sequence[str],
+    current: NamedPlaces,
+    others: Iterable[NamedPlaces],
+    known: Collection[Target] = (),
+) -> tuple[Target, str]:
+    """Return the target, and a note if it is wider than the words say.
+
+    others: further versions of the package. Raises as `resolve_target` does for the current one.
+    """
+    errors = []
+    for places in chain([current], others):
+        try:
+            return resolve_protectable(words, places, known)
+        except AmbiguousPlace:
+            raise
+        except UsageError as error:
+            errors.append(error)
+    raise errors[0]
+
+
+def resolve_protectable(
+    words: Sequence[str],
+    places: NamedPlaces,
+    known: Collection[Target] = (),
+    *,
+    anyway: bool = False,
+) -> tuple[Target, str]:
+    """Like `place_to_protect`, in one version."""
+    named, is_wider = places.resolve_target(words, known, anyway=anyway)
+    if named in known:
+        return named, ""
+    target = places.replace_indexes_with_keys(named)
+    if whole := enclosing_list(target):  # upstream may put a different item at a position
+        return whole, _LIST
+    if not is_wider:
+        return target, ""
+    if not target.path:
+        return target, _FILE
+    return target, _LIST if places.is_list(target) else _STRING
+
+
+def other_versions(package: Path, run: RunOptions) -> Iterator[NamedPlaces]:
+    """Yield upstream's locked version and the files before the last update, if they can be read."""
+    from pkgupdate.inspect.compared_versions import DiffType, open_versions
+    from pkgupdate.package.tree import DiskTree
+    from pkgupdate.planning.previous_files import find_last_update
+    from pkgupdate.planning.repositories import Repositories
+    from pkgupdate.planning.trees import changed_tree
+    from pkgupdate.planning.update_options import PackageSettings, UpdateRequest
+    from pkgupdate.settings.config import load_config
+
+    config = load_config(package)
+    settings = PackageSettings.from_config(config)
+    with (
+        suppress(PkgUpdateError),
+        Repositories(run) as repositories,
+        open_versions(package, DiffType.LOCAL, settings, UpdateRequest(), repositories) as versions,
+    ):
+        yield NamedPlaces(package, versions.trees["original"], config.schema)
+    with suppress(PkgUpdateError):
+        now = DiskTree(package)
+        before = changed_tree(now, find_last_update(package, now).changes)
+        yield NamedPlaces(package, before, config.schema)
