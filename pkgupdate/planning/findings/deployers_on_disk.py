@@ -1,6 +1,6 @@
 """Find the Flux and Argo CD resources of a work tree, for the commands that build nothing."""
 
-from collections.abc import Mapping
+from collections.abc import Collection, Iterator, Mapping
 from pathlib import Path
 from typing import TYPE_CHECKING
 
@@ -11,22 +11,24 @@ from pkgupdate.builds.usage import (
 )
 from pkgupdate.package.model.ownership import ownership_on_disk
 from pkgupdate.planning.checkout import Checkout
-from pkgupdate.planning.findings.repository_files import files_of_work_tree
+from pkgupdate.planning.findings.repository_files import RepositoryFiles, files_of_work_tree
 
 if TYPE_CHECKING:
+    from pkgupdate.builds.deployers.deployer import Deployer
     from pkgupdate.builds.deployers.gitops import GitOpsOverlays
 
 
 def has_deployers(top: Path) -> bool:
     """Return whether Flux or Argo CD deploys any folder of a repository."""
-    overlays, read = _overlays(Checkout(top), {})
+    checkout = Checkout(top)
+    overlays, read = _overlays(files_of_work_tree(checkout.top), checkout.site.folder, {})
     return overlays is not None and overlays.has_deployers(read)
 
 
 def is_deployed_by_gitops(root: Path) -> bool:
     """Return whether Flux or Argo CD is known to read a file of a package."""
     checkout = Checkout(root)
-    overlays, read = _overlays(checkout, {})
+    overlays, read = _overlays(files_of_work_tree(checkout.top), checkout.site.folder, {})
     if overlays is None:
         return False
     owner = ownership_on_disk(root)._replace(site=checkout.site)
@@ -37,16 +39,27 @@ def argo_would_apply(root: Path, name: str, content: bytes) -> bool:
     """Return whether an Argo CD `directory` source would read such a file of a package."""
     checkout = Checkout(root)
     path = checkout.site.path(name)
-    overlays, read = _overlays(checkout, {path: RepositoryFile(content)})
-    deployers = overlays.deployers(read) if overlays else []
-    return any(d.is_directory_source and path in inputs.resources for d, inputs in deployers)
+    files = files_of_work_tree(checkout.top)
+    sources = directory_sources(files, checkout.site.folder, {path: RepositoryFile(content)})
+    return any(path in applied for _, applied in sources)
+
+
+def directory_sources(
+    files: RepositoryFiles, folder: str, added: Mapping[str, RepositoryFile]
+) -> Iterator[tuple[Deployer, Collection[str]]]:
+    """Yield each Argo CD `directory` source that may reach a folder, and the files it applies."""
+    overlays, read = _overlays(files, folder, added)
+    if overlays is None:
+        return
+    for deployer, inputs in overlays.deployers(read):
+        if deployer.is_directory_source:
+            yield deployer, inputs.resources
 
 
 def _overlays(
-    checkout: Checkout, added: Mapping[str, RepositoryFile]
+    files: RepositoryFiles, folder: str, added: Mapping[str, RepositoryFile]
 ) -> tuple[GitOpsOverlays | None, Reader]:
-    """Return the deployers of a checkout's folder, and the work tree with some added files."""
-    files = files_of_work_tree(checkout.top)
+    """Return the deployers of a folder, and the repository with some added files."""
 
     def read(path: str) -> RepositoryFile | None:
         return added.get(path) or files.read(path)
@@ -55,6 +68,6 @@ def _overlays(
         return None, read
     from pkgupdate.builds.deployers.gitops import GitOpsOverlays
 
-    folder, paths = checkout.site.folder, [*files.paths, *added]
+    paths = [*files.paths, *added]
     users = kustomizations_using_package(folder, files.kustomizations, [read])
     return GitOpsOverlays(folder, files.deployer_files(), paths, files.remotes, users=users), read
