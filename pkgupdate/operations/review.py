@@ -59,6 +59,7 @@ from pkgupdate.review.kept_answers import KeptAnswers
 from pkgupdate.review.package_texts import upstream_versions
 from pkgupdate.review.revising import RevisedUpdate
 from pkgupdate.review.serving import Rest
+from pkgupdate.review.snapshot import Snapshot
 from pkgupdate.secrets.documents import HIDDEN
 from pkgupdate.secrets.printable import printable
 
@@ -117,7 +118,7 @@ def review_update(  # noqa: C901
         if few.left_out and not is_alone:  # a partial plan may miss a refusal
             first, few = plan_with_choices(start), FirstFiles()
         decided = Review(
-            DiskTree(root),
+            Snapshot(root),
             upstream_versions(first, repositories, few.left_out),
             lambda choices: first if choices == start else plan_with_choices(choices),
             (lambda sides, choices: merge_with_settings(sides, settings(choices), root))
@@ -235,7 +236,8 @@ def review_last_update(
     """Review the last update again and write the effects of changed answers."""
 
     def read_update() -> RevisedUpdate:
-        return RevisedUpdate(LastUpdate(root, settings, run), DiskTree(root))
+        files = Snapshot(root)
+        return RevisedUpdate(LastUpdate(root, settings, run, files=files), files)
 
     def versions_of(update: RevisedUpdate) -> Mapping[str, Tree]:
         with Repositories(run) as repositories:

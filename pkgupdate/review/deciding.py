@@ -492,6 +492,8 @@ class Review:
         decisions, changes = outcome.decisions, outcome.changes
         if files is None:
             self.warnings = list(outcome.warnings)
+            # A full merge may have found edits that `local` lacks, so each file is compared again.
+            self._is_alone = {paths: False for paths, can in self._is_alone.items() if not can}
         else:  # a partial merge cannot judge the package, but shows what the answer changed
             old, new = self._warned_alone[frozenset(files)], outcome.warnings
             self.warnings = [w for w in self.warnings if w in new or w not in old]

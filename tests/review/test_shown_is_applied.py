@@ -126,6 +126,7 @@ def answer_any_card(review, chance):
 
 
 def act_at_random(review, fork, chance):
+    """Return the name of the action."""
     action = chance.choices(["answer", "undo", "reload", "edit"], weights=[14, 2, 1, 1])[0]
     if action == "answer":
         answer_any_card(review, chance)
@@ -136,6 +137,7 @@ def act_at_random(review, fork, chance):
     elif action == "edit":
         edit_by_hand(fork, "web.yaml", "replicas: ", "replicas: 1")
         edit_by_hand(fork, "api.yaml", "--verbose", "--quiet")
+    return action
 
 
 @pytest.mark.parametrize("arguments", [["p@v2", "--allow-dirty"], ["p", "--last"]], ids=" ".join)
@@ -145,8 +147,7 @@ def test_apply_writes_what_the_page_shows_or_says_why_not(browser, collided, arg
         collided.ok("update", "p@v2")
     chance = random.Random(seed)
     with review_page(browser, collided, *arguments) as review:
-        for _ in range(12):
-            act_at_random(review, collided, chance)
+        actions = {act_at_random(review, collided, chance) for _ in range(12)}
         for _ in range(13):  # each action can be the cause of one refusal
             shown, before = shown_state(review), on_disk(collided)
             if not (refusal := review.apply()):
@@ -157,6 +158,7 @@ def test_apply_writes_what_the_page_shows_or_says_why_not(browser, collided, arg
                 review.press(rejected.locator("button[value=local]"))
             else:
                 assert "changed since you looked at it" in refusal
+                actions.remove("edit")  # nothing else may cause that, and only once
     assert (refusal, on_disk(collided)) == ("", shown)
 
 
@@ -219,6 +221,18 @@ def test_last_refuses_to_overwrite_an_edit_that_it_has_not_shown(browser, update
         review.press(review.page.locator("#undo"))
         assert review.apply() == ""
     assert "replicas: 9" in updated.read("web.yaml") and "replicas: 5" in updated.read("api.yaml")
+
+
+def test_answer_for_a_file_that_was_edited_meanwhile_loses_no_edit(browser, collided):
+    with review_page(browser, collided, "p@v2", "--allow-dirty") as review:
+        review.answer(WEB, "collided replicas", "local")
+        edit_by_hand(collided, "web.yaml", "--verbose", "--quiet")
+        review.answer(WEB, "limits.memory", "local")
+        assert "changed since you looked at it" in review.apply()
+        review.answer(WEB, "args --level", "local")
+        shown = review.result(WEB)
+        assert review.apply() == ""
+    assert collided.read("web.yaml") == shown and "--quiet" in shown
 
 
 def test_page_says_that_a_protection_stays(browser, collided):
