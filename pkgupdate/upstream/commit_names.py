@@ -44,6 +44,11 @@ class CommitNames(CachedRepository):
             self._refs = parse_refs(listing)
         return self._refs
 
+    def close(self) -> None:
+        """Stop the Git processes, also a listing that nobody needed."""
+        self._fetcher.finish_listing(waits=False)
+        super().close()
+
     def fetched_address(self) -> str:
         """Return the address that Git contacts, without doing so. It may have credentials."""
         return self._run_with_recovery(self._fetcher.fetched_address)
@@ -154,9 +159,7 @@ class CommitNames(CachedRepository):
         with self._lock_cache():
             commits = [base] if is_commit_id(base) and not self._cache.is_fetched(base) else []
             try:
-                output = self._fetcher.fetch_refs(
-                    names, commits, base if is_commit_id(base) else ""
-                )
+                output = self._fetcher.fetch_refs(names, commits)
             except GitFailure as failure:
                 # Git fails silently when there is nothing to fetch.
                 if (

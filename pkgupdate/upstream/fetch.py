@@ -8,6 +8,7 @@ refuses fetches by id, all branches and tags are fetched with their history.
 
 import os
 from collections.abc import Callable, Iterable, Mapping
+from subprocess import Popen
 from typing import Final
 
 from pkgupdate.advice import PKG, command
@@ -37,6 +38,7 @@ separately.
 """
 _WHOLE_HISTORY = "--depth=2147483647"
 _EVERYTHING = ("+refs/heads/*:refs/pkgupdate/heads/*", "+refs/tags/*:refs/pkgupdate/tags/*")
+_LIST = ("ls-remote", "--heads", "--tags", REMOTE)
 _FETCH = ("fetch", "--no-tags", "--no-write-fetch-head", "--no-recurse-submodules", "--force")
 
 
@@ -52,7 +54,11 @@ class Fetcher:
         self._cache = cache
         self._url = remote.url
         self._is_local = remote.scheme == "file"
+        self._listing: Popen[bytes] | None = None
+        self._is_ssh = remote.scheme == "ssh"
         self.filtering = True
+        self.base = ""
+        """The merge base of the update whose target is fetched next, if one is known."""
 
     def use_git_suffix(self) -> bool:
         """Use `REPO.git` from now on, as some servers require; False if that cannot help."""
@@ -63,7 +69,19 @@ class Fetcher:
 
     def list_branches_and_tags(self) -> bytes:
         """Return git's list of all branches and tags. Raises GitFailure."""
-        return self._run_remote_command("ls-remote", "--heads", "--tags", REMOTE).stdout
+        return self.finish_listing() or self._run_remote_command(*_LIST).stdout
+
+    def start_listing(self) -> None:
+        """Let `list_branches_and_tags` begin now, so that it runs beside the next fetch."""
+        # A hardware key or an agent would ask the user to confirm both connections at once.
+        may_need_user = self._is_ssh and self._gateway.may_prompt
+        if not (self._listing or self._is_local or may_need_user):
+            self._listing = self._gateway.start_unattended(*_LIST, config=self._remote_config())
+
+    def finish_listing(self, *, waits: bool = True) -> bytes:
+        """Return the result of `start_listing`; empty if there is none."""
+        child, self._listing = self._listing, None
+        return self._gateway.finish_unattended(child, waits=waits) if child else b""
 
     def fetched_address(self) -> str:
         """Return the address after Git has applied `insteadOf`. Raises GitFailure."""
@@ -104,10 +122,9 @@ class Fetcher:
         UpstreamError `commit-gone`, GitFailure.
         """
         self._cache.remove_fetch_leftovers()
+        fetch = self._fetch_target if len(commits) == depth == 1 else self._run_git_fetch
         try:
-            output = self._run_git_fetch(
-                f"--depth={depth}", "--stdin", REMOTE, stdin=_commit_refspecs(commits)
-            )
+            output = fetch(f"--depth={depth}", "--stdin", REMOTE, stdin=_commit_refspecs(commits))
         except GitFailure as failure:
             if not refuses_fetch_by_id(failure):
                 raise
@@ -117,26 +134,30 @@ class Fetcher:
                     raise commit_gone_error(commit, repo) from failure
         self.mark_fetched(commits, output)
 
-    def fetch_refs(self, names: Iterable[str], commits: Iterable[str], base: str = "") -> Output:
+    def fetch_refs(self, names: Iterable[str], commits: Iterable[str]) -> Output:
         """Fetch full ref names and commits in one round trip, ignoring refs that do not exist.
 
-        Each name gets a `*`, because Git allows a pattern to match nothing.
-        base: the merge base, if one is known. Raises GitFailure.
+        Each name gets a `*`, because Git allows a pattern to match nothing. Raises GitFailure.
         """
         self._cache.remove_fetch_leftovers()
         starred = (name.removeprefix("refs/").replace("s/", "*s/", 1) for name in names)
         wanted = [f"+refs/{name}:refs/pkgupdate/{name}" for name in starred]
         kept = [f"+{commit}:refs/pkgupdate/{commit}" for commit in commits]
-        options = ("--depth=1", "--prune", REMOTE, *wanted, *kept)
-        if self._may_fetch_all_files(base):
-            self._cache.write_marker(f"{base}.small")
+        return self._fetch_target("--depth=1", "--prune", REMOTE, *wanted, *kept)
+
+    def _fetch_target(self, *options: str, stdin: bytes = b"") -> Output:
+        """Fetch the commit of an update, and its files if the repository is small."""
+        if self._may_fetch_all_files(self.base):
+            self._cache.write_marker(f"{self.base}.small")
             try:
                 # Without negotiation, since the server would send deltas to files that we lack.
-                return self._run_git_fetch(*options, negotiate="noop", up_to=_SMALL_FILE)
+                return self._run_git_fetch(
+                    *options, stdin=stdin, negotiate="noop", up_to=_SMALL_FILE
+                )
             except GitFailure as failure:
                 if not (refuses_clone_filter(failure) or refuses_fetch_by_id(failure)):
                     raise
-        return self._run_git_fetch(*options)
+        return self._run_git_fetch(*options, stdin=stdin)
 
     def _may_fetch_all_files(self, base: str) -> bool:
         """Return whether all files of a repository likely cost less than a second connection.
@@ -262,10 +283,13 @@ class Fetcher:
     def _run_remote_command(
         self, *args: str, config: dict[str, str] | None = None, stdin: bytes = b""
     ) -> Output:
+        config = self._remote_config() | (config or {})
+        return self._gateway.run_with_user_config(*args, config=config, stdin=stdin)
+
+    def _remote_config(self) -> dict[str, str]:
         if self._gateway.has_config_for_url(f"{self._url}.git"):  # which kpt does not store
             self.use_git_suffix()
-        config = {"remote.upstream.url": self._url, **(config or {})}
-        return self._gateway.run_with_user_config(*args, config=config, stdin=stdin)
+        return {"remote.upstream.url": self._url}
 
 
 def _oid_lines(oids: Iterable[str]) -> bytes:

@@ -74,6 +74,46 @@ def test_ref_is_resolved_and_fetched_over_one_connection(
             upstream.fetch_ref("main", "/pkg")
 
 
+@pytest.mark.parametrize("lists_first", [True, False], ids=["needed before", "needed after"])
+def test_the_refs_are_listed_beside_an_expected_fetch(
+    two: tuple[Repo, str, str], lists_first: bool
+) -> None:
+    up, old, new = two
+    with (
+        smart_http(up.path.parent) as port,
+        Upstream(f"http://127.0.0.1:{port}/{up.path.name}") as upstream,
+    ):
+        upstream.expect_fetch("v2", "/pkg", None, old, lists_refs=not lists_first)
+        if lists_first:
+            upstream.refs()
+        else:
+            upstream.fetch_ref("v2", "/pkg", base=old)
+        asked = [name for name in upstream.git.started if name in ("ls-remote", "fetch")]
+        assert asked == ["ls-remote", "fetch"]
+        assert upstream.fetch_ref("v2", "/pkg", base=old).commit == new
+        assert dict(upstream.refs().tags) == {"v1": old, "v2": new}
+        assert [*map(upstream.git.started.count, asked)] == [1, 1]
+
+
+def test_a_listing_that_fails_beside_the_fetch_is_repeated(
+    two: tuple[Repo, str, str], monkeypatch: pytest.MonkeyPatch
+) -> None:
+    up, old, new = two
+    with (
+        smart_http(up.path.parent) as port,
+        Upstream(f"http://127.0.0.1:{port}/{up.path.name}") as upstream,
+    ):
+        start = upstream.git.start_unattended
+        monkeypatch.setattr(
+            upstream.git,
+            "start_unattended",
+            lambda *args, config: start(*args, "--exit-code", "no-such-ref", config=config),
+        )
+        upstream.expect_fetch("v2", "/pkg", None, old, lists_refs=True)
+        assert dict(upstream.refs().tags) == {"v1": old, "v2": new}
+        assert upstream.git.started.count("ls-remote") == 2
+
+
 def test_nearest_tag_is_fetched_with_a_branch_as_fallback(
     two: tuple[Repo, str, str],
 ) -> None:
@@ -379,9 +419,15 @@ def test_the_history_of_many_commits_is_one_fetch(two: tuple[Repo, str, str]) ->
         assert upstream.git.started.count("fetch") == 1
 
 
+@pytest.mark.parametrize("is_named", [True, False], ids=["by name", "after a listing"])
 @pytest.mark.parametrize(("other_files", "connections"), [(1, 1), (3, 2)])
 def test_a_small_cached_repository_is_updated_over_one_connection(
-    up: Repo, cache: Path, other_files: int, connections: int, monkeypatch: pytest.MonkeyPatch
+    up: Repo,
+    cache: Path,
+    other_files: int,
+    connections: int,
+    is_named: bool,
+    monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     monkeypatch.setattr("pkgupdate.upstream.fetch._FEW_FILES", 3)
     old = up.commit({"pkg/a": "1"} | {f"other/{number}": "c" for number in range(other_files)})
@@ -396,6 +442,9 @@ def test_a_small_cached_repository_is_updated_over_one_connection(
             upstream.cache_commits([old], "/pkg")
         proxy.connections = 0
         with Upstream(url) as upstream:
+            if not is_named:
+                upstream.refs()
+                proxy.connections = 0
             new = upstream.fetch_ref("v2", "/pkg", base=old).commit
             upstream.cache_commits([old, new], "/pkg")
             assert upstream.read_one(upstream.tree(new, "/pkg")["a"].oid) == b"2"
