@@ -84,6 +84,7 @@ class FoundBase:
     files: see `Ranking`. parts: the copied files, if only those of a folder are to be tracked.
     named, possibly_named: see `Releases`.
     earlier_tag: the last tag before the base, if the path is newer than that.
+    closer_tags: the releases that are closer to the copy than the base, closest first.
     """
 
     candidates: list[Candidate]
@@ -94,6 +95,7 @@ class FoundBase:
     named: list[str] = field(default_factory=list)
     earlier_tag: str = ""
     possibly_named: list[str] = field(default_factory=list)
+    closer_tags: list[str] = field(default_factory=list)
 
 
 class BaseFinder:
@@ -156,7 +158,7 @@ class BaseFinder:
     ) -> tuple[FoundBase, Ranking]:
         releases = None
         if not self._original:
-            contents = (self._local[path] for path in paths or self._local)
+            contents = {path: self._local[path] for path in paths or self._local}
             releases = Releases(self._upstream, revisions, self._address, contents)
         ranking = self._search.rank_revisions(revisions, releases, paths)
         candidates = [self._describe_revision(ranked, releases) for ranked in ranking.best]
@@ -164,9 +166,11 @@ class BaseFinder:
         if releases:
             found.named = [version.tag for version in releases.named]
             found.possibly_named = [version.tag for version in releases.possibly_named]
+            beaten = filter(None, map(releases.release_of, ranking.closer))
+            found.closer_tags = [release.version.tag for release in beaten]
             plausible = [ranking.best[0].revision]
             if candidates[0].tag not in found.named:
-                plausible.append(ranking.closest)  # the release may only have won a tie
+                plausible += ranking.closer[:1]  # the release may only have won a tie
             tags = (self._tag_before_path(each, revisions[0], releases) for each in plausible)
             found.earlier_tag = next(filter(None, tags), "")
         return found, ranking

@@ -2,21 +2,30 @@
 
 from collections.abc import Iterable, Mapping, Sequence
 from functools import cache, cached_property, partial
+from itertools import chain
 from typing import Final, NamedTuple
 
 from pkgupdate.adoption.revisions import Revision
-from pkgupdate.adoption.scoring import Documents, LineDifferences, Scorer
+from pkgupdate.adoption.scoring import Documents, Scorer
 from pkgupdate.upstream.address import Address
 from pkgupdate.upstream.chart_tags import chart_family_tag
 from pkgupdate.upstream.refs import package_versions
-from pkgupdate.upstream.release_images import ReleaseImages, images_in_release, scan_images
+from pkgupdate.upstream.release_images import (
+    ReleaseImages,
+    images_in_release,
+    scan_images,
+    scan_version_labels,
+)
 from pkgupdate.upstream.repository import Upstream
 from pkgupdate.upstream.tag_families import family_tag_of_images
 from pkgupdate.upstream.versions import Version, compare_versions, parse_version
+from pkgupdate.util.chart_metadata import chart_field
 from pkgupdate.util.file_names import CHART_FILE
 
 CLOSE_LINES: Final = 10
 """A release that the copy names wins if it is at most this many lines further from the copy."""
+CLOSE_SHARE: Final = 0.9
+"""A release is close if it explains this share of what the closest revision explains."""
 
 
 class Release(NamedTuple):
@@ -35,6 +44,7 @@ class Releases:
     possibly_named: also those whose number an image may have by chance. A project that raises its
         image only after it has tagged the release has no others. They are compared with the copy,
         but not preferred.
+    labelled: those whose number a version label has, or a chart's `version`.
     """
 
     def __init__(
@@ -42,16 +52,17 @@ class Releases:
         upstream: Upstream,
         revisions: Sequence[Revision],
         address: Address,
-        contents: Iterable[bytes],
+        contents: Mapping[str, bytes],
     ) -> None:
         self._upstream, self._only = upstream, revisions[-1].only
         paths = (revision.path for revision in reversed(revisions))
         self._paths = list(dict.fromkeys([*paths, address.directory]))
-        refs, path, in_copy = upstream.refs(), self._paths[0], scan_images(contents)
+        refs, path, in_copy = upstream.refs(), self._paths[0], scan_images(contents.values())
         read = cache(partial(images_in_release, upstream, self._paths, only=self._only))
         has_release_ref = address.ref in refs.tags and parse_version(address.ref)
         family_tag = address.ref if has_release_ref else None
-        if not family_tag and CHART_FILE in revisions[-1].blobs:
+        is_chart = CHART_FILE in revisions[-1].blobs
+        if is_chart and not family_tag:
             family_tag = chart_family_tag(upstream, path)
         family_tag = family_tag or family_tag_of_images(refs, path, in_copy, read)
         self.versions = package_versions(refs, path, family_tag or "")
@@ -61,9 +72,14 @@ class Releases:
         self.possibly_named = [
             v for v in self.versions if v in self.named or images.may_name(v, in_copy)
         ]
+        if is_chart:  # its labels are templates
+            labels = {chart_field(contents.get(CHART_FILE, b""), "version").removeprefix("v")}
+        else:
+            labels = scan_version_labels(contents.values())
+        self.labelled = [v for v in self.versions if v.number in labels]
 
     def release_of(self, revision: Revision) -> Release | None:
-        """Return a release with this content: a named one first, and a prerelease last."""
+        """Return a release with this content: a named or labelled one first, a prerelease last."""
         return self._releases_by_content.get(self._content_ids(revision.commit, revision.path))
 
     def lacks_path(self, tag: str) -> bool:
@@ -89,59 +105,67 @@ class Releases:
     ) -> int:
         """Return the position of the base among revisions, which are given closest first.
 
-        People mostly copy releases, and a local edit can resemble another upstream commit.
-        """
-        for release in self.revisions_in(self.named, ranked):
-            index = ranked.index(release)
-            closer = ranked[:index]
-            if closer and not self._is_copy_of_release(release, closer, scorer, versions):
-                continue
-            for position, revision in enumerate(closer):
-                if _matches_better_than_release(scorer, versions[revision], versions[release]):
-                    return position
-            return index
-        best = ranked[0]
-        if self.release_of(best):
-            return 0
-        # An untagged commit may lead only because it adds a resource that the user added too.
-        for index, revision in enumerate(ranked):
-            if self.release_of(revision):
-                lines = _compare_on_shared_resources(scorer, versions[revision], versions[best])
-                if lines.extra_distance < 0 and not lines.stale:
-                    return index
-        # A branch has `latest` where its release has a number, and the copy may have neither.
-        for index, revision in enumerate(ranked):
-            if self.release_of(revision):
-                lines = scorer.compare_with_base(versions[revision], versions[best])
-                if lines.has_other_values and not (lines.differs_beyond_versions or lines.stale):
-                    return index
-        return 0
+        People mostly copy releases, and among many commits one resembles any edit:
 
-    def _is_copy_of_release(
+            the copy                                         the base
+            is far from every release                        the closest commit
+            has a release's images and version labels        that release
+            has a release's images, and fits no earlier one  that release
+            is otherwise close to a release                  the closest release
+            also has all that a closer commit changes        that commit
+        """
+        closest = versions[ranked[0]]
+        tagged = filter(self.release_of, ranked)
+        close = [release for release in tagged if _is_close(scorer, versions[release], closest)]
+        if not close:
+            return 0
+        release = self._copied_release(close, scorer, versions)
+        index = ranked.index(release)
+        for position, commit in enumerate(ranked[:index]):
+            if not self.release_of(commit) and _has_all_of(commit, release, scorer, versions):
+                return position
+        return index
+
+    def _copied_release(
+        self, close: Sequence[Revision], scorer: Scorer, versions: Mapping[Revision, Documents]
+    ) -> Revision:
+        """Choose among the close releases, which are given closest first."""
+        labelled = self.revisions_in(self.labelled, close)
+        for named in self.revisions_in(self.named, close):
+            # A robot raises the images, but no label. Labels that disagree prove nothing.
+            if labelled[:1] == [named] and self._has_own_label(named, versions[named]):
+                return named
+            closer = close[: close.index(named)]
+            if not any(self._fits_better(other, named, scorer, versions) for other in closer):
+                return named
+        return close[0]
+
+    def _has_own_label(self, revision: Revision, files: Documents) -> bool:
+        """A label that only the team has may be raised together with the image."""
+        if CHART_FILE in files:  # no update asks whether a chart is behind its base
+            return False
+        release = self.release_of(revision)
+        documents = chain.from_iterable(files.values())
+        lines = "\n".join(line for document in documents for line in document.lines)
+        labels = scan_version_labels([lines.encode(errors="replace")])
+        return release is not None and release.version.number in labels
+
+    def _fits_better(
         self,
-        release: Revision,
-        closer: Sequence[Revision],
+        closer: Revision,
+        named: Revision,
         scorer: Scorer,
         versions: Mapping[Revision, Documents],
     ) -> bool:
-        """Return whether a named release is nearly the closest, and not just a raised image.
+        """Return whether a closer release outweighs the one that the copy names.
 
         If only the image was raised, an earlier release is closer, or the named one changed lines
-        that the copy still has.
+        that the copy still has. A slightly closer later release only shows a backport.
         """
-        version, best = versions[release], closer[0]
-        lines = scorer.compare_with_base(version, versions[best])
-        is_only_raised_image = lines.stale and not lines.differs_beyond_versions
-        if lines.extra_distance > CLOSE_LINES or is_only_raised_image:
-            return False
-        for other in closer:
-            if self._is_earlier_release(other, release):
-                lines = scorer.compare_with_base(version, versions[other])
-                if lines.stale or lines.extra_distance > 0:
-                    return False
-        if self._upstream.merge_base(best.commit, release.commit) != best.commit:
-            return True
-        return not _compare_on_shared_resources(scorer, version, versions[best]).stale
+        lines = scorer.compare_with_base(versions[named], versions[closer])
+        if self._is_earlier_release(closer, named):
+            return lines.stale > 0 or lines.extra_distance > 0
+        return lines.extra_distance > CLOSE_LINES
 
     def _is_earlier_release(self, one: Revision, other: Revision) -> bool:
         earlier, later = self.release_of(one), self.release_of(other)
@@ -153,7 +177,11 @@ class Releases:
     def _releases_by_content(self) -> dict[tuple[str, ...], Release]:
         refs = self._upstream.refs()
         releases: dict[tuple[str, ...], Release] = {}
-        for version in sorted(self.versions, key=lambda v: (v not in self.named, v.is_prerelease)):
+
+        def preference(version: Version) -> tuple[bool, ...]:
+            return version not in self.named, version not in self.labelled, version.is_prerelease
+
+        for version in sorted(self.versions, key=preference):
             for path in self._paths:
                 content = self._content_ids(refs.tags[version.tag], path)
                 releases.setdefault(content, Release(version, path))
@@ -164,19 +192,24 @@ class Releases:
         return tuple(self._upstream.content_id(commit, each) for each in paths)
 
 
-def _matches_better_than_release(scorer: Scorer, version: Documents, release: Documents) -> bool:
-    """Return whether the copy sides with a version wherever that differs from a release.
+def _is_close(scorer: Scorer, release: Documents, closest: Documents) -> bool:
+    """A commit may lead only by a resource that the team added too, such as a Namespace."""
+    if scorer.matched_line_share(release) >= CLOSE_SHARE * scorer.matched_line_share(closest):
+        return True
+    keys = {document.key for documents in release.values() for document in documents}
+    shared = {name: [d for d in documents if d.key in keys] for name, documents in closest.items()}
+    return scorer.compare_with_base(release, shared).extra_distance < 0
+
+
+def _has_all_of(
+    commit: Revision, release: Revision, scorer: Scorer, versions: Mapping[Revision, Documents]
+) -> bool:
+    """Return whether the copy sides with a commit wherever that differs from a release.
 
     Many projects keep a release's image on their branch, so the tag alone is no evidence.
     """
-    lines = scorer.compare_with_base(version, release)
-    return lines.extra_distance < 0 and not (lines.stale or lines.added)
-
-
-def _compare_on_shared_resources(
-    scorer: Scorer, release: Documents, other: Documents
-) -> LineDifferences:
-    """Ignore the resources that the release lacks: the copy's Namespace may be the user's own."""
-    keys = {document.key for documents in release.values() for document in documents}
-    shared = {name: [d for d in documents if d.key in keys] for name, documents in other.items()}
-    return scorer.compare_with_base(release, shared)
+    lines = scorer.compare_with_base(versions[commit], versions[release])
+    # A copy of a commit before the release may have got that release's image since.
+    may_have_raised_images = lines.found > 0 and commit.time <= release.time
+    lines_of_release = lines.missed if may_have_raised_images else lines.stale
+    return lines.extra_distance < 0 and not (lines_of_release or lines.added)

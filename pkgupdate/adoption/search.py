@@ -6,6 +6,7 @@ reverts, and they would never be applied.
 
 from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from functools import cache
+from itertools import islice
 from typing import Final, NamedTuple
 
 from pkgupdate.adoption.features import FeatureReader, Features
@@ -44,13 +45,13 @@ class Ranking(NamedTuple):
 
     files: the local files that came from upstream, if that is a single file.
     has_same_names: see `Scorer.has_same_resources`.
-    closest: the revision that would be the best if releases were not preferred.
+    closer: the revisions that a preferred release has beaten, closest first.
     """
 
     best: list[Ranked]
     files: list[str]
     has_same_names: bool
-    closest: Revision
+    closer: list[Revision]
 
 
 class BaseSearch:
@@ -89,7 +90,10 @@ class BaseSearch:
         named = releases.revisions_in(releases.named, revisions) if releases else []
         # A copy of Longhorn in which one image was raised names no release, since its images
         # disagree. A sample of the long history would miss the release that the others show.
-        hinted = releases.revisions_in(releases.possibly_named, revisions) if releases else []
+        hinted = []
+        if releases:
+            hints = [*releases.possibly_named, *releases.labelled]
+            hinted = releases.revisions_in(hints, revisions)
         first_round = [*self._revisions_to_score_first(revisions, local), *hinted]
         versions = self._read_revision_documents(first_round)
         by_name = any(map(scorer.matches_by_name, versions.values()))
@@ -107,7 +111,10 @@ class BaseSearch:
                 break
             versions |= self._read_revision_documents(unread)
 
-        shortlist = list(dict.fromkeys([*sorted(versions, key=sort_key)[:SHORTLIST], *named]))
+        by_distance = sorted(versions, key=sort_key)
+        if releases:  # however many commits are closer, the closest release contends
+            named += islice(filter(releases.release_of, by_distance), 1)
+        shortlist = list(dict.fromkeys([*by_distance[:SHORTLIST], *named]))
         line_share = scorer.matched_line_share(versions[shortlist[0]])
         # A formatter may make the copy resemble a later version that upstream formatted alike.
         is_edited = any(sort_key(shortlist[0])[:2])
@@ -120,10 +127,11 @@ class BaseSearch:
             closest = sorted(contenders, key=lambda revision: sort_key(revision, scorer))
             shortlist = list(dict.fromkeys([*closest[:SHORTLIST], *named]))
         shortlist.sort(key=lambda revision: sort_key(revision, scorer))
-        leader = shortlist[0]
-        is_verbatim_copy = self._ids.issuperset(leader.blobs.values())
+        closer = []
+        is_verbatim_copy = self._ids.issuperset(shortlist[0].blobs.values())
         if releases and not is_verbatim_copy:
             index = releases.index_of_best_base(shortlist, scorer, versions)
+            closer = shortlist[:index]
             shortlist.insert(0, shortlist.pop(index))
 
         best, *runners_up = shortlist[:SHOWN]
@@ -131,7 +139,7 @@ class BaseSearch:
         for other in runners_up:
             contrast = scorer.compare_with_base(versions[other], versions[best])
             ranked.append(Ranked(other, scorer.matched_line_share(versions[other]), str(contrast)))
-        return Ranking(ranked, files, scorer.has_same_resources(versions[best]), leader)
+        return Ranking(ranked, files, scorer.has_same_resources(versions[best]), closer)
 
     def _scorer_of_values(
         self, paths: Iterable[str], best: Revision, needed: float

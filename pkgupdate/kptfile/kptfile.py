@@ -71,9 +71,11 @@ SOURCE_KEYS: Final = (
 PENDING: Final = "pending"
 CUSTOMIZED: Final = "customized"
 SELECT: Final = "select"
+RESEMBLES: Final = "resembles"
+"""A release before an adopted base that explains some edits. The first update removes it."""
 TRACKING_KEYS: Final = (
     *SOURCE_KEYS,
-    *("file", "files", "paths", PENDING, "policy-file", "where", SELECT, CUSTOMIZED),
+    *("file", "files", "paths", PENDING, "policy-file", "where", SELECT, CUSTOMIZED, RESEMBLES),
 )
 """All annotations that belong to the local package and are never merged from upstream."""
 HELM: Final = "helm"

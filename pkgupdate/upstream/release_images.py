@@ -42,6 +42,10 @@ from pkgupdate.util.regex import regex
 _IMAGE: Final = regex(rb"image:([^@\n#]*?):(\w[\w.-]*)(?![\w.-]*/)")
 _SEPARATE_TAG: Final = regex(rb"(?:newTag|\btag): *\W?(\w[\w.-]*)")
 _SEPARATE_NAME: Final = regex(rb"\b(?:name|repository|image): *(\S+)")
+_VERSION_LABEL: Final = regex(
+    rb"""(?:app\.kubernetes\.io/version["']?: *["']?|chart["']?: *["']?[\w.-]{1,63}?-)"""
+    rb"v?(\d+\.\d[\w.-]*)"
+)
 _NAME_DISTANCE: Final = 400
 """How many bytes before a separate tag the image's name is looked for."""
 _WORD: Final = regex(r"[a-z0-9]+")
@@ -69,6 +73,15 @@ def scan_images(contents: Iterable[bytes]) -> set[TaggedImage]:
         last_name = name.decode(errors="replace").rpartition("/")[2].strip("\"' ")
         images |= {TaggedImage(last_name, number) for number in _numbers_of(tag.decode())}
     return images
+
+
+def scan_version_labels(contents: Iterable[bytes]) -> set[str]:
+    """Find the numbers in the labels that state the version of a program or its chart.
+
+    >>> sorted(scan_version_labels([b'app.kubernetes.io/version: "v1.5.3"', b"chart: k8s-db-2.0"]))
+    ['1.5.3', '2.0']
+    """
+    return {number.decode() for content in contents for number in _VERSION_LABEL.findall(content)}
 
 
 def _numbers_of(tag: str) -> set[str]:

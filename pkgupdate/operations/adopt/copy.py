@@ -49,7 +49,7 @@ from pkgupdate.planning.packages import fetched_files, own_files
 from pkgupdate.planning.policy.new_policy_name import declare_if_needed
 from pkgupdate.planning.refusals import check_package
 from pkgupdate.planning.tracking.linked_files import with_linked_files
-from pkgupdate.planning.tracking.package import LocalPackage
+from pkgupdate.planning.tracking.package import LocalPackage, Package
 from pkgupdate.planning.tracking.tracked_resources import TrackedResources
 from pkgupdate.planning.trees import Workspace
 from pkgupdate.secrets.masks import NO_MASKS, Masks
@@ -204,9 +204,13 @@ class LocalCopy:
         # If Git ignores all of them, the user still meant them.
         return [name for name in names if name not in self.checkout.ignored_files] or names
 
+    def planned_package(self) -> Package:
+        """Return the package, once the workspace has its Kptfile."""
+        return self._package.with_files(self.workspace.tree(""))
+
     def planned_files(self, base: Tree) -> Tree:
         """Return the files that the package will own, once the workspace has its Kptfile."""
-        files = TrackedResources(self._package.with_files(self.workspace.tree("")), base).local
+        files = TrackedResources(self.planned_package(), base).local
         ignored = self.checkout.ignored_files - {*self.contents, *base.entries}
         return FilteredTree(files, lambda name: name not in ignored) if ignored else files
 

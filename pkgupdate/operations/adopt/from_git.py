@@ -23,6 +23,7 @@ from pkgupdate.kptfile.kptfile import (
     GIT_FILE,
     GIT_FILES,
     GIT_JOINED,
+    RESEMBLES,
     SELECT,
     Kptfile,
     LockSection,
@@ -53,6 +54,8 @@ from pkgupdate.planning.upstream_directory import (
     located_kptfile,
     whole_directory,
 )
+from pkgupdate.planning.versions.earlier_release import BasedCopy
+from pkgupdate.planning.versions.next_version import based_copy
 from pkgupdate.references.image_fields import container_images
 from pkgupdate.report.display import count
 from pkgupdate.secrets.printable import printable
@@ -134,7 +137,7 @@ def adopt_from_git(
         if not tag or not all(each.is_sure for each in known):
             raise
         with suppress(PackageError, _SeveralFolders):
-            adoption = _search_and_record(copy, text, repositories, tag, coverage)
+            adoption = _search_and_record(copy, text, repositories, tag, coverage, is_guess=True)
             if adoption.base.explained >= MIN_EXPLAINED_BY_NAME:
                 doubt = (
                     f"no version fits well, so the base is {tag}, which the copy's image names. "
@@ -194,12 +197,14 @@ def _search_and_record(
     repositories: Repositories,
     base_ref: str | None,
     coverage: Coverage,
+    *,
+    is_guess: bool = False,
 ) -> Adoption:
     address = git_address(copy, text)
     if not text and not copy.kptfile.source_type:
         directory = _followed_directory(copy.kptfile, repositories, base_ref)
         address = address._replace(directory=normalize_directory(directory))
-    return _search_at(copy, address, text, repositories, base_ref, coverage)
+    return _search_at(copy, address, text, repositories, base_ref, coverage, is_guess=is_guess)
 
 
 def _followed_directory(kptfile: Kptfile, repositories: Repositories, base_ref: str | None) -> str:
@@ -223,7 +228,10 @@ def _search_at(
     repositories: Repositories,
     base_ref: str | None,
     coverage: Coverage,
+    *,
+    is_guess: bool = False,
 ) -> Adoption:
+    """is_guess: `base_ref` is what the copy's image names, and not what the user said."""
     upstream = repositories.open(address.repo)
     address = move_path_prefix_into_ref(address, [*upstream.refs().branches, *upstream.refs().tags])
     original, notes, progress = None, list[str](), repositories.run.progress
@@ -263,9 +271,11 @@ def _search_at(
     lock = kptfile.require_lock()
     if kptfile.source_type != GIT_FILES:
         upstream.cache_commits([lock.commit], lock.directory)
-    adoption = copy.compare_with_base(
-        source, found.candidates, files, locked_tree(upstream, lock, kptfile)
-    )
+    base_files = locked_tree(upstream, lock, kptfile)
+    if is_guess or not original:
+        based = based_copy(upstream, copy.planned_package(), kptfile, lock, base_files)
+        notes += _record_resemblance(copy, based, found)
+    adoption = copy.compare_with_base(source, found.candidates, files, base_files)
     may_explain = partial(_may_explain_local_changes, copy, adoption, upstream)
     is_untagged = not (original or base.tag) and base.explained < 1
     older = _releases_without(upstream, found.possibly_named, base) if is_untagged else []
@@ -282,14 +292,39 @@ def _search_at(
             f"{' or '.join(rivals)} fits about as well as {base.path}; if the local changes "
             "are not yours, adopt from that path"
         )
-    command = adoption.update_command
-    if command.endswith("@latest") and _is_deleted_in_newest(upstream, kptfile):
-        notes.append(f"the newest release no longer has {base.path}; update to an earlier one")
-        adoption.update_command = f"{command.removesuffix('@latest')}@VERSION"
+    notes += _avoid_release_without_path(adoption, upstream, kptfile)
     adoption.notes, adoption.doubts = notes + doubts + adoption.notes, doubts
     adoption.is_extended = is_extended
     adoption.upstream_paths = _upstream_paths(found)
     return adoption
+
+
+def _avoid_release_without_path(
+    adoption: Adoption, upstream: Upstream, kptfile: Kptfile
+) -> list[str]:
+    """Advise no update to `@latest` that would fail. Returns notes for the user."""
+    update = adoption.update_command
+    if not (update.endswith("@latest") and _is_deleted_in_newest(upstream, kptfile)):
+        return []
+    adoption.update_command = f"{update.removesuffix('@latest')}@VERSION"
+    return [f"the newest release no longer has {adoption.base.path}; update to an earlier one"]
+
+
+def _record_resemblance(copy: LocalCopy, based: BasedCopy, found: FoundBase) -> list[str]:
+    """Record an earlier release that explains some edits. Returns notes for the user."""
+    kptfile, (base, *runners_up) = read_kptfile(copy.workspace.read(KPTFILE)), found.candidates
+    # Files that join a package share its lock and its record.
+    base_tag = based.lock.ref if copy.is_addition else base.tag
+    if RESEMBLES in kptfile.tracking:
+        return []
+    earlier = based.find_resemblance(
+        base_tag, closer=found.closer_tags, runners_up=[other.tag for other in runners_up]
+    )
+    if earlier is None:
+        return []
+    recorded = set_tracking(kptfile, kptfile.tracking | {RESEMBLES: earlier.tag})
+    copy.workspace.rewrite_file(KPTFILE, recorded)
+    return [printable(f"{earlier.describe(base_tag)}; the first update asks if you meant that")]
 
 
 def _notes_on_ref(

@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from pkgupdate.advice import PKG
 from pkgupdate.errors import UpstreamError
-from pkgupdate.kptfile.kptfile import CUSTOMIZED, Kptfile, LockSection, UpstreamSection
+from pkgupdate.kptfile.kptfile import CUSTOMIZED, RESEMBLES, Kptfile, LockSection, UpstreamSection
 from pkgupdate.planning.policy.upstream_age import enforced_minimum_age
 from pkgupdate.planning.tracking.selected_files import upstream_paths
 from pkgupdate.planning.upstream_directory import whole_directory
@@ -77,7 +77,7 @@ class Followed(NamedTuple):
     ) -> Followed:
         """read_file: reads from the package."""
         lock = fetched_lock(kptfile, lock, read_file)
-        is_adopted = bool(kptfile.tracking.keys() - {CUSTOMIZED})
+        is_adopted = bool(kptfile.tracking.keys() - {CUSTOMIZED, RESEMBLES})
         return cls(
             kptfile.require_upstream(),
             lock,

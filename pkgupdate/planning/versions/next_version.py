@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING
 
 from pkgupdate.advice import PKG, command
 from pkgupdate.errors import UpstreamError
-from pkgupdate.kptfile.kptfile import GIT_FILE, GIT_FILES, Kptfile, LockSection
+from pkgupdate.kptfile.kptfile import GIT_FILE, GIT_FILES, RESEMBLES, Kptfile, LockSection
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.tree import EMPTY_TREE, Tree
 from pkgupdate.planning.tracking.package import Package
@@ -32,6 +32,7 @@ from pkgupdate.verdict.notes import NamedNote, Note
 
 if TYPE_CHECKING:
     from pkgupdate.merge.warnings import MergeWarning
+    from pkgupdate.planning.versions.earlier_release import BasedCopy
     from pkgupdate.upstream.refs import ResolvedRef
     from pkgupdate.upstream.repository import Upstream
 
@@ -68,6 +69,12 @@ def next_version(
         version = _next_selected_files(upstream, kptfile, target, chosen, merging)
     else:
         version = _next_file_or_folder(upstream, kptfile, lock, target, chosen)
+    if RESEMBLES in kptfile.tracking:
+        version.tracking[RESEMBLES] = ""  # only the first update asks
+        if merging and lock:
+            original, package = merging
+            copy = based_copy(upstream, package, kptfile, lock, original)
+            version.notes += copy.resemblance_notes()
     is_single_file = kptfile.source_type == GIT_FILE
     is_partial = is_single_file or bool(kptfile.listed_files)
     if not (merging and lock and is_partial and same_repo(lock.repo, upstream.repo)):
@@ -103,6 +110,18 @@ def next_version(
             upstream, old, new, local, sides.local, untracked, adopt
         )
     return version
+
+
+def based_copy(
+    upstream: Upstream, package: Package, kptfile: Kptfile, lock: LockSection, base: Tree
+) -> BasedCopy:
+    """Prepare to compare a package with the releases before its base."""
+    from pkgupdate.planning.versions.earlier_release import BasedCopy
+
+    def fetch(release: ResolvedRef) -> Tree:
+        return next_version(upstream, kptfile, lock, release, {}).tree
+
+    return BasedCopy(upstream, package, kptfile, lock, base, fetch)
 
 
 def _adopt_command(package: Package, upstream: Upstream, name: str, upstream_path: str) -> str:
