@@ -93,6 +93,12 @@ _OLD_VERSIONS = (_V1ALPHA1, "kpt.dev/v1alpha2")
 _PORCH_TAG = regex(r"(?!refs/|drafts/|proposed/)(.+)/v[0-9]+(?:\.[0-9]+\.[0-9]+(?:[-+][\w.+-]+)?)?")
 _PORCH_UNPUSHED = "not-pushed"
 _HINT = "a Kptfile is one YAML document with apiVersion: kpt.dev/v1 and kind: Kptfile"
+_MISPLACED_LINE = regex("mapping values are not allowed|while parsing a block|has a tab")
+"""What the YAML parser says about a line with the wrong indentation."""
+_INDENTATION_HINT = (
+    "check the indentation of this line and the one above: "
+    "the keys of one map must start in the same column, after spaces only"
+)
 
 
 class UpstreamSection(NamedTuple):
@@ -479,5 +485,5 @@ def _broken_kptfile_error(file: str, line: int, why: str) -> PackageError:
         "the Kptfile cannot be read",
         where=Location(file=file, line=line),
         why=why,
-        hint=_HINT,
+        hint=_INDENTATION_HINT if _MISPLACED_LINE.search(why) else _HINT,
     )
