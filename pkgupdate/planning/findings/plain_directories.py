@@ -75,10 +75,10 @@ def _notes(path: str, sides: Sides[Tree], source: Deployer) -> Iterator[NamedNot
             f"upstream's {path} {'sets' if is_new else 'changes'} {names}, but {why}; "
             "repeat that in the manifests, or copy the file and let Argo CD build it"
         )
-        yield NamedNote(Note.UNTRACKED_PREREQUISITE_STAYS_BEHIND, printable(text))
+        yield NamedNote(Note.KUSTOMIZATION_NOT_APPLIED, printable(text))
     elif is_new:
         text = f"upstream's new {path} only lists files, and is not added: {why}"
-        yield NamedNote(Note.UNSELECTED_NEW_FILES, printable(text))
+        yield NamedNote(Note.KUSTOMIZATION_LEFT_OUT, printable(text))
 
 
 def _fields_with_new_effect(path: str, sides: Sides[Tree], *, is_recursive: bool) -> Iterator[str]:
