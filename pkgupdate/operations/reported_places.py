@@ -71,6 +71,7 @@ def other_versions(package: Path, run: RunOptions) -> Iterator[NamedPlaces]:
     """Yield upstream's locked version and the files before the last update, if they can be read."""
     from pkgupdate.inspect.compared_versions import DiffType, open_versions
     from pkgupdate.package.tree import DiskTree
+    from pkgupdate.planning.packages import own_view
     from pkgupdate.planning.previous_files import find_last_update
     from pkgupdate.planning.repositories import Repositories
     from pkgupdate.planning.trees import changed_tree
@@ -86,6 +87,6 @@ def other_versions(package: Path, run: RunOptions) -> Iterator[NamedPlaces]:
     ):
         yield NamedPlaces(package, versions.trees["original"], config.schema)
     with suppress(PkgUpdateError):
-        now = DiskTree(package)
-        before = changed_tree(now, find_last_update(package, now).changes)
+        update = find_last_update(package, DiskTree(package))
+        before = changed_tree(own_view(package).tree, update.changes)
         yield NamedPlaces(package, before, config.schema)
