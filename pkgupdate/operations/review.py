@@ -226,7 +226,7 @@ def review_update(  # noqa: C901
     if report is None or report.dry_run:
         return None
     staging = {root: applied[-1].staging} if applied else {}
-    steps = next_steps({root: report.changes}, staging=staging) if report.changes else ()
+    steps = next_steps({root: report.all_changes}, staging=staging) if report.changes else ()
     return replace(report, next_steps=tuple(steps))
 
 
@@ -280,6 +280,7 @@ def review_last_update(
             plan = current.last.plan(answers)
             changes = amend_last_update(root, current.last, answers, protected, plan)
             notes.extend(note for note in plan.notes if note.name.is_about_staging)
+            notes.extend(note for note in plan.notes if note.name.is_about_parents)
         return f"Revised: {count(len(changes), 'file')} changed."
 
     title = printable(f"The last update of {root}")

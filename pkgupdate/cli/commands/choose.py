@@ -49,7 +49,6 @@ from pkgupdate.settings.config import RESTRUCTURING
 from pkgupdate.settings.merge_options import with_flags
 from pkgupdate.verdict.notes import Note
 
-_ABOUT_PARENTS: Final = (Note.DEPENDENCY_IS_STALE,)
 _RENDER_FLAGS: Final = frozenset({"render", "allow_exec"})
 """These answer no collision."""
 
@@ -128,7 +127,7 @@ def choose(
         warnings = last.new_warnings(answers)
         changes = amend_last_update(root, last, answers, [*protected.values()], plan)
         notes += (note for note in plan.notes if note.name.is_about_staging)
-        notes += (note for note in plan.notes if note.name in _ABOUT_PARENTS)
+        notes += (note for note in plan.notes if note.name.is_about_parents)
         warnings = _with_caveats(warnings, caveats(is_written=bool(changes)))
         warnings = masked_copy(warnings, plan.found.masks)
     steps: tuple[str, ...] = ()

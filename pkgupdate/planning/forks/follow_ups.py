@@ -32,8 +32,10 @@ from pkgupdate.planning.plan import Plan
 from pkgupdate.planning.tracking.package import LocalPackage
 from pkgupdate.planning.trees import changed_tree
 from pkgupdate.references.files import join_path, relative_path
+from pkgupdate.secrets.printable import printable
 from pkgupdate.util.chart_metadata import chart_field
 from pkgupdate.util.file_names import CHART_FILE
+from pkgupdate.util.listing import abbreviate_names
 from pkgupdate.util.package_site import is_follow_up, package_path, site_of_kptfile
 from pkgupdate.util.regex import regex
 from pkgupdate.verdict.notes import NamedNote, Note
@@ -72,7 +74,11 @@ def _with_follow_ups(
         return note.name is Note.DEPENDENCY_IS_STALE and not set(note.files).isdisjoint(paths)
 
     left = [note for note in notes if not is_settled(note)]
-    return left
+    if not paths:
+        return left
+    names = abbreviate_names([package.site.path(path) for path in paths])
+    text = printable(f"the chart's new version also goes into {names}")
+    return [*left, NamedNote(Note.PARENT_FOLLOWS, text)]
 
 
 def follow_ups(

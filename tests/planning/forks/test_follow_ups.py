@@ -33,6 +33,7 @@ def test_the_report_lists_and_counts_the_parents_files(mail):
     assert (report["verdict"]["reasons"], status()) == ([], "")
     text = mail.ok("update", f"{RELAY}@v1.4.1")
     assert "4 files" in text
+    assert "the chart's new version also goes into" in text
     assert f"git diff -- {RELAY} {LISTING} {LOCK}" in text
     assert LISTING.read_text() == listing_with(relay="1.4.1")
     assert locked_versions() == ("1.4.0", "1.4.1")
