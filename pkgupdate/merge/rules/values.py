@@ -183,6 +183,7 @@ VALUE_RULES: Final[tuple[tuple[Callable[[Node, Proposal], Proposal | None], str 
     (scalars.apply_new_setter_pattern, None),
     (scalars.keep_local_deletion, None),
     (scalars.keep_deletion_of_version, "spares_edits"),
+    (scalars.keep_deletion_of_description, "spares_edits"),
     (scalars.apply_upstream_deletion, None),
     (scalars.merge_config_by_key, "merges_lines"),
     (scalars.combine_edits, None),
