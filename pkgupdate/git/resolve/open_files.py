@@ -4,10 +4,11 @@ Each is presented as a collision, and the answers are written back to the files.
 determines which of Git's sides is local.
 """
 
+import hashlib
 import os
 import textwrap
 from collections.abc import Iterable, Iterator, Mapping, Sequence, Set
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from difflib import get_close_matches
 from pathlib import Path
 
@@ -16,7 +17,7 @@ from pkgupdate.document.encoding import decode, encode_for_file
 from pkgupdate.document.stream import Stream
 from pkgupdate.document.values import MISSING, MaybeValue
 from pkgupdate.document.write.joined_check import check_joined_segments
-from pkgupdate.errors import DocumentError
+from pkgupdate.errors import DocumentError, PackageError
 from pkgupdate.field_paths import Segment
 from pkgupdate.git.repository.decrypted_files import require_not_decrypted, stage_resolved
 from pkgupdate.git.repository.file_texts import is_yaml
@@ -58,6 +59,7 @@ from pkgupdate.secrets.documents import Mask
 from pkgupdate.secrets.encryption import is_encrypted
 from pkgupdate.secrets.printable import printable
 from pkgupdate.util.lines import indent_width, lines_of, match_line_endings, plain_lines
+from pkgupdate.util.listing import abbreviate_names
 from pkgupdate.util.locks import open_file
 from pkgupdate.util.regex import regex
 
@@ -84,6 +86,7 @@ class OpenFile:
     names: what Git calls the sides.
     paths: if the branches gave it different names, those of the base, theirs and ours.
     is_filtered: both sides have it, and Git stores it through a filter such as git-crypt.
+    seen: a digest of the file in the work tree, at the time when it was found.
     """
 
     path: str
@@ -94,6 +97,7 @@ class OpenFile:
     is_encrypted: bool = False
     paths: Sides[str] | None = None
     is_filtered: bool = False
+    seen: bytes = b""
 
     def blob_of(self, side: str) -> str | None:
         """Return the id of the `base`, `ours` or `theirs` version, if that side has the file."""
@@ -306,7 +310,15 @@ def unresolved_files(
             files.append(OpenFile(path, text, stages, base, names, is_filtered=is_filtered))
         else:
             files.append(OpenFile(path, None, stages, names=names, is_filtered=is_filtered))
-    return files
+    return [replace(file, seen=_digest(root / file.path)) for file in files]
+
+
+def _digest(path: Path) -> bytes:
+    try:
+        with open_file(path) as file:
+            return hashlib.sha256(file.read()).digest()
+    except OSError:
+        return b""
 
 
 def _has_conflict_of_pointers(text: str) -> bool:
@@ -373,17 +385,31 @@ def require_unedited(git: Git, files: Iterable[OpenFile]) -> None:
         raise uncommitted_work_error(git, edited)
 
 
+def _require_no_answers(edited: Iterable[OpenFile], answers: Mapping[DecisionKey, Choice]) -> None:
+    """These files were edited while their questions were open, so answers would undo that."""
+    answered = [f.path for f in edited if any(d.key in answers for d in f.collisions())]
+    if answered:
+        raise PackageError(
+            "plan-outdated",
+            f"nothing was written: {printable(abbreviate_names(answered))} changed "
+            "while the questions were open",
+            hint="run the command again, to decide the conflicts that are left",
+        )
+
+
 def resolve_files(
     files: Sequence[OpenFile], answers: Mapping[DecisionKey, Choice], directory: Path | None = None
 ) -> list[str]:
     """Write and stage the answers, and return the paths that were written but not staged.
 
     Files with unanswered blocks or invalid YAML are not staged. Raises WriteCheckError
-    `write-check` before anything is written.
+    `write-check` or PackageError `plan-outdated` before anything is written.
     """
     root = work_tree_root(directory)
     git = Git(root)
     require_unedited(git, files)
+    edited = [file for file in files if _digest(root / file.path) != file.seen]
+    _require_no_answers(edited, answers)
     texts = {file.path: file.resolved_text(answers) for file in files if file.text is not None}
     for file in files:
         if file.text is not None:
@@ -396,7 +422,8 @@ def resolve_files(
                 _check_out_side(git, root, file, choice)
             continue
         text = texts[file.path]
-        (root / file.path).write_bytes(encode_for_file(root / file.path, text))
+        if file not in edited:
+            (root / file.path).write_bytes(encode_for_file(root / file.path, text))
         is_sound = not has_conflict_markers(text) and is_valid_resolution(file.path, text)
         (done if is_sound else broken).append(file.path)
     stage_resolved(git, done)
