@@ -26,6 +26,7 @@ from pkgupdate.merge.judge import (
     restriction_at,
     user_choice,
 )
+from pkgupdate.merge.match.cli_flags import flag_of_value
 from pkgupdate.merge.match.item_names import item_keys, item_names
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
@@ -202,6 +203,8 @@ class Record:
         """Add the names of the list items on the decision's path."""
         path = decision.path
         labels = [self._item_label(path[:end], path[end]) for end in positional_segments(path)]
+        if flag := self._flag_of_collision(decision):
+            labels[-1] = flag, None
         if not any(name for name, _ in labels):
             return decision
         names, keys = (tuple(each) for each in zip(*labels, strict=True))
@@ -210,6 +213,14 @@ class Record:
             for part in decision.parts
         )
         return decision._replace(names=names, keys=keys, parts=parts)
+
+    def _flag_of_collision(self, decision: Decision) -> str:
+        """A value that is a word of its own does not show which flag it belongs to."""
+        items = self.lists.get(decision.path[:-1])
+        if decision.kind is not Kind.COLLISION or items is None:
+            return ""
+        position = decision.path[-1] if decision.path else None
+        return flag_of_value(items, position) if isinstance(position, int) else ""
 
     def _item_label(self, path: Path, part: Segment) -> tuple[str, Keyed | None]:
         """Return the display name and stable selector of a list item."""

@@ -768,3 +768,20 @@ def test_removed_resource_is_named_with_its_namespace() -> None:
 def test_whitespace_changes_are_visible(old: str, new: str, told: str) -> None:
     change = decision("data.text", old, new, "v1/ConfigMap/c")
     assert f" {told}\n" in render_text(make_report("update", [change], []))
+
+
+@pytest.mark.parametrize(
+    ("args", "name"),
+    [
+        pytest.param("--level={}", "args --level", id="one word"),
+        pytest.param("--level, v{}", "args --level", id="two words"),
+        pytest.param("-l, v{}", "args -l", id="a letter"),
+        pytest.param("-pRk4vNp82, v{}", "args[2]", id="a word that may include a password"),
+        pytest.param("--level=1, v{}", "args[2]", id="a positional argument"),
+    ],
+)
+def test_a_collision_on_a_flag_is_named_after_it(args: str, name: str) -> None:
+    text = f"apiVersion: v1\nkind: Job\nmetadata:\n  name: a\nargs: [run, {args}, --tls]\n"
+    sides = Sides(*(MemoryTree({"a.yaml": text.format(n).encode()}) for n in (1, 2, 3)))
+    (collision,) = merge_trees(sides, policy=Policy()).decisions
+    assert short_field_name(collision) == name

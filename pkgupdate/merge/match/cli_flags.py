@@ -19,6 +19,8 @@ _FLAG_KEY: Final = regex(
     r"|--(?:no-)?([A-Za-z][\w.-]*)(?: [^=]+)?\Z"  # --tls, --no-tls, "--port 80"
     r"|-(Xm[sx])\d"  # the JVM's heap sizes
 )
+_NAME_ALONE: Final = regex(r"--[A-Za-z][\w.-]*|-[A-Za-z]")
+"""A longer word with one dash may include a value, as `-pPASSWORD` does."""
 _ASSIGNMENT: Final = regex(r"([A-Za-z_][\w./-]*)=(?![=~])")
 _SHELL: Final = regex("(.*/)?[a-z]*sh")
 _SCRIPT_FLAG: Final = regex("-[a-z]*c")
@@ -110,6 +112,13 @@ def flags_with_values(items: Items) -> set[Value]:
         )
 
     return {side[i] for side, i in flags} - {side[i] for side, i in flags if not has_value(side, i)}
+
+
+def flag_of_value(items: Items, index: int) -> str:
+    """Return `--level` for the local item `2` of `--level 2`; empty for any other item."""
+    flag = items.local[index - 1] if index else None
+    is_named = isinstance(flag, str) and _NAME_ALONE.fullmatch(flag)
+    return str(flag) if is_named and flag in flags_with_values(items) else ""
 
 
 def join_flags_with_values(flags: set[Value], items: list[Value]) -> dict[tuple[int, ...], Value]:
