@@ -53,7 +53,7 @@ from pkgupdate.report.display import count
 from pkgupdate.report.report import Report, package_line, report_plan
 from pkgupdate.report.verdict import summary_line
 from pkgupdate.review.answers import edit_value_from_result
-from pkgupdate.review.deciding import FirstFiles, Review, outdated_page_error
+from pkgupdate.review.deciding import FirstFiles, Review
 from pkgupdate.review.git_conflicts import GitConflicts
 from pkgupdate.review.kept_answers import KeptAnswers
 from pkgupdate.review.package_texts import upstream_versions
@@ -101,6 +101,7 @@ def review_update(  # noqa: C901
                 made = state, choices, plan
             return made[2]
 
+        shown_hash = package_hash(root, output)
         start = _stored_choices(stored) if stored else {}
         if start:
             start = _with_merged_ids(start, plan_with_choices(start))
@@ -168,7 +169,16 @@ def review_update(  # noqa: C901
             versions = upstream_versions(first, repositories)
             return lambda: decided.replace_partial_merge(first, versions)
 
+        def refuse_after_edits() -> None:
+            nonlocal shown_hash, first, report, previewed
+            if (current_hash := package_hash(root, output)) != shown_hash:
+                asked, first = first.decisions, plan_with_choices(start)
+                shown_hash, report, previewed = current_hash, preview_report(), None
+                versions = upstream_versions(first, repositories)
+                raise decided.start_over(Snapshot(root), versions, start, asked)
+
         def plan_with_answers(merge: Merge, protected: list[Target]) -> Plan:
+            refuse_after_edits()
             if needs_answers and decided.unanswered_count:
                 raise PkgUpdateError(
                     "collisions", f"{decided.unanswered_count} collisions are still open"
@@ -272,8 +282,8 @@ def review_last_update(
             current_hash, current = package_hash(root, root), read_update()
             if current_hash != shown_hash:
                 shown_hash, shown, masks = current_hash, current, current.last.masks()
-                decided.start_over(current.last.before, versions_of(current), current.standing)
-                raise outdated_page_error()
+                versions = versions_of(current)
+                raise decided.start_over(current.last.before, versions, current.standing)
             decided.verify_outcome_unchanged(current.outcome(decided.choices))
             answers, protected = current.changed_answers(decided.choices), decided.protected_targets
             notes[:] = protection_notes(root, protected)
@@ -285,7 +295,7 @@ def review_last_update(
 
     title = printable(f"The last update of {root}")
     options = {"previews": False, "protection_warning": policy_file_warning(root)}
-    kept = KeptAnswers(root, "last-update")
+    kept = KeptAnswers(root, "last-update", decided.standing_answer)
     message = serve(decided, title, apply_changed_answers, None, kept=kept, **options)
     return message and "\n".join([message, *(f"note: {printable(note)}" for note in notes)])
 

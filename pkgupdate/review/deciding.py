@@ -23,6 +23,7 @@ from pkgupdate.merge.warnings import MergeWarning
 from pkgupdate.package.assemble.manual_values import value_source_text
 from pkgupdate.package.model.sources import path_in
 from pkgupdate.package.tree import Entries, FileEntry, FileKind, Tree, blob_id
+from pkgupdate.report.display import count
 from pkgupdate.report.message import COMMENTS
 from pkgupdate.report.report import Item, ItemCache, redact_decision
 from pkgupdate.review.answers import (
@@ -158,22 +159,56 @@ class Review:
             self._apply_answers(given, self._changed_answers(self._start, given))
         self._earlier = earlier
 
-    def start_over(self, local: Tree, versions: Mapping[str, Tree], choices: Choices) -> None:
-        """Show files that were edited meanwhile, and the answers that they imply.
+    def start_over(
+        self,
+        local: Tree,
+        versions: Mapping[str, Tree],
+        choices: Choices,
+        asked: Iterable[Decision] = (),
+    ) -> PkgUpdateError:
+        """Show files that were edited meanwhile, and return the error that says so.
 
-        An answer is given again only if its place has kept its value.
+        An edit is the user's latest answer for its place, so no earlier one may replace it.
+
+        choices: the answers that the files imply. asked: the decisions about the unedited files.
         """
-        given, before = self.given_answers, self._start.choices
+        given, before, answered = self.given_answers, self._start.choices, set(self.choices)
         self._local, self._versions, self._is_alone = local, versions, {}
         self._answers = self._start = self._start._replace(choices=choices)
-        self._earlier = []
+        self._earlier, self._field_names = [], {}
         self._replace_displayed_outcome(self._merge(choices))
-        repeated = []
+        edited = list(self._edited_collisions(asked))
+        repeated = [GivenAnswer([decision], "local") for decision in edited]
         for answer in given:
-            unedited = [d.key for d in answer.decisions if before.get(d.key) == choices.get(d.key)]
-            if decisions := [*filter(None, map(self.unredacted_decision, unedited))]:
+            keeps_local = answer.answer in ("local", "protect")
+            decisions = []
+            for old in answer.decisions:
+                new = self._same_question(old)
+                is_standing = before.get(old.key) == choices.get(old.key)
+                if new and is_standing and (keeps_local or new.local == old.local):
+                    decisions.append(new)
+            if decisions:
                 repeated.append(answer._replace(decisions=decisions))
         self.repeat_answers(repeated)
+        effects = []
+        if edited:
+            effects.append(f"kept as you edited: {count(len(edited), 'value')}")
+        if dropped := answered - before.keys() - self.choices.keys():
+            effects.append(f"dropped, since the values differ now: {count(len(dropped), 'answer')}")
+        return _outdated_page_error("; ".join(effects))
+
+    def _edited_collisions(self, asked: Iterable[Decision]) -> Iterator[Decision]:
+        """Yield the present form of those collisions whose local value has changed."""
+        for old in _overridable_decisions(asked):
+            new = self._same_question(old) if old.kind is Kind.COLLISION else None
+            if new and new.local != old.local:
+                yield new
+
+    def _same_question(self, old: Decision) -> Decision | None:
+        """The key alone is not enough: an edit may move a different line or item to its place."""
+        new = self.unredacted_decision(old.key)
+        is_same = new and (new.original, new.upstream) == (old.original, old.upstream)
+        return new if is_same else None
 
     @property
     def sections(self) -> list[ReviewSection]:
@@ -254,11 +289,14 @@ class Review:
                 return advice_to_unprotect(target, self._package)
         return ""
 
+    def standing_answer(self, key: DecisionKey) -> Choice | None:
+        """Return the answer that the files imply, if the update is already applied."""
+        return self._start.choices.get(key) if self._is_done else None
+
     def replaces_later_edit(self, key: DecisionKey) -> bool:
         """Return whether an answer overwrites a value that was written after the update."""
-        present = self._start.choices.get(key)
-        is_edited = self._is_done and isinstance(present, FreeValue)
-        return is_edited and self.answer_for_key(key) != present
+        present = self.standing_answer(key)
+        return isinstance(present, FreeValue) and self.answer_for_key(key) != present
 
     def unredacted_decision(self, key: DecisionKey) -> Decision | None:
         """Return the unredacted decision for a key; for a whole text, any decision within it."""
@@ -430,7 +468,7 @@ class Review:
         """
         if {change.path: change for change in outcome.changes} != self._changes:
             self._replace_displayed_outcome(outcome)
-            raise outdated_page_error()
+            raise _outdated_page_error()
 
     def _changed_answers(self, before: _Answers, after: _Answers) -> list[Decision]:
         """Return the decisions whose answers differ between two states."""
@@ -533,11 +571,12 @@ class Review:
         self.touched = {s.number for s in sections.values() if s.file in files}
 
 
-def outdated_page_error() -> PkgUpdateError:
+def _outdated_page_error(why: str = "") -> PkgUpdateError:
     """Refuse to write, after the page has been updated."""
     return PkgUpdateError(
         "plan-outdated",
         "the package or its upstream changed since you looked at it",
+        why=why,
         hint="review the updated page, then apply again",
     )
 

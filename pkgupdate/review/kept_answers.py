@@ -8,7 +8,7 @@ Several reviews of a package may run at once. Each adds and removes only its own
 
 import hashlib
 import json
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from itertools import compress, takewhile
 from operator import eq
 from pathlib import Path
@@ -16,7 +16,7 @@ from typing import Final, NamedTuple, get_args
 
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.journal.state import make_state_directory, state_directory, state_error
-from pkgupdate.merge.decisions import Decision
+from pkgupdate.merge.decisions import Choice, Decision, DecisionKey
 from pkgupdate.report.display import count
 from pkgupdate.review.deciding import Answer, GivenAnswer, Review
 from pkgupdate.util.locks import atomic_replacement, locked_file
@@ -36,11 +36,14 @@ class _Stored(NamedTuple):
 class KeptAnswers:
     """The answers of one kind of review of a package, beside its journal.
 
+    standing: after an update, gives the answer that the files imply. An edit changes only that.
     Raises ApplyError `state-unusable` if they cannot be read or written.
     """
 
-    def __init__(self, root: Path, kind: str) -> None:
-        self._root = root
+    def __init__(
+        self, root: Path, kind: str, standing: Callable[[DecisionKey], Choice | None] | None = None
+    ) -> None:
+        self._root, self._standing = root, standing
         self._file = state_directory(root) / f"{kind}-answers"
         self._earlier = self._read()
         self._unused = self._earlier
@@ -64,7 +67,9 @@ class KeptAnswers:
 
     def _give_unused_answers(self, review: Review) -> bool:
         """Give those whose questions are asked now, and return whether any was taken."""
-        asked = {_digest(q): q for decision in review.decisions for q in decision.questions}
+        questions = [q for decision in review.decisions for q in decision.questions]
+        asked = {_digest(q): q for q in questions}  # as release 1.1 stored them
+        asked |= {self._stored_digest(q): q for q in questions}
         given: dict[int, GivenAnswer] = {}
         for number, (digests, answer, written) in enumerate(self._unused):
             if decisions := [asked[digest] for digest in digests if digest in asked]:
@@ -74,9 +79,14 @@ class KeptAnswers:
         self._unused = [stored for n, stored in enumerate(self._unused) if n not in taken]
         return bool(taken)
 
+    def _stored_digest(self, decision: Decision) -> str:
+        if self._standing is None:
+            return _digest(decision)
+        return _digest(decision, self._standing(decision.key))
+
     def save(self, given: Sequence[GivenAnswer]) -> None:
         """Store the answers so far. Those for a different version stay until a review is done."""
-        old, new = self._own, list(_storable(given))
+        old, new = self._own, list(_storable(given, self._stored_digest))
         unchanged = sum(takewhile(bool, map(eq, old, new, strict=False)))
         self._edit_file(removed=old[unchanged:], added=new[unchanged:])
         self._own = new
@@ -127,7 +137,7 @@ class KeptAnswers:
 
 def how_to_go_on(given: Sequence[GivenAnswer]) -> str:
     """Say what is left of answers that were not applied; empty if there are none."""
-    kept = len({digest for stored in _storable(given) for digest in stored.questions})
+    kept = len({digest for stored in _storable(given, _digest) for digest in stored.questions})
     secret = len(_answered(given)) - kept
     sentences = []
     if kept:
@@ -141,15 +151,15 @@ def _answered(given: Sequence[GivenAnswer]) -> set[str]:
     return {_digest(decision) for each in given for decision in each.decisions}
 
 
-def _storable(given: Sequence[GivenAnswer]) -> Iterator[_Stored]:
+def _storable(given: Sequence[GivenAnswer], digest: Callable[[Decision], str]) -> Iterator[_Stored]:
     """An answer that a secret one replaced must not return in its place."""
     last = {decision.key: each for each in given for decision in each.decisions}
     for each in given:
         decisions = [d for d in each.decisions if not last[d.key].has_secret]
         if decisions and not each.has_secret:
-            yield _Stored([*map(_digest, decisions)], each.answer, each.written)
+            yield _Stored([*map(digest, decisions)], each.answer, each.written)
 
 
-def _digest(decision: Decision) -> str:
-    question = decision.key, decision.original, decision.upstream, decision.local
+def _digest(decision: Decision, *standing: Choice | None) -> str:
+    question = decision.key, decision.original, decision.upstream, decision.local, *standing
     return hashlib.sha256(ascii(question).encode()).hexdigest()

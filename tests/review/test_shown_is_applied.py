@@ -225,14 +225,29 @@ def test_last_refuses_to_overwrite_an_edit_that_it_has_not_shown(browser, update
 
 def test_answer_for_a_file_that_was_edited_meanwhile_loses_no_edit(browser, collided):
     with review_page(browser, collided, "p@v2", "--allow-dirty") as review:
-        review.answer(WEB, "collided replicas", "local")
+        review.answer(WEB, "collided replicas", "upstream")
         edit_by_hand(collided, "web.yaml", "--verbose", "--quiet")
+        edit_by_hand(collided, "web.yaml", "replicas: 5", "replicas: 9")
+        edit_by_hand(collided, "api.yaml", "replicas: 5", "replicas: 8")
         review.answer(WEB, "limits.memory", "local")
-        assert "changed since you looked at it" in review.apply()
+        assert "since you looked at it (kept as you edited: 2 values)" in review.apply()
         review.answer(WEB, "args --level", "local")
         shown = review.result(WEB)
         assert review.apply() == ""
     assert collided.read("web.yaml") == shown and "--quiet" in shown
+    assert "replicas: 9" in shown and "memory: 5Gi" in shown
+    assert "replicas: 8" in collided.read("api.yaml")
+
+
+def test_last_restores_no_answer_over_an_edit_made_while_it_was_closed(browser, updated):
+    with review_page(browser, updated, "p", "--last") as review:
+        review.answer(WEB, "collided replicas", "local")
+        review.answer(API, "collided replicas", "local")
+    edit_by_hand(updated, "web.yaml", "replicas: 2", "replicas: 9")
+    with review_page(browser, updated, "p", "--last") as review:
+        assert "Left out, since the values differ now: 1 answer" in review.status
+        assert review.apply() == ""
+    assert "replicas: 9" in updated.read("web.yaml") and "replicas: 5" in updated.read("api.yaml")
 
 
 def test_page_says_that_a_protection_stays(browser, collided):
