@@ -3,7 +3,6 @@
 from collections.abc import Callable
 from typing import TYPE_CHECKING, Final
 
-from pkgupdate import profiles
 from pkgupdate.document.values import (
     MISSING,
     NULL,
@@ -40,7 +39,6 @@ from pkgupdate.merge.slots import (
     value_with_aliases,
 )
 from pkgupdate.merge.three_way import Outcome, Winner, decide_three_way, forced_collision
-from pkgupdate.references.image_ref import image_name
 from pkgupdate.util.lines import may_be_comment
 
 if TYPE_CHECKING:
@@ -265,20 +263,14 @@ def _side_results(node: Node, values: Sides[MaybeValue]) -> tuple[MaybeValue, Ma
 
 def _has_same_chart_or_image(node: Node) -> bool:
     """Return whether sibling fields, such as `chart`, name the same thing on both sides."""
-    from pkgupdate.merge.versions import is_same_image
+    from pkgupdate.merge.versions import is_version_of_same_thing
 
     upstream, local = (
         isinstance(s, Slot) and s.collection and s.collection.data for s in node.sides[1:]
     )
-    keys = profiles.names("merge_rules", "versioned_by")
-    if not isinstance(upstream, dict) or not isinstance(local, dict) or node.path[-1] in keys:
+    if not isinstance(upstream, dict) or not isinstance(local, dict):
         return True
-    names = ((upstream.get(key), local.get(key)) for key in keys)
-    return all(
-        is_same_image(image_name(a), image_name(b))
-        for a, b in names
-        if isinstance(a, str) and isinstance(b, str)
-    )
+    return is_version_of_same_thing(str(node.path[-1]), upstream, local)
 
 
 def _accepts_combined_value(verdict: Verdict, combined: Combined) -> bool:
