@@ -311,6 +311,7 @@ class JobRequests:
             verdict_of(reports).status == CLEAN,
             self._merge_method,
             self._inherits_hold(branch, record, still_open, earlier),
+            frozenset(r.site.path(change.path) for r in reports for change in r.follow_ups),
         )
 
     def _inherits_hold(

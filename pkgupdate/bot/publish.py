@@ -18,6 +18,9 @@ Push = Callable[[str, str], None]
 _AFTER_OTHER_MERGE: Final = (
     "this run merged a different update of the package; the next run rebuilds or closes this one"
 )
+_AFTER_SIBLING_MERGE: Final = (
+    "this run merged an update that changed the same parent chart; the next run rebuilds this one"
+)
 
 
 @dataclass
@@ -84,9 +87,12 @@ class Published:
 
 
 class _Remote(NamedTuple):
+    """merged_parent_files: the files of parent charts that this run's merges have changed."""
+
     host: Host
     push: Push
     gate: MergeGate
+    merged_parent_files: set[str]
 
 
 def publish(
@@ -97,7 +103,7 @@ def publish(
     clone: CloneFacts | None = None,
 ) -> list[Published]:
     """Bring the open pull requests in line with the goals. One failure stops only its package."""
-    remote = _Remote(host, push, MergeGate(host, clone or CloneFacts()))
+    remote = _Remote(host, push, MergeGate(host, clone or CloneFacts()), set())
     open_requests = [request for request in requests if request.state == "open"]
     results, plans = [], []
     for goals in wanted:
@@ -174,11 +180,14 @@ def _merge_when_checked(
     at_head = request._replace(commit=action.commit, base=base)
     if result.has_merged_a_package_of(target):  # both change its lock, so they conflict
         result.waiting[action.branch] = _AFTER_OTHER_MERGE
+    elif target.proposal.parent_files & remote.merged_parent_files:  # both renew its digest
+        result.waiting[action.branch] = _AFTER_SIBLING_MERGE
     elif why := remote.gate.why_to_wait(at_head, is_just_pushed=is_just_pushed):
         result.waiting[action.branch] = f"a later run merges it once its checks have passed: {why}"
     else:
         if _enable_auto_merge(remote.host, request, action):
             result.merged.add(action.branch)
+            remote.merged_parent_files.update(target.proposal.parent_files)
         return
     if action.request and request.may_auto_merge:  # it was enabled for the previous commit
         remote.host.disable_auto_merge(request)

@@ -55,6 +55,7 @@ class Propose(NamedTuple):
     commit: the head that it should have. needs_push: the host does not have that head yet.
     description: without the hidden lines. merge_method: empty for no auto-merge.
     inherits_hold: it replaces a held pull request from a branch that this run no longer uses.
+    parent_files: the files of parent charts that it changes, from the top of the repository.
     """
 
     commit: str
@@ -64,6 +65,7 @@ class Propose(NamedTuple):
     is_clean: bool
     merge_method: str = ""
     inherits_hold: bool = False
+    parent_files: frozenset[str] = frozenset()
 
 
 class Pause(NamedTuple):
