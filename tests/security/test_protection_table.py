@@ -15,7 +15,7 @@ from pkgupdate.merge.policy import Target
 from tests.support.command_fixtures import fork
 from tests.support.conda_programs import program
 from tests.support.example import git
-from tests.support.forks import POLICY
+from tests.support.forks import POLICY, config_map
 from tests.support.registry_server import registry
 from tests.support.upstream_repo import write_files
 
@@ -240,6 +240,33 @@ def test_update_with_an_ineffective_protection_needs_a_review(fork, files, needs
     output, _ = update(fork, files, "--format=json")
     reasons = [reason["message"] for reason in json.loads(output)["verdict"]["reasons"]]
     assert any("has no effect" in reason for reason in reasons) is needs_review
+
+
+@pytest.mark.parametrize(
+    ("resource", "path", "ours", "is_reported"),
+    [
+        pytest.param("Deployment/web", "spec", None, False, id="a deleted resource"),
+        pytest.param(
+            "Deployment/web",
+            "spec.template.spec.containers",
+            OLD.partition("  template:")[0],
+            False,
+            id="inside a deleted block",
+        ),
+        pytest.param(
+            "Deployment/web", "spec", OLD.replace("name: web", "name: shop"), True, id="renamed"
+        ),
+    ],
+)
+def test_a_protection_of_what_the_team_deleted_has_an_effect(
+    fork, resource, path, ours, is_reported
+):
+    for version in ("v1.0.0", "v1.0.1"):
+        fork.release({"web.yaml": OLD, "other.yaml": config_map(a=version)}, version)
+    fork.get("v1.0.0", {"web.yaml": ours, **policy(resource, path)})
+    output = fork.ok("update", "p@v1.0.1")
+    assert ("has no effect" in output) is is_reported
+    assert ("Verdict: clean" in output) is not is_reported
 
 
 def test_parent_policy_may_protect_a_similar_resource_of_another_package(fork):

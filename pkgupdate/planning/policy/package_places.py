@@ -47,7 +47,7 @@ from pkgupdate.schema import Schema
 from pkgupdate.schema.entries import SchemaEntry
 from pkgupdate.schema.lists import is_list
 from pkgupdate.secrets.printable import printable
-from pkgupdate.settings.policy_file import read_policy_file
+from pkgupdate.settings.policy_file import POLICY_FILES, read_policy_file
 
 _COMMON_ROOT_FIELDS: Final = frozenset({"metadata", "spec", "data", "stringData"})
 """Fields at the top of most resources."""
@@ -62,6 +62,12 @@ class NamedEntry(NamedTuple):
     file: str
     name: str = ""
     resource: Resource | None = None
+
+    @property
+    def kind(self) -> str:
+        """Return the resource's kind, or else the file's extension."""
+        identity = self.resource.identity if self.resource else None
+        return identity.kind if identity else Path(self.file).suffix
 
     @property
     def policy_name(self) -> str:
@@ -124,6 +130,13 @@ class PackagePlaces:
 
     def _selected_items(self, target: Target) -> list[NamedEntry]:
         return [item for item in self._list_items if selects_item(target, item.name, item.file)]
+
+    def may_be_renamed_in(self, other: PackagePlaces, target: Target) -> bool:
+        """Return whether only `other` has some file, or resource, of a selected one's kind."""
+        kinds = {entry.kind for entry in self._selected(target)}
+        known = {entry.name or entry.file for entry in self._entries}
+        added = (entry for entry in other._entries if (entry.name or entry.file) not in known)
+        return any(entry.kind in kinds and entry.file not in POLICY_FILES for entry in added)
 
     def listed_names(self, target: Target) -> set[str]:
         """Return the resources inside Lists that a target selects."""

@@ -41,9 +41,10 @@ def unused_protection_notes(
     inherited: dict[Path, Note] = {}
     shipped = cache(lambda: PackagePlaces(Path(), upstream, own.schema if own else ()))
     for target in dict.fromkeys(protected):
-        if _has_withheld_addition(target, withheld) or not (why := places.explain_no_match(target)):
+        why = "" if _has_withheld_addition(target, withheld) else places.explain_no_match(target)
+        if not why or _is_deleted(target, places, shipped()):  # the protection keeps it deleted
             continue
-        is_deliberate = places.may_keep_field_absent(target) or _is_deleted(target, places, shipped)
+        is_deliberate = places.may_keep_field_absent(target)
         name = Note.PROTECTED_FIELD_IS_ABSENT if is_deliberate else Note.POLICY_HAS_NO_EFFECT
         policy = next((policy for policy in policies if target in policy.protected), None)
         if target.directory:
@@ -118,12 +119,17 @@ def unmatched_protection_notes(policy: SettingsFile) -> Iterator[str]:
                 yield alone or f"no package has {target}"
 
 
-def _is_deleted(
-    target: Target, local: PackagePlaces, upstream: Callable[[], PackagePlaces]
-) -> bool:
-    """Return whether a missing field is upstream's, and the team has kept what is around it."""
-    parent = target._replace(path=target.path[:-1])
-    return not local.explain_no_match(parent) and not upstream().explain_no_match(target)
+def _is_deleted(target: Target, local: PackagePlaces, upstream: PackagePlaces) -> bool:
+    """Return whether a missing place is upstream's, and the team cannot have renamed it."""
+    if upstream.explain_no_match(target):
+        return False
+    if local.explain_no_match(target._replace(path=())):
+        return not upstream.may_be_renamed_in(local, target)
+    # A list item around the field may have a different name by now.
+    around = target.path[:-1]
+    while around and isinstance(around[-1], str):
+        around = around[:-1]
+    return not local.explain_no_match(target._replace(path=around))
 
 
 def _has_withheld_addition(target: Target, withheld: Iterable[Decision]) -> bool:
