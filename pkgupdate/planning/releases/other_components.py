@@ -8,16 +8,17 @@ copied `nodeExporter-daemonset.yaml`, but not `grafana-deployment.yaml`:
     Give Grafana and node-exporter more memory      no: it also names the copy
     Grafana needs a label on each DaemonSet         no: the copy has that kind
     Run all components as a group                   no: it names no file
+    Each user needs new RBAC rules                  no: nothing in `rbac.yaml` has that name
 
 Nor is it if the copy mentions Grafana anywhere, for example in an address.
 """
 
 import posixpath
 import re
-from collections.abc import Collection, Iterable, Iterator
+from collections.abc import Callable, Collection, Iterable, Iterator
 from contextlib import suppress
 from itertools import filterfalse
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Final
 
 from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.errors import PkgUpdateError
@@ -30,38 +31,56 @@ from pkgupdate.releases.notes_step import without_links
 from pkgupdate.releases.project import LocalFiles
 from pkgupdate.releases.used_names import names_in
 from pkgupdate.util.file_names import YAML_SUFFIXES
+from pkgupdate.util.regex import regex
 
 if TYPE_CHECKING:
     from pkgupdate.kptfile.kptfile import Kptfile
     from pkgupdate.upstream.repository import Upstream
+
+_APP_NAME: Final = regex(r"""\bapp\.kubernetes\.io/name: *["']?([\w.-]+)""")
 
 
 def components_of_copy(upstream: Upstream, kptfile: Kptfile, files: LocalFiles) -> Components:
     """Compare a copy of selected files with the folders that they come from."""
     selected = tracked_upstream_files(upstream, kptfile)
     tracked = {file.path for file in selected}
-    beside = set()
+    beside: dict[str, tuple[str, str]] = {}
     for commit, folder in {(file.commit, posixpath.dirname(file.path)) for file in selected}:
         with suppress(PkgUpdateError):  # then every mark stays a warning
-            names = (name for name in upstream.tree(commit, folder) if "/" not in name)
-            beside |= {posixpath.join(folder, name) for name in names}
-    manifests = {path for path in beside if path.endswith(YAML_SUFFIXES)}
-    return Components(tracked, filterfalse(is_kustomization, manifests - tracked), files)
+            for name, entry in upstream.tree(commit, folder).items():
+                if "/" not in name and name.endswith(YAML_SUFFIXES):
+                    beside[posixpath.join(folder, name)] = commit, entry.oid
+
+    def read(paths: Collection[str]) -> list[str]:
+        with suppress(PkgUpdateError):
+            upstream.ensure_all((beside[path][0], path) for path in paths)
+            return [decode_lenient(upstream.read_one(beside[path][1])) for path in paths]
+        return []
+
+    return Components(tracked, filterfalse(is_kustomization, beside.keys() - tracked), files, read)
 
 
 class Components:
     """What a copy has, and what it leaves out.
 
     tracked, untracked: the paths of upstream's manifests. files: all manifests of the copy.
+    read: returns the texts of some untracked files.
     """
 
     def __init__(
-        self, tracked: Collection[str], untracked: Iterable[str], files: LocalFiles
+        self,
+        tracked: Collection[str],
+        untracked: Iterable[str],
+        files: LocalFiles,
+        read: Callable[[Collection[str]], Iterable[str]],
     ) -> None:
         texts = {path: decode_lenient(content) for path, content in files}
         own_words = set(map(_first_word, [*texts, *tracked]))
         self._text = "\n".join([*own_words, *texts.values()])
-        self._untracked = set(map(_first_word, untracked))
+        self._untracked: dict[str, list[str]] = {}
+        for path in untracked:
+            self._untracked.setdefault(_first_word(path), []).append(path)
+        self._read = read
         self._own_names = own_words
         for path, text in texts.items():
             self._own_names.update(_names_of_resources(path, text))
@@ -70,14 +89,23 @@ class Components:
         """Return whether an item names an untracked file, and nothing in the copy."""
         summary = without_links(item.summary)
         whole = without_links("\n".join([*item.titles, item.summary, item.details]))
-        if not any(_has_name(summary, word) for word in self._untracked):
-            return False
         named = (word for word in self._untracked if _has_name(whole, word))
         if any(_has_name(self._text, word) for word in named):
             return False
         if any(identifier in self._text for identifier in names_in(whole)):
             return False
-        return not any(_has_name(whole, name) for name in self._own_names)
+        if any(_has_name(whole, name) for name in self._own_names):
+            return False
+        return any(_has_name(summary, word) and self._is_program(word) for word in self._untracked)
+
+    def _is_program(self, word: str) -> bool:
+        """Return whether a word is a component's name, unlike `rbac`, `service` or `custom`."""
+        for text in self._read(self._untracked[word]):
+            names = [manifest.name for manifest in split_manifests("", text)]
+            names += _APP_NAME.findall(text)
+            if any(re.fullmatch(_spellings(word), name) for name in names):
+                return True
+        return False
 
 
 def _first_word(path: str) -> str:
@@ -104,6 +132,11 @@ def _has_name(text: str, name: str) -> bool:
     >>> [_has_name(text, "nodeExporter") for text in ("Node Exporter", "node-exporters", "node")]
     [True, True, False]
     """
+    spellings = _spellings(name)
+    return bool(spellings and re.search(rf"(?<![A-Za-z0-9]){spellings}[sS]?(?![A-Za-z0-9])", text))
+
+
+def _spellings(name: str) -> str:
+    """Return a pattern; empty for a name without words."""
     words = re.findall(r"[A-Z]*[a-z0-9]+|[A-Z]+", name)
-    spellings = "[-_ .:]?".join(words)
-    return bool(words and re.search(rf"(?i)(?<![a-z0-9]){spellings}s?(?![a-z0-9])", text))
+    return f"(?i:{'[-_ .:]?'.join(words)})" if words else ""

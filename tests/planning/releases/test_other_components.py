@@ -9,13 +9,15 @@ from pkgupdate.releases.notes_step import notes_step
 from pkgupdate.releases.ranked_items import ranked_items
 
 TRACKED = ["/manifests/nodeExporter-daemonset.yaml"]
-UNTRACKED = [
-    "/manifests/grafana-deployment.yaml",
-    "/manifests/kubeStateMetrics-service.yaml",
-    "/manifests/nodeExporter-networkPolicy.yaml",
-    "/manifests/10_pager.yaml",
-    "/manifests/collector.yaml",
-]
+UNTRACKED = {
+    "/manifests/grafana-deployment.yaml": "name: grafana",
+    "/manifests/kubeStateMetrics-service.yaml": "name: kube-state-metrics",
+    "/manifests/nodeExporter-networkPolicy.yaml": "name: node-exporter",
+    "/manifests/10_pager.yaml": "name: main\n  labels:\n    app.kubernetes.io/name: pager",
+    "/manifests/collector.yaml": "name: collector",
+    "/manifests/rbac.yaml": "name: reader",
+    "/manifests/custom-metrics.yaml": "name: custom-metrics",
+}
 COPY = b"""\
 apiVersion: apps/v1
 kind: DaemonSet
@@ -31,11 +33,15 @@ spec:
 """
 
 
+def read(paths):
+    return [f"apiVersion: v1\nkind: Service\nmetadata:\n  {UNTRACKED[path]}\n" for path in paths]
+
+
 def warnings_and_mentions(entry: str) -> tuple[int, int]:
     document = NotesDocument("CHANGELOG.md", None, f"## v1.0.1\n\n- [CHANGE] {entry}\n")
     found = [FoundNotes(find_excerpts([document], notes_step("v1.0.0", "v1.0.1")))]
     files = [("daemonset.yaml", COPY)]
-    is_about_others = Components(TRACKED, UNTRACKED, files).is_about_others
+    is_about_others = Components(TRACKED, UNTRACKED, files, read).is_about_others
     warnings, mentions = ranked_items(found, files, files, is_about_others=is_about_others)
     return len(warnings), len(mentions)
 
@@ -57,6 +63,8 @@ def test_a_mark_for_an_untracked_file_is_a_mention(entry):
     "entry",
     [
         pytest.param("Run all components as a group", id="no file"),
+        pytest.param("Custom labels are no longer read", id="a file's first word by chance"),
+        pytest.param("Grant RBAC access to leases", id="a file that is no component"),
         pytest.param("Give Grafanalib more memory", id="a longer word"),
         pytest.param("Move it, see [this](https://example.com/grafana)", id="only in a link"),
         pytest.param("Restrict node-exporter", id="the first word of a tracked file too"),
