@@ -211,7 +211,7 @@ def review_update(  # noqa: C901
             plan = finish_plan(dry_run=False)
             report = report_plan("update", plan)
             applied.append(plan)
-            return f"The update is written: {count(len(plan.changes), 'file')}."
+            return f"The update is written: {count(len(plan.all_changes), 'file')}."
 
         def save_plan() -> str:
             plan = finish_plan(dry_run=True)
@@ -291,7 +291,7 @@ def review_last_update(
             changes = amend_last_update(root, current.last, answers, protected, plan)
             notes.extend(note for note in plan.notes if note.name.is_about_staging)
             notes.extend(note for note in plan.notes if note.name.is_about_parents)
-        return f"Revised: {count(len(changes), 'file')} changed."
+        return f"Revised: {count(len(changes) + len(plan.found.follow_ups), 'file')} changed."
 
     title = printable(f"The last update of {root}")
     options = {"previews": False, "protection_warning": policy_file_warning(root)}
