@@ -22,7 +22,10 @@ if TYPE_CHECKING:
 
 _STRING = "the entire string is protected; its lines cannot be protected separately"
 _FILE = "the entire file is protected; its lines cannot be protected separately"
-_LIST = "the entire list is protected, since no field identifies this item"
+_LIST = (
+    "the entire list is protected, since no field identifies this item; "
+    "updates will also withhold the items that upstream adds or removes"
+)
 
 
 def place_to_protect(

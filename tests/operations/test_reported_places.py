@@ -98,7 +98,7 @@ def test_a_flag_protects_its_list(name):
     places = NamedPlaces(Path(), single_file(DEPLOYMENT.encode()))
     target, note = place_to_protect(["Deployment", "web", *name.split()], places, [])
     assert str(target) == "apps/Deployment/web spec.template.spec.containers[name=web].args"
-    assert "entire list" in note
+    assert "entire list" in note and "upstream adds" in note
     assert place_to_protect(["Deployment", "web", *name.split()], places, [], [target])[0] == target
 
 
