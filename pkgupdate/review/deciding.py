@@ -130,6 +130,7 @@ class Review:
         self._side_names, self._package = side_names, package
         self._is_part = is_part
         self._begin_with, self._is_done = begin_with, is_done
+        self._may_have_pins = is_done  # an earlier answer may have kept the image that one holds
         self._local, self._versions = local, versions
         self._merge, self._merge_alone = merge, merge_alone
         self.are_lines = are_lines
@@ -480,7 +481,9 @@ class Review:
         """Merge again after the answers to these decisions changed. Raises MergePending."""
         files = frozenset(path for d in decisions for path in (d.file, d.new_path) if path)
         are_most = len(files) > _MAX_QUICK_FILES and 2 * len(files) > len(self._changes)
-        is_alone = not are_most and self._can_merge_separately(files)
+        # Only the full merge finds the pins that hold an image.
+        affects_pins = self._may_have_pins and any("image" in d.path for d in decisions)
+        is_alone = not (are_most or affects_pins) and self._can_merge_separately(files)
         if self._is_part and not is_alone:
             raise MergePending
         earlier, self._answers = self._answers, answers
@@ -528,6 +531,7 @@ class Review:
     ) -> None:
         """Replace the displayed result for `files`, or for all files if None."""
         decisions, changes = outcome.decisions, outcome.changes
+        self._may_have_pins |= any(d.merge_rule is Rule.PIN for d in decisions)
         if files is None:
             self.warnings = list(outcome.warnings)
             # A full merge may have found edits that `local` lacks, so each file is compared again.

@@ -1,12 +1,13 @@
 """Answering collisions while only the first files of an update are merged."""
 
+from dataclasses import replace
 from functools import partial
 
 import pytest
 
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.journal.state import make_state_directory, state_directory
-from pkgupdate.merge.decisions import Choices
+from pkgupdate.merge.decisions import Choices, Decision, Kind, Rule
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.changes import PackageMerge
@@ -227,6 +228,23 @@ def test_a_typed_value_that_may_be_private_is_not_kept_on_disk(masks, is_secret)
     review = Review(sides.local, versions, partial(merge, sides), masks=lambda: masks)
     review.answer_decision(review.sections[0].items[0].decision, "edit", "db.internal")
     assert [given.has_secret for given in review.given_answers] == [is_secret]
+
+
+def test_offer_to_raise_a_pin_follows_the_answer_for_its_image() -> None:
+    text = "apiVersion: v1\nkind: Pod\nmetadata:\n  name: a\nspec:\n  image: web:{}\n"
+    sides = Sides[Tree](*(MemoryTree({FIRST: text.format(n).encode()}) for n in (1, 2, 3)))
+    offer = Decision(Kind.WITHHELD, Rule.PIN, file="kustomization.yaml", path=("newTag",))
+
+    def with_builds(choices: Choices) -> PackageMerge:
+        merged = merge(sides, choices)
+        is_held = "local" not in choices.values()
+        return replace(merged, decisions=[*merged.decisions, offer]) if is_held else merged
+
+    review = Review(sides.local, {}, with_builds, merge)
+    review.answer_decision(review.decisions[0], "local")
+    assert review.unanswered_count == 0
+    review.undo()
+    assert review.unanswered_count == 2
 
 
 def counted_review(merges, refused=()):
