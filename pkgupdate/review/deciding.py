@@ -11,6 +11,7 @@ from itertools import islice
 from pathlib import Path
 from typing import TYPE_CHECKING, Final, Literal, NamedTuple, Protocol
 
+from pkgupdate.advice import PKG, readdress
 from pkgupdate.document.encoding import decode
 from pkgupdate.document.merge_comment import strip_merge_comment
 from pkgupdate.document.values import MaybeValue
@@ -262,6 +263,11 @@ class Review:
     def protected_targets(self) -> tuple[Target, ...]:
         """The targets that the user chose to protect."""
         return self._answers.protected
+
+    @property
+    def shown_warnings(self) -> list[MergeWarning]:
+        """The warnings, with the package's name in the commands that they advise."""
+        return [w._replace(hint=readdress(w.hint, self._package or PKG)) for w in self.warnings]
 
     def count_unanswered(self, section: ReviewSection) -> int:
         """Count the unanswered collisions in a section."""

@@ -2,6 +2,7 @@
 
 from dataclasses import replace
 from functools import partial
+from pathlib import Path
 
 import pytest
 
@@ -10,6 +11,7 @@ from pkgupdate.journal.state import make_state_directory, state_directory
 from pkgupdate.merge.decisions import Choices, Decision, Kind, Rule
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
+from pkgupdate.merge.warnings import MergeWarning
 from pkgupdate.package.changes import PackageMerge
 from pkgupdate.package.package_merge import merge_trees
 from pkgupdate.package.tree import MemoryTree, Tree
@@ -245,6 +247,14 @@ def test_offer_to_raise_a_pin_follows_the_answer_for_its_image() -> None:
     assert review.unanswered_count == 0
     review.undo()
     assert review.unanswered_count == 2
+
+
+def test_hint_of_a_warning_names_the_package() -> None:
+    sides = Sides[Tree](*(package(value, FIRST) for value in (1, 2, 3)))
+    warning = MergeWarning("render-pending", "", "", (), "", "Run `pkgupdate render PKG`.")
+    outcome = replace(merge(sides, {}), warnings=[warning])
+    review = Review(sides.local, {}, lambda _: outcome, package=Path("shop"))
+    assert [shown.hint for shown in review.shown_warnings] == ["Run `pkgupdate render shop`."]
 
 
 def counted_review(merges, refused=()):
