@@ -258,6 +258,62 @@ def under_one_root(n: int) -> None:
     save()
 
 
+def parents(n: int) -> None:
+    """Charts that each pin the fork, and give it a value."""
+
+    def numbered_chart(size: int, side: str) -> Files:
+        version = "1.0.1" if side == "upstream" else "1.0.0"
+        return chart(size, side) | {
+            "Chart.yaml": f"apiVersion: v2\nname: pkg\nversion: {version}\n"
+        }
+
+    listing = "apiVersion: v2\nname: site{}\nversion: 0.1.0\ndependencies:\n"
+    listing += "- {{name: pkg, version: 1.0.0, repository: 'file://../../pkg'}}\n"
+    for i in range(n):
+        values = f"pkg:\n  r0:\n    memory: {i + 1}Gi\n"
+        write(f"sites/site{i}", {"Chart.yaml": listing.format(i), "values.yaml": values})
+    fork(numbered_chart)(10)
+
+
+def copied_config(n: int) -> None:
+    """An overlay replaces each ConfigMap with a copy, and upstream adds a key to each."""
+
+    def maps(size: int, side: str) -> Files:
+        data = "  MODE: fast\n" + ("  QUEUE: jobs\n" if side == "upstream" else "")
+        users = {}
+        for i in range(size):
+            reads_all = f"          envFrom: [{{configMapRef: {{name: c{i}}}}}]\n          env:\n"
+            workload = resource(i, {}).replace("          env:\n", reads_all)
+            users[f"r{i}.yaml"] = f"{workload}---\n{CONFIG.format(f'c{i}')}{data}"
+        return kustomization(size, side) | users
+
+    generators = (f"- {{name: c{i}, behavior: replace, literals: [MODE=slow]}}\n" for i in range(n))
+    overlay = "namespace: shop\nresources: [../pkg]\nconfigMapGenerator:\n" + "".join(generators)
+    write("prod", {"kustomization.yaml": overlay})
+    fork(maps)(n)
+
+
+def ports(n: int) -> None:
+    """The team moves a port of each workload, and upstream adds a NetworkPolicy for the old one."""
+    policy = (
+        "---\napiVersion: networking.k8s.io/v1\nkind: NetworkPolicy\n"
+        "metadata: {{name: {0}, namespace: shop}}\nspec:\n"
+        "  podSelector: {{matchLabels: {{app: {0}}}}}\n"
+        "  ingress: [{{ports: [{{port: 8080}}, {{port: 9090}}]}}]\n"
+    )
+
+    def workloads(size: int, side: str) -> Files:
+        content = files(size, side)
+        for i, (name, text) in enumerate(content.items()):
+            if side == "upstream":
+                content[name] = text + policy.format(f"web-{i:05d}")
+            elif side == "local":
+                content[name] = text.replace("containerPort: 9090", "containerPort: 9191")
+        return content
+
+    fork(workloads)(n)
+
+
 def edited_often(n: int) -> None:
     fork(files)(10)
     for i in range(n):
@@ -337,6 +393,9 @@ ROWS: dict[str, tuple[int, Setup, str]] = {
     "update-unrelated": (500, beside(unrelated), UPDATE),
     "update-packages": (5, packages, "$PKG update --all @v1.0.1"),
     "update-one_root": (2, under_one_root, "$PKG update --all @v1.0.1"),
+    "update-parents": (3, parents, UPDATE),
+    "update-copied_config": (10, copied_config, UPDATE),
+    "update-ports": (20, ports, UPDATE),
     "update-tags": (200, history(is_tagged=True), "$PKG update pkg@latest"),
     "update-commits": (500, history(is_tagged=False), "$PKG update pkg@latest"),
     **{
