@@ -25,7 +25,6 @@ from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.versions import compare_versions
 from pkgupdate.merge.warnings import rules_enabling_only
 from pkgupdate.package.package_merge import merge_trees
-from pkgupdate.planning.strategies import RESETTING
 from pkgupdate.planning.tracking.tracked_resources import TrackedResources
 from pkgupdate.planning.tracking.views import customized_view
 from pkgupdate.secrets.printable import printable, redact
@@ -99,13 +98,16 @@ class BasedCopy(NamedTuple):
                 return Resemblance(tag, _places(lacking))
         return None
 
-    def resemblance_notes(self) -> Iterator[NamedNote]:
-        """Ask about the release that `adopt` recorded, unless the team has caught up since."""
-        if self.kptfile.require_upstream().strategy in RESETTING:  # no edit is kept
-            return
+    def resemblance_notes(self, target: Tree) -> Iterator[NamedNote]:
+        """Ask about the release that `adopt` recorded, unless the team has caught up since.
+
+        target: upstream's new files. Where they equal the copy again, the answer changes nothing.
+        """
         tag, locked = self.kptfile.tracking[RESEMBLES], self.lock.ref
         try:
-            places = _places(self._lacking_changes(tag))
+            lacking = self._lacking_changes(tag)
+            agreed = self._merge(self.base, target, Kind.AGREED)
+            places = _places([change for change in lacking if not _is_among(change, agreed)])
         except PkgUpdateError:  # this update removes the record, so it must still ask
             places = ["fields that cannot be listed, since that release cannot be read"]
         if places:
@@ -123,11 +125,25 @@ class BasedCopy(NamedTuple):
     def _lacking_changes(self, tag: str) -> list[Decision]:
         """Return what upstream changed from a release to the base, where the copy is as before."""
         files = self.fetch(self.upstream.resolve(TAGS + tag, "/"))
-        earlier, base, local = TrackedResources.for_merge(self.package, files, self.base).sides()
-        earlier, base = (customized_view(tree, self.kptfile) for tree in (earlier, base))
+        return list(filter(_changes_resource, self._merge(files, self.base, Kind.APPLIED)))
+
+    def _merge(self, old: Tree, new: Tree, kind: Kind) -> list[Decision]:
+        """Return the decisions of one kind that merging two versions into the copy would make."""
+        old, new, local = TrackedResources.for_merge(self.package, old, new).sides()
+        old, new = (customized_view(tree, self.kptfile) for tree in (old, new))
         unchecked = Policy(in_detail=True, warning_rules=rules_enabling_only())
-        merge = merge_trees(Sides(earlier, base, local), policy=unchecked, writes=False)
-        return [d for d in merge.decisions if d.kind is Kind.APPLIED and _changes_resource(d)]
+        merge = merge_trees(Sides(old, new, local), policy=unchecked, writes=False)
+        return [decision for decision in merge.decisions if decision.kind is kind]
+
+
+def _is_among(change: Decision, decisions: Sequence[Decision]) -> bool:
+    """Return whether a decision is about the field of a change, or about its entire resource."""
+    for decision in decisions:
+        is_same_field = (decision.subject, decision.path) == (change.subject, change.path)
+        covers_field = is_same_field or decision.subject is Subject.RESOURCE
+        if change.resource and decision.resource == change.resource and covers_field:
+            return True
+    return False
 
 
 def _changes_resource(change: Decision) -> bool:

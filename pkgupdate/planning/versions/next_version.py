@@ -43,6 +43,7 @@ class NextVersion:
 
     tracking: the annotations that change with it.
     left_behind: the local content of the files whose merge base is guessed to be an older version.
+    may_be_behind: the package before this update, if `adopt` found an earlier release in it.
     """
 
     tree: Tree
@@ -51,6 +52,7 @@ class NextVersion:
     warnings: list[MergeWarning] = field(default_factory=list)
     tracking: dict[str, str] = field(default_factory=dict)
     left_behind: dict[str, bytes] = field(default_factory=dict)
+    may_be_behind: BasedCopy | None = None
 
 
 def next_version(
@@ -73,8 +75,7 @@ def next_version(
         version.tracking[RESEMBLES] = ""  # only the first update asks
         if merging and lock:
             original, package = merging
-            copy = based_copy(upstream, package, kptfile, lock, original)
-            version.notes += copy.resemblance_notes()
+            version.may_be_behind = based_copy(upstream, package, kptfile, lock, original)
     is_single_file = kptfile.source_type == GIT_FILE
     is_partial = is_single_file or bool(kptfile.listed_files)
     if not (merging and lock and is_partial and same_repo(lock.repo, upstream.repo)):

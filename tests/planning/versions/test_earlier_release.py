@@ -125,6 +125,34 @@ def test_a_strategy_that_drops_the_edits_asks_nothing(fork):
     assert "audit" in settings()
 
 
+@pytest.mark.parametrize("strategy", ["force-delete-replace", "copy-merge"])
+def test_nor_does_such_a_strategy_on_the_command_line(fork, strategy):
+    half_upgraded(fork)
+    assert questions(fork, "v1.2.0", "--strategy", strategy) == []
+    assert "audit" in settings()
+
+
+def test_a_merge_on_the_command_line_asks_whatever_the_kptfile_says(fork):
+    half_upgraded(fork)
+    fork.edit({"Kptfile": fork.read("Kptfile").replace("resource-merge", "force-delete-replace")})
+    assert questions(fork, "v1.2.0", "--strategy", "resource-merge")
+
+
+@pytest.mark.parametrize("layout", LAYOUTS)
+def test_a_field_that_upstream_has_reverted_is_not_asked_about(fork, layout):
+    half_upgraded(fork, layout=layout)
+    reverted = files("v1.4.0", "cache", "queue")
+    partly = {"settings.yaml": reverted["settings.yaml"] + "  audit-2: enabled\n"}
+    publish(fork, reverted | partly, "v1.4.0", layout)
+    publish(fork, reverted, "v1.5.0", layout)
+
+    (question,) = questions(fork, "v1.4.0", "--dry-run")
+    assert "audit-2" in question
+    assert "audit-0" not in question
+    assert questions(fork, "v1.5.0") == []
+    assert "resembles" not in annotations()
+
+
 def test_the_update_still_asks_if_upstream_has_withdrawn_that_release(fork):
     half_upgraded(fork)
     git(fork.upstream, "tag", "--delete", "v1.0.0")
