@@ -89,6 +89,17 @@ def split_documents(content: bytes) -> list[str]:
     return [strip_start_marker(part.text) for part in Stream(text).parts]
 
 
+def is_invalid_yaml(document: str) -> bool:
+    """Return whether a document cannot be parsed, although it is no template."""
+    if "{{" in document:
+        return False
+    try:
+        _ = Document(document).data
+    except DocumentError:
+        return True
+    return False
+
+
 def kind_and_name(document: str) -> Key:
     """Return the key of a document, which may be a template."""
     identity = identity_in_template(Part(document, "", 1))

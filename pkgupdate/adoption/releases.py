@@ -5,6 +5,7 @@ from functools import cache, cached_property, partial
 from itertools import chain
 from typing import Final, NamedTuple
 
+from pkgupdate.adoption.features import is_invalid_yaml, is_manifest, split_documents
 from pkgupdate.adoption.revisions import Revision
 from pkgupdate.adoption.scoring import Documents, Scorer
 from pkgupdate.upstream.address import Address
@@ -122,9 +123,26 @@ class Releases:
         release = self._copied_release(close, scorer, versions)
         index = ranked.index(release)
         for position, commit in enumerate(ranked[:index]):
-            if not self.release_of(commit) and _has_all_of(commit, release, scorer, versions):
+            if self.release_of(commit) or not _has_all_of(commit, release, scorer, versions):
+                continue
+            if not self._is_broken(commit, release):
                 return position
         return index
+
+    def _is_broken(self, commit: Revision, release: Revision) -> bool:
+        """Return whether a commit has invalid YAML, and a release has not.
+
+        Lines are compared without their indentation, so a copy seems to have that typo too. But it
+        could not have been deployed, and as a base it would make the file merge as text.
+        """
+        in_commit, in_release = self._documents_of(commit), self._documents_of(release)
+        if not any(map(is_invalid_yaml, in_commit - in_release)):
+            return False
+        return not any(map(is_invalid_yaml, in_release - in_commit))
+
+    def _documents_of(self, revision: Revision) -> set[str]:
+        blobs = [oid for name, oid in revision.blobs.items() if is_manifest(name)]
+        return {text for _, data in self._upstream.read(blobs) for text in split_documents(data)}
 
     def _copied_release(
         self, close: Sequence[Revision], scorer: Scorer, versions: Mapping[Revision, Documents]

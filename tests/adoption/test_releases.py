@@ -105,3 +105,14 @@ def test_a_commit_that_only_the_cache_still_has_is_no_base(fork):
     fork.ok("get", f"{fork.address}@main", "earlier")
     git(fork.upstream, "reset", "--hard", released)
     assert base_of(fork, manifests("v1.0.0", "withdrawn")).commit == released
+
+
+@pytest.mark.parametrize("is_valid", [True, False])
+def test_a_commit_with_invalid_yaml_does_not_beat_a_release(fork, is_valid):
+    (text,) = manifests("v1.0.0").values()
+    typo = text.replace("\n  name: filler", "\n  name: filler\n    namespace: shop")
+    valid = typo.replace("    namespace", "  namespace")
+    earlier = fork.release({"all.yaml": valid if is_valid else typo})
+    released = fork.release({"all.yaml": f"{valid}immutable: true\n"}, "v1.0.0")
+    base = base_of(fork, {"all.yaml": valid.replace("app:v1.0.0", "app:own")})
+    assert base.commit == (earlier if is_valid else released)
