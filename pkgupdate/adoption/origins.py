@@ -178,9 +178,10 @@ def find_copied_files(
 
     # The heap's first file has the lowest rank, which is the negated fit. A fit only falls as
     # others are covered, so only that file is scored again. `-inf` means not scored yet.
-    queue = [(-inf, name) for name in sorted(matches)]
+    # Without the suffix, `deployment.yaml` wins a tie with its variant `deployment-arm.yaml`.
+    queue = sorted((-inf, posixpath.splitext(name)[0], name) for name in matches)
     while queue:
-        earlier_rank, name = heappop(queue)
+        earlier_rank, stem, name = heappop(queue)
         free = [match for match in matches[name] if is_free(match.local, name)]
         if not free:  # better files have covered all that it has
             continue
@@ -193,7 +194,7 @@ def find_copied_files(
         if own_folder and name.split("/")[-2:-1] == [own_folder]:
             rank -= SAME_NAME_BONUS
         if rank > earlier_rank:  # its place in the heap was too good, so another may be the best
-            heappush(queue, (rank, name))
+            heappush(queue, (rank, stem, name))
             continue
         copied.append(file)
         for match in free:

@@ -463,7 +463,10 @@ def _releases_without(upstream: Upstream, tags: Iterable[str], base: Candidate) 
 def _upstream_paths(found: FoundBase) -> dict[str, str]:
     """Map each local file to its path at the base; "." stands for a whole folder."""
     if found.parts:
-        return {local: part.path for part in reversed(found.parts) for local in part.local}
+        parts = found.parts[::-1]  # the best fit comes last, and wins
+        shared = {local: part.path for part in parts for local in part.local}
+        # A file that also took one resource from elsewhere is listed with its main source.
+        return shared | {part.local[0]: part.path for part in parts}
     return dict.fromkeys(found.files or ["."], found.candidates[0].path)
 
 
