@@ -1,6 +1,7 @@
 """What is fetched, in how many Git processes, and from servers that lack features."""
 
 import os
+import socket
 from pathlib import Path
 
 import pytest
@@ -8,6 +9,7 @@ import pytest
 from pkgupdate.errors import UpstreamError
 from pkgupdate.upstream.fetch import LARGE
 from pkgupdate.upstream.repository import Upstream
+from pkgupdate.util.cancellation import CANCELLED
 from pkgupdate.util.limits import LIMITS
 from tests.support.upstream_servers import Proxy, git_daemon, smart_http
 from tests.upstream.upstream_repos import Repo
@@ -417,6 +419,39 @@ def test_the_history_of_many_commits_is_one_fetch(two: tuple[Repo, str, str]) ->
         assert upstream.git.started.count("fetch") == 1
         upstream.history(old, new, "/pkg")
         assert upstream.git.started.count("fetch") == 1
+
+
+def test_a_listing_beside_the_fetch_does_not_ask_the_user_at_a_terminal(
+    two: tuple[Repo, str, str], tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    up, old, new = two
+    asked, askpass = tmp_path / "asked", tmp_path / "askpass"
+    askpass.write_text(f"#!/bin/sh\necho question >> {asked}\necho team\n")
+    askpass.chmod(0o755)
+    monkeypatch.setenv("GIT_ASKPASS", str(askpass))
+    monkeypatch.setattr("pkgupdate.upstream.gateway._is_interactive", lambda: True)
+    with (
+        smart_http(up.path.parent, "team:team") as port,
+        Upstream(f"http://127.0.0.1:{port}/{up.path.name}") as upstream,
+    ):
+        upstream.expect_fetch("v2", "/pkg", None, old, lists_refs=True)
+        assert upstream.fetch_ref("v2", "/pkg", base=old).commit == new
+        assert asked.read_text().count("question") == 2  # the fetch's user name and password
+        assert dict(upstream.refs().tags) == {"v1": old, "v2": new}
+
+
+def test_an_interrupt_in_another_thread_ends_the_wait_for_a_listing(up: Repo) -> None:
+    with socket.create_server(("127.0.0.1", 0)) as silent, Upstream(up.url) as upstream:
+        upstream.fetched_address()  # creates the cache
+        address = f"git://127.0.0.1:{silent.getsockname()[1]}/app"
+        child = upstream.git.start_unattended("ls-remote", address, config={})
+        CANCELLED.set()
+        try:
+            with pytest.raises(KeyboardInterrupt):
+                upstream.git.finish_unattended(child)
+        finally:
+            CANCELLED.clear()
+        assert child.poll() is not None
 
 
 @pytest.mark.parametrize("is_named", [True, False], ids=["by name", "after a listing"])
