@@ -17,7 +17,7 @@ from pkgupdate.builds.held_images.versions import Raise, version_text
 from pkgupdate.builds.usage import Reader
 from pkgupdate.document.encoding import file_text
 from pkgupdate.document.values import to_plain
-from pkgupdate.merge.versions import is_image_key
+from pkgupdate.merge.versions import is_image_key, is_respelled
 from pkgupdate.package.model.manifests import split_manifests
 from pkgupdate.package.model.sources import path_in
 from pkgupdate.references.fields import field_values
@@ -70,7 +70,9 @@ def _read_map(read: Reader, path: str) -> dict[str, Any]:
 def stamps_version(original: Reader, upstream: Reader, folder: str) -> bool:
     """Return whether two releases have one `version`, as if only their archives get the number."""
     old, new = (_read_metadata(read, folder).get("version") for read in (original, upstream))
-    return old is not None and old == new
+    if old is None or new is None:
+        return False
+    return old == new or is_respelled(old, new)
 
 
 def chart_images(

@@ -9,8 +9,8 @@ one of those goes from v1.4.0 to v1.5.0:
     appVersion: 1.4.0          appVersion: 1.4.0               the same: nobody changed it
     tag: latest                tag: 1.4.0, for an own image    the same
 
-This holds only if `version` is the same in both releases. Without that condition, 95 of 8,983 real
-releases would be misread.
+This holds only if `version` is the same in both releases, apart from a `v`. Without that condition,
+95 of 8,983 real releases would be misread.
 """
 
 import posixpath
@@ -31,7 +31,7 @@ from pkgupdate.merge.decisions import Kind, Place, Rule
 from pkgupdate.merge.judge import Case, pick_winner
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.three_way import Outcome
-from pkgupdate.merge.versions import is_image_key
+from pkgupdate.merge.versions import is_image_key, is_respelled
 from pkgupdate.package.model.sources import path_in
 from pkgupdate.planning.field_edits import with_field
 from pkgupdate.planning.plan import FileEdit
@@ -96,7 +96,9 @@ def _local_edits(maps: Sides[dict[Any, Any]], above: Path) -> Iterator[tuple[Pat
     """Yield the strings that only the fork changed, in maps that upstream has too."""
     for key, local in maps.local.items():
         values: Sides[Any] = Sides(maps.original.get(key), maps.upstream.get(key), local)
-        is_local_edit = values.original == values.upstream and values.original != local
+        released = values.original, values.upstream
+        upstream_kept_it = values.original == values.upstream or is_respelled(*released)
+        is_local_edit = upstream_kept_it and local not in released
         if all(isinstance(value, dict) for value in values):
             yield from _local_edits(values, (*above, key))
         elif isinstance(local, str) and is_local_edit:

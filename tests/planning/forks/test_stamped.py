@@ -38,6 +38,11 @@ def test_the_old_number_follows_in_the_forks_spelling(values):
     assert updated(old) == new
 
 
+def test_the_old_number_follows_if_the_placeholder_only_loses_its_v():
+    original, upstream = chart("v0.0.1", "v0.0.1"), chart("0.0.1", "0.0.1")
+    assert updated(chart("v1.4.0", "v1.4.0"), original, upstream) == chart("v1.5.0", "v1.5.0")
+
+
 def test_the_entry_of_a_stamped_subchart_follows_with_it():
     def with_subchart(number):
         files = chart(number, more=f"dependencies:\n- name: db\n  version: {number}\n")
@@ -53,6 +58,9 @@ def test_the_entry_of_a_stamped_subchart_follows_with_it():
         pytest.param(chart(app="1.4.0"), chart(app="1.4.0"), None, id="nobody changed it"),
         pytest.param(chart(app="1.4.0"), None, chart("0.0.1"), id="upstream numbers its chart"),
         pytest.param(chart(app="1.4.0"), None, chart(app="dev"), id="upstream changed the field"),
+        pytest.param(
+            chart(app="1.4.0"), chart(app="v1.4.0"), chart(app="1.4.0"), id="upstream respelled it"
+        ),
         pytest.param(chart(values=f"{IMAGE}own: {{tag: 1.4.0}}\n"), None, None, id="an own block"),
         pytest.param(
             chart(values="image: {repository: acme/shield, tag: 1.4.0}\n"), None, None, id="own tag"
