@@ -29,7 +29,7 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from pkgupdate.builds.deployers.search import Users
 from pkgupdate.builds.inputs import BuildInputs, find_build_inputs
-from pkgupdate.builds.kustomize import Builder, BuildSkipped
+from pkgupdate.builds.kustomize import Builder, BuildSkipped, quoted_words
 from pkgupdate.builds.resources import (
     GENERATED,
     Layers,
@@ -53,6 +53,7 @@ from pkgupdate.package.model.sources import ancestors
 from pkgupdate.package.tree import EMPTY_TREE
 from pkgupdate.references.fields import field_values
 from pkgupdate.references.index import Manifest
+from pkgupdate.secrets.own_words import derived_from, hide_words, is_location
 from pkgupdate.util.file_names import MANIFEST_SUFFIXES
 from pkgupdate.util.package_site import split_own_file
 
@@ -242,7 +243,10 @@ class Deployment:
         if output.needs_plugins:
             raise BuildSkipped("needs Helm or a plugin")
         if output.error:
-            return Deployed(problem=f"the build of {target.name} fails ({output.error})")
+            # The bot posts this also for a version that waits, which has no report to mask it.
+            own = (word for word in quoted_words(output.error, inputs) if not is_location(word))
+            cause = hide_words(output.error, derived_from(own))
+            return Deployed(problem=f"the build of {target.name} fails ({cause})")
         return _by_name(self._own_resources(built_resources(output, inputs), inputs))
 
     def files(self) -> Deployed:

@@ -144,7 +144,7 @@ class Builder:
         if not output.error:
             return output
         private = self._find_private(inputs.files.keys())
-        self._runs.quoted_words.update(_quoted_words(output.error, inputs))
+        self._runs.quoted_words.update(quoted_words(output.error, inputs))
         return BuildOutput(error=_error_message(output.error, inputs, private))
 
 
@@ -256,12 +256,13 @@ def _error_message(error: str, inputs: BuildInputs, private: Collection[str] = (
     return message if len(message) <= _MAX_MESSAGE else f"{message[:150]} … {message[-340:]}"
 
 
-def _quoted_words(error: str, inputs: BuildInputs) -> set[str]:
-    from pkgupdate.secrets.own_words import quoted_in, without_crds
+def quoted_words(error: str, inputs: BuildInputs) -> set[str]:
+    """Return the possible passwords of a build's files that its error repeats."""
+    from pkgupdate.secrets.own_words import quoted_from_files
 
-    texts = (without_crds(decode_lenient(file.content)) for file in inputs.files.values())
-    lines = {line for text in texts for line in text.split("\n")}
-    return quoted_in(error, [line for line in lines if not line.lstrip().startswith("#")])
+    return quoted_from_files(
+        error, (decode_lenient(file.content) for file in inputs.files.values())
+    )
 
 
 def _masks_of_files(contents: Mapping[str, bytes], private: Collection[str]) -> Masks:

@@ -52,6 +52,10 @@ _FIELD_BEFORE: Final = regex(r"""([\w.-]+)["']?:\s+["']?\Z""")
 _OPEN_TEMPLATE: Final = regex(r"""\{\{(?:[^"`}]|"[^"]*")*\Z""")
 _TEMPLATE_CODE: Final = regex(r"[$.]?[A-Za-z][\w.]*")
 _HIDDEN_RUN: Final = regex(rf"{re.escape(HIDDEN)}(?: {re.escape(HIDDEN)})+")
+_LOCATION: Final = regex(
+    r"[a-z\d_.-]+(?:/[a-z\d_.-]+)+/?|\S+\.(?:ya?ml|json)"  # a file
+    r"|/?(?:spec|metadata)[./]\S+"  # a field
+)
 _CONTEXT: Final = 200
 """How far back in a line the key or the start of a template action is looked for."""
 _MIN_PART: Final = 6
@@ -112,6 +116,17 @@ def quoted_in(message: str, values: Any) -> set[str]:
     """
     message = message.lower()
     return {word for word in possible_passwords(values) if word.lower() in message}
+
+
+def quoted_from_files(message: str, texts: Iterable[str]) -> set[str]:
+    """Like `quoted_in`, for a program that has read whole files."""
+    lines = {line for text in texts for line in without_crds(text).split("\n")}
+    return quoted_in(message, [line for line in lines if not line.lstrip().startswith("#")])
+
+
+def is_location(word: str) -> bool:
+    """Return whether a word of a message names a file or a field, which the reader needs."""
+    return bool(_LOCATION.fullmatch(word))
 
 
 def words_of(value: Any) -> Iterator[str]:

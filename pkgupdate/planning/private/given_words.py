@@ -18,7 +18,7 @@ from pkgupdate.document.encoding import file_text
 from pkgupdate.package.model.sources import is_below, path_in
 from pkgupdate.package.tree import read_file_state
 from pkgupdate.planning.trees import changed_paths
-from pkgupdate.secrets.own_words import possible_passwords, unpublished, without_crds
+from pkgupdate.secrets.own_words import is_location, possible_passwords, unpublished, without_crds
 from pkgupdate.util.file_names import CHART_FILE, VALUES_FILE
 from pkgupdate.util.package_site import split_own_file
 from pkgupdate.util.regex import regex
@@ -36,10 +36,6 @@ _QUOTING_CHECKS: Final = ("stale-override", "possible-duplicate", "possible-rena
 _QUOTE: Final = regex(r"`([^`\n]+)`")
 _DOCUMENTS: Final = (".md", ".rst")
 _CHART_NAME: Final = regex(r"(?m)^name:.*")
-_LOCATION: Final = regex(
-    r"[a-z\d_.-]+(?:/[a-z\d_.-]+)+/?|\S+\.(?:ya?ml|json)"  # a file
-    r"|/?(?:spec|metadata)[./]\S+"  # a field
-)
 
 
 def record_given_words(
@@ -136,12 +132,12 @@ def _quoted_words(plan: Plan, log: MergeLog) -> frozenset[str]:
     warnings = (warning for warning in plan.warnings if warning.check in _QUOTING_CHECKS)
     quotes = [quote for warning in warnings for quote in _QUOTE.findall(warning.message)]
     paths = (change.path for change in plan.changes)
-    words = [word for word in possible_passwords(quotes) if not _LOCATION.fullmatch(word)]
+    words = [word for word in possible_passwords(quotes) if not is_location(word)]
     return unpublished(words, _upstream_texts(log, paths)) if words else frozenset()
 
 
 def _words_of_errors(log: MergeLog) -> frozenset[str]:
-    words = [word for word in log.quoted_words if not _LOCATION.fullmatch(word)]
+    words = [word for word in log.quoted_words if not is_location(word)]
     return unpublished(words, _all_upstream_texts(log)) if words else frozenset()
 
 

@@ -360,6 +360,15 @@ def test_a_merge_of_a_branch_is_no_pull(team):
     assert team.offered().startswith("v1.0.1 follows staging on")
 
 
+def test_the_error_of_a_stages_build_repeats_no_password(team):
+    team.wait()
+    team.edit(OVERLAY, '"resources"', '"patches": [{"patch": "sync -k Blue-Kettle"}], "resources"')
+    team.wait()
+    objection = team.objection()
+    assert "the build of staging fails" in objection
+    assert "-k (hidden)" in objection
+
+
 def test_an_unknown_build_needs_a_review(team, monkeypatch):
     team.wait()
     team.edit(OVERLAY, "gate/gate.yaml", 'gate/gate.yaml", "missing.yaml')

@@ -209,6 +209,21 @@ def test_a_script_that_fails_on_its_output_in_a_resource_of_ours_leaves_the_merg
     assert ["merged, but not rendered" in w["message"] for w in done.losses] == [True]
 
 
+def test_a_posted_report_hides_the_password_that_such_a_script_quotes(tmp_path, run, monkeypatch):
+    complaint = '  if r["spec"].pop("paused", None) == None: fail(containers[0]["args"])'
+    monkeypatch.setitem(SCRIPTS, "pop", EACH_POD + complaint)
+    old, new = (package(["pop"], web=deployment("web", image)) for image in ("web:1", "web:2"))
+    copy = Release(tmp_path, run, old, new).deployed
+    own = deployment("own", "own:1")
+    del own["spec"]["paused"]
+    own["spec"]["template"]["spec"]["containers"][0]["args"] = ["-k", "Blue-Kettle"]
+    (copy / "own.yaml").write_bytes(as_text(own))
+    commit(copy.parent)
+    preview = ("update", f"{copy}@v1.0.1", "--render", "--no-build", "--dry-run")
+    assert "Blue-Kettle" in run(*preview).out
+    assert "Blue-Kettle" not in run(*preview, "--format=markdown").out
+
+
 @pytest.mark.parametrize("step", ["mirror", "pop"])
 def test_a_copy_that_is_up_to_date_stays_as_it_is(update, step):
     done = update([step], tag="v1.0.0")
