@@ -503,7 +503,7 @@ def _edits_beside_answers(merge: PackageMerge, plan: Plan, answers: Choices) -> 
 
     def is_answered(place: Decision) -> bool:
         return any(
-            place.file in (q.file, q.new_path) and all(map(eq, place.path, q.path, strict=False))
+            place.file in (q.file, q.new_path) and all(map(eq, place.path, q.path))
             for q in answered
         )
 

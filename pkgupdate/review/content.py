@@ -27,6 +27,8 @@ _OBVIOUS_RULES: Final = (Rule.UPSTREAM_ONLY, Rule.LOCAL_ONLY, Rule.SAME_CHANGE)
 """Rules that would only repeat the label of a line."""
 _CONTEXT_LINES: Final = 3
 """Unchanged lines that are shown before and after a change."""
+_MAX_MARKED_LENGTH: Final = 6_000
+"""Longer values get no marks on their differing words, which are slow to find."""
 _MIN_FOLD: Final = 3
 MOST_UNFOLDED: Final = 200
 """How many lines one expansion reveals."""
@@ -234,7 +236,7 @@ class SectionContent:
         for name, text in texts.items():
             by_text.setdefault(text, []).append(name)
         marks: list[list[tuple[int, int]]] = [[] for _ in by_text]
-        if len(by_text) > 1 and sum(map(len, by_text)) < _CONTEXT_LINES * 2_000:
+        if len(by_text) > 1 and sum(map(len, by_text)) < _MAX_MARKED_LENGTH:
             marks = differing_words(*by_text)
         cells = [
             Cell(tuple(names), highlight_line(text, spans, is_yaml=self._is_yaml))

@@ -87,7 +87,7 @@ class KeptAnswers:
     def save(self, given: Sequence[GivenAnswer]) -> None:
         """Store the answers so far. Those for a different version stay until a review is done."""
         old, new = self._own, list(_storable(given, self._stored_digest))
-        unchanged = sum(takewhile(bool, map(eq, old, new, strict=False)))
+        unchanged = sum(takewhile(bool, map(eq, old, new)))
         self._edit_file(removed=old[unchanged:], added=new[unchanged:])
         self._own = new
 

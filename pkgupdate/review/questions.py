@@ -124,7 +124,7 @@ class Question:
         shown = list(texts) if self.shows_secrets else [*map(Mask().mask_text, texts)]
         # An item of a SecretList need not state its kind, so its values are not recognized.
         is_secret = parse_resource_id(self.decision.resource).kind == "Secret"
-        if is_secret and not self.shows_secrets and not all(map(ne, shown, texts, strict=False)):
+        if is_secret and not self.shows_secrets and not all(map(ne, shown, texts)):
             return []
         before, after = map(plain_lines, shown)
         lines = islice(unified_diff(before, after, n=2, lineterm=""), _DIFF_HEADER, None)

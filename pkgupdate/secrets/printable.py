@@ -31,7 +31,7 @@ _LAYOUT = {ord("\n"): None, ord("\t"): None}
 BLANKS = "[\\t\\xa0\\u2002-\\u200a\\u202f\\u3000]"
 """Whitespace characters that are safe to print."""
 _KEPT = rf"(\r?\n|{BLANKS}|\x1b\[[\d;]{{1,12}}m)"
-"""The sequences that `harmless` preserves: whitespace and colour codes."""
+"""The sequences that `escape_controls` preserves: whitespace and colour codes."""
 
 _COMMAND = r"(?m)^(?P<margin>[ \t]*):(?=:[A-Za-z].*::)|#(?=#\w*\[)"
 """GitHub reads `::name …::` at the start of a line, and, as others do, `##name[` anywhere."""
@@ -69,7 +69,9 @@ def redact(
     for start, end, is_userinfo in find_credentials(text):
         label = mark(text[start:end])
         pieces += (text[position:start], label or ("" if is_userinfo else REDACTED))
-        position = end + (is_userinfo and not label)  # without a label, the `@` goes too
+        position = end
+        if is_userinfo and not label:
+            position += len("@")
     return "".join([*pieces, text[position:]]) if pieces else text
 
 

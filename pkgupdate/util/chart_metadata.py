@@ -1,6 +1,11 @@
-"""Read a chart's `Chart.yaml`."""
+"""Read what a chart says about itself, in its `Chart.yaml` or in the name of its archive."""
 
-from typing import Any
+import posixpath
+from typing import Any, Final
+
+from pkgupdate.util.regex import regex
+
+_ARCHIVE: Final = regex(r"(?P<name>.+?)-(?P<version>v?\d+\.\d.*)\.tgz")
 
 
 def chart_metadata(content: bytes) -> dict[str, Any]:
@@ -24,3 +29,9 @@ def chart_field(content: bytes, key: str) -> str:
     """Return a scalar field, such as `name` or `version`; empty if there is none."""
     value = chart_metadata(content).get(key)
     return value if isinstance(value, str) else ""
+
+
+def archived_chart(path: str) -> tuple[str, str]:
+    """Return the name and the version in an archive's file name; empty for any other file."""
+    archive = _ARCHIVE.fullmatch(posixpath.basename(path))
+    return (archive["name"], archive["version"]) if archive else ("", "")

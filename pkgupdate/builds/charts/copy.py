@@ -27,7 +27,7 @@ from pkgupdate.package.model.sources import path_in
 from pkgupdate.references.fields import field_values
 from pkgupdate.sources.content import read_archive
 from pkgupdate.sources.helm_chart import load_values
-from pkgupdate.util.chart_metadata import chart_field
+from pkgupdate.util.chart_metadata import archived_chart, chart_field
 from pkgupdate.util.file_names import CHART_FILE, VALUES_FILE
 from pkgupdate.util.package_site import split_own_file
 from pkgupdate.util.regex import regex
@@ -35,7 +35,6 @@ from pkgupdate.util.regex import regex
 _NOT_JSON: Final = "is not valid JSON"
 _SCHEMA: Final = "values.schema.json"
 _ARCHIVE: Final = ".tgz"
-_ARCHIVE_VERSION: Final = regex(r"-v?\d+\.\d.*\.tgz\Z")
 _REFERENCE_KEYS: Final = ("$ref", "$dynamicRef", "$recursiveRef")
 _BUILT_IN_DRAFT: Final = regex(
     r"https?://json-schema\.org/(?:draft-0[467]/|draft/(?:2019-09|2020-12)/)?schema#?"
@@ -92,7 +91,7 @@ class ChartCopy:
         for path, content in self.files.items():
             parent, name = posixpath.split(path)
             if parent == path_in(folder, "charts") and name.endswith(_ARCHIVE):
-                names.add(_ARCHIVE_VERSION.sub("", name).removesuffix(_ARCHIVE))
+                names.add(archived_chart(name)[0] or name.removesuffix(_ARCHIVE))
             elif posixpath.dirname(parent) == path_in(folder, "charts") and name == CHART_FILE:
                 names.add(chart_field(content, "name"))
         return names

@@ -13,7 +13,7 @@ from collections.abc import Iterator, Sequence
 from typing import Any, Final
 
 from pkgupdate.builds.charts.render import Renderer, RenderFailure, Version
-from pkgupdate.builds.charts.value_layers import OpenValue, with_value
+from pkgupdate.builds.charts.value_layers import OpenValue, value_at_keys, with_value
 from pkgupdate.sources.helm_chart import load_values
 from pkgupdate.util.file_names import VALUES_FILE
 from pkgupdate.util.regex import regex
@@ -104,9 +104,9 @@ def _with_stand_ins(version: Version, both: Sequence[Version], stand_in: object)
     values = version.release.values
     defaults = [_defaults(side) for side in both]
     for steps, written in version.release.open_values:
-        if _value_at(values, steps) not in (None, ""):
+        if value_at_keys(values, steps) not in (None, ""):
             continue
-        known = (_value_at(default, steps) for default in defaults)
+        known = (value_at_keys(default, steps) for default in defaults)
         whole = next((value for value in known if value not in (None, "")), stand_in)
         is_whole = written is None or bool(_VARIABLE.fullmatch(str(written)))
         values = with_value(values, steps, whole if is_whole else _substituted(written, stand_in))
@@ -117,14 +117,6 @@ def _defaults(version: Version) -> Any:
     if version.release.defaults is not None:
         return version.release.defaults
     return load_values(version.chart.files.get(VALUES_FILE, b""))
-
-
-def _value_at(data: Any, steps: Sequence[str | int]) -> Any:
-    for step in steps:
-        if isinstance(data, list):
-            data = dict(enumerate(data))
-        data = data.get(step) if isinstance(data, dict) else None
-    return data
 
 
 def _substituted(written: Any, stand_in: object) -> Any:

@@ -244,9 +244,11 @@ def _parsed_setting(text: str) -> Any:
     return _CONSTANTS.get(text.lower(), text)
 
 
-def value_at_keys(values: Any, keys: Iterable[str]) -> Any:
-    """Return a nested value; None if there is none. A key may have dots."""
+def value_at_keys(values: Any, keys: Iterable[str | int]) -> Any:
+    """Return a nested value; None if there is none. A key may have dots, or be a list's index."""
     for key in keys:
+        if isinstance(values, list):
+            values = dict(enumerate(values))
         values = values.get(key) if isinstance(values, dict) else None
     return values
 

@@ -21,7 +21,7 @@ from pkgupdate.package.tree import Tree
 from pkgupdate.planning.forks.chart_lock import LOCK_FILES, ChartLock, Entry
 from pkgupdate.secrets.printable import printable
 from pkgupdate.upstream.versions import parse_constraint, parse_version
-from pkgupdate.util.chart_metadata import chart_field
+from pkgupdate.util.chart_metadata import archived_chart, chart_field
 from pkgupdate.util.file_names import CHART_FILE
 from pkgupdate.util.regex import regex
 from pkgupdate.verdict.notes import NamedNote, Note
@@ -29,18 +29,11 @@ from pkgupdate.verdict.notes import NamedNote, Note
 if TYPE_CHECKING:
     from pkgupdate.planning.forks.final_charts import FinalCharts
 
-_ARCHIVE: Final = regex(r"(?P<name>.+?)-(?P<version>v?\d+\.\d.*)\.tgz")
 _HAS_PRERELEASE: Final = regex(r"\d-\w")
 _COMPETES: Final = "lets Helm deploy"
 _WITHOUT_DOWNLOAD: Final = (
     "replace it by hand, since Helm would put an archive beside an unpacked chart in `charts/`"
 )
-
-
-def archived_chart(path: str) -> tuple[str, str]:
-    """Return the name and the version in an archive's file name; empty for any other file."""
-    archive = _ARCHIVE.fullmatch(posixpath.basename(path))
-    return (archive["name"], archive["version"]) if archive else ("", "")
 
 
 def listed_dependencies(tree: Tree, folder: str) -> list[Entry]:

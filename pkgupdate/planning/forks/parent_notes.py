@@ -22,10 +22,11 @@ from pkgupdate.builds.search.chart_parents import (
 )
 from pkgupdate.package.model.sources import is_below, path_in
 from pkgupdate.planning.forks.chart_lock import ChartLock, Entry, lock_digest, lock_of
-from pkgupdate.planning.forks.dependencies import archived_chart, satisfies
+from pkgupdate.planning.forks.dependencies import satisfies
 from pkgupdate.planning.forks.final_charts import FinalCharts
 from pkgupdate.references.files import relative_path
 from pkgupdate.secrets.printable import printable
+from pkgupdate.util.chart_metadata import archived_chart
 from pkgupdate.verdict.notes import NamedNote, Note
 
 
