@@ -103,7 +103,11 @@ class _Chart:
         for pin, raised in self._pins(use):
             running = [c for c in rendered.kept if comes_from(c.image, pin.image)]
             explained.update(running)
-            if held := list(filter(rendered.may_be_held, running)):
+            held = running
+            # A render cannot show to which release a digest without a tag belongs.
+            if pin.version_keys in self._raises or all(c.image.tag for c in running):
+                held = list(filter(rendered.may_be_held, running))
+            if held:
                 wanted = _as_rendered(raised, pin, rendered.held.get(held[0]))
                 finding = self._pinned_value(use, pin, held[0].image, wanted)
                 yield finding._replace(containers=tuple(container.place for container in held))
