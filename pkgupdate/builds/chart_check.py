@@ -46,6 +46,7 @@ from pkgupdate.builds.charts.users import ChartUser, ChartUsers, default_user
 from pkgupdate.builds.findings import BuildReport
 from pkgupdate.builds.kustomize import SECONDS_IN_TOTAL
 from pkgupdate.builds.outcome import Build
+from pkgupdate.builds.release_numbers import locked_numbers
 from pkgupdate.builds.search.team_files import TeamFiles
 from pkgupdate.builds.usage import FindPrivate, outermost_charts
 from pkgupdate.kptfile import KPTFILE
@@ -188,6 +189,13 @@ class ChartCheck:
         )
         return _Coverage(lacking=lacking, templates=templates, old_templates=old_templates)
 
+    def _raised_numbers(self, old: ChartCopy, new: ChartCopy) -> list[tuple[str, str]]:
+        """An update may raise the fork's `version`, and the numbers from a stamped archive."""
+        update, raised = self._update, [(old.version, new.version)]
+        if release := locked_numbers(update.before, update.after, update.package):
+            raised.append((release.old, release.new))
+        return raised
+
     def _add_render(self, render: Render, renderer: Renderer, old: Version, new: Version) -> None:
         results = self.results
         results.renders.append(render)
@@ -213,8 +221,8 @@ class ChartCheck:
             upstream = ChartCopy(render.chart, new.chart.files, self._update.upstream)
             own = own_scalars(old, original.files) & own_scalars(new, upstream.files)
             new_defaults = renderer.with_defaults(upstream) or ()
-            versions = old.chart.version, new.chart.version
-            lost = lost_overrides(render, defaults, new_defaults, own, versions)
+            raised = self._raised_numbers(old.chart, new.chart)
+            lost = lost_overrides(render, defaults, new_defaults, own, raised)
             results.warnings += (shown_finding(warning, render) for warning in lost)
 
         def unedited(template: str) -> list[Manifest]:

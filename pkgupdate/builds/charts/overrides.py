@@ -8,7 +8,7 @@ the team's render now has                                result
 `a`, as when upstream renames a helper that it redefined a warning
 `c`, a single line                                       a warning
 `c`, a file or a checksum, which has many sources        nothing
-`b` with the fork's new `version`                        nothing
+`b` with the fork's new `version`, or the new release's  nothing
 
 An image tag counts even if upstream changes its own, as long as it was one of the team's values.
 """
@@ -45,12 +45,12 @@ def lost_overrides(
     old_defaults: Sequence[Manifest],
     new_defaults: Sequence[Manifest],
     own_values: Set[str],
-    chart_versions: tuple[str, str],
+    raised_numbers: Sequence[tuple[str, str]],
 ) -> Iterator[MergeWarning]:
     """Compare each resource of a render.
 
     own_values: the scalars that the team gives the chart, before and after the update.
-    chart_versions: the fork's `version`, before and after.
+    raised_numbers: those that the update itself may raise, each before and after.
     """
     sides = [_by_id(side) for side in (old_defaults, new_defaults, render.before)]
     for new in render.after:
@@ -60,7 +60,7 @@ def lost_overrides(
         if old.text in (new.text, old_default.text):
             continue
         versions = Renders(old_default.data, new_default.data, old.data, new.data)
-        for path, problem in changed_overrides(versions, own_values, (), chart_versions):
+        for path, problem in changed_overrides(versions, own_values, (), raised_numbers):
             message = f"the build of {render.name} {problem}"
             yield MergeWarning("stale-override", new.file, new.id, path, message, _HINT)
 
@@ -70,7 +70,10 @@ def _by_id(resources: Sequence[Manifest]) -> Mapping[str, Manifest]:
 
 
 def changed_overrides(
-    field: Renders, own_values: Set[str], at: Path = (), chart_versions: tuple[str, str] = ("", "")
+    field: Renders,
+    own_values: Set[str],
+    at: Path = (),
+    raised_numbers: Sequence[tuple[str, str]] = (),
 ) -> Iterator[tuple[Path, str]]:
     """Yield each field below one, with its problem."""
     if field.before in (field.old_default, field.after):
@@ -79,10 +82,10 @@ def changed_overrides(
         yield at, problem
     elif children := _children(field):
         for segment, child in children.items():
-            yield from changed_overrides(child, own_values, (*at, segment), chart_versions)
+            yield from changed_overrides(child, own_values, (*at, segment), raised_numbers)
     elif _is_lost(field):
         yield at, "no longer has your value here, but the chart's default"
-    elif _is_altered(field) and not _follows_version(field, chart_versions):
+    elif _is_altered(field) and not any(_follows(field, pair) for pair in raised_numbers):
         yield at, "changes your value here, although the chart's default stays the same"
 
 
@@ -119,10 +122,10 @@ def _is_altered(field: Renders) -> bool:
     return all(map(_is_plain_scalar, field)) and str(field.before) != str(field.after)
 
 
-def _follows_version(field: Renders, chart_versions: tuple[str, str]) -> bool:
-    """An update may raise only the fork's version. A label has `_` in place of its `+`."""
+def _follows(field: Renders, numbers: tuple[str, str]) -> bool:
+    """A label has `_` in place of a version's `+`."""
     before, after, old, new = (
-        str(text).replace("+", "_") for text in (field.before, field.after, *chart_versions)
+        str(text).replace("+", "_") for text in (field.before, field.after, *numbers)
     )
     return before.replace(old, new) == after
 

@@ -18,7 +18,6 @@ from pkgupdate.builds.held_images.containers import (
     previous_containers,
 )
 from pkgupdate.builds.held_images.package import PackageFiles
-from pkgupdate.builds.held_images.release_numbers import ReleaseNumbers
 from pkgupdate.builds.held_images.rule import Held, Releases
 from pkgupdate.builds.held_images.versions import (
     Raise,
@@ -27,6 +26,7 @@ from pkgupdate.builds.held_images.versions import (
     version_number,
     version_text,
 )
+from pkgupdate.builds.release_numbers import ReleaseNumbers
 from pkgupdate.document.encoding import file_text
 from pkgupdate.package.model.sources import is_below
 from pkgupdate.references.files import relative_path

@@ -21,16 +21,14 @@ from pkgupdate.builds.held_images.package import (
     may_have_images,
     tree_reader,
 )
-from pkgupdate.builds.held_images.release_numbers import ReleaseNumbers
 from pkgupdate.builds.held_images.scan import ImageScan, image_mentions, sets_versions
+from pkgupdate.builds.release_numbers import ReleaseNumbers, locked_numbers
 from pkgupdate.builds.usage import RepositoryFile, outermost_charts
 from pkgupdate.document.encoding import decode_lenient, file_text
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.kptfile import KPTFILE
-from pkgupdate.kptfile.kptfile import read_kptfile
 from pkgupdate.package.model.sources import path_in
 from pkgupdate.verdict.reasons import not_checked
-from pkgupdate.verdict.versions import VersionStep
 
 if TYPE_CHECKING:
     from pkgupdate.builds.findings import BuildReport, Comparisons
@@ -127,7 +125,8 @@ def _held_images(update: ImageUpdate) -> list[HeldImage]:
     builds = update.builds
     bases_change = _bases_change_images(builds.comparisons if builds else None)
     for merged in update.packages:
-        merged = merged._replace(numbers=_release_numbers(update, merged.directory))
+        readers = tree_reader(update.before), tree_reader(update.after)
+        merged = merged._replace(numbers=locked_numbers(*readers, merged.directory))
         scan = merged.scan()
         # A replacement may take a version from any file.
         scan.is_indirect |= bases_change and not scan.may_raise
@@ -138,20 +137,6 @@ def _held_images(update: ImageUpdate) -> list[HeldImage]:
         if scan.may_raise or merged.numbers:
             held += _held_in_package(update, merged, scan, builds)
     return held
-
-
-def _release_numbers(update: ImageUpdate, directory: str) -> ReleaseNumbers | None:
-    """The locks show them on every route, also in a Git merge."""
-    path, locks = path_in(directory, KPTFILE), []
-    for tree in (update.before, update.after):
-        with suppress(PkgUpdateError):  # the merge reports a broken Kptfile
-            if path in tree.entries and (lock := read_kptfile(tree.read(path), path).lock):
-                locks.append(lock)
-    if len(locks) < 2:
-        return None
-    old, new = locks
-    numbers = ReleaseNumbers.of(VersionStep(directory, old.ref, new.ref))
-    return numbers and numbers._replace(old_commit=old.commit, new_commit=new.commit)
 
 
 def _needs_builds(update: ImageUpdate, merged: MergedPackage, scan: ImageScan) -> bool:

@@ -6,8 +6,8 @@ from itertools import filterfalse
 from posixpath import basename, dirname
 from typing import Final, NamedTuple
 
-from pkgupdate.builds.held_images.release_numbers import ReleaseNumbers
 from pkgupdate.builds.held_images.scan import ImageScan, sets_versions
+from pkgupdate.builds.release_numbers import ReleaseNumbers
 from pkgupdate.builds.usage import Reader, RepositoryFile, reader_of_tree, reader_with_tree
 from pkgupdate.document.encoding import file_text
 from pkgupdate.errors import PkgUpdateError

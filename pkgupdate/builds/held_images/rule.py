@@ -10,7 +10,7 @@ This checks the outcome, so it does not matter what kept the version. Upstream t
     `web:1` in a container `migrate` of its own Job                 no, its own affair
     `web:1` in upstream's Deployment `demo`, which stays at that    no
 
-Where upstream's files give no version, `release_numbers.py` decides.
+Where upstream's files give no version, `builds/release_numbers.py` decides.
 """
 
 from collections import defaultdict
@@ -18,7 +18,6 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 from typing import NamedTuple
 
 from pkgupdate.builds.held_images.containers import Container, previous_containers
-from pkgupdate.builds.held_images.release_numbers import ReleaseNumbers
 from pkgupdate.builds.held_images.versions import (
     Raise,
     has_arrived,
@@ -26,6 +25,7 @@ from pkgupdate.builds.held_images.versions import (
     tag_of,
     version_text,
 )
+from pkgupdate.builds.release_numbers import ReleaseNumbers
 from pkgupdate.references.image_ref import ImageRef, base_name
 
 

@@ -25,7 +25,7 @@ from pkgupdate.builds.held_images.chart_images import (
     stamps_version,
 )
 from pkgupdate.builds.held_images.package import tree_reader
-from pkgupdate.builds.held_images.release_numbers import ReleaseNumbers
+from pkgupdate.builds.release_numbers import ReleaseNumbers
 from pkgupdate.field_paths import Keyed, Path
 from pkgupdate.merge.decisions import Kind, Place, Rule
 from pkgupdate.merge.judge import Case, pick_winner

@@ -108,7 +108,7 @@ def test_an_item_of_a_list_is_followed_by_its_name():
 @pytest.mark.parametrize(("after", "count"), [("web-1.0.1_acme", 0), ("web-2.0.0", 1)])
 def test_a_label_may_follow_the_version_of_the_fork(after, count):
     field = Renders("web-1.0.0", "web-1.0.0", "web-1.0.0_acme", after)
-    problems = changed_overrides(field, set(), chart_versions=("1.0.0+acme", "1.0.1+acme"))
+    problems = changed_overrides(field, set(), raised_numbers=[("1.0.0+acme", "1.0.1+acme")])
     assert len(list(problems)) == count
 
 
@@ -143,7 +143,7 @@ def test_only_a_resource_of_all_four_renders_is_compared(case):
     *texts, is_reported = case
     old_default, new_default, before, after = ({"templates/a.yaml": text} for text in texts)
     defaults = rendered(old_default), rendered(new_default)
-    warnings = lost_overrides(render_of(before, after), *defaults, set(), ("1.0.0", "1.0.0"))
+    warnings = lost_overrides(render_of(before, after), *defaults, set(), ())
     expected = [("web/templates/a.yaml", ("data", "a"))] * is_reported
     assert [(warning.file, warning.path) for warning in warnings] == expected
 

@@ -2,7 +2,7 @@
 
 import pytest
 
-from pkgupdate.builds.held_images.release_numbers import ReleaseNumbers
+from pkgupdate.builds.release_numbers import ReleaseNumbers
 from pkgupdate.references.image_ref import parse_image
 from pkgupdate.verdict.versions import VersionStep
 

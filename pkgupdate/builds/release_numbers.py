@@ -11,8 +11,14 @@ A pin such as `shop:8e60e9b` counts in the same way, if that is the commit of v1
 """
 
 import re
+from contextlib import suppress
 from typing import Final, NamedTuple
 
+from pkgupdate.builds.usage import Reader
+from pkgupdate.errors import PkgUpdateError
+from pkgupdate.kptfile import KPTFILE
+from pkgupdate.kptfile.kptfile import read_kptfile
+from pkgupdate.package.model.sources import path_in
 from pkgupdate.references.image_ref import ImageRef
 from pkgupdate.upstream.refs import SHORT_ID_LENGTH
 from pkgupdate.verdict.versions import VersionStep, version_of
@@ -76,3 +82,17 @@ class ReleaseNumbers(NamedTuple):
     def images_for(self, pin: ImageRef, upstream: ImageRef) -> tuple[ImageRef, ImageRef]:
         """Return upstream's image with the two numbers, as a pin spells them."""
         return upstream._replace(tag=pin.tag), upstream._replace(tag=self.new_like(pin.tag))
+
+
+def locked_numbers(before: Reader, after: Reader, directory: str) -> ReleaseNumbers | None:
+    """Read the numbers from a package's locks, which show them on every route, also in a merge."""
+    path, locks = path_in(directory, KPTFILE), []
+    for read in (before, after):
+        with suppress(PkgUpdateError):  # the merge reports a broken Kptfile
+            if (file := read(path)) and (lock := read_kptfile(file.content, path).lock):
+                locks.append(lock)
+    if len(locks) < 2:
+        return None
+    old, new = locks
+    numbers = ReleaseNumbers.of(VersionStep(directory, old.ref, new.ref))
+    return numbers and numbers._replace(old_commit=old.commit, new_commit=new.commit)
