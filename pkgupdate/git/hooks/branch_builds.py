@@ -38,6 +38,7 @@ _SHOWN_NOTES: Final = (
     Note.CHART_NOT_RENDERED,
     Note.CHART_NO_LONGER_RENDERS,
     Note.PROGRAM_FAILED,
+    Note.DEPENDENCY_IS_STALE,
 )
 _HINT: Final = "fix the kustomization or chart on this branch"
 

@@ -53,9 +53,9 @@ class _PackageUsers(NamedTuple):
 
 
 def has_changed_overlay(root: Path, state: MergeState, package: str, paths: Set[str]) -> bool:
-    """Return whether one of these files belongs to a kustomization or release of the package."""
+    """Return whether one of these files belongs to a kustomization, release or parent chart."""
     around, users, owner = _find_users(root, state, package, may_build=False)
-    if not paths.isdisjoint(_values_of_charts(around, state, users, owner)):
+    if not paths.isdisjoint(_inputs_of_charts(around, state, users, owner)):
         return True
     inputs: set[str] = set()
     pending = list(users.folders)
@@ -72,10 +72,10 @@ def has_changed_overlay(root: Path, state: MergeState, package: str, paths: Set[
     return not inputs.isdisjoint(paths) or (bool(users.folders) and has_deployer)
 
 
-def _values_of_charts(
+def _inputs_of_charts(
     around: RepositoryFiles, state: MergeState, users: Users, owner: Ownership
 ) -> set[str]:
-    """Return the files that give values to the package's charts."""
+    """Return the files that give values to the package's charts, or that pin their versions."""
     package = owner.site.folder
     files = state.index.subtree(package)
     charts = outermost_charts(path_in(package, name) for name in files.entries)
@@ -83,12 +83,17 @@ def _values_of_charts(
         return set()
     from pkgupdate.builds.charts.user_search import find_chart_users
     from pkgupdate.builds.targets import RepositoryUpdate
+    from pkgupdate.planning.forks.chart_lock import lock_of
 
     original = reader_with_tree(users.before, package, state.base.subtree(package))
     update = RepositoryUpdate(owner, original, users.before, users.after, files, ())
     team_files = _team_files(around, update)
     releases = (find_chart_users(team_files, chart, may_build=False).known for chart in charts)
-    return {path for user in chain.from_iterable(releases) for path in user.inputs}
+    inputs = {path for user in chain.from_iterable(releases) for path in user.inputs}
+    for parent in chain.from_iterable(map(team_files.charts.parents_of, charts)):
+        if parent.listing:
+            inputs |= {parent.listing, lock_of(parent.listing)}
+    return inputs
 
 
 def _team_files(around: RepositoryFiles, update: RepositoryUpdate) -> TeamFiles:

@@ -19,6 +19,7 @@ _FIELDS: Final = (
     *("name", "version", "repository", "condition"),
     *("tags", "enabled", "import-values", "alias"),
 )
+_REPOSITORY_ALIASES: Final = ("@", "alias:")
 _GO_ESCAPES: Final = {code: f"\\u{code:04x}" for code in (*b"<>&", 0x2028, 0x2029)}
 
 
@@ -36,6 +37,12 @@ class ChartLock(NamedTuple):
     def was_made_for(self, wanted: Sequence[Entry]) -> bool:
         """Return whether its digest proves that. It cannot for the alias of a repository."""
         return self.digest == lock_digest(wanted, self.entries)
+
+    def is_refused_for(self, wanted: Sequence[Entry]) -> bool:
+        """Return whether its digest proves that it was made for other dependencies."""
+        repositories = (str(entry.get("repository", "")) for entry in wanted)
+        has_alias = any(name.startswith(_REPOSITORY_ALIASES) for name in repositories)
+        return not (has_alias or self.was_made_for(wanted))
 
     def versions_of(self, name: object) -> list[str]:
         """Return the versions of a dependency. With aliases, there are several."""

@@ -31,7 +31,7 @@ if TYPE_CHECKING:
 
 _HAS_PRERELEASE: Final = regex(r"\d-\w")
 _COMPETES: Final = "lets Helm deploy"
-_WITHOUT_DOWNLOAD: Final = (
+WITHOUT_DOWNLOAD: Final = (
     "replace it by hand, since Helm would put an archive beside an unpacked chart in `charts/`"
 )
 
@@ -83,7 +83,7 @@ def subchart_notes(
                 remedy = "delete the earlier one"
             elif posixpath.basename(path) != CHART_FILE:
                 chart = posixpath.dirname(site.path(listing))
-                remedy = charts.refresh_advice(chart) or _WITHOUT_DOWNLOAD
+                remedy = charts.refresh_advice(chart) or WITHOUT_DOWNLOAD
             yield NamedNote(Note.DEPENDENCY_IS_STALE, printable(f"{path} {problem}; {remedy}"))
 
 

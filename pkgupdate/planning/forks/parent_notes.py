@@ -5,6 +5,7 @@ The chart `relay` goes from 1.4.0 to 1.4.1:
     `mail`, which contains it, has committed     what would happen
     a dependency on 1.4.0                        Helm refuses to build `mail`
     a `Chart.lock` with 1.4.0                    the same, also if the dependency is on 1.x
+    a lock with 1.4.1, but an outdated digest    Helm refuses to build `mail`
     charts/relay-1.4.0.tgz                       Helm deploys that, and never reads the folder
     nothing, but `site` has mail-0.1.0.tgz       the same for `site`
 """
@@ -22,11 +23,12 @@ from pkgupdate.builds.search.chart_parents import (
 )
 from pkgupdate.package.model.sources import is_below, path_in
 from pkgupdate.planning.forks.chart_lock import ChartLock, Entry, lock_digest, lock_of
-from pkgupdate.planning.forks.dependencies import satisfies
+from pkgupdate.planning.forks.dependencies import WITHOUT_DOWNLOAD, satisfies
 from pkgupdate.planning.forks.final_charts import FinalCharts
 from pkgupdate.references.files import relative_path
 from pkgupdate.secrets.printable import printable
 from pkgupdate.util.chart_metadata import archived_chart
+from pkgupdate.util.file_names import CHART_FILE
 from pkgupdate.verdict.notes import NamedNote, Note
 
 
@@ -77,6 +79,12 @@ def _unfit_lock(charts: FinalCharts, chart: ChangedChart, parent: Parent) -> Ite
     for path in charts.checked([lock_of(parent.listing)]):
         lock = ChartLock.parse(charts.content(path))
         versions = lock.versions_of(parent.name)
+        # A merge of two updates can have both new versions, but only one branch's digest.
+        # Helm also accepts a `requirements.lock` with the digest of Helm 2.
+        is_raised = chart.new in versions and posixpath.basename(parent.listing) == CHART_FILE
+        if is_raised and lock.is_refused_for(dependencies_in(charts.content(parent.listing))):
+            remedy = charts.refresh_advice(parent.folder) or WITHOUT_DOWNLOAD
+            yield path, f"has an outdated `digest`, so Helm refuses it; {remedy}"
         if not versions or any(satisfies(chart.new, version) for version in versions):
             continue
         remedy = charts.refresh_advice(parent.folder) or _lock_edit(charts, chart, parent, lock)

@@ -35,3 +35,12 @@ def test_the_digest_is_that_of_helm(tmp_path, processes):
     wanted = dependencies_in((tmp_path / "shop/Chart.yaml").read_bytes())
     assert (lock.was_made_for(wanted), lock.was_made_for(wanted[:1])) == (True, False)
     assert lock.versions_of("db") == ["1.0.0", "1.0.0"]
+
+
+@pytest.mark.parametrize(
+    ("repository", "is_refused"),
+    [("file://../db", True), ("@stable", False), ("alias:stable", False)],
+)
+def test_a_digest_proves_nothing_if_helm_replaces_an_alias_first(repository, is_refused):
+    wanted = [{"name": "db", "version": "1.0.0", "repository": repository}]
+    assert ChartLock(wanted, "sha256:other").is_refused_for(wanted) is is_refused

@@ -53,6 +53,11 @@ def test_a_chart_that_no_longer_accepts_the_fork_is_named(path, listing, is_name
     assert named({"shop/Chart.yaml": "", path: listing}) == ([path] if is_named else [])
 
 
+def raised_lock(made_for):
+    wanted, locked = (dependencies_in(wants(v, "db", PATH).encode()) for v in (made_for, "1.0.1"))
+    return json.dumps({"dependencies": locked, "digest": lock_digest(wanted, locked)})
+
+
 MAIL = {"mail/Chart.yaml": wants("1.x", repository=PATH)}
 SITE = {"site/Chart.yaml": wants("1.x", "parent", "file://../mail")}
 
@@ -67,7 +72,8 @@ SITE = {"site/Chart.yaml": wants("1.x", "parent", "file://../mail")}
             "`helm dependency update mail && helm dependency update site`",
         ),
         ({"shop/Chart.yaml": "", "shop/charts/db-1.0.0.tgz": ""}, "delete it"),
-        (MAIL | {"mail/Chart.lock": wants("1.0.1")}, ""),
+        (MAIL | {"mail/Chart.lock": raised_lock(made_for="1.x")}, ""),
+        (MAIL | {"mail/Chart.lock": raised_lock(made_for="1.0.0")}, "an outdated `digest`"),
         (MAIL | {"mail/Chart.lock": wants("0.1.0", "cache")}, ""),
         (MAIL | {"mail/charts/cache-1.0.0.tgz": ""}, ""),
         (MAIL | SITE | {"site/Chart.lock": wants("1.0.0", "parent")}, ""),
