@@ -292,10 +292,10 @@ def new_feature(fork):
     return fork
 
 
-def test_a_removed_feature_is_no_sign_of_an_older_version(new_feature):
+def test_a_removed_feature_stays_removed_and_is_asked_about(new_feature):
     new_feature.edit(examples("two", "ab") | {"c.yaml": resource("c", step="two")})
     assert "c.yaml also resembles v1.0.0" in new_feature.ok("adopt", "p", new_feature.address)
-    assert "Verdict: clean" in new_feature.ok("update", "p@v1.0.2", "--allow-dirty")
+    assert "review (guessed)" in new_feature.ok("update", "p@v1.0.2", "--allow-dirty")
     assert new_feature.read("c.yaml") == resource("c", step="three")
 
 
