@@ -273,7 +273,7 @@ def git_source(ignore):
         (SETTINGS, flux() | git_source("/base/settings.yaml"), False),
         (SETTINGS, argo(), False),
         ({"new.yaml": NEW_FILE["new.yaml"] + "---\na: b\n"}, argo(), True),
-        (KUSTOMIZATION, argo(directory=RECURSE), True),
+        (KUSTOMIZATION, argo(directory=RECURSE), False),  # the update leaves it out
         (KUSTOMIZATION, argo(directory={"exclude": "{kustomization,other}.yaml"}), False),
         (KUSTOMIZATION, argo(directory={"recurse": False}), False),
         ({".argocd-source.yaml": "kustomize: [\n"}, argo(), True),
