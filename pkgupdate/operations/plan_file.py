@@ -193,7 +193,7 @@ def _package_folder_of_plan(path: Path, data: dict[str, Any]) -> Path:
 def _parse_stored_plan(path: Path, data: dict[str, Any], root: Path | None) -> StoredPlan:
     folder = root or _package_folder_of_plan(path, data)
     files = [(str(f["path"]), f["before"], _parse_file_state(f["after"])) for f in data["files"]]
-    parents = {name for name, _, _ in files if is_follow_up(name)}
+    parents = {name for name, _, after in files if is_follow_up(name) and after is None}
     files = [file for file in files if file[0] not in parents]
     tree = DiskTree(folder)
     # The Kptfile does not have the planned version yet.
