@@ -760,8 +760,9 @@ def codes_with_a_command(function: ast.FunctionDef) -> set[str]:
 
 @pytest.mark.integration
 def test_every_error_and_warning_with_a_command_has_a_scenario():
-    """tests/git follows the advice of the driver and the hooks."""
-    files = (file for file in PROGRAM.rglob("*.py") if not file.is_relative_to(PROGRAM / "git"))
+    """tests/git follows the advice of the driver, the hooks and `resolve`."""
+    of_git = {*PROGRAM.glob("git/**/*.py"), PROGRAM / "cli/commands/resolve.py"}
+    files = (file for file in PROGRAM.rglob("*.py") if file not in of_git)
     texts = (text for file in files if "hint=" in (text := file.read_text()))
     nodes = (node for text in texts for node in ast.walk(ast.parse(text)))
     functions = (node for node in nodes if isinstance(node, ast.FunctionDef))

@@ -157,8 +157,7 @@ def test_workers_give_the_same_result_for_random_packages(
     alone = merge(*package)
     with with_workers():
         shared = merge(*package)
-    # Processes share no file contents, so a worker and its parent may each read the same file.
-    assert shared.stats.files_read >= alone.stats.files_read
+    # Processes share neither file contents nor this count.
     shared.stats.files_read = alone.stats.files_read
     assert_same(shared, alone)
 
